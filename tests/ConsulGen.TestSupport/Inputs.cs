@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using ConsulGen.Core;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Diagnostics;
@@ -8,6 +10,11 @@ namespace ConsulGen.Tests.Support;
 /// <summary>Compiles inventories for tests.</summary>
 internal static class Inputs
 {
+    private static readonly ConcurrentDictionary<string, ImmutableArray<Finding>> Linted = new(StringComparer.Ordinal);
+
+    /// <summary>Lints each text only once, because several tests read the same examples.</summary>
+    public static ImmutableArray<Finding> Findings(string yaml) => Linted.GetOrAdd(yaml, y => Compile(y).Findings);
+
     public static Compilation Compile(string yaml, string name = "inventory") =>
         Compilation.Run([new SourceText("inventory.yml", yaml)], name);
 

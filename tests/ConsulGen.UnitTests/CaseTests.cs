@@ -1,6 +1,5 @@
 using ConsulGen.Core.Linting.Engine;
 using ConsulGen.Core.Text;
-using ConsulGen.Tests.Rendering;
 using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests;
@@ -29,32 +28,13 @@ public class CaseTests
     public Task lint_reports_these_places(string name)
     {
         var text = new TextBuilder();
-        foreach (var finding in Inputs.Compile(Cases.Inventory("lint", name)).Findings)
+        foreach (var finding in Inputs.Findings(Cases.Inventory("lint", name)))
         {
             var place = FormattableString.Invariant($"{finding.Span.Line}:{finding.Span.Column}");
             text.Line($"{place} {RulePage.Word(finding.Severity)} {finding.Rule}");
         }
 
         return Snapshot.Check(text.ToString(), "lint/" + name);
-    }
-
-    /// <summary>Messages that aren't on a rule's page.</summary>
-    [Fact]
-    public Task lint_has_these_other_messages()
-    {
-        var cases = Cases.All("lint").Select(c => Cases.Inventory("lint", c));
-        var others = Messages(cases.Concat(Reports.CaseNames.Select(Reports.Inventory)))
-            .Except(Messages(RuleCatalog.All.Keys.Select(r => RulePage.Of(r).Bad)))
-            .OrderBy(f => f.Rule, StringComparer.Ordinal)
-            .ThenBy(f => f.Message, StringComparer.Ordinal)
-            .ThenBy(f => f.Help, StringComparer.Ordinal);
-        var text = new TextBuilder();
-        foreach (var (rule, message, help) in others)
-            text.Line($"{rule}: {message}").Line($"  help: {help}");
-        return Snapshot.Check(text.ToString(), "messages");
-
-        static IEnumerable<(string Rule, string Message, string? Help)> Messages(IEnumerable<string> inventories) =>
-            inventories.SelectMany(yaml => Inputs.Compile(yaml).Findings).Select(f => (f.Rule, f.Message, f.Help));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using CommandLine;
 
@@ -83,6 +84,7 @@ internal sealed record ProgramUsage(ImmutableArray<CommandUsage> Commands)
     }
 
     /// <param name="type">An option class with <see cref="VerbAttribute"/>.</param>
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "AllCommands keeps all option classes whole.")]
     public static CommandUsage Command(Type type)
     {
         var command = type.GetCustomAttribute<VerbAttribute>()

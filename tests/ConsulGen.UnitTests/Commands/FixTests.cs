@@ -18,8 +18,6 @@ public sealed class FixTests : IDisposable
 
     private readonly ScratchDirectory _scratch = new();
 
-    public static TheoryData<string> Inventories => [.. Reports.CaseNames, .. RuleCatalog.All.Keys];
-
     public void Dispose() => _scratch.Dispose();
 
     [Theory]
@@ -109,11 +107,21 @@ public sealed class FixTests : IDisposable
         Assert.Equal(Text(after), File.ReadAllText(path));
     }
 
-    [Theory]
-    [MemberData(nameof(Inventories))]
-    public void changes_only_the_places_of_its_fixes(string name)
+    [Fact]
+    public void changes_only_the_places_of_its_fixes()
     {
-        var text = RuleCatalog.All.ContainsKey(name) ? RulePage.Of(name).Bad : Reports.Inventory(name);
+        var fixable = RuleCatalog
+            .All.Keys.Select(r => RulePage.Of(r).Bad)
+            .Concat(Reports.CaseNames.Select(Reports.Inventory))
+            .Where(text => Inputs.Findings(text).Any(f => f.Fix is not null))
+            .ToList();
+
+        Assert.NotEmpty(fixable);
+        Assert.All(fixable, AssertOnlyFixesChange);
+    }
+
+    private static void AssertOnlyFixesChange(string text)
+    {
         var first = Inputs.Compile(text);
         var source = new SourceText("inventory.yml", text);
         var (result, count) = Assert.Single(Fixer.Run([source], "inventory"));

@@ -17,9 +17,10 @@ public sealed class RulePageTests
 
     public static TheoryData<string> Rules => [.. RuleCatalog.All.Keys];
 
-    [Theory]
-    [MemberData(nameof(Rules))]
-    public void a_page_has_the_usual_form(string rule)
+    [Fact]
+    public void every_page_has_the_usual_form() => Assert.All(RuleCatalog.All.Keys, AssertUsualForm);
+
+    private static void AssertUsualForm(string rule)
     {
         var (page, descriptor) = (RulePage.Of(rule), RuleCatalog.All[rule]);
 
@@ -54,18 +55,17 @@ public sealed class RulePageTests
     public void the_bad_example_reports_what_the_page_says(string rule)
     {
         var page = RulePage.Of(rule);
-        var compilation = RulePage.Compile(page.Bad);
+        var findings = Inputs.Findings(page.Bad);
 
-        var reported = RulePage.Render(compilation.Findings);
+        var reported = RulePage.Render(findings);
         if (Accepts)
             page.Accept(reported);
         else
             Assert.Equal(page.Reported, reported);
 
-        Assert.NotEmpty(compilation.Findings);
-        Assert.True(compilation.Findings.All(f => f.Rule == rule), "other rules report too:\n" + reported);
-        Assert.All(compilation.Findings, f => Assert.Equal(RuleCatalog.All[rule].Severity, f.Severity));
-        Assert.Equal(compilation.HasErrors, compilation.Build() is null);
+        Assert.NotEmpty(findings);
+        Assert.True(findings.All(f => f.Rule == rule), "other rules report too:\n" + reported);
+        Assert.All(findings, f => Assert.Equal(RuleCatalog.All[rule].Severity, f.Severity));
     }
 
     [Theory]

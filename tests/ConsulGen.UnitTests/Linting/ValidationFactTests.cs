@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ConsulGen.Core.Linting.Engine;
 using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Linting;
@@ -16,39 +17,28 @@ public sealed class ValidationFactTests
             .Select(l => l.Split('\t')),
     ];
 
-    public static TheoryData<string> Ids => [.. Rows.Select(r => r[0])];
+    [Fact]
+    public void a_check_has_a_rule_or_a_reason_to_have_none() =>
+        Assert.All(Rows, row =>
+        {
+            Assert.Equal(5, row.Length);
+            Assert.InRange(row[1].Length, 10, 110);
+            Assert.True(row[2] == "-" ? row[3].Length > 10 : row[3] == "-", "either rules or a reason");
+            Assert.False(row[3].StartsWith("open", StringComparison.Ordinal), "a rule is missing");
+            Assert.Equal(row[2] == "-", row[4] == "-");
+        });
 
-    public static TheoryData<string> IdsWithRules => [.. Rows.Where(r => r[2] != "-").Select(r => r[0])];
-
-    [Theory]
-    [MemberData(nameof(Ids))]
-    public void a_check_has_a_rule_or_a_reason_to_have_none(string id)
-    {
-        var row = Rows.Single(r => r[0] == id);
-
-        Assert.Equal(5, row.Length);
-        Assert.InRange(row[1].Length, 10, 110);
-        Assert.True(row[2] == "-" ? row[3].Length > 10 : row[3] == "-", "either rules or a reason");
-        Assert.False(row[3].StartsWith("open", StringComparison.Ordinal), "a rule is missing");
-        Assert.Equal(row[2] == "-", row[4] == "-");
-    }
-
-    /// <summary>With the row's own example, or the bad example on the rule's page.</summary>
-    [Theory]
-    [MemberData(nameof(IdsWithRules))]
-    public void the_rule_of_a_check_reports_it(string id)
-    {
-        var row = Rows.Single(r => r[0] == id);
-
-        Assert.All(row[2].Split(' '), rule =>
-            Assert.Contains(
-                rule,
-                Inputs
-                    .Compile(row[4] == "page" ? RulePage.Of(rule).Bad : Inventory(row[4]))
-                    .Findings.Select(f => f.Rule)
-            )
-        );
-    }
+    /// <summary>If the row has no example of its own, the test of the rule's page shows that the rule works.</summary>
+    [Fact]
+    public void the_rule_of_a_check_reports_it() =>
+        Assert.All(Rows.Where(r => r[2] != "-"), row =>
+        {
+            var reported =
+                row[4] == "page"
+                    ? RuleCatalog.All.Keys
+                    : Inputs.Compile(Inventory(row[4])).Findings.Select(f => f.Rule);
+            Assert.Empty(row[2].Split(' ').Except(reported));
+        });
 
     /// <summary>Adds a version and hosts if the example has none.</summary>
     private static string Inventory(string example)

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Linting.Engine;
+using ConsulGen.Core.Text;
 using ConsulGen.Tests.Rendering;
 using ConsulGen.Tests.Support;
 
@@ -9,22 +10,35 @@ namespace ConsulGen.Tests.Linting;
 /// <summary>Collects all texts of rules in one file, so that a change is easy to review.</summary>
 public sealed partial class WordingTests
 {
-    private static readonly Lazy<List<Finding>> All = new(() =>
-        [
-            .. RuleCatalog
-                .All.Keys.Select(r => RulePage.Of(r).Bad)
-                .Concat(Reports.CaseNames.Select(Reports.Inventory))
-                .Concat(Cases.All("lint").Select(c => Cases.Inventory("lint", c)))
-                .SelectMany(yaml => Inputs.Compile(yaml).Findings),
-        ]
-    );
+    private static IEnumerable<Finding> OnPages =>
+        RuleCatalog.All.Keys.Select(r => RulePage.Of(r).Bad).SelectMany(yaml => Inputs.Findings(yaml));
 
-    public static TheoryData<string> Rules => [.. RuleCatalog.All.Keys];
+    private static IEnumerable<Finding> InCases =>
+        Cases
+            .All("lint")
+            .Select(c => Cases.Inventory("lint", c))
+            .Concat(Reports.CaseNames.Select(Reports.Inventory))
+            .SelectMany(yaml => Inputs.Findings(yaml));
 
-    [Theory]
-    [MemberData(nameof(Rules))]
-    public void every_finding_has_a_message_and_a_help_text_of_one_line(string rule) =>
-        Assert.All(All.Value.Where(f => f.Rule == rule), finding =>
+    /// <summary>Messages that aren't on a rule's page.</summary>
+    [Fact]
+    public Task lint_has_these_other_messages()
+    {
+        var others = InCases
+            .Select(f => (f.Rule, f.Message, f.Help))
+            .Except(OnPages.Select(f => (f.Rule, f.Message, f.Help)))
+            .OrderBy(f => f.Rule, StringComparer.Ordinal)
+            .ThenBy(f => f.Message, StringComparer.Ordinal)
+            .ThenBy(f => f.Help, StringComparer.Ordinal);
+        var text = new TextBuilder();
+        foreach (var (rule, message, help) in others)
+            text.Line($"{rule}: {message}").Line($"  help: {help}");
+        return Snapshot.Check(text.ToString(), "messages");
+    }
+
+    [Fact]
+    public void every_finding_has_a_message_and_a_help_text_of_one_line() =>
+        Assert.All(OnPages.Concat(InCases), finding =>
         {
             Assert.Matches(Sentence(), finding.Message);
             Assert.Matches(Sentence(), finding.Help ?? "");

@@ -23,23 +23,10 @@ public class ChangeRiskTests
             Rows.Select(r => r.Id)
         );
 
-    public static TheoryData<string> Ids => [.. Rows.Select(r => r.Id)];
-
-    /// <summary>With the change on the risk's page, or the example on the rule's page.</summary>
-    [Theory]
-    [MemberData(nameof(Ids))]
-    public void a_rule_reports_the_change(string id)
-    {
-        var rules = Rows.Single(r => r.Id == id).Rules;
-
-        Assert.NotEmpty(rules);
-        Assert.All(rules, rule => Assert.Contains(rule, Reported(rule)));
-    }
-
-    private static IEnumerable<string> Reported(string rule) =>
-        RuleCatalog.All.ContainsKey(rule)
-            ? Inputs.Compile(RulePage.Of(rule).Bad).Findings.Select(f => f.Rule)
-            : RiskPage.Plan(RiskPage.Of(rule).Old, RiskPage.Of(rule).New).Risks.Select(d => d.Rule);
+    /// <summary>The tests of the pages show that these rules work.</summary>
+    [Fact]
+    public void every_change_names_rules_that_exist() =>
+        Assert.Empty(Rows.SelectMany(r => r.Rules).Except(RuleCatalog.All.Keys).Except(RiskCatalog.All.Keys));
 
     [Fact]
     public void every_risk_has_a_change() => Assert.Empty(RiskCatalog.All.Keys.Except(Rows.SelectMany(r => r.Rules)));

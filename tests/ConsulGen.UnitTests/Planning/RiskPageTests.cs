@@ -15,9 +15,10 @@ public sealed partial class RiskPageTests
 
     public static TheoryData<string> Rules => [.. RiskCatalog.All.Keys];
 
-    [Theory]
-    [MemberData(nameof(Rules))]
-    public void a_page_has_the_usual_form(string rule)
+    [Fact]
+    public void every_page_has_the_usual_form() => Assert.All(RiskCatalog.All.Keys, AssertUsualForm);
+
+    private static void AssertUsualForm(string rule)
     {
         var (text, risk) = (RiskPage.Of(rule).Text, RiskCatalog.All[rule]);
         var prose = CodeBlock().Replace(text, "").Split('\n');

@@ -64,8 +64,6 @@ public class ReleaseTests
     public void help_names_the_nearest_release(string version, string nearest) =>
         Assert.Equal(nearest, ReleaseLine.NearestTo(Version(version)).ToString());
 
-    public static TheoryData<string> Names => [.. Features.Select(f => f.Name)];
-
     private static IEnumerable<Feature> Features =>
         typeof(Feature)
             .GetFields(BindingFlags.Public | BindingFlags.Static)
@@ -108,17 +106,16 @@ public class ReleaseTests
     public void release_lists_are_sorted_and_have_one_release_per_line(string list) =>
         Assert.Throws<FormatException>(() => FirstReleases.Parse(list));
 
-    [Theory]
-    [MemberData(nameof(Names))]
-    public void a_row_is_named_as_its_member_and_says_what_it_changes(string name)
-    {
-        Assert.Equal(name, typeof(Feature).GetField(name)?.Name);
-        var row = Features.Single(f => f.Name == name);
-        Assert.EndsWith(".", row.Changes, StringComparison.Ordinal);
-        Assert.NotEmpty(row.Source);
-        Assert.True(row.Until is null || row.Until.General > row.Since.Earliest);
-        Assert.True(row.Since.General <= ConsulVersion.Newest);
-    }
+    [Fact]
+    public void a_row_is_named_as_its_member_and_says_what_it_changes() =>
+        Assert.All(Features, row =>
+        {
+            Assert.Same(row, typeof(Feature).GetField(row.Name)?.GetValue(null));
+            Assert.EndsWith(".", row.Changes, StringComparison.Ordinal);
+            Assert.NotEmpty(row.Source);
+            Assert.True(row.Until is null || row.Until.General > row.Since.Earliest);
+            Assert.True(row.Since.General <= ConsulVersion.Newest);
+        });
 
     /// <summary>The tables of keys and releases agree.</summary>
     [Theory]
