@@ -57,7 +57,8 @@ public static class Nginx
             else if (c is ';' or '{' or '}' || (starts && c == '#'))
             {
                 throw new FormatException(
-                    $"Remove `{c}` from the value. To keep it, quote the value twice: `'\"VALUE\"'`."
+                    $"Remove `{c}` from the value. To keep this character, use double quotes inside single quotes, "
+                        + $"such as `'\"a{c}b\"'`."
                 );
             }
 

@@ -54,7 +54,7 @@ internal static class Assumptions
             known.Count > 0
                 ? $"The inventory assumes Consul {release} for {names}, because "
                     + (installed.Count > 0 ? "a file installs it." : "other hosts run it.")
-                : $"Import didn't find the Consul version of {names}.",
+                : $"The imported files don't show the Consul version of {names}.",
             "Run `consul version` on a host, and set `consul.version`."
         );
         var version = MapValue.Derived(("version", ScalarValue.From(release.ToString())));

@@ -209,7 +209,7 @@ internal static class RangedValue
                         scalar.Span,
                         $"`{scalar.Text}` has {Quantity.Format(range.Count, "value")}, but `{keyText}` has "
                             + $"{Quantity.Format(key.Count, "host")}.",
-                        "Use ranges of the same length. Each host gets one value."
+                        "Give both ranges the same length, so that each host gets one value."
                     );
                 return false;
             case ListValue list:

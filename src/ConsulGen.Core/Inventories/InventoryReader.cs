@@ -291,7 +291,8 @@ public sealed class InventoryReader
                         key.Span,
                         $"The secret `{TruncatedText.Truncate(key.Text)}` has "
                             + $"{(sources.Count == 0 ? "no source" : "several sources")}, but needs exactly one.",
-                        "Set either `env: VARIABLE` or `file: /path/on/the/host`."
+                        "Set only one of these keys: `env: MY_SECRET` to read the value from an environment variable, "
+                            + "or `file: /path/on/the/host`."
                     );
                 // Still register a literal value, so that no report shows it.
                 secrets[key.Text] = definition["value"] is YamlScalar literal

@@ -56,10 +56,9 @@ public sealed class ListAdditions
                 _findings.Add(
                     "wrong-type",
                     entry.Value.Span.Length > 0 ? entry.Value.Span : entry.Key.Span,
-                    $"`{TruncatedText.Truncate(entry.Key.Text)}` adds items to an inherited list, so it must be a "
-                        + "list.",
-                    "Write a list. To replace the inherited value, use "
-                        + $"`{TruncatedText.Truncate(entry.Key.Text[..^1])}`."
+                    $"`{TruncatedText.Truncate(entry.Key.Text)}` must be a list, because a key that ends in `+` adds "
+                        + "items to an inherited list.",
+                    "To add items, write them as a list. To replace the value, remove the `+` from the key."
                 );
                 continue;
             }

@@ -21,8 +21,8 @@ public static class TodoComments
                 findings.Add(
                     Rule,
                     comment,
-                    $"This comment marks unfinished work. {comment.Text.Split(Mark, 2)[1].Trim()}".TrimEnd(),
-                    "Correct the inventory, then delete this comment."
+                    $"This todo comment blocks the build. {comment.Text.Split(Mark, 2)[1].Trim()}".TrimEnd(),
+                    "Do what the comment says, then delete it."
                 );
     }
 }

@@ -90,7 +90,8 @@ internal sealed class Traits
             _findings.Add(
                 "unused-trait",
                 trait.Key.Span,
-                $"No host uses the trait `{TruncatedText.Truncate(trait.Key.Text)}`, so its settings have no effect.",
+                $"No host uses the trait `{TruncatedText.Truncate(trait.Key.Text)}` (a named set of settings), so it "
+                    + $"has no effect.",
                 $"Add `traits: [{TruncatedText.Truncate(trait.Key.Text)}]` to a host or group, or remove the trait."
             );
     }
@@ -128,8 +129,9 @@ internal sealed class Traits
                 _findings.Add(
                     "trait-cycle",
                     name.Span,
-                    $"These traits include each other: {string.Join(" -> ", circle)}.",
-                    $"Remove `{TruncatedText.Truncate(name.Text)}` from this list."
+                    $"These traits (named sets of settings) include each other in a loop: "
+                        + $"{string.Join(" -> ", circle)}.",
+                    $"Remove `{TruncatedText.Truncate(name.Text)}` from this `traits` list."
                 );
                 continue;
             }
@@ -154,9 +156,10 @@ internal sealed class Traits
         _findings.Add(
             "undefined-trait",
             name.Span,
-            $"The trait `{TruncatedText.Truncate(name.Text)}` is not defined.",
+            $"The trait `{TruncatedText.Truncate(name.Text)}` (a named set of settings) is not defined in `traits` at "
+                + $"the top of the inventory.",
             close is not null ? $"Did you mean `{close}`?"
-                : _traits.Count == 0 ? "Define it below `traits` at the top of the inventory."
+                : _traits.Count == 0 ? "Add it there, with the settings that its hosts should get."
                 : "Use one of these traits: "
                     + $"{string.Join(", ", _traits.Keys.Take(MaxNames))}{(_traits.Count > MaxNames ? ", …" : ".")}",
             close is not null && string.Equals(close, name.Text, StringComparison.OrdinalIgnoreCase)

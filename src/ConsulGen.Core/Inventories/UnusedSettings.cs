@@ -37,7 +37,7 @@ internal static class UnusedSettings
             findings.Add(
                 "unused-setting",
                 span,
-                $"`{name}` has no effect. Among the hosts that inherit it, {DescribeMissing(users)}.",
+                $"`{name}` has no effect, because none of the hosts that it applies to {DescribeMissing(users)}.",
                 users == HostKinds.WithFirewall
                     ? "Set `firewall.tool` to nftables, firewalld or ufw."
                     : "Move it to the hosts that need it, or remove it."
@@ -57,12 +57,12 @@ internal static class UnusedSettings
     private static string DescribeMissing(HostKinds users) =>
         users switch
         {
-            HostKinds.Nginx => "no host runs nginx",
-            HostKinds.LoadBalancers => "no host is a load balancer",
-            HostKinds.SystemdAgents => "no agent runs under systemd",
-            HostKinds.SupervisorAgents => "no agent runs under supervisor",
-            HostKinds.WithFirewall => "no host sets `firewall.tool`",
-            _ => "no host runs an agent",
+            HostKinds.Nginx => "runs nginx",
+            HostKinds.LoadBalancers => "is a load balancer",
+            HostKinds.SystemdAgents => "runs an agent under systemd",
+            HostKinds.SupervisorAgents => "runs an agent under supervisor",
+            HostKinds.WithFirewall => "sets `firewall.tool`",
+            _ => "runs an agent",
         };
 
     private static HostKinds KindOf(HostEntry host) =>

@@ -123,13 +123,13 @@ public sealed class ValueReader(FindingBag findings)
         var what =
             text[at] == '\n'
                 ? "This value has several lines, but must fit in one line of a configuration file."
-                : $"This value contains the character {ForbiddenCharacters.Name(text[at])}, which can break "
+                : $"This value contains the invisible character {ForbiddenCharacters.Name(text[at])}, which can break "
                     + "configuration files.";
         findings.Add(
             "forbidden-character",
             span,
             what,
-            text[at] == '\n' ? "Write it in one line." : "Remove the character."
+            text[at] == '\n' ? "Write it in one line." : "Delete the value, and type it again without this character."
         );
     }
 }

@@ -153,7 +153,9 @@ internal sealed class ExpandedTypes(FindingBag findings)
             place,
             $"{(inner is null ? "" : $"`{inner}` in ")}`{TruncatedText.Truncate(place.Text)}` is {Describe(value)}, "
                 + $"but Consul needs {Article(type)}{(inner is null ? " for this key" : "")}.",
-            $"Set {(inner is null ? "this variable" : $"`{inner}`")} to {Article(type)}."
+            inner is null
+                ? $"Write {Article(type)} here, or use a `${{…}}` placeholder with a value of this type."
+                : $"Set `{inner}` to {Article(type)}."
         );
         return value;
     }

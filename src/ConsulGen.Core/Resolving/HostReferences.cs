@@ -38,7 +38,7 @@ internal sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, 
             return (
                 null,
                 "is not a known placeholder.",
-                "For the address of another host, use `${hosts.NAME.address}`."
+                "For the address of another host, write its name and `.address`, such as `${hosts.web1.address}`."
             );
         return Host(name[Prefix.Length..^Suffix.Length], datacenter);
     }
@@ -55,7 +55,7 @@ internal sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, 
                     : $"has no value, because there is no datacenter {TruncatedText.Truncate(datacenter)}.",
                 Suggestion.For(datacenter, inventory.Datacenters.Select(d => d.Name)) is { } close
                     ? $"Did you mean `${{servers.{close}}}`?"
-                    : "Use one of "
+                    : "Name a datacenter of this inventory: "
                         + string.Join(
                             ", ",
                             inventory.Datacenters.Take(MaxNames).Select(d => $"`${{servers.{d.Name}}}`")

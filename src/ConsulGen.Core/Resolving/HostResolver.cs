@@ -400,9 +400,9 @@ internal sealed class HostResolver
             Findings.Add(
                 "port-set-and-offset",
                 name.Span,
-                $"This host has both a `port_set` and a `port_offset` (at {offset.Span.Describe(name.Span)}), but only "
-                    + $"one is allowed.",
-                "Use only one of them. If the host inherits one, set that key to `null` on the host."
+                $"This host's ports are ambiguous. `port_set` selects a list of ports, but `port_offset` (at "
+                    + $"{offset.Span.Describe(name.Span)}) shifts the default ports.",
+                "Remove one of the two keys. If the host inherits `port_offset`, set `port_offset: null` on the host."
             );
             return MapValue.Empty;
         }
@@ -414,10 +414,11 @@ internal sealed class HostResolver
         Findings.Add(
             "undefined-port-set",
             name.Span,
-            $"The port set `{TruncatedText.Truncate(text)}` is not defined.",
+            $"The port set `{TruncatedText.Truncate(text)}` is not defined in `port_sets` at the top of the inventory.",
             close is not null ? $"Did you mean `{close}`?"
-                : _inventory.PortSets.IsEmpty ? "Define it below `port_sets` at the top of the inventory."
-                : $"Use one of these port sets: {string.Join(", ", _inventory.PortSets.Entries.Select(e => e.Key))}."
+                : _inventory.PortSets.IsEmpty ? "Add it to `port_sets`, with the ports that the host should use."
+                : $"Set `port_set` to one of these names: "
+                    + $"{string.Join(", ", _inventory.PortSets.Entries.Select(e => e.Key))}."
         );
         return MapValue.Empty;
     }

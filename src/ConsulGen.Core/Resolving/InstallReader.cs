@@ -155,7 +155,9 @@ internal sealed class PathChecks(FindingBag findings)
                 findings.Add(
                     "invalid-path",
                     path.Span,
-                    $"`{TruncatedText.Truncate(path.Text)}` is not a valid value for `{key}`.",
+                    path.Text.Length == 0
+                        ? $"`{key}` is empty, but must be a path."
+                        : $"`{TruncatedText.Truncate(path.Text)}` is not a valid value for `{key}`.",
                     path.Text is [_, ':', '\\' or '/', ..]
                         ? "ConsulGen writes files only for Linux. For a Windows host, set `managed: false`."
                         : NamePatterns.PathHelp

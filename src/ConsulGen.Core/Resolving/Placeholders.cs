@@ -320,7 +320,8 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
             Report(
                 span,
                 $"`${{{name}}}` has a value only in the settings of a host, and this setting belongs to no host.",
-                "Write the value without a placeholder, or use `${servers.DATACENTER}`."
+                "Write the value itself. For the addresses of the servers, you can name their datacenter, such as "
+                    + "`${servers.dc1}`."
             );
             return;
         }

@@ -131,7 +131,7 @@ public static class SchemaValidator
                 findings.Add(
                     "unknown-key",
                     node.Span,
-                    $"The key `{Abbreviate(key)}` doesn't follow the naming rules of its section.",
+                    $"`{Abbreviate(key)}` is not a valid key name in this section.",
                     $"Use {expected}."
                 );
                 return;
@@ -181,7 +181,18 @@ public static class SchemaValidator
             if (InventorySchema.Expected(schema, "x-words") is { } words)
                 findings.Add("wrong-type", node.Span, MustBe(node, words), $"Use {words}, or `{{ secret: NAME }}`.");
             else if (reader.KeyOf(node) is { } owner)
-                findings.Add("missing-key", owner.Span, $"`{Abbreviate(owner.Text)}` has no `{key}`.", $"Add `{key}`.");
+                findings.Add(
+                    "missing-key",
+                    owner.Span,
+                    $"`{Abbreviate(owner.Text)}` has no `{key}`.",
+                    key switch
+                    {
+                        "address" => "Add the host's IP address or DNS name, such as `address: 10.0.0.1`.",
+                        "registered_by" => "Set `registered_by` to the name of the agent that registers and checks the "
+                            + "services of this host.",
+                        _ => $"Add `{key}`.",
+                    }
+                );
             else
                 findings.Add(
                     "missing-key",

@@ -329,11 +329,13 @@ public sealed class YamlReader
         var words = message.Trim().TrimEnd('.').ReplaceLineEndings(" ");
         if (words.Length > 0)
             words = char.ToUpperInvariant(words[0]) + words[1..];
+        if (words is "While scanning a quoted scalar, found unexpected end of stream")
+            words = "A quoted value has no closing quote";
         var at = Math.Max(1, (int)place.Line);
         _findings.Add(
             "yaml-syntax",
             new SourceSpan(_source, at, Math.Clamp((int)place.Column, 1, _source.Line(at).Length + 1), 1),
-            $"YAML can't read this file. {words}.",
+            $"This file is not valid YAML. {words}.",
             "Check the indentation, quotes and brackets in this line and the line above."
         );
     }

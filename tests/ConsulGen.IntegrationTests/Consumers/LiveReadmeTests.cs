@@ -23,7 +23,7 @@ public sealed class LiveReadmeTests
             inventory,
             $"""
             cd ~
-            {Block(readme, "Secrets")}
+            {SecretsBlock(readme, name)}
             cd ~/bundles/{name}
             {Block(readme, "Deploy with Ansible")}
             {Block(readme, "Deploy with Ansible")}
@@ -65,7 +65,7 @@ public sealed class LiveReadmeTests
             inventory,
             $"""
             cd ~
-            {Block(readme, "Secrets")}
+            {SecretsBlock(readme, "hand")}
             cd ~/bundles/hand
             for host in 10.0.0.1 10.0.0.2 10.0.0.3 10.0.1.1; do
                 scp -q ~/consul/{version}/consul root@$host:/usr/local/bin/consul-{version}
@@ -100,6 +100,10 @@ public sealed class LiveReadmeTests
         int Sum(string pattern) =>
             Regex.Matches(section, pattern).Sum(m => int.Parse(m.Groups[1].Value, CultureInfo.InvariantCulture));
     }
+
+    /// <summary>The README assumes the default file name, but the lab names the inventory after its bundle.</summary>
+    private static string SecretsBlock(string readme, string name) =>
+        Block(readme, "Secrets").Replace("inventory.yml", name + ".yml", StringComparison.Ordinal);
 
     private static string Block(string readme, string title) => string.Join('\n', Blocks(readme, title));
 

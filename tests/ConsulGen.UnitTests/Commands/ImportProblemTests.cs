@@ -432,7 +432,7 @@ public class ImportProblemTests
     }
 
     [Theory]
-    [InlineData("consul.d/a.hcl", "ui = true", "didn't find the role of client")]
+    [InlineData("consul.d/a.hcl", "ui = true", "don't show the role of client")]
     [InlineData("consul.d/b.hcl", "server = true\nbootstrap_expect = COUNT", "lacks that server")]
     public void a_client_that_may_be_a_server_stops_the_build(string path, string text, string todo) =>
         Has(todo, Import((path, text), ("consul.d/c.hcl", "log_level = \"info\"")).Todos);

@@ -66,7 +66,7 @@ public sealed class ProfileTests : IDisposable
         Says("2:23: error api-unencrypted", "Set `tls: { https: true }`");
         Says("3:24: warning unused-secret", "Use the secret, or remove it");
         Says("4:16: error acl-off", "Set `acl: { default_policy: deny }`");
-        Says("4:16: error gossip-unencrypted", "Set `gossip: { key: { secret: gossip_key } }`");
+        Says("4:16: error gossip-unencrypted", "Set `gossip: {}`");
         Says("4:16: error rpc-unencrypted", "Set `tls: { verify: full }`");
 
         const string Secured =

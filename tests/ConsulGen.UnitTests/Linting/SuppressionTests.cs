@@ -31,8 +31,8 @@ public class SuppressionTests
     public void two_rules_are_ignored_above_one_line() =>
         Assert.Equal(
             [
-                "4:7: warning unused-suppression: You don't need to ignore the rule `even-server-count`, "
-                    + "because it finds nothing to report.",
+                "4:7: warning unused-suppression: You ignore the rule `even-server-count` here, "
+                    + "but it has nothing to report. This could hide a future mistake.",
             ],
             Compile(
                     "    # consulgen:ignore even-server-count a laptop\n    # consulgen:ignore single-server a "
@@ -99,8 +99,8 @@ public class SuppressionTests
             .Findings;
         Assert.Equal(
             [
-                "1:19: warning unused-suppression: You don't need to ignore the rule `port-collision`, because it "
-                    + "finds nothing to report.",
+                "1:19: warning unused-suppression: You ignore the rule `port-collision` here, but it "
+                    + "has nothing to report. This could hide a future mistake.",
             ],
             findings.Select(Inputs.Show)
         );

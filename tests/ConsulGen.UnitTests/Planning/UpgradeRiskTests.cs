@@ -29,7 +29,7 @@ public sealed class UpgradeRiskTests
             risk.Message,
             StringComparison.Ordinal
         );
-        var hops = risk.Help.Split(" For ");
+        var hops = risk.Help.Split(" For the upgrade to ");
         Assert.Equal(
             [
                 "Use one change per release on this path, servers before clients.",
@@ -49,7 +49,7 @@ public sealed class UpgradeRiskTests
     [Fact]
     public void a_removed_key_has_to_go_on_the_way() =>
         Assert.Contains(
-            " For the newest 1.13: Remove `telemetry.disable_compat_1.9`.",
+            " For the upgrade to the newest 1.13: Remove `telemetry.disable_compat_1.9`.",
             Only(
                 "upgrade-skips-stops",
                 Inventory("1.11.11", agent: "telemetry: { disable_compat_1.9: true }"),

@@ -82,7 +82,7 @@ internal static partial class GoTemplate
                 var isFirst = at == start || (at == start + 2 && text[start] == '-');
                 at = IndexAfter(text, at + 2, "*/");
                 if (!isFirst || at < 0 || !(Starts(text, at, "}}") || Starts(text, at, " -}}")))
-                    return ("contains a comment that Go can't parse", "Write it as `{{/* … */}}`, or remove it.");
+                    return ("contains a malformed comment", "Write it as `{{/* … */}}`, or remove it.");
             }
             else if (letter is '"' or '\'' or '`')
             {
@@ -114,7 +114,8 @@ internal static partial class GoTemplate
                         $"uses the unknown function `{TruncatedText.Truncate(word)}`",
                         Suggestion.For(word, Functions) is { } close
                             ? $"Did you mean `{close}`?"
-                            : "Put arguments in double quotes, such as `GetInterfaceIP \"^eth0$\"`."
+                            : $"If `{TruncatedText.Truncate(word)}` is an argument, such as an interface name, put it "
+                                + "in double quotes. Otherwise, use a function such as `GetPrivateIP`."
                     );
             }
             else

@@ -104,11 +104,11 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                 $"""
                 ## Secrets
 
-                This bundle contains no secrets. Create them once from your inventory, here `{whole.Name}.yml`. Keep the
+                This bundle contains no secrets. Create them once from your inventory, here `inventory.yml`. Keep the
                 directory out of Git:
 
                 ```sh
-                consulgen secrets {whole.Name}.yml -o {SecretsDirectory} --new-cluster
+                consulgen secrets inventory.yml -o {SecretsDirectory} --new-cluster
                 ```
 
                 """
@@ -195,7 +195,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                 ```
 
                 Servers restart one at a time. The playbook stops at the first host that fails; run it again after you
-                fix the cause. Before you remove or rename servers, run `consulgen plan OLD NEW`.
+                fix the cause. Before you remove or rename servers, run `consulgen plan old.yml new.yml`.
 
                 """
             );

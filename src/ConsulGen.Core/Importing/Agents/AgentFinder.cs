@@ -388,7 +388,7 @@ internal sealed class AgentFinder
                 _findings.Add(
                     ImportRules.Todo,
                     launch.Span,
-                    "Import didn't find the files that this agent reads. Its role and settings may be wrong.",
+                    "The files that this agent reads are missing from the import. Its role and settings may be wrong.",
                     launch.Command.Paths.IsEmpty
                         ? null
                         : $"Import {string.Join(", ", launch.Command.Paths.Select(p => TruncatedText.Truncate(p)))} of "

@@ -152,7 +152,7 @@ internal sealed class HostReader(FindingBag findings)
         _hostNotes.Add((ImportRules.Assumed, message, help, host));
 
     private void ReportUnknown(string host, string what, string help) =>
-        _hostNotes.Add((ImportRules.Todo, $"Import didn't find the {what} of", help, host));
+        _hostNotes.Add((ImportRules.Todo, $"The imported files don't show the {what} of", help, host));
 
     /// <returns>Null if the same agent is in two places, such as a file and the template that it came from.</returns>
     private ImportedHost? Read(FoundAgent agent, MapValue config, List<ImportedHost> known)

@@ -60,8 +60,8 @@ public sealed class LintSettings(Profile profile)
         findings.Add(
             "unknown-rule",
             span,
-            $"There is no rule {name}.",
-            close is null ? "To list all rules, run `consulgen rules`." : $"Did you mean {close}?"
+            $"There is no lint rule with the name `{name}`.",
+            close is null ? "To list all rules, run `consulgen rules`." : $"Did you mean `{close}`?"
         );
         return null;
     }
@@ -132,7 +132,8 @@ public sealed class Suppressions
                 words.Length == 0
                     ? "This comment needs the name of a rule, and a reason to ignore it."
                     : $"This comment ignores the rule {words[0]}, but gives no reason.",
-                "Write the reason after the name of the rule: `# consulgen:ignore RULE REASON`."
+                "Write the reason after the name of the rule: `# consulgen:ignore "
+                    + $"{words.FirstOrDefault() ?? "single-server"} your reason`."
             );
             return;
         }

@@ -74,8 +74,9 @@ public static class Linter
                         UnusedSuppression,
                         Severity.Warning,
                         span,
-                        $"You don't need to ignore the rule `{rule}`, because it finds nothing to report.",
-                        "Stop ignoring the rule, so that it can report new mistakes."
+                        $"You ignore the rule `{rule}` here, but it has nothing to report. This could hide a future "
+                            + $"mistake.",
+                        "Remove this entry from `lint.ignore`, or this `# consulgen:ignore` comment."
                     )
                 );
         var all = shown

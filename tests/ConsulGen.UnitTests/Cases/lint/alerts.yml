@@ -2,7 +2,7 @@
 prometheus: { scrape_agents: true, alerts: true }
 agent: { client_addr: 0.0.0.0 }
 datacenters:
-  dc1: { servers: { agent: { telemetry: { metrics_prefix: ours } }, hosts: { "a[1:3]": { address: "10.0.0.[1:3]" } } } }
+  dc1: { servers: { agent: { telemetry: { metrics_prefix: acme } }, hosts: { "a[1:3]": { address: "10.0.0.[1:3]" } } } }
   dc2: { servers: { agent: { telemetry: { prefix_filter: ["-consul.raft", "+consul.raft.commitTime"] } }, hosts: { "b[1:3]": { address: "10.1.0.[1:3]" } } } }
   dc3:
     servers: { agent: { telemetry: { filter_default: false, prefix_filter: ["+consul.raft", "+consul.autopilot", "-consul.raft.apply"] } }, hosts: { "c[1:3]": { address: "10.2.0.[1:3]" } } }

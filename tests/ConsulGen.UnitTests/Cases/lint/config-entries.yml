@@ -66,54 +66,54 @@ datacenters:
             - { kind: service-resolver, name: web, load_balancer: { policy: random, ring_hash_config: { minimum_ring_size: 3 } } }
             - { kind: service-resolver, name: web, load_balancer: { policy: fastest } }
             - { kind: service-resolver, name: web, load_balancer: { policy: random, hash_policies: [{ source_ip: true }] } }
-            - { kind: service-intentions, name: web, sources: [{ name: a, action: allow }] }
-            - { kind: service-intentions, name: web, sources: [{ name: a }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api, action: allow }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api }] }
             - { kind: service-intentions, name: web, sources: [] }
             - { kind: service-intentions, name: web }
-            - { kind: service-intentions, name: web, sources: [{ name: a, action: allow }, { name: a, action: deny }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api, action: allow }, { name: api, action: deny }] }
             - { kind: service-intentions, name: web, sources: [{ name: "*", action: allow }] }
             - { kind: service-intentions, name: "*", sources: [{ name: "*", action: deny }] }
-            - { kind: service-intentions, name: "web*", sources: [{ name: a, action: deny }] }
+            - { kind: service-intentions, name: "web*", sources: [{ name: api, action: deny }] }
             - { kind: service-intentions, name: web, sources: [{ name: "a*", action: deny }] }
-            - { kind: service-intentions, name: web, sources: [{ name: a, action: deny, permissions: [{ action: allow, http: { path_exact: "/a" } }] }] }
-            - { kind: service-intentions, name: web, sources: [{ name: a, permissions: [{ action: allow, http: { path_exact: "/a" } }] }] }
-            - { kind: service-intentions, name: "*", sources: [{ name: a, permissions: [{ action: allow, http: { path_exact: "/a" } }] }] }
-            - { kind: service-intentions, name: web, sources: [{ name: a, permissions: [{ action: allow, http: {} }] }] }
-            - { kind: service-intentions, name: web, sources: [{ name: a, permissions: [{ action: allow }] }] }
-            - { kind: service-intentions, name: web, sources: [{ name: a, permissions: [{ http: { path_exact: "/a" } }] }] }
-            - { kind: service-intentions, name: web, sources: [{ name: a, permissions: [{ action: allow, http: { methods: [get] } }] }] }
-            - { kind: service-intentions, name: web, sources: [{ name: a, action: allow, type: consul }] }
-            - { kind: service-intentions, name: web, sources: [{ name: a, action: allow, type: x }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api, action: deny, permissions: [{ action: allow, http: { path_exact: "/a" } }] }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api, permissions: [{ action: allow, http: { path_exact: "/a" } }] }] }
+            - { kind: service-intentions, name: "*", sources: [{ name: api, permissions: [{ action: allow, http: { path_exact: "/a" } }] }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api, permissions: [{ action: allow, http: {} }] }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api, permissions: [{ action: allow }] }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api, permissions: [{ http: { path_exact: "/a" } }] }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api, permissions: [{ action: allow, http: { methods: [get] } }] }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api, action: allow, type: consul }] }
+            - { kind: service-intentions, name: web, sources: [{ name: api, action: allow, type: user }] }
             - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ name: "*" }] }] }
             - { kind: ingress-gateway, name: web, listeners: [{ port: 80, services: [{ name: "*" }] }] }
-            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, services: [{ name: a }, { name: b }] }] }
-            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: HTTP, services: [{ name: a }, { name: b }] }] }
-            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ name: a }, { name: a }] }] }
-            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: udp, services: [{ name: a }] }] }
+            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, services: [{ name: api }, { name: b }] }] }
+            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: HTTP, services: [{ name: api }, { name: b }] }] }
+            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ name: api }, { name: api }] }] }
+            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: udp, services: [{ name: api }] }] }
             - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http }] }
-            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ name: a, hosts: [x, x] }] }] }
-            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ name: a, hosts: [x.y] }] }] }
-            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: tcp, services: [{ name: a, hosts: [x.y] }] }] }
-            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, services: [{ name: a }] }, { port: 80, services: [{ name: b }] }] }
+            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ name: api, hosts: [shop.example.com, shop.example.com] }] }] }
+            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ name: api, hosts: [x.y] }] }] }
+            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: tcp, services: [{ name: api, hosts: [x.y] }] }] }
+            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, services: [{ name: api }] }, { port: 80, services: [{ name: b }] }] }
             - { kind: ingress-gateway, name: web, tls: { enabled: true, tls_min_version: TLSv1_2 } }
-            - { kind: terminating-gateway, name: web, services: [{ name: a, ca_file: "/a" }] }
-            - { kind: terminating-gateway, name: web, services: [{ name: a, cert_file: "/a" }] }
-            - { kind: terminating-gateway, name: web, services: [{ name: a }, { name: a }] }
+            - { kind: terminating-gateway, name: web, services: [{ name: api, ca_file: "/a" }] }
+            - { kind: terminating-gateway, name: web, services: [{ name: api, cert_file: "/a" }] }
+            - { kind: terminating-gateway, name: web, services: [{ name: api }, { name: api }] }
             - { kind: terminating-gateway, name: web, services: [{}] }
-            - { kind: terminating-gateway, name: web, services: [{ name: a, caFile: "/a" }] }
-            - { kind: terminating-gateway, name: web, services: [{ name: a, CAFile: "/a", meta: {} }] }
+            - { kind: terminating-gateway, name: web, services: [{ name: api, caFile: "/a" }] }
+            - { kind: terminating-gateway, name: web, services: [{ name: api, CAFile: "/a", meta: {} }] }
             - { kind: mesh, transparent_proxy: { mesh_destinations_only: true } }
             - { kind: mesh, transparentproxy: { mesh_destinations_only: true } }
             - { kind: mesh, tls: { incoming: { tls_min_version: TLSv1_2 } } }
             - { kind: mesh, name: mesh }
-            - { kind: exported-services, name: default, services: [{ name: a, consumers: [{ partition: x }] }] }
+            - { kind: exported-services, name: default, services: [{ name: api, consumers: [{ partition: x }] }] }
             - { kind: service-router, name: web, routes: [{ destination: { namespace: x, service: b } }] }
             - { kind: service-defaults, name: web, protocol: [http] }
             - { kind: service-resolver, name: web, subsets: x }
             - { kind: service-resolver, name: web, load_balancer: { policy: "" } }
             - { kind: terminating-gateway, name: web, services: [{ ca_file: "/a" }] }
             - { kind: terminating-gateway, name: web, services: [{ name: b }, { ca_file: "/a" }] }
-            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ name: a, hosts: [b] }, { name: a, hosts: [c] }] }] }
+            - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ name: api, hosts: [b] }, { name: api, hosts: [c] }] }] }
             - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ hosts: [b] }] }] }
             - { kind: ingress-gateway, name: web, listeners: [{ port: 80, protocol: http, services: [{ name: "*", hosts: [b] }] }] }
             - { kind: proxy-defaults, name: global, config: x }
@@ -130,7 +130,7 @@ datacenters:
             - { kind: mesh, tls: { incoming: { tls_min_version: TLSv1_9 } } }
             - { kind: mesh, tls: { outgoing: { tls_max_version: tls12 } } }
             - { kind: ingress-gateway, name: web, tls: { enabled: true, tls_min_version: TLSv1_9 } }
-            - { kind: exported-services, name: web, services: [{ name: a, consumers: [{ peer: x }] }] }
-            - { kind: exported-services, services: [{ name: a, consumers: [{ peer: x }] }] }
+            - { kind: exported-services, name: web, services: [{ name: api, consumers: [{ peer: x }] }] }
+            - { kind: exported-services, services: [{ name: api, consumers: [{ peer: x }] }] }
       hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } }
 lint: { ignore: { config-entry-conflict: "each is judged alone" } }

@@ -8,7 +8,7 @@ datacenters:
           bootstrap:
             - { kind: api-gateway, name: a, listeners: [{ name: http, port: 8443, protocol: HTTP }] }
             - { kind: api-gateway, name: b }
-            - { kind: api-gateway, name: c, listeners: [{ port: 8443, protocol: tcp }, { name: x, port: 81, protocol: grpc }, { name: x, port: 82, protocol: tcp }] }
+            - { kind: api-gateway, name: c, listeners: [{ port: 8443, protocol: tcp }, { name: public, port: 81, protocol: grpc }, { name: public, port: 82, protocol: tcp }] }
             - { kind: jwt-provider, name: a, json_web_key_set: { remote: { uri: "https://idp/keys" } }, locations: [{ header: { name: x } }] }
             - { kind: jwt-provider, name: b }
             - { kind: jwt-provider, name: c, json_web_key_set: { remote: {} }, locations: [{ header: { name: x }, cookie: { name: y } }] }

@@ -14,4 +14,4 @@ datacenters:
     load_balancers:
       software: haproxy
       listeners: { servers: [http] }
-      hosts: { lb: { address: 10.0.0.2, port_offset: 10 } }
+      hosts: { lb1: { address: 10.0.0.2, port_offset: 10 } }

@@ -24,7 +24,7 @@ datacenters:
       agent: { start_join_wan: [10.0.9.9] }
       hosts: { s3: { address: 10.0.3.1 } }
   # gRPC verifies clients because of tls.defaults.
-  grpc1:
+  lab1:
     servers:
       consul: { version: 1.12.9 }
       agent: { tls: { defaults: { ca_file: /c/ca, cert_file: /c/s, key_file: /c/k } } }
@@ -35,7 +35,7 @@ datacenters:
       services: { web: { port: 80, connect: { sidecar_service: {} } } }
       hosts: { c4: { address: 10.0.4.2 } }
   # Because of tls.grpc.
-  grpc2:
+  lab2:
     servers:
       consul: { version: 1.18.2 }
       agent: { tls: { defaults: { ca_file: /c/ca, cert_file: /c/s, key_file: /c/k } } }
@@ -43,10 +43,10 @@ datacenters:
     clients:
       consul: { version: 1.18.2 }
       agent: { ports: { https: 8501, grpc_tls: 8503 }, tls: { defaults: { verify_outgoing: true, ca_file: /c/ca, cert_file: /c/s, key_file: /c/k }, grpc: { verify_incoming: true } } }
-      services: { gate: { kind: mesh-gateway, port: 8443 } }
+      services: { mesh-gateway: { kind: mesh-gateway, port: 8443 } }
       hosts: { c5: { address: 10.0.5.2 } }
   # Because of the old key.
-  grpc3:
+  lab3:
     servers:
       consul: { version: 1.12.9 }
       agent: { verify_outgoing: true, ca_file: /c/ca, cert_file: /c/s, key_file: /c/k }

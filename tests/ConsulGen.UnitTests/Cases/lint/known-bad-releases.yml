@@ -21,7 +21,7 @@ datacenters:
         "e[2:3]": { address: "10.4.0.[2:3]", consul: { version: 1.16.2 }, agent: { connect: { ca_config: { intermediate_pki_namespace: team, root_pki_namespace: team } } } }
     clients:
       hosts:
-        e4: { address: 10.4.0.4, consul: { version: 1.17.2 }, services: { out: { kind: terminating-gateway, port: 8443 } } }
+        e4: { address: 10.4.0.4, consul: { version: 1.17.2 }, services: { egress: { kind: terminating-gateway, port: 8443 } } }
         e5: { address: 10.4.0.5, consul: { version: 1.17.2 }, services: { web: { port: 80 } } }
   dc6:
     servers: { agent: { connect: { enabled: false } }, consul: { version: 1.15.1 }, hosts: { "f[1:3]": { address: "10.5.0.[1:3]" } } }

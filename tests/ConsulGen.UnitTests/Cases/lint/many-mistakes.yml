@@ -9,7 +9,7 @@ agent:
   ports: { http: "8500" }
   retry_interval: 30
   retry_join: 10.0.0.1
-  node_meta: { a: 1 }
+  node_meta: { floor: 1 }
 datacenters:
   DC1: {}
   dc1:
@@ -26,5 +26,5 @@ datacenters:
         "../../etc": { address: 1.1.1.1 }
     load_balancers:
       listeners: { clients: [http, dsn, https] }
-      hosts: { lb: { address: 10.0.0.1, port_offset: 60000 } }
+      hosts: { lb1: { address: 10.0.0.1, port_offset: 60000 } }
 lint: { ignore: { even-servers-count: x } }

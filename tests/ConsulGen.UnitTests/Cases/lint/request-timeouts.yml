@@ -5,7 +5,7 @@ config_entries:
   - kind: service-router
     name: web
     routes:
-      - { match: { http: { path_prefix: /a } }, destination: { service: caller-only, request_timeout: 1m } }
+      - { match: { http: { path_prefix: /a } }, destination: { service: search, request_timeout: 1m } }
       - { match: { http: { path_prefix: /b } }, destination: { service: both, request_timeout: 1m } }
       - { match: { http: { path_prefix: /c } }, destination: { request_timeout: 15s } }
 datacenters:
@@ -14,8 +14,8 @@ datacenters:
     clients:
       agent: { ports: { grpc: 8502 } }
       services:
-        caller-only: { port: 81, connect: { sidecar_service: {} } }
-        sidecar-only: { port: 82, connect: { sidecar_service: { proxy: { config: { local_request_timeout_ms: 0 } } } } }
+        search: { port: 81, connect: { sidecar_service: {} } }
+        exports: { port: 82, connect: { sidecar_service: { proxy: { config: { local_request_timeout_ms: 0 } } } } }
         both: { port: 83, connect: { sidecar_service: { proxy: { config: { local_request_timeout_ms: 60000 } } } } }
         not-called: { port: 84, connect: { sidecar_service: { proxy: { config: { local_request_timeout_ms: 0 } } } } }
         tcp: { port: 85, connect: { sidecar_service: { proxy: { config: { local_request_timeout_ms: 0 } } } } }
@@ -25,7 +25,7 @@ datacenters:
             sidecar_service:
               proxy:
                 upstreams:
-                  - { destination_name: sidecar-only, local_bind_port: 9001 }
+                  - { destination_name: exports, local_bind_port: 9001 }
                   - { destination_name: both, local_bind_port: 9002 }
                   - { destination_name: tcp, local_bind_port: 9003 }
       hosts: { c1: { address: 10.0.1.1 } }

@@ -46,7 +46,7 @@ datacenters:
             check: { tcp: "127.0.0.1:1", interval: 10s, output_max_size: -1 }
             service: { port: 5 }
           services:
-            web: { namespace: a, meta: { "${zone}": b } }
+            web: { namespace: team-a, meta: { "${zone}": b } }
         web4:
           address: 10.0.1.4
           consul: { version: 1.16.3 }
@@ -63,4 +63,4 @@ datacenters:
           consul: { version: 1.10.11+ent }
           agent: { segment: alpha, license_path: /etc/consul.hclic }
           services:
-            web: { namespace: a }
+            web: { namespace: team-a }

@@ -12,7 +12,7 @@ datacenters:
           agent:
             autopilot: { min_quorum: 1 }
             bootstrap_expect: 5
-            domain: odd
+            domain: corp
             encrypt: "b2RkIG9kZCBvZGQgb2RkIG9kZCBvZGQgb2RkIG9kZCE="
         "a[2:3]": { address: "10.0.0.[2:3]" }
     clients: { hosts: { a4: { address: 10.0.0.4 } } }
@@ -25,7 +25,7 @@ datacenters:
           agent:
             autopilot: { min_quorum: 1 }
             bootstrap_expect: 5
-            domain: odd
+            domain: corp
             encrypt: "b2RkIG9kZCBvZGQgb2RkIG9kZCBvZGQgb2RkIG9kZCE="
   dc3:
     servers:

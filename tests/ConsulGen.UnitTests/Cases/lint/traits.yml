@@ -3,9 +3,9 @@ consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }
 traits:
   base: { vars: { team: infra }, adress: 10.0.0.1 }
-  one: { traits: [two, base] }
-  two: { traits: [three] }
-  three: { traits: [one, tow] }
+  logging: { traits: [metrics, base] }
+  metrics: { traits: [tracing] }
+  tracing: { traits: [logging, metrcis] }
   Spare: { traits: [base] }
 datacenters:
   dc1:
@@ -14,8 +14,8 @@ datacenters:
       hosts: { "s[1:3]": { address: "10.0.0.[1:3]", zone: "z[1:3]" } }
     clients:
       hosts:
-        "web[1:2]": { address: "10.0.1.[1:2]", traits: [nothing, base, spare] }
-        many: { address: 10.0.1.9, traits: one }
+        "web[1:2]": { address: "10.0.1.[1:2]", traits: [database, base, spare] }
+        many: { address: 10.0.1.9, traits: logging }
       groups:
         vault:
           services: { vault: { port: 8200 } }

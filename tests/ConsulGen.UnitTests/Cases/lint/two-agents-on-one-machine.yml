@@ -15,4 +15,4 @@ datacenters:
     load_balancers:
       listeners: { servers: [http] }
       hosts:
-        lb: { address: 10.0.0.1 }
+        lb1: { address: 10.0.0.1 }

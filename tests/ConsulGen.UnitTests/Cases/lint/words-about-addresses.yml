@@ -7,7 +7,7 @@ agent:
   retry_join_ec2: { region: eu-west-1 }
   statsd_addr: 127.0.0.1:8125
   tls: { verify_server_hostname: true }
-  node_name: same
+  node_name: node1
 services: { web: { port: 80, checks: [{ script: /usr/bin/true, interval: 10s }] } }
 datacenters:
   dc1:

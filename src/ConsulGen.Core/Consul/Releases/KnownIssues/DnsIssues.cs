@@ -81,7 +81,8 @@ internal static class DnsIssues
     ];
 
     private const string OldDns =
-        "Use the old DNS server. In 1.19, set `experiments: [v1dns]`. In 1.18, remove `v2dns` from `experiments`.";
+        "Switch to Consul's previous DNS implementation. In 1.19, set `experiments: [v1dns]`. In 1.18, remove `v2dns` "
+            + "from `experiments`.";
 
     private static bool IsBareIPv6(Value value) =>
         value is ScalarValue { Text: { Length: > 0 } text }

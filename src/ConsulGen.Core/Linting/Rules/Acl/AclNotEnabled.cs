@@ -34,8 +34,8 @@ internal sealed class AclNotEnabled()
                 place.PlaceOr(agent),
                 $"{string.Join(", ", settings.Select(s => $"`{s.Item1}`"))} {(settings.Count == 1 ? "has" : "have")} "
                     + $"no effect without `acl.enabled`. Anyone can read and change everything.",
-                "Set `acl.enabled: true`. For a running cluster, `consulgen transition acl` shows the steps. If you "
-                    + "don't want ACLs, set `acl.enabled: false`."
+                "Set `acl.enabled: true`. For a running cluster, `consulgen transition acl old.yml new.yml` splits "
+                    + "this change into safe steps. If you don't want ACLs, set `acl.enabled: false`."
             );
         }
     }

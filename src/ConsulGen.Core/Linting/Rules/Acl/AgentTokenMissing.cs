@@ -30,9 +30,8 @@ internal sealed class AgentTokenMissing()
                 first.Config.At("acl", "enabled")?.Span.PlaceOr(first) ?? first.Span,
                 $"No agent token is set for {HostNames.Summarize(bare)}. Servers in {datacenter.Name} reject node "
                     + $"updates without it, so addresses and health checks are missing in the catalog.",
-                "Set `acl.tokens.agent: { secret: NAME }` to a token with `node:write`. Or set "
-                    + "`acl.enable_token_persistence: true`, and run `consul acl set-agent-token agent TOKEN` on each "
-                    + "host."
+                "Create a token with `node:write`. Set `acl.tokens.agent: { secret: agent_token }`, and add "
+                    + "`agent_token: { env: AGENT_TOKEN }` to `secrets`."
             );
         }
     }

@@ -29,8 +29,8 @@ internal sealed class DnsTokenMissing()
                 server.Acl.DefaultPolicy?.Span.PlaceOr(server) ?? server.Span,
                 $"Agents in {datacenter.Name} have no ACL token for DNS. All DNS lookups return NXDOMAIN, unless the "
                     + $"anonymous token can read nodes and services.",
-                $"Set `{server.Acl.DnsTokenKey}: {{ secret: NAME }}` to a token that can read all nodes and services. "
-                    + $"If the anonymous token can read them, add `dns-token-missing: REASON` to `lint.ignore`."
+                $"Create a token that can read all nodes and services. Set `{server.Acl.DnsTokenKey}: {{ secret: "
+                    + $"dns_token }}`, and add `dns_token: {{ env: DNS_TOKEN }}` to `secrets`."
             );
         }
     }

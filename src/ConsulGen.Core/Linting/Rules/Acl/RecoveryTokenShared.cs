@@ -27,7 +27,7 @@ internal sealed class RecoveryTokenShared()
                     agent.PlaceOf(recovery),
                     $"The {purpose} token and the recovery token have the same value. A recovery token works only for "
                         + $"the agent's own API, so servers reject the agent's requests with it.",
-                    "Use a separate secret for the recovery token."
+                    "Give the recovery token its own secret, with a new value from `uuidgen`."
                 );
         }
     }

@@ -51,8 +51,8 @@ internal sealed class AddressNotInTopology()
                 report(
                     agent.PlaceOf(value),
                     $"{host} is not the address of any host in this inventory. It may be mistyped or outdated.",
-                    "For the host's own address, use `${address}`. For a host outside the inventory, add `# "
-                        + "consulgen:ignore address-not-in-topology REASON` to this line."
+                    "Correct the address, or write `${address}` for the host's own address. If the address is right, "
+                        + "add the comment `# consulgen:ignore address-not-in-topology your reason` to this line."
                 );
         }
     }

@@ -85,7 +85,7 @@ internal sealed class AddressNotUsable()
         if (advertised && Address.IsAny(address))
             return (
                 $"is {address}, so other hosts can't reach this agent.",
-                "Use the host's own address, `${address}`."
+                "Write `\"${address}\"`, which ConsulGen replaces with the host's own address."
             );
         return family switch
         {
@@ -125,7 +125,7 @@ internal sealed class AddressNotUsable()
         if (Address.IsLinkLocal(text.Split('%')[0]))
             return (
                 $"is {TruncatedText.Truncate(text)}, but Consul doesn't support link-local addresses.",
-                "Use another address of the host."
+                "Use an address of the host that isn't link-local."
             );
         // The only address in brackets that Consul accepts (all versions).
         if (Address.IsIP(text) || text == "[::]")

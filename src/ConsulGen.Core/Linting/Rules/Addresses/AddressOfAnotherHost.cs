@@ -39,7 +39,8 @@ internal sealed class AddressOfAnotherHost()
                                         ? $"Other agents contact {owner.Name} instead of {agent.Name}."
                                         : $"Consul can't listen on it, and refuses to start."
                                 ),
-                            $"Use `${{address}}`, the host's own address, or remove `{key}`."
+                            $"Write `\"${{address}}\"`, which ConsulGen replaces with each host's own address. Or "
+                                + $"remove `{key}`."
                         );
             }
         }

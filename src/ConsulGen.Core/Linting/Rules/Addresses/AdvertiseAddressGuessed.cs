@@ -25,8 +25,8 @@ internal sealed class AdvertiseAddressGuessed()
                     bind.Span,
                     "bind_addr",
                     Address.IsIP(agent.Address)
-                        ? "Set `advertise_addr: \"${address}\"`. Or remove your `bind_addr` setting. ConsulGen then "
-                            + "sets `bind_addr` to the host's address."
+                        ? "Set `advertise_addr: \"${address}\"`. ConsulGen replaces `${address}` with each host's "
+                            + "address."
                         : "Set `advertise_addr` to the host's IP address, or to a template that finds it."
                 )
                 : (agent.AddressSpan, "address", "Set `address` to the IP address of this host.");

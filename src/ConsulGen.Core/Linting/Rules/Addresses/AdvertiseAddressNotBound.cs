@@ -28,8 +28,8 @@ internal sealed class AdvertiseAddressNotBound()
                 agent,
                 agent.AdvertisedAddress,
                 Lan,
-                "Set `bind_addr` to the address that other agents use. Remove the agent keys `serf_lan` and "
-                    + "`serf_wan`, which override it."
+                "Remove the agent keys `serf_lan` and `serf_wan`, which override `bind_addr`. Then set `bind_addr` to "
+                    + "the advertised address."
             );
             if (agent.IsServer && WanJoins.IsJoined(agent))
                 CheckAddress(

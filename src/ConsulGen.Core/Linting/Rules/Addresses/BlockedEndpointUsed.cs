@@ -29,18 +29,18 @@ internal sealed class BlockedEndpointUsed()
                 first.Agent.PlaceOf(conflict.Key),
                 $"{HostNames.Summarize(hosts)} {(hosts.Count == 1 ? "blocks" : "block")} the API path {path}, which "
                     + $"{caller} needs. {effect}.",
-                $"Remove {conflict.Key.Text} from `block_endpoints`, and restrict access with ACLs."
+                $"Remove the prefix `{conflict.Key.Text}` from `block_endpoints`. Restrict access with ACLs instead."
             );
         }
     }
 
-    private static (string? Caller, string Effect) Describe(Connection connection) =>
+    private static (string Caller, string Effect) Describe(Connection connection) =>
         connection.Purpose switch
         {
             ConnectionPurpose.Backup => ("the backup", "Backups fail"),
             ConnectionPurpose.Scrape => ("Prometheus", "Prometheus gets no metrics"),
             ConnectionPurpose.Discovery => ("Prometheus", "Prometheus finds no services"),
-            ConnectionPurpose.Deployment => ("the playbook", "Deployments fail"),
-            _ => (connection.Via?.Balancer.Name, "The load balancer's health checks fail"),
+            ConnectionPurpose.Deployment => ("the generated Ansible playbook", "Deployments fail"),
+            _ => ($"the load balancer {connection.Via?.Balancer.Name}", "Its health checks fail"),
         };
 }

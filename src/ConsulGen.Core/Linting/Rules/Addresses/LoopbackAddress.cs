@@ -53,7 +53,7 @@ internal sealed class LoopbackAddress()
                 report(
                     one.Advertised.Span,
                     $"{one.Agent.Name} advertises {one.Advertised.Address}, so {others} can't reach it.",
-                    "Use an address that the other agents can reach."
+                    $"Replace {one.Advertised.Address} with an address of this host that {others} can reach."
                 );
     }
 

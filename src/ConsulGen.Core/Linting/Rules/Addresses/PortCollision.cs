@@ -93,9 +93,9 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
         )
             report(
                 claim.Span,
-                $"Consul refuses to start, because `{claim.Name}` and `ports.{name}` both use port {port}. Clients "
-                    + $"don't open the `{name}` port, but Consul still checks it for conflicts.",
-                $"Use another port for `{claim.Name}`, or set `ports.{name}: -1` on the client."
+                $"Consul refuses to start, because `ports.{claim.Name}` and `ports.{name}` both use port {port}. "
+                    + $"Clients don't open the `{name}` port, but Consul still checks it for conflicts.",
+                $"Change `ports.{claim.Name}`, or set `ports.{name}: -1` on the client."
             );
     }
 
@@ -152,8 +152,7 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
                     $"{later.DescribeWith(earlier)} are on the same machine, and their port ranges for sidecars "
                         + $"overlap at port {Math.Max(range.First, before.First)}. If two sidecars get the same port, "
                         + $"only one can start.",
-                    "Set `port_offset` on one of them, or use different values of `ports.sidecar_min_port` and "
-                        + "`ports.sidecar_max_port`."
+                    "Give each host its own range with `ports.sidecar_min_port` and `ports.sidecar_max_port`."
                 );
         }
     }
@@ -171,12 +170,15 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
             (later, earlier) = (earlier, later);
         report(
             later.Span,
-            $"Port {later.Port} is used twice on the same host, by {later.Name} and by "
-                + $"{earlier.Name}{(earlier.Span == earlier.Host.Span ? "" : Place(earlier, later.Span))}. Only one of "
-                + $"them can start.",
+            $"Port {later.Port} is used twice on the same host, by {Describe(later)} and by "
+                + $"{Describe(earlier)}{(earlier.Span == earlier.Host.Span ? "" : Place(earlier, later.Span))}. Only "
+                + $"one of them can start.",
             "Change one of the two ports."
         );
     }
+
+    private static string Describe(PortBinding binding) =>
+        PortName.Find(binding.Name) is null ? binding.Name : $"`ports.{binding.Name}`";
 
     private static void ReportBetween(List<(PortBinding Later, PortBinding Earlier)> collisions, Report report)
     {
@@ -194,9 +196,10 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
                 + $"port{(collisions.Count == 1 ? "" : "s")} {ports} on "
                 + $"{(areAtOnePlace ? later.Host.Address : "the same machine")}. Only one of them can start.",
             areAtOnePlace
-                ? "Give one of them another address, or shift its ports: `port_offset: 10000` moves 8500 to 18500."
-                : "Let each host listen on its own address, such as `client_addr: \"${address}\"`, or set "
-                    + "`port_offset` on one of them."
+                ? "Give one of them another address. Or set `port_offset: 10000` on one of them, which adds 10000 to "
+                    + "its ports."
+                : "Set `client_addr: \"${address}\"`, so that each host listens only on its own address. Or set "
+                    + "`port_offset: 10000` on one of them, which adds 10000 to its ports."
         );
     }
 

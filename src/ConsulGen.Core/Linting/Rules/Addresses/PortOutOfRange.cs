@@ -58,7 +58,7 @@ internal sealed class PortOutOfRange()
                         agent.PlaceOf(off),
                         $"`ports.{name}` is {off.Text}, but Consul can't run without this port. The agent "
                             + $"{(agent.Version.Has(Feature.NeededPortsRefused) ? "refuses to start" : "crashes")}.",
-                        "Set a port number."
+                        $"Remove `ports.{name}` to use the default port."
                     );
         }
 
@@ -66,8 +66,8 @@ internal sealed class PortOutOfRange()
             foreach (var listener in balancer.Listeners.Where(l => l.Port is < 1 or > Highest))
                 report(
                     listener.Span,
-                    $"The `{listener.Name.Name}` listener of {balancer.Name} uses port {listener.Port}, but the "
-                        + $"highest port is {Highest}.",
+                    $"The `{listener.Name.Name}` listener of {balancer.Name} uses port {listener.Port} (with "
+                        + $"`port_offset` added), but the highest port is {Highest}.",
                     "Use a smaller `port_offset`."
                 );
     }

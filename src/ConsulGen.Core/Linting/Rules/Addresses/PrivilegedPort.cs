@@ -16,8 +16,8 @@ internal sealed class PrivilegedPort()
                 if (agent.Ports[name.Name] is > 0 and < FirstFree and var port)
                     report(
                         agent.Ports.SpanOf(name.Name).PlaceOr(agent),
-                        $"supervisord can't give the user `{agent.Install.User}` the right to open port {port} "
-                            + $"(`{name.Name}`). Consul refuses to start.",
+                        $"Consul refuses to start, because `ports.{name.Name}` is {port}. Ports below 1024 need a "
+                            + $"privilege that supervisord can't give the user `{agent.Install.User}`.",
                         "Use a port above 1023 and forward requests to it, or run Consul with systemd."
                     );
     }

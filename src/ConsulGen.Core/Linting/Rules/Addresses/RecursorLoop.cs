@@ -27,7 +27,8 @@ internal sealed class RecursorLoop()
                             agent.PlaceOf(item),
                             $"`recursors` contains {TruncatedText.Truncate(item.Text)}, {cause}. Queries for external "
                                 + $"names loop thousands of times per second.",
-                            "Use another DNS server or port."
+                            "Replace it with the address of a DNS server outside Consul, such as your network's "
+                                + "resolver."
                         );
     }
 

@@ -16,7 +16,7 @@ internal sealed class BackupWithoutToken()
                 report(
                     backup.Span,
                     $"Backups on {server.Name} fail, because they have no management token.",
-                    "Set `token_file` to a file on the host that contains the token, such as "
+                    "Set `backup.token_file` to a file on the host that contains the token, such as "
                         + "/etc/consul.d/backup.token."
                 );
     }

@@ -15,7 +15,7 @@ internal sealed class EmptyDatacenter() : LintRule("empty-datacenter", Severity.
         )
             report(
                 datacenter.Span,
-                $"{datacenter.Name} has no servers and no clients, so the bundle contains no files for it.",
+                $"{datacenter.Name} has no servers and no clients, so ConsulGen generates no files for it.",
                 $"Add hosts to `servers` or `clients`, or remove {datacenter.Name}."
             );
     }

@@ -17,13 +17,12 @@ internal sealed class EvenServerCount()
             if (count == 0 || count % 2 != 0)
                 continue;
             var fewer = count - 1;
-            var voter = datacenter.Servers.Any(Voters.AlwaysVotes)
-                ? quorum.VoterNoun(datacenter.Servers.Length)
-                : "redundancy zone";
+            var hasZones = !datacenter.Servers.Any(Voters.AlwaysVotes);
+            var voter = hasZones ? "redundancy zone" : quorum.VoterNoun(datacenter.Servers.Length);
             report(
                 datacenter.ServersSpan,
                 $"{datacenter.Name} has {count} {voter}s, but tolerates {Failures(quorum.Tolerance)}, the same as "
-                    + $"{Quantity.Format(fewer, voter)}.",
+                    + $"{Quantity.Format(fewer, voter)}.{(hasZones ? " Only one server in each zone votes." : "")}",
                 fewer == 1
                     ? $"Use 3 {voter}s to tolerate 1 failure."
                     : string.Create(

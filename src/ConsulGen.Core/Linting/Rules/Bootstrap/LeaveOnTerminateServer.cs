@@ -13,7 +13,8 @@ internal sealed class LeaveOnTerminateServer()
             if (agent.Stop is { Leaves: true } stop)
                 report(
                     agent.PlaceOf(stop.Value),
-                    "Servers leave the cluster each time they stop, so each reboot removes a voter from Raft.",
+                    $"Your `{stop.Setting}` setting makes servers leave the cluster each time they stop. Each reboot "
+                        + $"then removes a voter from Raft until the server joins again.",
                     stop.Setting == "ExecStop"
                         ? "Remove `consul leave` from `ExecStop`. Run it only on servers that you remove."
                         : $"Remove `{stop.Setting}`. By default, only clients leave."

@@ -25,12 +25,13 @@ internal sealed class MinQuorumCount()
             var voters = Quantity.Format(quorum.Voters, quorum.VoterNoun(datacenter.Servers.Length));
             report(
                 server.PlaceOf(Autopilot.MinQuorumSetting(server)),
-                $"`min_quorum` is {least}, but {datacenter.Name} has {voters}. "
+                $"`min_quorum: {least}` is too {(least < quorum.Size ? "low" : "high")} for the {voters} in "
+                    + $"{datacenter.Name}. "
                     + (
                         least < quorum.Size
-                            ? $"This is too low. Autopilot can remove failed servers until fewer than the quorum of "
-                                + $"{quorum.Size} are left."
-                            : "This is too high. Autopilot never removes failed servers, even after you replace them."
+                            ? $"Autopilot can remove failed servers until fewer than the quorum of {quorum.Size} are "
+                                + $"left."
+                            : "Autopilot never removes failed servers, even after you replace them."
                     ),
                 string.Create(CultureInfo.InvariantCulture, $"Set `min_quorum: {quorum.Size}`.")
             );

@@ -22,7 +22,7 @@ internal sealed class SingleServer()
                             ? "If its disk fails, the catalog, the KV store and the ACLs are lost."
                             : "While it is down, no server accepts writes."
                     ),
-                $"Use 3 {noun}s to tolerate 1 failure. For a test cluster, add `single-server: REASON` to "
+                $"Use 3 {noun}s to tolerate 1 failure. For a test cluster, add `single-server: \"your reason\"` to "
                     + $"`lint.ignore`."
             );
         }

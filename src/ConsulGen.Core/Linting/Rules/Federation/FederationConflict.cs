@@ -23,12 +23,21 @@ internal sealed class FederationConflict()
             if (Contradiction(topology, agent, targets) is var (value, message, help))
                 report(
                     agent.PlaceOf(value),
-                    $"{message}, but `federation` is " + $"`{topology.Federation.Span.Text}`.",
+                    $"{message}, but `federation` is `{topology.Federation.Span.Text}`, which "
+                        + $"{DescribeKind(topology.Federation.Kind)}.",
                     help
                 );
         if (topology.Federation.Kind == Kind.MeshGateways)
             CheckReleases(topology, report);
     }
+
+    private static string DescribeKind(Kind kind) =>
+        kind switch
+        {
+            Kind.None => "keeps the datacenters separate",
+            Kind.MeshGateways => "connects the datacenters through mesh gateways",
+            _ => "connects their servers directly",
+        };
 
     private static (Value Value, string Message, string Help)? Contradiction(
         Topology topology,
@@ -40,22 +49,31 @@ internal sealed class FederationConflict()
         switch (topology.Federation.Kind)
         {
             case Kind.None when Joined(agent, targets) is var (key, list, name):
-                return (list, $"`{key}` connects to datacenter {name}", $"Remove `{key}`, or set `federation: wan`.");
+                return (
+                    list,
+                    $"`{key}` connects to datacenter {name}",
+                    $"To keep the datacenters separate, remove `{key}`. To connect them, set `federation: wan`."
+                );
             case Kind.None when Primary(topology, agent) is { } primary:
                 return (
                     primary,
                     $"{agent.Datacenter} must reach its primary datacenter {TruncatedText.Truncate(primary.Text)}",
-                    "Remove `primary_datacenter`, so that each datacenter has its own ACLs. Or set `federation` to "
-                        + "`wan` or `mesh_gateways`."
+                    "To connect the datacenters, set `federation: wan`. To keep them separate, each with its own ACLs, "
+                        + "remove `primary_datacenter`."
                 );
             case Kind.Wan when agent is { IsServer: true, Mesh.FederatesThroughGateways: true } && through is not null:
                 return (
                     through,
                     $"`connect.{Gateways}` is true",
-                    "Set `federation: mesh_gateways`, or remove the " + "key."
+                    "To use mesh gateways, set `federation: mesh_gateways`. To connect servers directly, remove this "
+                        + "key."
                 );
             case Kind.MeshGateways when agent.IsServer && through is ScalarValue { Text: "false", Span.Exists: true }:
-                return (through, $"`connect.{Gateways}` is false", "Remove the key, or set `federation: wan`.");
+                return (
+                    through,
+                    $"`connect.{Gateways}` is false",
+                    "To use mesh gateways, remove this key. To connect servers directly, set `federation: wan`."
+                );
             default:
                 return null;
         }

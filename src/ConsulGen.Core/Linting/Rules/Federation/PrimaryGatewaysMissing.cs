@@ -39,8 +39,9 @@ internal sealed class PrimaryGatewaysMissing()
                     + $"{lost.Acl.Primary}.",
                 gateway is null
                     ? "Set `primary_gateways` on its servers to the addresses and ports of the primary's mesh gateways."
-                    : $"Add `meta: {{ {MeshGateways.FederationKey}: \"1\" }}` to the service {gateway.Id} in "
-                        + $"{known?.Name}, and set `federation: mesh_gateways`."
+                    : $"Add `meta: {{ {MeshGateways.FederationKey}: \"1\" }}` to the service `{gateway.Id}` in "
+                        + $"{known?.Name}. With `federation: mesh_gateways`, ConsulGen then puts this gateway into "
+                        + $"`primary_gateways`."
             );
         }
     }

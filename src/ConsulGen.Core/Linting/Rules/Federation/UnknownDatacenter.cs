@@ -25,7 +25,8 @@ internal sealed class UnknownDatacenter()
                     + $"it over the WAN. Requests to this datacenter fail.",
                 Suggestion.For(place.Text, known.Where(k => HasSameDigits(k, place.Text))) is { } close
                     ? $"Did you mean `{close}`?"
-                    : "Correct the name, or add the datacenter."
+                    : $"Use the name of a datacenter in this inventory, such as `{topology.Datacenters[0].Name}`. Or "
+                        + "add the missing one to `datacenters`."
             );
     }
 

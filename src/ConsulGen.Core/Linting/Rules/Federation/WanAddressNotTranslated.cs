@@ -24,8 +24,9 @@ internal sealed class WanAddressNotTranslated()
             foreach (var datacenter in pool.Members.Where(d => d != remote && !d.Agents.Any(Translates)))
                 report(
                     datacenter.Span,
-                    $"Agents in {datacenter.Name} get LAN addresses instead of WAN addresses for services in "
-                        + $"{remote.Name}, because `translate_wan_addrs` is missing in {datacenter.Name}.",
+                    $"Lookups in {datacenter.Name} return LAN addresses for services in {remote.Name}, which callers "
+                        + $"usually can't reach. Agents in {datacenter.Name} need `translate_wan_addrs` to return the "
+                        + $"WAN addresses.",
                     "Set `agent.translate_wan_addrs: true` at the top of the inventory."
                 );
         }

@@ -18,10 +18,10 @@ internal sealed class FirewallAllowUnused()
         foreach (var entry in allowed.Where(e => !e.Any(h => h.IsOpen)))
             report(
                 entry.Key.Span,
-                $"`{entry.Key.Port}` in `firewall.allow` has no effect, because {entry.First().Host.Name} doesn't "
-                    + $"listen on this port, or only on a loopback address.",
-                $"Remove `{entry.Key.Port}` from `firewall.allow`, or enable `ports.{entry.Key.Port}` on an address "
-                    + $"that other hosts can reach."
+                $"`{entry.Key.Port}` in `firewall.allow` has no effect, because {entry.First().Host.Name} doesn't open "
+                    + $"this port to other hosts.",
+                $"Remove `{entry.Key.Port}` from `firewall.allow`. If other hosts need the port, set "
+                    + $"`ports.{entry.Key.Port}`, and listen on an address that they can reach."
             );
     }
 }

@@ -15,17 +15,17 @@ internal sealed class AgentUsesSystemDirectory()
                 if (KindOf(agent, written) is { } kind)
                     report(
                         agent.PlaceOf(written.Source),
-                        $"`{written.Key}` is {(written.File.Length > 1 ? "in " : "")}the {kind} {written.Path}. "
-                            + $"install.sh doesn't give the user `{agent.Install.User}` access to it, so Consul "
-                            + $"refuses to start.",
-                        $"Use a separate directory, such as {written.WithDirectory(Suggested(written))}."
+                        $"`{written.Key}` is {(written.File.Length > 1 ? "in " : "")}the {kind} {written.Path}. The "
+                            + $"generated install.sh doesn't give the user `{agent.Install.User}` access to it, so "
+                            + $"Consul refuses to start.",
+                        $"Use a path that only Consul uses, such as {written.WithDirectory(Suggested(written))}."
                     );
             var directory = agent.Install.ConfigDir;
             if (StandardDirectories.OwnerOf(directory) == DirectoryOwner.System)
                 report(
                     agent.PlaceOf(agent.Install.Source["config_dir"]),
-                    $"`config_dir` is the system directory {directory}. install.sh restricts the permissions of this "
-                        + $"directory, so other programs can lose access to it.",
+                    $"`config_dir` is the system directory {directory}. The generated install.sh restricts the "
+                        + $"permissions of this directory, so other programs can lose access to it.",
                     "Use a separate directory, such as /etc/consul.d."
                 );
         }

@@ -89,8 +89,7 @@ internal sealed class InvalidOverride()
         {
             report(
                 entry.Value.Span,
-                $"ConsulGen can't write your setting `{entry.Key}` to the {program} configuration, because it would "
-                    + $"break the file's syntax.",
+                $"Your setting `{entry.Key}` would break the syntax of the {program} configuration file.",
                 e.Message
             );
         }

@@ -42,8 +42,8 @@ internal sealed class PathCollision()
             report(
                 second.Sources.Software?.Span ?? second.Span,
                 $"{second.Name} and {first.Name} are on one machine, but one uses {second.Software} and the other "
-                    + $"{first.Software}.",
-                "Use the same `software` for both."
+                    + $"{first.Software}. Load balancers on one machine must use the same program.",
+                $"Set `software: {first.Software}` for both."
             );
     }
 
@@ -61,7 +61,8 @@ internal sealed class PathCollision()
                 + $"are on one machine, and overwrite each other's files. Both use {paths}.",
             shared is [("unit", _, _)]
                 ? "Name the unit after the host: `unit: consul-${node_name}`."
-                : $"Put `${{node_name}}` into {(shared.Count == 1 ? "the path" : "each of these settings")}"
+                : $"Put `${{node_name}}`, which stands for each host's name, into "
+                    + $"{(shared.Count == 1 ? "the path" : "each of these settings")}"
                     + (
                         shared[0].Kind is "log_file" or "pid_file"
                             ? "."

@@ -28,8 +28,9 @@ internal sealed class PlaintextSecret()
                     report(
                         value.Span,
                         $"`{visit.Name}` is in plain text, so it would also be in the generated files and in Git.",
-                        $"Use `{visit.Entry.Key}: {{ secret: NAME }}`, and add `NAME: {{ env: VARIABLE }}` to "
-                            + $"`secrets`. `consulgen secrets` then reads this environment variable."
+                        $"Write `{visit.Entry.Key}: {{ secret: my_secret }}`, and add `my_secret: {{ env: MY_SECRET "
+                            + $"}}` to `secrets`. Put the value into this environment variable when you run `consulgen "
+                            + $"secrets`."
                     );
             }
             else if (visit.Key is not { } key)
@@ -75,8 +76,10 @@ internal sealed class PlaintextSecret()
                     {
                         "systemd" => "Use an `EnvironmentFile` on the host.",
                         "supervisor" or "nginx" => "Use a file on the host.",
-                        _ => "Replace the value with `{ secret: NAME }`, and add `NAME: { env: VARIABLE }` to "
-                            + "`secrets`. `consulgen secrets` then reads this environment variable.",
+                        _ =>
+                            "Replace the value with `{ secret: my_secret }`, and add `my_secret: { env: MY_SECRET }` "
+                                + "to `secrets`. Put the value into this environment variable when you run `consulgen "
+                                + "secrets`.",
                     }
                 );
                 break;

@@ -51,7 +51,8 @@ internal sealed class AgentJoinsItself()
         else
             report(
                 place,
-                $"{contains} If the network isn't up yet at boot, the host joins only itself and stays alone.",
+                $"{contains} If the network isn't up yet at boot, the host joins only itself, stops retrying, and "
+                    + $"stays outside the cluster.",
                 agents[0].IsServer
                     ? $"Remove `{key}`. ConsulGen then gives each server the addresses of the other servers."
                     : "Remove the host's own address from the list."

@@ -45,7 +45,7 @@ internal sealed class GossipNetworkExcludesAgent()
                     group.First().PlaceOf(group.Key),
                     $"`{key}` doesn't contain the address of {HostNames.Summarize(excluded)}. Consul ignores gossip "
                         + $"from other addresses, so {(excluded.Count == 1 ? "this host" : "these hosts")} can't join.",
-                    $"Add the network of {address(excluded[0])} to `{key}`."
+                    $"Add a network that contains {address(excluded[0])} to `{key}`, in CIDR notation."
                 );
         }
     }

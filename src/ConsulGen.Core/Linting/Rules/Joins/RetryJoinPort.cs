@@ -50,8 +50,8 @@ internal sealed class RetryJoinPort()
                         report(
                             item.Span,
                             problem,
-                            $"Correct the entry, so that it has the host's gossip port (`ports.{joining.Port}`). Or "
-                                + $"remove `{joining.List}`, and ConsulGen generates it."
+                            $"Write this entry as the host's address and its gossip port (`ports.{joining.Port}`). Or "
+                                + $"remove `{joining.List}`, and ConsulGen generates the list."
                         );
     }
 

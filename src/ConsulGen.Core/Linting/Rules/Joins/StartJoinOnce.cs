@@ -26,7 +26,7 @@ internal sealed class StartJoinOnce()
                     report(
                         agent.PlaceOf(list),
                         $"Consul {agent.Version} tries `{key}` only once, and exits if no agent answers. After a power "
-                            + $"failure, agents that start together can't find each other.",
+                            + $"failure, all agents start at the same time, so none gets an answer, and all exit.",
                         $"Use `{better}` instead."
                     );
         }

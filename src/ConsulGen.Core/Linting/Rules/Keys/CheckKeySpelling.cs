@@ -21,7 +21,7 @@ internal sealed class CheckKeySpelling()
                 visit.Entry.KeySpan,
                 $"`{visit.Entry.Key}` works in Consul, but ConsulGen can find mistakes in this health check only if "
                     + $"you write `{name}`.",
-                $"Use `{name}`.",
+                $"Rename the key to `{name}`.",
                 visit.Rename(name)
             );
             return false;

@@ -18,7 +18,7 @@ internal sealed class EnterpriseKeyRefused()
                 report(
                     visit.Entry.KeySpan,
                     $"`{visit.Name}` needs Consul Enterprise. The community edition refuses to start with it.",
-                    $"Remove it. If you run Enterprise, set `version: \"{visit.Version}+ent\"`."
+                    $"Remove it. If you run Enterprise, set `consul.version: \"{visit.Version}+ent\"`."
                 );
             return false;
         });

@@ -151,7 +151,8 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
         if (records > DnsService.MaxUdpAnswers)
             report(
                 agent.PlaceOf(limit),
-                $"`udp_answer_limit` is {records}, but Consul lowers it to the maximum of {DnsService.MaxUdpAnswers}.",
+                $"`udp_answer_limit: {records}` has no effect beyond {DnsService.MaxUdpAnswers} records, which is "
+                    + $"Consul's maximum.",
                 $"Set it to {DnsService.MaxUdpAnswers}. To make resolvers ask for all records over TCP, set "
                     + $"`dns_config.enable_truncate: true`."
             );
@@ -187,7 +188,7 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
             report(
                 visit.Entry.KeySpan,
                 $"`{visit.Name}` needs Consul Enterprise. {CommunityEffect(visit.Path)}",
-                $"Remove it. If you run Enterprise, set `version: \"{visit.Version}+ent\"`."
+                $"Remove it. If you run Enterprise, set `consul.version: \"{visit.Version}+ent\"`."
             );
         else
             return true;
@@ -215,8 +216,8 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
         if (agent.IsServer && streaming is { UsesStreaming: true, Serves: false })
             report(
                 agent.PlaceOf(streaming.ServesValue ?? agent.Config["use_streaming_backend"]),
-                "`use_streaming_backend` is on, but this server has `rpc.enable_streaming` off. Service lookups on "
-                    + "this server can fail.",
+                "`use_streaming_backend` can't work, because this server has `rpc.enable_streaming` off. Service "
+                    + "lookups on this server can fail.",
                 "Set `rpc.enable_streaming: true` on the servers, or `use_streaming_backend: false` on all agents."
             );
     }

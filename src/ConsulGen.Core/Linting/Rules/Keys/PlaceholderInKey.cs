@@ -16,7 +16,7 @@ internal sealed class PlaceholderInKey()
             if (services.Add(agent.DeclaredServices))
                 ReportKeys(
                     agent.DeclaredServices,
-                    "Use another key for the service, and put the placeholder into its `name` or `id`.",
+                    "Use a fixed key for the service, and put the `${…}` placeholder into its `name` or `id`.",
                     report
                 );
         // If Consul defines the keys, unknown-agent-key reports them.
@@ -32,8 +32,8 @@ internal sealed class PlaceholderInKey()
         });
     }
 
-    private const string Elsewhere = "Write the key without a placeholder. If hosts need different keys, set the key "
-        + "on each host.";
+    private const string Elsewhere =
+        "Write the key without `${…}`. If hosts need different keys, set the key on each host.";
 
     private static void ReportAllKeys(Value value, Report report)
     {
@@ -56,8 +56,8 @@ internal sealed class PlaceholderInKey()
         foreach (var entry in map.Entries.Where(e => KeyPlaceholder.IsIn(e.Key)))
             report(
                 entry.KeySpan,
-                $"The key `{TruncatedText.Truncate(entry.Key)}` contains a placeholder, but ConsulGen replaces "
-                    + $"placeholders only in values.",
+                $"The key `{TruncatedText.Truncate(entry.Key)}` stays as it is written, because ConsulGen replaces "
+                    + $"`${{…}}` placeholders only in values, not in keys.",
                 help
             );
     }

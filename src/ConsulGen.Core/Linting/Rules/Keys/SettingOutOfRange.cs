@@ -21,7 +21,7 @@ internal sealed class SettingOutOfRange()
             agent.PlaceOf(value),
             $"`{visit.Name}` is {TruncatedText.Truncate(value.Text)}, but must be {expected}. Consul {agent.Version} "
                 + $"refuses to start.",
-            "Correct the value, or remove the key to use the default."
+            $"Set it to {expected}, or remove the key to use the default."
         );
     }
 
@@ -80,6 +80,6 @@ internal sealed class SettingOutOfRange()
         {
             Unlimited => string.Create(CultureInfo.InvariantCulture, $"at least {min}"),
             _ when min == max => string.Create(CultureInfo.InvariantCulture, $"{min}"),
-            _ => string.Create(CultureInfo.InvariantCulture, $"{min} to {max}"),
+            _ => string.Create(CultureInfo.InvariantCulture, $"a number from {min} to {max}"),
         };
 }

@@ -23,11 +23,11 @@ internal sealed class ConnectionLimitBehindProxy()
             var agents = limited.Select(c => c.Agent).ToList();
             report(
                 limited.Key.Listener.Span,
-                $"{HostNames.Summarize(agents)} {(agents.Count == 1 ? "accepts" : "accept")} only "
-                    + $"{limited.First().Limit} connections from one address. They see only the load balancer's "
-                    + $"address, so this limit applies to all users together.",
-                $"Set `agent.limits.http_max_conns_per_client` for the {limited.Key.Listener.Role} to the number of "
-                    + $"connections that all users need together."
+                $"All users of this load balancer share a limit of {limited.First().Limit} connections per agent, on "
+                    + $"{HostNames.Summarize(agents)}. Agents limit the connections from each address, and see only "
+                    + $"the load balancer's address.",
+                $"Raise `agent.limits.http_max_conns_per_client` for the {limited.Key.Listener.Role} to the total that "
+                    + $"all users need, such as 1000."
             );
         }
     }

@@ -13,7 +13,7 @@ internal sealed class GossipBehindProxy()
                 if (Consequence(listener.Name.Name) is { } consequence)
                     report(
                         listener.Span,
-                        $"The listener `{listener.Name.Name}` {consequence}.",
+                        $"The load balancer's listener `{listener.Name.Name}` {consequence}.",
                         "Remove the listener. Agents already have the addresses of the servers in `retry_join`."
                     );
     }

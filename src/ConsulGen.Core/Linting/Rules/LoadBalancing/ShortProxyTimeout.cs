@@ -33,7 +33,8 @@ internal sealed class ShortProxyTimeout()
                         $"nginx interrupts blocking queries after {value.Text}, but these queries can take longer, up "
                             + $"to {Math.Ceiling(longest)} seconds."
                     ),
-                    "Raise `proxy_timeout`. Or remove the key, and ConsulGen sets 11m (660 seconds)."
+                    $"Set `proxy_timeout` to more than {(int)Math.Ceiling(longest)} seconds. Or remove the key, and "
+                        + $"ConsulGen sets 11m (660 seconds)."
                 );
             }
     }

@@ -28,8 +28,9 @@ internal sealed class VipUnusable()
                 if (hosts.Value.TryGetValue(vip, out var owner))
                     report(
                         span,
-                        $"The `vip` {vip} is already the address of {owner.Name}.",
-                        "Use an address that no host has."
+                        $"The virtual IP {vip} is already the address of {owner.Name}, so connections can reach the "
+                            + $"wrong machine.",
+                        "Set `vip` to an address that no host has."
                     );
                 if (
                     sharing.FirstOrDefault(b =>
@@ -54,7 +55,8 @@ internal sealed class VipUnusable()
             report(
                 secret.Span,
                 $"keepalived can't read `{VipPassword.Name}`, because this secret isn't a file on the host.",
-                $"Write `{VipPassword.Name}: {{ file: PATH }}`."
+                $"Put the password into a file on each load balancer. In `secrets`, write its path, such as "
+                    + $"`{VipPassword.Name}: {{ file: /etc/keepalived/password }}`."
             );
     }
 }

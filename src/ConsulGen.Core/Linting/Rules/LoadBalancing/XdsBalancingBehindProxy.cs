@@ -24,10 +24,10 @@ internal sealed class XdsBalancingBehindProxy()
                     continue;
                 report(
                     listener.Span,
-                    $"Envoy proxies may get no configuration. A busy server tells proxies to reconnect to another "
-                        + $"server, but this load balancer can send them back to the same server. This affects "
-                        + $"{HostNames.Summarize(balancing)}.",
-                    "Set `agent.performance.enable_xds_load_balancing: false` for the servers."
+                    "Envoy proxies that connect through this load balancer may get no configuration. A busy server "
+                        + "tells a proxy to use another server, but the load balancer can pick the same one again.",
+                    $"Set `agent.performance.enable_xds_load_balancing: false` for the servers "
+                        + $"({HostNames.Summarize(balancing)})."
                 );
             }
     }

@@ -24,7 +24,7 @@ internal sealed class ConfigEntryConflict()
                 Check(
                     list.Items.OfType<MapValue>(),
                     server,
-                    "The datacenter gets no leader. Servers reject this bootstrap entry",
+                    "The datacenter gets no leader until you fix this bootstrap entry. Servers reject it",
                     isWhole: true,
                     saysProtocols: true,
                     report
@@ -135,7 +135,7 @@ internal sealed class ConfigEntryConflict()
 
     private static string Describe(EntryFields entry) =>
         entry.Text("name") is { Length: > 0 } name
-            ? $"{entry.Kind} `{TruncatedText.Truncate(name)}`"
+            ? $"{entry.Kind} entry `{TruncatedText.Truncate(name)}`"
             : entry.Kind + " entry";
 
     private static bool IsInDiscoveryChain(EntryFields entry) =>

@@ -127,7 +127,12 @@ internal sealed class ConfigEntryKey()
         report(
             written.Agent.PlaceOf(value),
             $"{written.Refusal}, because `{key.Name}` in the {KindOf(key)} entry must be {wanted}, but is {given}.",
-            $"Use {wanted}."
+            wanted switch
+            {
+                "a mapping" => $"Write keys with values: `{key.Name}: {{ key: value }}`.",
+                "a list of mappings" => $"Write a list whose items have keys: `{key.Name}: [{{ key: value }}]`.",
+                _ => $"Use {wanted}.",
+            }
         );
     }
 
@@ -195,7 +200,7 @@ internal sealed class ConfigEntryKey()
             entry.KeySpan.PlaceOr(written.Agent),
             $"{written.Refusal}, because `{TruncatedText.Truncate(entry.Key)}` in {kind} entries needs Consul "
                 + $"Enterprise.",
-            $"Remove it. If you run Enterprise, set `version: \"{written.Agent.Version}+ent\"`."
+            $"Remove it. If you run Enterprise, set `consul.version: \"{written.Agent.Version}+ent\"`."
         );
 
     private static string KindOf(EntryKey key) => key.Path[..key.Path.IndexOf('.', StringComparison.Ordinal)];

@@ -22,10 +22,11 @@ internal sealed class GatewayBypassesSidecar()
                 if (FindSidecar(topology, datacenters, linked.Text("name")) is { } agent)
                     report(
                         agent.PlaceOf(linked["name"]),
-                        $"The gateway also sends calls to instances of {TruncatedText.Truncate(linked.Text("name"))} "
-                            + $"that have a sidecar. These calls bypass the sidecar, and fail if the service listens "
+                        $"Some instances of {TruncatedText.Truncate(linked.Text("name"))} have a sidecar, but this "
+                            + $"terminating gateway calls all instances directly. A call fails if the instance listens "
                             + $"only on localhost.",
-                        "Give the instances outside the mesh another service name, and list only that name here."
+                        "Give the instances without a sidecar their own service name, and list only that name in this "
+                            + "entry."
                     );
         }
     }

@@ -31,8 +31,8 @@ internal sealed class GatewayWithoutEntry()
                 )
                     report(
                         gateway.Span.PlaceOr(defined.Agent),
-                        $"The gateway {TruncatedText.Truncate(name)} forwards nothing, because it has no configuration "
-                            + $"entry.",
+                        $"The gateway `{TruncatedText.Truncate(name)}` forwards nothing, because it has no "
+                            + $"configuration entry.",
                         $"Add an entry with `kind: {kind}` and `name: {TruncatedText.Truncate(name)}` to "
                             + $"`config_entries`."
                     );

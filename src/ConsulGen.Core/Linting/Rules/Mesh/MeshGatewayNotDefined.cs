@@ -40,9 +40,9 @@ internal sealed class MeshGatewayNotDefined()
                         (call.Upstream["destination_name"]?.Span ?? call.Upstream.Span).PlaceOr(call.Agent),
                         $"{TruncatedText.Truncate(call.Caller)} calls {TruncatedText.Truncate(call.Destination)} in "
                             + $"{datacenter.Name} through a mesh gateway in {missing}, but the inventory defines no "
-                            + $"such gateway.",
-                        $"Add a service with `kind: mesh-gateway` to a client in {missing}. If {missing} has a mesh "
-                            + $"gateway that you manage outside the inventory, you need no change."
+                            + $"such gateway. Without one, the calls fail.",
+                        $"Add a service with `kind: mesh-gateway` to a client in {missing}. If you already run one "
+                            + $"outside this inventory, ignore this finding."
                     );
             }
     }

@@ -58,7 +58,7 @@ internal sealed class MisspelledService()
         foreach (var entry in Entries(topology))
             foreach (var place in Targets(entry).OfType<ScalarValue>())
                 if (place is { Text: not ("" or "*"), Span.Exists: true })
-                    yield return new($"The {entry.Kind} entry for {TruncatedText.Truncate(entry.Text("name"))}", place);
+                    yield return new($"This {entry.Kind} entry", place);
     }
 
     private static IEnumerable<EntryFields> Entries(Topology topology) =>

@@ -161,7 +161,7 @@ internal sealed class ProxyDefinition()
             )
                 reportProblem(
                     upstream,
-                    $"{refusal}, because two upstreams have the same destination, {TruncatedText.Truncate(name)}.",
+                    $"{refusal}, because two upstreams have the same destination, `{TruncatedText.Truncate(name)}`.",
                     "Remove one of them."
                 );
             if (
@@ -171,8 +171,8 @@ internal sealed class ProxyDefinition()
                 reportProblem(
                     upstream["local_bind_socket_mode"],
                     $"{Refuses}, because "
-                        + $"{(mode.Length == 0 ? "an empty string" : $"`{TruncatedText.Truncate(mode)}`")} is not a "
-                        + $"file mode.",
+                        + $"{(mode.Length == 0 ? "an empty string" : $"`{TruncatedText.Truncate(mode)}`")} in "
+                        + $"`local_bind_socket_mode` is not an octal file mode.",
                     "Write a mode such as `\"0700\"`."
                 );
         }
@@ -196,21 +196,29 @@ internal sealed class ProxyDefinition()
         {
             var path = exposure.Text("path") ?? "";
             if (path.Length == 0)
-                reportProblem(exposure, $"{Refuses}, because an exposed path is empty.", "Set `path`.");
+                reportProblem(
+                    exposure,
+                    $"{Refuses}, because an item of `proxy.expose.paths` has no path.",
+                    "Set `path`."
+                );
             else if (!paths.Add(path) && !agent.Version.Has(Feature.ExposedPathTwice))
                 reportProblem(
                     exposure["path"],
-                    $"{Refuses}, because the path `{TruncatedText.Truncate(path)}` is exposed twice.",
+                    $"{Refuses}, because `proxy.expose.paths` has the path `{TruncatedText.Truncate(path)}` twice.",
                     "Remove one of them."
                 );
             else if (exposure["listener_port"] is null)
-                reportProblem(exposure, $"{Refuses}, because an exposed path has no port.", "Set `listener_port`.");
+                reportProblem(
+                    exposure,
+                    $"{Refuses}, because an item of `proxy.expose.paths` has no port.",
+                    "Set `listener_port`."
+                );
             else if (exposure.Number("listener_port") is > 0 and var listener && !listeners.Add(listener))
                 reportProblem(
                     exposure["listener_port"],
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{Refuses}, because two exposed paths use port {listener}."
+                        $"{Refuses}, because two items of `proxy.expose.paths` use port {listener}."
                     ),
                     "Use another `listener_port` for one of them."
                 );

@@ -58,20 +58,22 @@ internal sealed class RequestTimeoutOneSided()
     private static void ReportShortSidecarTimeout(Agent agent, string service, Value timeout, Report report) =>
         report(
             agent.PlaceOf(timeout),
-            $"This timeout applies only to callers. The sidecar of the service `{TruncatedText.Truncate(service)}` "
-                + $"still ends requests after the default of {MeshServices.RequestTimeoutSeconds} seconds.",
+            $"Requests to the service `{TruncatedText.Truncate(service)}` still time out after "
+                + $"{MeshServices.RequestTimeoutSeconds} seconds, the default of its sidecar. Your longer timeout "
+                + $"applies only to the proxies of its callers.",
             agent.Version.Has(Feature.LocalRequestTimeout)
-                ? $"Set `{SidecarKey}` in `proxy.config` of that sidecar."
+                ? $"Also set `{SidecarKey}` in `proxy.config` of the service's sidecar, such as 60000 for one minute."
                 : $"Use Consul {Feature.LocalRequestTimeout.Since} or later, which has `{SidecarKey}` for sidecars."
         );
 
     private static void ReportShortCallerTimeout(Agent agent, string service, Value timeout, Report report) =>
         report(
             agent.PlaceOf(timeout),
-            $"This timeout applies only to the sidecar of the service `{TruncatedText.Truncate(service)}`. The proxies "
-                + $"of its callers still end requests after the default of {MeshServices.RequestTimeoutSeconds} "
-                + $"seconds.",
-            $"Set `routes[].destination.{CallerKey}` in a service-router for {TruncatedText.Truncate(service)}."
+            $"Requests to the service `{TruncatedText.Truncate(service)}` still time out after "
+                + $"{MeshServices.RequestTimeoutSeconds} seconds, the default of its callers' proxies. Your longer "
+                + $"timeout applies only to its own sidecar.",
+            $"Also set `routes[].destination.{CallerKey}` in a service-router entry for "
+                + $"`{TruncatedText.Truncate(service)}`, such as `60s`."
         );
 
     private static IEnumerable<(string Service, Value Timeout)> CallerTimeouts(EntryFields entry)

@@ -57,7 +57,7 @@ internal sealed class AlertWithoutMetric()
                         + $"ConsulSlowCommit never fire.",
                     $"Use a Consul release before {Feature.RaftMetricsMissing.Since}, or try Consul "
                         + $"{Feature.RaftMetricsMissing.Until}. If you don't need these two alerts, add "
-                        + $"`alert-without-metric: REASON` to `lint.ignore`."
+                        + $"`alert-without-metric: \"your reason\"` to `lint.ignore`."
                 );
             var metrics = server.Metrics;
             if (metrics.OtherPrefix is { } prefix)

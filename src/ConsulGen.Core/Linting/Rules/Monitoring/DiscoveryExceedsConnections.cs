@@ -36,7 +36,7 @@ internal sealed class DiscoveryExceedsConnections()
                 $"To discover services, Prometheus opens {count} connections to {agent.Name}, but this agent allows "
                     + $"only {exceeded.Limit}. Some targets will be missing.",
                 $"Set `limits.http_max_conns_per_client` to {needed + 1} or more on the {agent.Role}s of "
-                    + $"{datacenter.Name}. Discovery needs {needed} connections in total."
+                    + $"{datacenter.Name}."
             );
         }
     }

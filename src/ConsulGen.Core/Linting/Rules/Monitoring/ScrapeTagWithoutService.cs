@@ -29,7 +29,7 @@ internal sealed class ScrapeTagWithoutService()
                 Suggestion.For(job.Tag, tags) is { } close
                     ? $"Did you mean `{close}`?"
                     : "Add the tag to a service. If services are registered over the API, add "
-                        + "`scrape-tag-without-service: REASON` to `lint.ignore`."
+                        + "`scrape-tag-without-service: \"your reason\"` to `lint.ignore`."
             );
     }
 }

@@ -21,7 +21,7 @@ internal sealed class ScrapeWithoutTelemetry()
                 report(
                     Place(agent, "prometheus_retention_time"),
                     "Prometheus can't scrape this agent, because `prometheus_retention_time` is 0 or `null`.",
-                    "Remove your setting from the inventory. ConsulGen then sets `prometheus_retention_time: 60s`."
+                    "Remove this `telemetry` setting. ConsulGen then sets `prometheus_retention_time: 60s`."
                 );
             else if (agent.Metrics.Retention is > 0 and var retention && retention < interval)
                 report(
@@ -38,7 +38,7 @@ internal sealed class ScrapeWithoutTelemetry()
                     Place(agent, "disable_hostname"),
                     "Alerts and dashboards don't find metrics of this agent, because the metric names contain "
                         + "the host name.",
-                    "Remove this line. ConsulGen then sets `disable_hostname: true`."
+                    "Remove this `telemetry` setting. ConsulGen then sets `disable_hostname: true`."
                 );
         }
     }

@@ -23,8 +23,9 @@ internal sealed class DatacenterNotDns()
                     datacenter.Span,
                     $"Some DNS resolvers can't look up names in the datacenter "
                         + $"{TruncatedText.Truncate(datacenter.Name)}, because its name {problem}.",
-                    "For a new datacenter, use lower-case letters, digits and hyphens. Consul can't rename a running "
-                        + "datacenter, so in that case add `datacenter-not-dns: REASON` to `lint.ignore`."
+                    "If the datacenter isn't deployed yet, use only lower-case letters, digits and hyphens in its "
+                        + "name. If it already runs, you can't rename it, so add `datacenter-not-dns: \"your reason\"` "
+                        + "to `lint.ignore`."
                 );
     }
 

@@ -21,10 +21,10 @@ internal sealed class DnsForwardDoubled()
         foreach (var (first, second, domain) in pairs)
             report(
                 second.DnsForward?.Span ?? second.Span,
-                $"DNS answers for `*.{domain}` can come from {first.Datacenter} or {second.Datacenter}, because "
-                    + $"one machine forwards these queries to both of its agents, `{first.Name}` and `{second.Name}`.",
-                $"Set `dns_forward: null` for {second.Datacenter}. If the datacenters are federated, you can "
-                    + $"still look up `web.service.{second.Datacenter}.{domain}`."
+                $"One machine forwards `*.{domain}` queries to two agents, {first.Name} in {first.Datacenter} and "
+                    + $"{second.Name} in {second.Datacenter}. A lookup can get its answer from either datacenter.",
+                $"Set `dns_forward: null` for {second.Datacenter} to stop forwarding to its agent. If the datacenters "
+                    + $"are federated, you can still look up `web.service.{second.Datacenter}.{domain}`."
             );
     }
 

@@ -61,8 +61,8 @@ internal sealed class DuplicateNodeName()
             host.Span,
             $"{host.Name} in {datacenter.Name} is already defined at {first.Describe(host.Span)}. A host can be in "
                 + $"only one group.",
-            "Define the host once. To share settings between groups, put them in `traits`, and add `traits: [NAME]` to "
-                + "the host."
+            "Keep the host in one group. Move the other group's settings to a named set under `traits` at the top of "
+                + "the inventory, and add that name to the host's `traits` list."
         );
 
     private static void Duplicate(

@@ -18,7 +18,7 @@ internal sealed class NodeNameNotDns()
                 report(
                     agent.PlaceOf(agent.Config["node_name"]),
                     $"DNS can't find this node, because its name {problem}.",
-                    "Use up to 63 letters, digits and hyphens."
+                    "Rename the node. Use up to 63 letters, digits and hyphens."
                 );
     }
 }

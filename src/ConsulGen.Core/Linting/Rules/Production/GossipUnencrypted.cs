@@ -17,8 +17,8 @@ internal sealed class GossipUnencrypted()
                     plain.Count == 1 ? plain[0].Span : datacenter.Span,
                     $"{AgentNames.Describe(plain, datacenter)} {(plain.Count == 1 ? "sends" : "send")} gossip without "
                         + $"encryption. Anyone on the network can read it and join the cluster.",
-                    "Set `gossip: { key: { secret: gossip_key } }` at the top of the inventory, and define the secret. "
-                        + "`consulgen keygen` creates a key."
+                    "Set `gossip: {}` at the top of the inventory to turn on encryption. `consulgen secrets` creates "
+                        + "the key. For a running cluster, `consulgen plan` shows the steps."
                 );
             foreach (
                 var agent in datacenter.Agents.Where(a =>

@@ -38,7 +38,7 @@ internal sealed class CheckWithoutInterval()
         if (interval > 0 && ttl > 0)
             return (
                 "ttl",
-                "this check has both an `interval` and a `ttl`",
+                "this check has both an `interval` and a `ttl`, but needs exactly one of them",
                 type is null ? "Remove `interval`." : "Remove `ttl`."
             );
         if (isAlias && type is not null)

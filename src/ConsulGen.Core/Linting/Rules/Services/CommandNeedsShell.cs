@@ -8,8 +8,9 @@ namespace ConsulGen.Core.Linting.Rules.Services;
 internal sealed class CommandNeedsShell()
     : LintRule("command-needs-shell", Severity.Warning, "A check or watch has a command line, but no shell to run it")
 {
-    private const string Help = "Write the command as a list: `args: [PROGRAM, ARGUMENT]`. If it needs a shell, write "
-        + "`args: [sh, -c, \"COMMAND\"]`.";
+    private const string Help =
+        "Write the program and its arguments as a list, such as `args: [/opt/run.sh, --quiet]`. For pipes or "
+            + "variables, write `args: [sh, -c, \"your command\"]`.";
 
     public override void Check(Topology topology, Report report)
     {

@@ -37,13 +37,13 @@ internal sealed class ScriptNeedsRoot()
                     if (Forbidden(agent, check) is var (command, directive, why))
                         report(
                             agent.PlaceOf(check["docker_container_id"] ?? check["args"]),
-                            $"This check always fails, because `{command}` {why} in the sandbox of Consul's systemd "
-                                + $"unit.",
+                            $"This check always fails. systemd runs Consul in a sandbox without root rights, where "
+                                + $"`{command}` {why}.",
                             directive == Groups
                                 ? "Use a `tcp` or `http` check instead. Or set `systemd.Service.SupplementaryGroups: "
                                     + "docker`, which gives Consul root access."
-                                : $"Use a `tcp` or `http` check instead. Or relax `systemd.Service.{directive}`, which "
-                                    + $"makes the host less secure."
+                                : $"Use a `tcp` or `http` check instead. Or override `systemd.Service.{directive}` in "
+                                    + $"the inventory, which makes the host less secure."
                         );
     }
 

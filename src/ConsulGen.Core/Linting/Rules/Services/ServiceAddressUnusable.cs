@@ -49,8 +49,8 @@ internal sealed class ServiceAddressUnusable()
                         place,
                         $"Other hosts can't reach this service, because its address is "
                             + $"`{TruncatedText.Truncate(address.Text)}`.",
-                        "Remove `address`. The default is the address of the agent. You don't need to change the "
-                            + "service's health checks."
+                        "Remove `address`, so that the service gets the agent's address. Its health checks can still "
+                            + "use localhost."
                     );
             }
     }

@@ -25,7 +25,7 @@ internal sealed class ServiceNameNotDns()
                                 : defined.Agent.DeclaredServices.Find(name)?.KeySpan ?? SourceSpan.None
                         ).PlaceOr(defined.Agent),
                         $"DNS can't find the service `{TruncatedText.Truncate(name)}`, because its name {problem}.",
-                        "Use up to 63 letters, digits and hyphens."
+                        "Choose a name with up to 63 letters, digits and hyphens."
                     );
         CheckPorts(topology, report);
     }
@@ -43,7 +43,7 @@ internal sealed class ServiceNameNotDns()
                             value.Span.PlaceOr(defined.Agent),
                             $"DNS can't find the port `{TruncatedText.Truncate(name)}` of this service, because its "
                                 + $"name {problem}.",
-                            "Use up to 63 letters, digits and hyphens."
+                            "Choose a name with up to 63 letters, digits and hyphens."
                         );
     }
 }

@@ -28,13 +28,13 @@ internal sealed class AutoEncryptWithoutHttp()
             .ToList();
         if (closed is not [var client, ..])
             return;
-        var ca = client.Tls.Find(TlsSettings.Https, "ca_file")?.Value.ToString() ?? "another CA";
+        var ca = client.Tls.Find(TlsSettings.Https, "ca_file")?.Value.ToString() ?? "their CA file";
         report(
             client.PlaceOf(client.Config.Map("auto_encrypt")["tls"]!),
-            $"Commands such as `consul members` fail on {HostNames.Summarize(closed)}. They trust only {ca}, but the "
-                + $"agent's `auto_encrypt` certificate comes from the service mesh CA.",
-            "Set `tls.clients: files` to use certificate files. Or remove `ports.http: -1`, so that the commands can "
-                + "use plain HTTP. If `tls.https` is on, only the host itself can reach the HTTP port."
+            $"Commands such as `consul members` fail on {HostNames.Summarize(closed)}, because they can't verify the "
+                + $"agent's HTTPS certificate. `auto_encrypt` gets it from the service mesh CA, which isn't in {ca}.",
+            "Remove `ports.http: -1`, so that local commands can use HTTP. Or set `tls.clients: files`, which gives "
+                + "clients certificate files that the commands trust."
         );
     }
 }

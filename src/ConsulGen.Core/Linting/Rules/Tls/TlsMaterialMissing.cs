@@ -48,9 +48,9 @@ internal sealed class TlsMaterialMissing()
             return "Set `ca_file`.";
         // Later releases accept the certificate that servers give to the client.
         return !agent.IsServer && agent.Tls.GetsCertificate
-            ? $"This release doesn't count the certificate that a client gets from the servers. Set `{setting.Key}` "
-                + $"only on servers, or upgrade to Consul "
-                + $"{Feature.GivenCertificateCounts.Since.FirstAfter(agent.Version)} or later."
+            ? $"Set `{setting.Key}` only on servers. Or upgrade to Consul "
+                + $"{Feature.GivenCertificateCounts.Since.FirstAfter(agent.Version)} or later, where a client can use "
+                + $"the certificate that it gets from the servers."
             : "Set `cert_file` and `key_file`.";
     }
 

@@ -29,7 +29,7 @@ internal sealed class UnknownRelease()
             else
                 report(
                     group.Key,
-                    $"Consul {version} is not a known release.",
+                    $"Consul {version} is not a known release, so its download may fail.",
                     $"Use the nearest known release, {nearest}. If Consul {version} was released recently, update "
                         + $"ConsulGen."
                 );

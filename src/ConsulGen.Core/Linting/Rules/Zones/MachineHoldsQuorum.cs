@@ -24,14 +24,12 @@ internal sealed class MachineHoldsQuorum()
                 var lost = machine.Agents.Where(voters.Contains).ToList();
                 if (lost.Count < 2 || lost.Count < quorum.FailuresToStop)
                     continue;
-                var left = voters.Length - lost.Count;
                 report(
                     lost[^1].Span,
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{datacenter.Name} loses its quorum if one machine fails: {lost[0].Address} runs "
-                            + $"{lost.Count} of its {voters.Length} voters, and the remaining {left} can't "
-                            + $"elect a leader."
+                        $"{datacenter.Name} loses its quorum if the machine {lost[0].Address} fails, because this "
+                            + $"machine runs {lost.Count} of the {voters.Length} voting servers."
                     ),
                     string.Create(
                         CultureInfo.InvariantCulture,

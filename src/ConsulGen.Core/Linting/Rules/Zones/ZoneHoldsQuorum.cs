@@ -30,15 +30,15 @@ internal sealed class ZoneHoldsQuorum()
             var most = quorum.Tolerance;
             report(
                 datacenter.ServersSpan,
-                $"Zone {TruncatedText.Truncate(largest.Name)} has {largest.Count} of the {count} "
+                $"Zone `{TruncatedText.Truncate(largest.Name)}` has {largest.Count} of the {count} "
                     + $"{quorum.VoterNoun(datacenter.Servers.Length)}s in {datacenter.Name}. If this zone fails, the "
                     + $"remaining servers can't elect a leader.",
-                Invariant(
-                    $"Use {(count + most - 1) / most} zones, with at most {Quantity.Format(most, "server")} in each."
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"Spread the servers over {(count + most - 1) / most} zones, with at most "
+                        + $"{Quantity.Format(most, "server")} in each."
                 )
             );
         }
     }
-
-    private static string Invariant(FormattableString text) => FormattableString.Invariant(text);
 }

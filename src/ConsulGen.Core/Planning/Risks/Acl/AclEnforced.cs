@@ -21,7 +21,7 @@ internal sealed class AclEnforced()
 
     private const string Phases =
         "Use three changes: enable ACLs with `default_policy: allow`, give every agent a token, then set "
-        + "`default_policy: deny`. `consulgen transition acl OLD NEW` writes the inventories.";
+            + "`default_policy: deny`. `consulgen transition acl old.yml new.yml` writes an inventory for each change.";
 
     public override void Check(TopologyChange change, Report report)
     {
@@ -58,7 +58,7 @@ internal sealed class AclEnforced()
                         + $"{AgentCount.Describe([.. shown.Select(a => a.Agent)], "agents")}. The token can't exist "
                         + "before `consul acl bootstrap`, so servers reject it.",
                     "First deploy without tokens: `acl: { default_policy: allow, tokens: null }`. Then create and add "
-                        + "them. `consulgen transition acl OLD NEW` writes the inventories.",
+                        + "them. `consulgen transition acl old.yml new.yml` writes an inventory for each change.",
                     shown.Select(a => a.Agent.Name)
                 );
             else if (enabled is [var server, ..])

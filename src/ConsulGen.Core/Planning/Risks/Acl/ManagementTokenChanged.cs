@@ -38,9 +38,10 @@ internal sealed class ManagementTokenChanged()
                     : $"The initial management token of {datacenter.Name} changes. The next leader creates the new "
                         + "token, but the old one also stays valid.",
                 isRemoved
-                    ? "Delete it when nobody needs it: `consul acl token delete -accessor-id ID`."
+                    ? "Delete it when nobody needs it: `consul acl token delete -accessor-id ID`. `consul acl token "
+                        + "list` shows the ID."
                     : "When all users have the new token, delete the old one: `consul acl token delete -accessor-id "
-                        + "ID`.",
+                        + "ID`. `consul acl token list` shows the ID.",
                 servers.Select(s => s.Name)
             );
         }

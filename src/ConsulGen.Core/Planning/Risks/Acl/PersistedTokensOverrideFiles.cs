@@ -30,8 +30,8 @@ internal sealed class PersistedTokensOverrideFiles()
                 $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} may keep an old token instead of the "
                     + $"new {string.Join(", ", keys.Select(k => $"`{k}`"))}. A token that was set over the API is "
                     + $"saved in `data_dir`, and overrides the configuration files until you remove it.",
-                "Follow the steps. They remove the saved token with `consul acl set-agent-token`. Delete the old token "
-                    + "only after that.",
+                "Follow the steps of this plan. They remove the saved token with `consul acl set-agent-token`. Delete "
+                    + "the old token only after that.",
                 agents.Select(a => a.Name)
             );
         }

@@ -50,8 +50,8 @@ internal sealed class TokensRemoved()
                     $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will lose the ACL token that "
                         + $"registers {registered}. Servers will reject these registrations"
                         + (mayHaveOne ? ", unless a token was set over the API." : "."),
-                    "Keep the token. Or first set `acl.enable_token_persistence: true`, and set another token with "
-                        + "`consul acl set-agent-token`.",
+                    "Keep the token in the new inventory. To set it over the API instead, first deploy "
+                        + "`acl.enable_token_persistence: true`, then run `consul acl set-agent-token`.",
                     agents.Select(a => a.Name)
                 );
             }

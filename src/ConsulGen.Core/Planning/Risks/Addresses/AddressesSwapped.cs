@@ -38,8 +38,8 @@ internal sealed class AddressesSwapped()
                 )
                     + ". Whichever host moves first, two machines would have the same address for a while, and Raft "
                     + "and gossip would confuse them.",
-                $"Use separate changes. First move {first.Name} to an unused address. Then move the other hosts. Then "
-                    + $"move {first.Name} to its new address. Or exchange the host names instead.",
+                $"Use separate changes. First move {first.Name} to an unused address. Then move the other hosts. Last, "
+                    + $"move {first.Name} to {first.New?.Address}.",
                 ring.Select(a => a.Name)
             );
         }

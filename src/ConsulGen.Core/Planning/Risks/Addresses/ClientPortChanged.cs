@@ -38,8 +38,8 @@ internal sealed class ClientPortChanged()
                             + $"Programs that use the old port will fail."
                     ),
                     to > 0
-                        ? "If possible, open another port first, such as `ports.https` next to `ports.http`, and move "
-                            + "the programs to it."
+                        ? $"Point these programs to port {to} when their agent restarts. To avoid an outage, first "
+                            + "move them to a port that doesn't change, such as HTTPS instead of HTTP."
                         : "Move the programs to another port first, and close this one in a later change.",
                     agents.Select(a => a.Name)
                 );

@@ -31,7 +31,8 @@ internal sealed class LoadBalancerMoved()
                     + string.Join(", ", gone.Take(3).Select(d => d.Words))
                     + (gone.Count > 3 ? string.Create(CultureInfo.InvariantCulture, $" and {gone.Count - 3} more") : "")
                     + ". Programs that connect there will fail.",
-                "First point these programs to another address. A `vip` keeps the address when hosts change.",
+                "Before you deploy, point these programs to a load balancer address that stays. To keep one address "
+                    + "when hosts change, give the load balancers a virtual IP with `vip`.",
                 [old.Name]
             );
         }
@@ -42,7 +43,12 @@ internal sealed class LoadBalancerMoved()
         from listener in balancer.Listeners
         where !listener.Backends.IsEmpty
         from transport in balancer.AnswersUdp(listener) ? (string[])["tcp", "udp"] : ["tcp"]
-        select new Endpoint(address, listener.Port, transport, $"{listener.Name.Name} of the {listener.Role}");
+        select new Endpoint(
+            address,
+            listener.Port,
+            transport,
+            $"the `{listener.Name.Name}` listener for {listener.Role}"
+        );
 
     /// <param name="What">For the message: "http of the servers".</param>
     private readonly record struct Endpoint(string Address, int Port, string Transport, string What)

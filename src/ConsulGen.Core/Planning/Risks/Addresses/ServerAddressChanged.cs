@@ -47,10 +47,10 @@ internal sealed class ServerAddressChanged()
                     : $"{many}. Raft identifies servers by address, so each one must leave and join again.",
                 level == Severity.Error
                         ? "Move one server per change, or add new servers and then remove the old ones. `consulgen "
-                            + "transition address OLD.yml NEW.yml` writes an inventory for each change."
+                            + "transition address old.yml new.yml` writes an inventory for each change."
                     : isAlone
-                        ? "Follow the steps. Don't run `consul leave` on the only server, because no other server can "
-                            + "add it again."
+                        ? "Follow the steps of this plan. Don't run `consul leave` on the only server, because no "
+                            + "other server can add it again."
                     : "One server at a time: run `consul leave`, move the server, start it, and wait until it is "
                         + $"{AgentCount.DescribeTargetState(servers)}.",
                 servers.Select(s => s.Name)

@@ -31,7 +31,7 @@ internal sealed class ServerPortChanged()
                     .Select(p =>
                         string.Create(
                             CultureInfo.InvariantCulture,
-                            $"{p} from {first.Old?.Ports[p]} to {first.New?.Ports[p]}"
+                            $"`ports.{p}` from {first.Old?.Ports[p]} to {first.New?.Ports[p]}"
                         )
                     )
             );

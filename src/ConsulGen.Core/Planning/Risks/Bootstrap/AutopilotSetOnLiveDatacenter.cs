@@ -28,10 +28,10 @@ internal sealed class AutopilotSetOnLiveDatacenter()
             report(
                 Severity.Info,
                 first.PlaceOf("autopilot"),
-                $"{datacenter.Name} ignores autopilot changes in the files, because running servers read these "
-                    + $"settings from Raft. {string.Join(". ", keys.Select(k => k.Describe()))}.",
+                $"{string.Join(". ", keys.Select(k => k.Describe()))}. New files alone have no effect in "
+                    + $"{datacenter.Name}, because running servers read autopilot settings from Raft.",
                 AutopilotSteps.Changes(datacenter).Any()
-                    ? "Follow the steps. They run `consul operator autopilot set-config`."
+                    ? "Follow the steps of this plan. They run `consul operator autopilot set-config`."
                     : "Set the same value on all servers. The steps can then change it in Raft too.",
                 servers.Select(s => s.Name)
             );

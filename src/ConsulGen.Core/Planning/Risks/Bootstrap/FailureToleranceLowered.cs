@@ -14,7 +14,8 @@ internal sealed class FailureToleranceLowered()
     : RiskRule("failure-tolerance-lowered", Severity.Error, "A datacenter will tolerate fewer failures")
 {
     private const string Accept =
-        "To accept the risk, add `{ accept: failure-tolerance-lowered, reason: ... }` to `risks` in the new inventory.";
+        "To accept the risk, add `{ accept: failure-tolerance-lowered, reason: \"your reason\" }` to `risks` in the "
+            + "new inventory.";
 
     public override bool NeedsOnlyAcceptance => true;
 
@@ -58,8 +59,8 @@ internal sealed class FailureToleranceLowered()
             datacenter.ServersSpan,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)} instead of "
-                    + $"{old.Voters}, and tolerate {Failures(next)} instead of {old.Tolerance}."
+                $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)} instead of {old.Voters}. "
+                    + $"The number of server failures that it survives drops from {old.Tolerance} to {next.Tolerance}."
             ),
             string.Create(
                 CultureInfo.InvariantCulture,
@@ -70,9 +71,6 @@ internal sealed class FailureToleranceLowered()
     }
 
     private static bool MayVote(Agent? server) => server is not null && Voters.MayVote(server);
-
-    private static string Failures(Quorum quorum) =>
-        quorum.Tolerance == 0 ? "no failure" : Quantity.Format(quorum.Tolerance, "failure");
 
     /// <summary>Reports a zone or a machine that can now stop the datacenter alone, if none could before.</summary>
     private static void ReportShared(DatacenterChange datacenter, Report report)

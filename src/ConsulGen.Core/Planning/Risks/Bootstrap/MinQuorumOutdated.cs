@@ -39,7 +39,7 @@ internal sealed class MinQuorumOutdated()
                     $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)}, but `min_quorum` is "
                         + $"{least}. "
                         + $"{(least < quorum
-                            ? $"Autopilot could remove so many failed servers that fewer than {quorum} are left."
+                            ? $"Autopilot could remove failed servers until fewer than {quorum} (the quorum) remain."
                             : $"Autopilot won't remove failed servers below {least}, although {quorum} are enough.")}"
                 ),
                 string.Create(

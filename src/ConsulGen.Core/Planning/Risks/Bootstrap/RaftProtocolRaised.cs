@@ -32,8 +32,8 @@ internal sealed class RaftProtocolRaised()
                     $"The only server in {datacenter.Name} will restart with `raft_protocol: 3`. It would not become "
                         + $"leader again, because this protocol needs server IDs, which its old Raft data doesn't "
                         + $"contain.",
-                    "First add a second server with `raft_protocol: 3`, and restart this one when the new server is a "
-                        + "voter. Or write `raft/peers.json` before the start.",
+                    "First add a second server with `raft_protocol: 3`. When it is a voter, restart the old server. "
+                        + "`consulgen explain raft-protocol-raised` shows a way without a second server.",
                     raised.Select(s => s.Name)
                 );
             else

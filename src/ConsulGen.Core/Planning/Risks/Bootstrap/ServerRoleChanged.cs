@@ -35,8 +35,8 @@ internal sealed class ServerRoleChanged()
                     $"{string.Join(", ", demoted.Select(a => a.Name))} in {datacenter.Name} will become "
                         + $"{(demoted.Count == 1 ? "a client" : "clients")}. A server that stops without `consul "
                         + "leave` still counts for the quorum.",
-                    "Follow the steps. They remove one server at a time from the cluster, and then start it as a "
-                        + "client.",
+                    "Follow the steps of this plan. They remove one server at a time from the cluster, and then start "
+                        + "it as a client.",
                     demoted.Select(a => a.Name)
                 );
             if (promoted is [var come, ..])
@@ -44,11 +44,10 @@ internal sealed class ServerRoleChanged()
                     Severity.Warning,
                     come.Agent.Span,
                     $"{string.Join(", ", promoted.Select(a => a.Name))} in {datacenter.Name} will become "
-                        + $"{(promoted.Count == 1 ? "a server" : "servers")}. A client that was ever a server may "
-                        + $"still have a `raft` directory with an outdated list of servers. Delete it before the "
-                        + $"restart, or the new server may fail to join.",
-                    "Follow the steps. After `consul leave`, delete the `raft` directory in `data_dir` if there is "
-                        + "one.",
+                        + $"{(promoted.Count == 1 ? "a server" : "servers")}. If a host was a server before, its old "
+                        + $"`raft` directory has an outdated list of servers, and it may fail to join.",
+                    "Follow the steps of this plan. After `consul leave`, delete the `raft` directory in `data_dir` if "
+                        + "there is one.",
                     promoted.Select(a => a.Name)
                 );
         }

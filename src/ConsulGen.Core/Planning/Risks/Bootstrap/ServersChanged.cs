@@ -40,7 +40,8 @@ internal sealed class ServersChanged()
                     old == next
                         ? ""
                         : string.Create(CultureInfo.InvariantCulture, $" The quorum changes from {old} to {next}.")
-                );
+                )
+                + " If you remove a server first, the datacenter may tolerate fewer failures.";
         return (
                 removed.Count == 0
                     ? $"Adding {AgentCount.Describe(added, "servers")} to {datacenter.Name} "

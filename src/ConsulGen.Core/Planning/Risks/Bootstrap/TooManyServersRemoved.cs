@@ -47,8 +47,8 @@ internal sealed class TooManyServersRemoved()
                     datacenter.ServersSpan,
                     $"{removed} The cluster could lose its quorum. Writes would then fail until you recover it by "
                         + $"hand.",
-                    $"Use {Quantity.Format(gone.Count, "separate change")}, with one server each. Remove an old server "
-                        + "only when the new one is a voter.",
+                    $"Use {Quantity.Format(gone.Count, "separate change")} that remove one server each. To replace a "
+                        + "server, wait until its replacement is a voter, then remove it.",
                     gone.Select(g => g.Name)
                 );
         }

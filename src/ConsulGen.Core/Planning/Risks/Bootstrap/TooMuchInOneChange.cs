@@ -33,7 +33,8 @@ internal sealed class TooMuchInOneChange()
                     datacenter.ServersSpan,
                     $"{datacenter.Name} changes {string.Join(", ", kinds[..^1])} and {kinds[^1]} at once. If a step "
                         + "fails, the cause is hard to find, and you must roll back everything.",
-                    "Deploy each change separately. Take a snapshot before each one with `consul snapshot save FILE`.",
+                    "Deploy each change separately. Take a snapshot before each one with `consul snapshot save "
+                        + "backup.snap`.",
                     datacenter
                         .Agents.Where(a => datacenter.OldServer(a) is not null || datacenter.NewServer(a) is not null)
                         .Select(a => a.Name)

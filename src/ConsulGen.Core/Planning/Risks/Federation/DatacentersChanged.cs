@@ -33,8 +33,9 @@ internal sealed class DatacentersChanged()
                     (datacenter.New ?? datacenter.Old)?.Span ?? default,
                     $"{datacenter.Name} will be removed. Requests to it will fail. Unless you run `consul leave` on "
                         + "its servers, other datacenters list them as failed for 3 days.",
-                    "Run `consul leave` on all its agents, servers last. If `consul members -wan` still lists a "
-                        + $"server, run `consul force-leave NODE.{datacenter.Name}` in another datacenter.",
+                    "Run `consul leave` on all its agents, servers last. If `consul members -wan` in another "
+                        + "datacenter still lists one of its servers, force it out there, such as with `consul "
+                        + $"force-leave {datacenter.Old?.Servers.FirstOrDefault()?.NodeName}.{datacenter.Name}`.",
                     datacenter.RemovedServers.Select(a => a.Name)
                 );
             else if (datacenter is { IsLive: false, New.Servers: { IsEmpty: false } servers })

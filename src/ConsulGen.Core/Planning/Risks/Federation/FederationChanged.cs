@@ -57,7 +57,7 @@ internal sealed class FederationChanged()
     private static string Words(Link link) =>
         link switch
         {
-            Link.Join => "WAN joins",
+            Link.Join => "direct WAN federation",
             Link.Gateways => "mesh gateways",
             _ => "separate clusters",
         };
@@ -65,8 +65,9 @@ internal sealed class FederationChanged()
     private static string Consequence(Link was, Link becomes) =>
         (was, becomes) switch
         {
-            (_, Link.None) => "Replication from the primary datacenter stops. New files alone don't separate the "
-                + "servers, because they remember each other in WAN gossip, even after restarts.",
+            (_, Link.None) =>
+                "Replication from the primary datacenter stops. But the servers remember each other, even after a "
+                    + "restart, and stay in WAN gossip until you close its port.",
             (Link.None, _) => "The policies, intentions and configuration entries of the primary datacenter overwrite "
                 + "those of each secondary datacenter.",
             _ => "Until all servers have restarted, some can't reach the other datacenters.",

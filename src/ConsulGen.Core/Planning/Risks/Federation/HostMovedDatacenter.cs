@@ -23,7 +23,7 @@ internal sealed class HostMovedDatacenter()
                 Severity.Warning,
                 agents.First().Agent.Span,
                 $"{AgentCount.Describe([.. agents], "agents")} will move from {agents.Key.Old} to {agents.Key.New}. "
-                    + $"Clear `data_dir` during the move. Otherwise, both datacenters reject the agent.",
+                    + $"Both datacenters reject an agent that still has its old data in `data_dir`.",
                 "One agent at a time: run `consul leave`, clear `data_dir`, change `node_id` if it is set, and start "
                     + "the agent.",
                 agents.Select(a => a.Name)

@@ -35,9 +35,10 @@ internal sealed class PrimaryDatacenterChanged()
                 derived
                     ? change.Datacenter(after.Acl.Primary)?.New?.Span ?? first.Agent.Span
                     : first.PlaceOf("primary_datacenter", "acl_datacenter"),
-                $"The primary datacenter of {datacenter.Name} will change from {before.Acl.Primary} to "
-                    + $"{after.Acl.Primary}{(derived ? ", the first in alphabetical order" : "")}. ACLs, intentions "
-                    + "and configuration entries aren't copied, and the service mesh gets another CA.",
+                $"For the servers in {datacenter.Name}, the primary datacenter will change from {before.Acl.Primary} "
+                    + $"to {after.Acl.Primary}{(derived ? ", the first in alphabetical order" : "")}. Consul doesn't "
+                    + "copy ACLs, intentions and configuration entries to the new primary, and the service mesh gets "
+                    + "another CA.",
                 wereSeparate
                         ? $"First export policies, roles, tokens and configuration entries from {before.Acl.Primary}, "
                             + $"and create them in {after.Acl.Primary}."

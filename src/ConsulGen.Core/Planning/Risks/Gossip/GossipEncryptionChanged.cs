@@ -63,7 +63,7 @@ internal sealed class GossipEncryptionChanged()
                 (
                     GossipPhase.SkipsPhase(conflict.Old, conflict.New)
                         ? "Split the change into phases, and restart all agents in each phase. `consulgen transition "
-                            + "gossip-encryption OLD NEW` writes the inventories."
+                            + "gossip-encryption old.yml new.yml` writes an inventory for each change."
                         : "Set `encrypt_verify_outgoing` to true before `encrypt_verify_incoming`."
                 ) + keyring,
                 changed.Select(a => a.Name)

@@ -41,7 +41,7 @@ internal sealed class GossipKeyChanged() : RiskRule("gossip-key-changed", Severi
                         ? $"{what} Without a keyring file, {AgentCount.Describe(exposed, "agents")} can't read the "
                             + "others' messages after the restart."
                         : $"{what} Running agents keep the old key, so {AgentCount.Describe(newcomers, "new agents")} "
-                            + "can't join.",
+                            + "can't join with the new key.",
                     "First rotate the key in the running cluster with `consul keyring -install`, `-use` and `-remove`. "
                         + (exposed.Count > 0 ? "Then deploy the new `encrypt`." : "Then add the new agents."),
                     exposed.Count > 0 ? exposed.Select(a => a.Name) : newcomers.Concat(changed).Select(a => a.Name)
@@ -52,7 +52,7 @@ internal sealed class GossipKeyChanged() : RiskRule("gossip-key-changed", Severi
                     first.PlaceOf("encrypt"),
                     $"{what} Running agents keep the old key, and agents that start with an empty data directory can't "
                         + "join.",
-                    "Follow the steps. They rotate the key with `consul keyring`, without a restart.",
+                    "Follow the steps of this plan. They rotate the key with `consul keyring`, without a restart.",
                     changed.Select(a => a.Name)
                 );
         }

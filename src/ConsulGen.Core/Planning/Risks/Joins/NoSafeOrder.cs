@@ -19,7 +19,8 @@ internal sealed class NoSafeOrder()
         report(
             Severity.Error,
             change.Agents.First(a => a.Name == first.Host).Agent.Span,
-            first.Message
+            "No order of steps keeps every agent connected. "
+                + first.Message
                 + (
                     disconnections.Length > 1
                         ? " "
@@ -30,7 +31,8 @@ internal sealed class NoSafeOrder()
                             )
                         : ""
                 ),
-            "Split the change in two. First deploy the part that must be finished before this step.",
+            $"Deploy two changes: first everything except {first.Host}, then {first.Host}. Check each one with "
+                + "`consulgen plan`.",
             disconnections.Select(f => f.Host)
         );
     }

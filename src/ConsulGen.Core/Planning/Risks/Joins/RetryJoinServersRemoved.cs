@@ -106,7 +106,8 @@ internal sealed class RetryJoinServersRemoved()
                             ? $" The same applies to {Quantity.Format(alone.Count - 1, "other server")}."
                             : ""
                     ),
-                "Follow the steps. They give the new server a temporary `retry_join` with servers that already run.",
+                "Follow the steps of this plan. They give the new server a temporary `retry_join` with servers that "
+                    + "already run.",
                 alone.Select(a => a.Name)
             );
         }

@@ -65,7 +65,8 @@ internal sealed class MeshRemoved()
                 $"{calls.Key} in {datacenter.Name} will lose its last mesh proxy. Calls from {callers[0]}"
                     + (callers.Count == 1 ? "" : $" and {Quantity.Format(callers.Count - 1, "other service")}")
                     + " will fail.",
-                "First let the callers reach the service without the mesh, and remove their upstreams.",
+                $"Keep the proxy for now. First change the callers to connect to {calls.Key} directly, and remove "
+                    + "their upstreams for it.",
                 calls.Select(c => c.Agent.Name)
             );
         }

@@ -31,11 +31,11 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
                         isServer && datacenter.StopsWithout(changed) ? Severity.Error : Severity.Warning,
                         first.PlaceOf("node_id"),
                         $"The node ID of {AgentCount.Describe(changed, isServer ? "servers" : "clients")} in "
-                            + $"{datacenter.Name} changes. Each agent must leave the cluster first. Otherwise, it "
-                            + $"can't join with the new ID, because its name is still registered with the old ID"
-                            + (isServer ? ", and the old ID still counts for the quorum." : "."),
-                        "Keep the old ID. Or change one agent at a time: run `consul leave`, clear `data_dir`, and "
-                            + "start the agent.",
+                            + $"{datacenter.Name} changes. An agent can't join with a new ID while its name is "
+                            + $"registered with the old one."
+                            + (isServer ? " The old ID also still counts for the quorum." : ""),
+                        "Keep the old `node_id`. Or change one agent at a time: run `consul leave`, clear `data_dir`, "
+                            + "and start the agent.",
                         changed.Select(a => a.Name)
                     );
                 var unpinned = agents
@@ -48,7 +48,7 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
                         $"The node ID of {AgentCount.Describe(unpinned, isServer ? "servers" : "clients")} in "
                             + $"{datacenter.Name} is no longer set. An agent uses the ID in its `data_dir`, or creates "
                             + "a new one.",
-                        "Follow the steps. They write the ID into `data_dir` first.",
+                        "Follow the steps of this plan. They write the ID into `data_dir` first.",
                         unpinned.Select(a => a.Name)
                     );
                 var pinned = agents.Where(a => a is { Old.NodeId: null, New.NodeId: not null }).ToList();
@@ -59,8 +59,8 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
                         $"The node ID of {AgentCount.Describe(pinned, isServer ? "servers" : "clients")} in "
                             + $"{datacenter.Name} is set for the first time. If it isn't the agent's current ID, the "
                             + "agent can't join.",
-                        "Compare it with the file `node-id` in `data_dir`, as the steps do. If they differ, use the ID "
-                            + "in the file.",
+                        "Compare it with the file `node-id` in `data_dir`, as this plan does. If they differ, use the "
+                            + "ID in the file.",
                         pinned.Select(a => a.Name)
                     );
             }

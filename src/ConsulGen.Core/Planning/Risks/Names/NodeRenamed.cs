@@ -27,14 +27,14 @@ internal sealed class NodeRenamed() : RiskRule("node-renamed", Severity.Warning,
             report(
                 Severity.Warning,
                 first.PlaceOf("node_name"),
-                $"{names}. The old name must leave the cluster first. Otherwise, "
+                $"{names}. While the cluster still knows the old name, "
                     + (
                         servers > 0 ? "the leader adds and removes the server in a loop." : "the renamed agent can't "
                             + "join."
                     ),
                 "Rename one agent at a time. First run `consul leave` on it"
-                    + (servers > 0 ? ", and `consul force-leave -prune OLD_NAME` on another agent" : "")
-                    + ". If its ACL token has a node identity, create a new token.",
+                    + (servers > 0 ? $", and `consul force-leave -prune {first.Old?.NodeName}` on another agent" : "")
+                    + ". If its ACL token is tied to the old name (a node identity), create a new token.",
                 agents.Select(a => a.Name)
             );
         }

@@ -22,11 +22,11 @@ internal sealed class ClientsRemoved() : RiskRule("clients-removed", Severity.Wa
             report(
                 Severity.Warning,
                 first.Agent.Span,
-                $"{AgentCount.Describe(clients, "clients")} in {datacenter.Name} will be removed. Run `consul leave` "
-                    + $"on each removed client. Otherwise, Consul lists it as failed for 72 "
+                $"{AgentCount.Describe(clients, "clients")} in {datacenter.Name} will be removed. If a client stops "
+                    + $"without `consul leave`, Consul lists it as failed for 72 "
                     + $"hours{(services > 0 ? ", and its services as critical" : "")}.",
                 "Stop the services and run `consul leave` before you remove a host. If it is already gone, run `consul "
-                    + "force-leave NAME` on another agent.",
+                    + $"force-leave {first.Old?.NodeName}` on another agent.",
                 clients.Select(c => c.Name)
             );
         }

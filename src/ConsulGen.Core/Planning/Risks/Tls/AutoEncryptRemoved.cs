@@ -28,7 +28,7 @@ internal sealed class AutoEncryptRemoved()
                     + $"`auto_encrypt` certificates of {AgentCount.Describe(end.Clients, "clients")}. Each client "
                     + $"needs its own certificate before then. Otherwise, it loses its connection to the servers.",
                 end.ClientsCanGoFirst
-                    ? "Follow the steps. The clients get their own certificates before the servers change."
+                    ? "Follow the steps of this plan. The clients get their own certificates before the servers change."
                     : "First give the clients their own certificates, but keep `auto_encrypt.allow_tls: true` on the "
                         + "servers. Remove this key in the next change.",
                 end.Clients.Select(a => a.Name)

@@ -30,7 +30,8 @@ internal sealed class GrpcTlsChanged()
                         + "later). Close the plaintext port when all proxies use the new one."
                     : string.Create(
                         CultureInfo.InvariantCulture,
-                        $"Set `ports.grpc_tls: {port}`, and set `ports.grpc` to another port, or to -1."
+                        $"To keep TLS on this port, set `ports.grpc_tls: {port}`. Set `ports.grpc` to another port, or "
+                            + $"to -1."
                     ),
                 agents.Select(a => a.Name)
             );

@@ -81,7 +81,7 @@ internal sealed class TlsChanged()
                     first.PlaceOf([.. Keys]),
                     $"{what} in one step. {conflict}",
                     "Use one change per phase: certificates, then `verify_outgoing`, then `verify_incoming`. "
-                        + "`consulgen transition tls OLD NEW` writes the inventories.",
+                        + "`consulgen transition tls old.yml new.yml` writes an inventory for each change.",
                     changed.Select(a => a.Name)
                 );
             else

@@ -32,8 +32,8 @@ internal sealed class EnvoyTooOld()
                         + $"proxies with an older one get no configuration.",
                     before.Intersect(after) is { } both
                         ? $"Before the upgrade, run Envoy {both}, which both Consul releases support."
-                        : $"Upgrade Consul and Envoy in smaller steps. No Envoy release works with both Consul {old} "
-                            + $"and {next}.",
+                        : $"No Envoy release works with both Consul {old} and {next}. Upgrade to a Consul release "
+                            + $"between them first, then upgrade Envoy, then Consul again.",
                     agents.Select(a => a.Name)
                 );
             }

@@ -39,7 +39,7 @@ internal sealed class UpgradeSkipsStops()
                 var keys = UpgradeNote.KeysOf(change.Old, old);
                 var notes = hops.Select(h => (h.Name, Text: string.Join(" ", UpgradeNote.For(h, old, keys))))
                     .Where(n => n.Text.Length > 0)
-                    .Select(n => $" For {n.Name}: {n.Text}");
+                    .Select(n => $" For the upgrade to {n.Name}: {n.Text}");
                 report(
                     Severity.Error,
                     servers.First().PlaceOf("consul.version"),
