@@ -23,6 +23,7 @@ internal sealed class HostResolver
     private readonly CustomFileReader _files;
     private readonly HostSecrets _secrets;
     private readonly SecurityResolver _security;
+    private readonly AgentTokens _tokens = new();
     private readonly ExpansionLimit _limit;
     private readonly Dictionary<Level, EffectiveLevel> _levels = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<MapValue, ConsulInstall> _knownInstalls = new(ReferenceEqualityComparer.Instance);
@@ -283,7 +284,7 @@ internal sealed class HostResolver
                 install.Supervisor ? draft.Level.SupervisorSettings : draft.Level.SystemdSettings
             ),
         };
-        agent = AgentTokens.AddTo(agent, draft.Security, draft.Agent);
+        agent = _tokens.AddTo(agent, draft.Security, draft.Agent);
         return agent with { Secrets = _secrets.Read(agent.Config, draft.Services, draft.Placeholders) };
     }
 

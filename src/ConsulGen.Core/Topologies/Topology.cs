@@ -13,6 +13,7 @@ namespace ConsulGen.Core.Topologies;
 public sealed class Topology
 {
     private readonly Lazy<ImmutableArray<Agent>> _distinct;
+    private readonly Lazy<ImmutableArray<Agent>> _distinctConfigs;
     private readonly Lazy<ImmutableArray<AgentDefinitions>> _definitions;
     private readonly Lazy<Topology> _managed;
     private readonly Lazy<OrderedDictionary<string, Machine>> _sharedMachines;
@@ -24,7 +25,8 @@ public sealed class Topology
         Name = name;
         Datacenters = datacenters;
         Agents = [.. datacenters.SelectMany(d => d.Agents)];
-        _distinct = new(() => [.. Topologies.DistinctAgents.Filter(Agents)]);
+        _distinct = new(() => [.. Topologies.DistinctAgents.Filter(Agents, a => a.DeclaredServices)]);
+        _distinctConfigs = new(() => [.. Topologies.DistinctAgents.Filter(DistinctAgents, _ => MapValue.Empty)]);
         _definitions = new(() => AgentDefinitions.FromAgent(DistinctAgents));
         _managed = new(OnlyManaged);
         _sharedMachines = new(() => Machine.FindShared(Hosts));
@@ -38,6 +40,11 @@ public sealed class Topology
     public ImmutableArray<Agent> Agents { get; }
 
     internal ImmutableArray<Agent> DistinctAgents => _distinct.Value;
+
+    /// <summary>
+    /// For rules that don't read services. It is much shorter if a check contains the address of its host.
+    /// </summary>
+    internal ImmutableArray<Agent> DistinctConfigs => _distinctConfigs.Value;
 
     /// <summary>The services and checks of <see cref="DistinctAgents"/>.</summary>
     internal ImmutableArray<AgentDefinitions> Definitions => _definitions.Value;
@@ -244,25 +251,39 @@ public sealed class Topology
 /// </summary>
 internal static class DistinctAgents
 {
-    public static IEnumerable<Agent> Filter(IEnumerable<Agent> agents)
+    /// <param name="services">The services that count as settings of an agent.</param>
+    public static IEnumerable<Agent> Filter(IEnumerable<Agent> agents, Func<Agent, MapValue> services)
     {
-        // Maps are compared by reference, because hosts of a group share theirs.
-        var seen =
-            new HashSet<(
-                MapValue Config,
-                MapValue Services,
-                string Datacenter,
-                ConsulVersion Version,
-                bool IsServer
-            )>();
-        foreach (var agent in agents)
-            if (
-                agent.DeclaredConfig.HasPlaceholders
-                || agent.DeclaredServices.HasPlaceholders
-                || seen.Add(
-                    (agent.DeclaredConfig, agent.DeclaredServices, agent.Datacenter, agent.Version, agent.IsServer)
+        var seen = new HashSet<Key>();
+        return agents.Where(a =>
+            a.DeclaredConfig.HasPlaceholders
+            || services(a).HasPlaceholders
+            || seen.Add(
+                new Key(
+                    a.Datacenter,
+                    a.IsServer,
+                    a.Version,
+                    a.DeclaredConfig,
+                    services(a),
+                    a.Security,
+                    a.Install.Source,
+                    a.Settings,
+                    a.DnsForward
                 )
             )
-                yield return agent;
+        );
     }
+
+    /// <summary>Values are compared by reference, because hosts of a group share theirs.</summary>
+    private readonly record struct Key(
+        string Datacenter,
+        bool IsServer,
+        ConsulVersion Version,
+        MapValue Config,
+        MapValue Services,
+        SecurityBlocks Security,
+        MapValue Install,
+        MapValue Settings,
+        ScalarValue? DnsForward
+    );
 }

@@ -44,6 +44,33 @@ public class GroupLintingTests
             Assert.Equal(first, Inputs.Compile(Explicit).Findings.Select(Inputs.Show));
     }
 
+    [Theory]
+    [InlineData("systemd: { Service: { LimitNOFILE: 100 } }", "file-limit-too-low")]
+    [InlineData("consul: { user: consul }", "file-unreadable-by-agent")]
+    [InlineData("dns_forward: dnsmasq", "dns-forward-unusable")]
+    public void a_host_is_checked_even_if_an_earlier_one_has_the_same_agent_settings(string own, string rule)
+    {
+        static IEnumerable<string> Rules(string settings) =>
+            Inputs
+                .Compile(
+                    $$"""
+                    consul: { version: 1.21.4, user: root }
+                    agent: { ports: { dns: -1 }, tls: { defaults: { ca_file: /root/ca.pem } } }
+                    datacenters:
+                      dc1:
+                        servers:
+                          hosts:
+                            s1: { address: 10.0.0.1 }
+                            s2: { address: 10.0.0.2 }
+                            s3: { address: 10.0.0.3, {{settings}} }
+                    """
+                )
+                .Findings.Select(f => f.Rule);
+
+        Assert.DoesNotContain(rule, Rules(""));
+        Assert.Contains(rule, Rules(own));
+    }
+
     [Fact]
     public void many_hosts_report_the_same_rules_as_few_hosts()
     {

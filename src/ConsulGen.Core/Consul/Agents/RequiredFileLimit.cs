@@ -11,13 +11,20 @@ internal static class RequiredFileLimit
 {
     private const long Own = 20;
 
-    /// <summary>0 if no setting needs a limit.</summary>
+    /// <summary>0 if the agent doesn't check its limit.</summary>
     public static long ForAgent(Agent agent) =>
-        ForConnections(agent) is > 0 and var connections ? connections + Own : 0;
-
-    /// <summary>For one HTTP client.</summary>
-    public static long ForConnections(Agent agent) =>
-        agent.Version.Has(Feature.FileLimitChecked)
-            ? agent.Config.Map("limits").Number("http_max_conns_per_client") ?? 0
+        agent.Version.Has(Feature.FileLimitChecked) && HttpConnectionLimit.ForAgent(agent) is { } connections
+            ? connections + Own
             : 0;
+}
+
+/// <summary><c>limits.http_max_conns_per_client</c>, or its default.</summary>
+internal static class HttpConnectionLimit
+{
+    /// <summary>How many HTTP connections the agent accepts from one address. Null without a limit.</summary>
+    public static long? ForAgent(Agent agent) =>
+        !agent.Version.Has(Feature.HttpConnectionLimit) ? null
+        : agent.Config.Map("limits").Number("http_max_conns_per_client") is { } limit ? (limit > 0 ? limit : null)
+        : agent.Version.Has(Feature.HttpConnectionLimitOf200) ? 200
+        : 100;
 }

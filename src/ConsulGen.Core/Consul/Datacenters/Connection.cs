@@ -58,11 +58,7 @@ internal sealed record Connection(
     public Value? LimitSetting => Agent.Config.Map("limits")["http_max_conns_per_client"];
 
     /// <summary>How many HTTP connections the agent accepts from the caller's address. Null without a limit.</summary>
-    public long? Limit =>
-        Port is not ("http" or "https") || !Agent.Version.Has(Feature.HttpConnectionLimit) ? null
-        : Agent.Config.Map("limits").Number("http_max_conns_per_client") is { } limit ? (limit > 0 ? limit : null)
-        : Agent.Version.Has(Feature.HttpConnectionLimitOf200) ? 200
-        : 100;
+    public long? Limit => Port is "http" or "https" ? HttpConnectionLimit.ForAgent(Agent) : null;
 
     /// <summary>The ACL policy that denies a caller without a token. Null if the agent has a default token.</summary>
     public Value? DenyingPolicy =>

@@ -79,13 +79,16 @@ internal static class Acl
 /// With the preset <c>acl</c>, an agent's configuration has a token for each purpose: its node, its services, DNS and
 /// replication. <c>consulgen secrets</c> creates the tokens before the agent starts for the first time.
 /// </summary>
-internal static class AgentTokens
+internal sealed class AgentTokens
 {
+    /// <summary>The hosts of a group share their <c>acl</c> map, also after the tokens are added.</summary>
+    private readonly Dictionary<(MapValue Preset, MapValue Acl, string Purposes), MapValue> _withTokens = [];
+
     /// <summary>
     /// Adds a reference to a secret for each token that the agent needs and the inventory doesn't set.
     /// </summary>
     /// <param name="declared">The inventory's settings for the agent, where a null removes a token.</param>
-    public static Agent AddTo(Agent agent, SecurityBlocks presets, MapValue declared)
+    public Agent AddTo(Agent agent, SecurityBlocks presets, MapValue declared)
     {
         if (presets.Acl is not { } preset)
             return agent;
@@ -112,11 +115,17 @@ internal static class AgentTokens
             .ToList();
         if (purposes.Count == 0)
             return agent;
-        var tokens = purposes.Select(p =>
-            (p, (Value)new SecretValue(GeneratedSecrets.TokenFor(p)) { Origin = preset.Origin })
-        );
-        var added = MapValue.Derived(("acl", MapValue.Derived(("tokens", MapValue.Derived(tokens)))));
-        return agent with { Config = Merge.Maps(added, agent.Config) };
+        var key = (preset, agent.Config.Map("acl"), string.Join(' ', purposes));
+        if (!_withTokens.TryGetValue(key, out var acl))
+        {
+            var tokens = purposes.Select(p =>
+                (p, (Value)new SecretValue(GeneratedSecrets.TokenFor(p)) { Origin = preset.Origin })
+            );
+            acl = Merge.Maps(MapValue.Derived(("tokens", MapValue.Derived(tokens))), agent.Config.Map("acl"));
+            _withTokens.Add(key, acl);
+        }
+
+        return agent with { Config = agent.Config.Select(e => e.Key == "acl" ? acl : e.Value) };
     }
 
     /// <summary>

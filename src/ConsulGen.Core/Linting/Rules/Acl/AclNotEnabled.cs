@@ -11,7 +11,7 @@ internal sealed class AclNotEnabled()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
         {
             // With `enabled: false`, ACLs are off on purpose. Before 1.4.0, the key doesn't exist.
             if (

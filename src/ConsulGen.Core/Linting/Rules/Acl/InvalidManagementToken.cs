@@ -20,7 +20,7 @@ internal sealed class InvalidManagementToken()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents.Where(a => a.IsServer && a.Version.Has(Feature.AclStanza)))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.IsServer && a.Version.Has(Feature.AclStanza)))
             foreach (var key in Keys)
                 if (
                     FindPlaintextToken(agent.Config.At(key.Split('.')), agent, topology) is var (token, place)

@@ -12,7 +12,7 @@ internal sealed class RecoveryTokenShared()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents.Where(a => a.Acl.IsOn))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Acl.IsOn))
         {
             var recovery = RecoveryNames.Select(agent.Acl.TokenFor).FirstOrDefault(t => t is not null);
             if (recovery is null)

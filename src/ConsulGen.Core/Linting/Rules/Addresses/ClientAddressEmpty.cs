@@ -9,7 +9,7 @@ internal sealed class ClientAddressEmpty()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
             if (ClientAddress.FindEmpty(agent) is { } address)
                 report(
                     agent.PlaceOf(address),

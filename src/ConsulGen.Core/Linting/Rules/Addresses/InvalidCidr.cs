@@ -11,7 +11,7 @@ internal sealed class InvalidCidr() : LintRule("invalid-cidr", Severity.Error, "
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
         {
             if (agent.Config.At("http_config", "allow_write_http_from") is ListValue writers)
                 Check(agent, "http_config.allow_write_http_from", writers, report);

@@ -12,7 +12,7 @@ internal sealed class InvalidRecursor()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
             if (agent.Config["recursors"] is ListValue list)
                 foreach (
                     var item in list

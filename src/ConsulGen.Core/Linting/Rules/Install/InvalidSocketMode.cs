@@ -12,7 +12,7 @@ internal sealed class InvalidSocketMode()
     public override void Check(Topology topology, Report report)
     {
         // Consul reads the mode only if it opens a socket (tried with 1.1.0 to 1.10.11).
-        foreach (var agent in topology.DistinctAgents.Where(Listening.HasSocket))
+        foreach (var agent in topology.DistinctConfigs.Where(Listening.HasSocket))
             if (
                 agent.Config.At("unix_sockets", "mode") is ScalarValue { Text.Length: > 0, HasPlaceholders: false } mode
                 && !mode.Text.All(c => c is >= '0' and <= '7')

@@ -12,7 +12,7 @@ internal sealed class LogFilesKept()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
             if (
                 agent.Config.Text("log_file") is { Length: > 0 } file
                 && AgentKeys.Instance.Find(Key)?.IsKnownTo(agent.Version) is true

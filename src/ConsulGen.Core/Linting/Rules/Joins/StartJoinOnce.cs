@@ -11,7 +11,7 @@ internal sealed class StartJoinOnce()
     /// <remarks>github.com/hashicorp/consul issue 2867.</remarks>
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
         {
             if (agent.Version.Has(Feature.StartJoinIsRetried))
                 continue;

@@ -12,12 +12,12 @@ internal sealed class KeyOnClientsOnly()
     public override void Check(Topology topology, Report report)
     {
         var clients = topology
-            .DistinctAgents.Where(a => !a.IsServer)
+            .DistinctConfigs.Where(a => !a.IsServer)
             .SelectMany(a => Keys(a).Select(k => (Agent: a, k.Path, k.Place)))
             .ToList();
         if (clients.Count == 0)
             return;
-        var servers = topology.DistinctAgents.Where(a => a.IsServer).SelectMany(Keys).Select(k => k.Place).ToHashSet();
+        var servers = topology.DistinctConfigs.Where(a => a.IsServer).SelectMany(Keys).Select(k => k.Place).ToHashSet();
         foreach (var (agent, path, place) in clients)
             if (!servers.Contains(place))
                 report(place, $"Clients ignore `{path}`. Only servers use it.", "Move it to `servers.agent`.");

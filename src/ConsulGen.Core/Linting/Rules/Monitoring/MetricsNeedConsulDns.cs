@@ -14,7 +14,7 @@ internal sealed class MetricsNeedConsulDns()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
             foreach (var key in Keys)
                 if (
                     agent.Config.At("telemetry", key) is ScalarValue { Text: { Length: > 0 } address } value

@@ -15,7 +15,7 @@ internal sealed class ScrapeWithoutTelemetry()
         if (topology.Monitoring is not { ScrapeAgents: true } monitoring)
             return;
         var interval = GoDuration.Seconds(monitoring.ScrapeInterval ?? "15s");
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
         {
             if (!agent.Metrics.AreForPrometheus)
                 report(

@@ -14,7 +14,7 @@ internal sealed class UiMetricsDenied()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
         {
             var ui = agent.Config.Map("ui_config");
             var proxy = ui.Map("metrics_proxy");

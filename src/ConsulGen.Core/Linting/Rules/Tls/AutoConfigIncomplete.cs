@@ -18,7 +18,7 @@ internal sealed class AutoConfigIncomplete()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents.Where(a => a.Version.Has(Feature.AutoConfig)))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.AutoConfig)))
         {
             var auto = agent.Config.Map("auto_config");
             if (auto.Flag("enabled") is true && OfClient(agent, auto) is var (lacks, help))

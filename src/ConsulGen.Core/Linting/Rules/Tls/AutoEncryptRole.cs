@@ -11,7 +11,7 @@ internal sealed class AutoEncryptRole()
     public override void Check(Topology topology, Report report)
     {
         // 1.6.5 ignores them.
-        foreach (var agent in topology.DistinctAgents.Where(a => a.Version.Has(Feature.AutoEncryptRoleChecked)))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.AutoEncryptRoleChecked)))
         {
             var (auto, wrong, owner) = (
                 agent.Config.Map("auto_encrypt"),

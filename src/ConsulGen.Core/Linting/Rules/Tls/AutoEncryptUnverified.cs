@@ -11,7 +11,7 @@ internal sealed class AutoEncryptUnverified()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents.Where(a => a.IsServer))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.IsServer))
         {
             if (
                 agent.Config.At("auto_encrypt", "allow_tls")

@@ -19,7 +19,7 @@ internal sealed class CaConfigRange()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
         {
             var connect = agent.Config.Map("connect");
             // Consul checks these settings only if ca_provider is set.

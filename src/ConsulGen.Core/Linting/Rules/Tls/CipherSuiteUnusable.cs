@@ -14,7 +14,7 @@ internal sealed class CipherSuiteUnusable()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
             if (HasSuites(agent))
                 Check(agent, report);
     }

@@ -16,7 +16,7 @@ internal sealed class InvalidIpSan()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
             foreach (var (block, key) in Lists)
                 if (agent.Config.Map(block)[key] is ListValue list)
                     foreach (var item in list.Items.OfType<ScalarValue>().Where(IsNoAddress))

@@ -13,7 +13,7 @@ internal sealed class KeyExchangeGroup()
     public override void Check(Topology topology, Report report)
     {
         var key = AgentKeys.Instance.Find($"tls.defaults.{TlsCurves.Key}");
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
         {
             if (
                 key?.IsKnownTo(agent.Version.ClampedToNewest) is not true

@@ -22,7 +22,7 @@ internal sealed class TlsSettingMisplaced()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents.Where(a => a.Version.Has(Feature.TlsStanza)))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.TlsStanza)))
             foreach (var (stanza, key, right) in Refused)
                 if (
                     agent.Config.Map("tls").Map(stanza).Find(key) is { } entry

@@ -18,7 +18,7 @@ internal sealed class UnknownCaProvider()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
         {
             var connect = agent.Config.Map("connect");
             if (connect["ca_provider"] is not ScalarValue { Text.Length: > 0, HasPlaceholders: false } provider)

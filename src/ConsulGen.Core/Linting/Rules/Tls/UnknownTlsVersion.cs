@@ -12,7 +12,7 @@ internal sealed class UnknownTlsVersion()
     public override void Check(Topology topology, Report report)
     {
         // The schema check reports unknown versions below tls.
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
             // An empty value means the default. Tested with 1.1.0 to 1.10.11.
             if (
                 agent.Config["tls_min_version"]

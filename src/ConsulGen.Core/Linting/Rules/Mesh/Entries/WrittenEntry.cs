@@ -12,7 +12,7 @@ internal sealed record WrittenEntry(Agent Agent, EntryFields Fields, string Refu
     /// <summary>Entries in the files of agents, and entries for the API of the running cluster.</summary>
     public static IEnumerable<WrittenEntry> In(Topology topology)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
             if (agent.Config.At("config_entries", "bootstrap") is ListValue entries)
                 foreach (var entry in entries.Items.OfType<MapValue>())
                     yield return new WrittenEntry(agent, new EntryFields(entry), "The agent doesn't start");
