@@ -1,5 +1,4 @@
 using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
 
