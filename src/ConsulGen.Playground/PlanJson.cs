@@ -24,13 +24,8 @@ internal static class PlanJson
         });
         WriteArray(json, "changes", plan.Groups, g => WriteGroup(json, plan, g, values));
         WriteStrings(json, "introduction", PlanText.Introduction(plan));
-        WriteArray(json, "stages", plan.Stages, stage =>
-        {
-            WriteStrings(json, "notes", stage.Notes);
-            WriteArray(json, "steps", stage.Steps, step =>
-                WriteStep(json, StepText.Create(step, plan.Change.Datacenters.Length > 1, isVerbose: true))
-            );
-        });
+        WriteArray(json, "steps", StepText.FromPlan(plan, isVerbose: true), s => WriteStep(json, s));
+        WriteStrings(json, "closing", PlanText.Closing(plan));
     }
 
     private static string Summary(DatacenterChange datacenter)
@@ -62,25 +57,28 @@ internal static class PlanJson
         json.WriteString("kind", PlanText.Describe(group.Kind));
         json.WriteString("hosts", PlanChangeText.Hosts(plan, group));
         json.WriteString("effect", PlanChangeText.Effect(group));
-        WriteArray(json, "keys", group.Keys, key =>
+        WriteArray(json, "keys", PlanChangeText.Rows(plan.Change, group, values), row =>
         {
-            json.WriteString("path", key.Path);
-            json.WriteString("value", PlanChangeText.Values(plan.Change, group, key, values));
+            json.WriteString("path", row.Key);
+            json.WriteString("value", row.Values);
         });
     }
 
     private static void WriteStep(Utf8JsonWriter json, StepText step)
     {
+        WriteStrings(json, "before", step.Before);
         json.WriteString("title", step.Title);
-        WriteStrings(json, "notes", step.Notes);
-        WriteStrings(json, "commands", step.Commands);
-        WriteArray(json, "waits", step.Waits, wait =>
-        {
-            json.WriteString("heading", wait.Heading);
-            WriteStrings(json, "commands", wait.Commands);
-        });
-        json.WriteString("roll_back", step.RollBack);
+        WriteLines(json, "lines", step.Lines);
+        json.WriteString("roll_back_heading", step.RollBackHeading);
+        WriteLines(json, "roll_back", step.RollBack);
     }
+
+    private static void WriteLines(Utf8JsonWriter json, string name, IEnumerable<StepLine> lines) =>
+        WriteArray(json, name, lines, line =>
+        {
+            json.WriteString("text", line.Text);
+            json.WriteBoolean("is_command", line.IsCommand);
+        });
 
     private static void WriteStrings(Utf8JsonWriter json, string name, IEnumerable<string?> texts)
     {

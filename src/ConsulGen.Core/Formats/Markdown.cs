@@ -23,6 +23,27 @@ public static class Markdown
         return $"{fence}{pad}{code}{pad}{fence}";
     }
 
+    /// <summary>
+    /// Plain words stay text, with their code between backticks. If anything else could become markup, a link or a
+    /// mention, the whole sentence is a code span.
+    /// </summary>
+    public static string Sentence(string text)
+    {
+        var parts = text.Split('`');
+        var isPlain =
+            parts.Length % 2 == 1
+            && (text.StartsWith('`') || (text.Length > 0 && char.IsAsciiLetter(text[0])))
+            && !text.Contains("``", StringComparison.Ordinal)
+            && !text.Any(char.IsControl)
+            && parts.Where((_, i) => i % 2 == 0).All(IsPlain);
+        return isPlain ? text : Code(text);
+    }
+
+    private static bool IsPlain(string words) =>
+        words.All(c => char.IsAsciiLetterOrDigit(c) || " .,:'\"()[]+-".Contains(c, StringComparison.Ordinal))
+        && !words.Contains("](", StringComparison.Ordinal)
+        && !words.Contains("www.", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>A code span in a table cell, where a pipe must be escaped even in code.</summary>
     public static string TableCell(string text) => Code(text).Replace("|", "\\|", StringComparison.Ordinal);
 

@@ -15,6 +15,9 @@ public enum Role
 /// <summary>The content of an inventory, with expanded host ranges, before inheritance.</summary>
 public sealed record Inventory(string Name)
 {
+    /// <summary>False if the inventory is named after its file.</summary>
+    public bool HasName { get; init; }
+
     public required Level Root { get; init; }
 
     /// <summary>In ordinal order of names.</summary>

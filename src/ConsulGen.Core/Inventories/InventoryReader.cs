@@ -40,6 +40,7 @@ public sealed class InventoryReader
         _traits = new Traits(root, (map, label) => ReadLevel(map, label, null), _findings);
         var inventory = new Inventory(ReadName(root, defaultName))
         {
+            HasName = root["name"] is YamlScalar name && CoreSchema.Resolve(name).Kind != ScalarKind.Null,
             Root = level,
             Datacenters = [.. ReadDatacenters(root, level).OrderBy(d => d.Name, StringComparer.Ordinal)],
             Federation = FederationChoice.Read(root),

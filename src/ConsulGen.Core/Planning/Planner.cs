@@ -16,7 +16,10 @@ public static class Planner
         if (old.Topology is null || next.Topology is null)
             return null;
         var withFiles = !old.HasErrors && !next.HasErrors;
-        var change = TopologyDifference.Compare(old.Topology, next.Topology, withFiles);
+        var change = TopologyDifference.Compare(old.Topology, next.Topology, withFiles) with
+        {
+            Paths = new(PathsOf(old, "old", "rollback"), PathsOf(next, "new", "output"), next.Topology.Name),
+        };
         var files = withFiles ? FileDifference.Shared(change) : [];
         var all = Risks(change);
         // After an acceptance, the plan shows the steps.
@@ -38,8 +41,19 @@ public static class Planner
             || all.Any(d => d.Severity == Severity.Error && RiskCatalog.All[d.Rule].HasNoSteps)
         )
             return plan;
-        return plan with { Stages = stages.IsDefault ? StageBuilder.Build(change, files) : stages };
+        return plan with
+        {
+            Stages = CopySteps.Insert(stages.IsDefault ? StageBuilder.Build(change, files) : stages, change),
+        };
     }
+
+    private static InventoryPaths PathsOf(Compilation compilation, string side, string output) =>
+        InventoryPaths.Create(
+            [.. compilation.Sources.Select(s => s.Path)],
+            compilation.Inventory is { HasName: true, Name: var name } ? name : null,
+            side,
+            output
+        );
 
     /// <summary>If a change must not happen at all, people would only follow its steps.</summary>
     private static bool MustNotHappen(Risk risk) => HidesSteps(risk) && !RiskCatalog.All[risk.Rule].NeedsOnlyAcceptance;

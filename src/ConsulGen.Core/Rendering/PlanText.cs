@@ -1,11 +1,9 @@
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Emitters.Readme;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Planning;
 using ConsulGen.Core.Planning.Changes;
 using ConsulGen.Core.Planning.Steps;
-using ConsulGen.Core.Secrets;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
@@ -25,21 +23,53 @@ public static class PlanText
             _ => "blocked",
         };
 
+    /// <summary>Warnings about what users of the cluster lose, whichever steps you follow.</summary>
+    public static ImmutableHashSet<string> DisruptiveRisks { get; } =
+    [
+        "acl-enforced",
+        "calls-denied",
+        "client-port-changed",
+        "envoy-too-old",
+        "federation-changed",
+        "load-balancer-moved",
+        "mesh-removed",
+        "service-removed",
+        "service-unreachable",
+        "tokens-lost-at-restart",
+    ];
+
     public static string Sentence(Plan plan) =>
         plan.Verdict switch
         {
             Verdict.NoChange => "Nothing changes.",
-            Verdict.Safe when plan.Risks.Any(r => r.Severity == Severity.Warning) =>
-                "Safe for Consul in any order, but read the warnings first.",
-            Verdict.Safe when plan.Risks.Any(r => r.Rule == "service-restarts-at-once") =>
-                "Safe in any order, but don't restart all clients at once.",
-            Verdict.Safe => "Safe in any order.",
-            Verdict.SafeInOrder when plan.AcceptsError =>
-                "Risky, but allowed by `risks` in the inventory. Follow the steps in order.",
+            Verdict.Blocked when !plan.Errors.IsEmpty =>
+                $"Blocked: the new inventory has {Quantity.Format(plan.Errors.Length, "error")}.",
+            Verdict.Blocked => "Blocked: this change would break the running cluster.",
+            _ when plan.AcceptsError => "Risky, but allowed by `risks` in the inventory. Follow the steps in order.",
+            _ when StopsWrites(plan) =>
+                "Causes an outage: writes fail while a server is down. Follow the steps in order.",
+            Verdict.Safe when IsDisruptive(plan) => "Can interrupt your services. Read the warnings first.",
+            _ when IsDisruptive(plan) =>
+                "Can interrupt your services. Read the warnings, then follow the steps in order.",
             Verdict.SafeInOrder => "Safe if you follow the steps in order.",
-            _ when plan.Errors.IsEmpty => "Blocked: this change would break the running cluster.",
-            _ => $"Blocked: the new inventory has {Quantity.Format(plan.Errors.Length, "error")}.",
+            _ when plan.Risks.Any(r => r.Severity == Severity.Warning) =>
+                "Safe in any order, but read the warnings first.",
+            _ when plan.Risks.Any(r => r.Rule == "service-restarts-at-once") =>
+                "Safe if you don't restart all clients at once.",
+            _ => "Safe in any order.",
         };
+
+    private static bool IsDisruptive(Plan plan) =>
+        plan.Risks.Any(r => r.Severity == Severity.Warning && DisruptiveRisks.Contains(r.Rule));
+
+    /// <summary>A removed datacenter needs no writes.</summary>
+    private static bool StopsWrites(Plan plan) =>
+        plan
+            .Stages.SelectMany(s => s.Steps)
+            .Any(s =>
+                s.Quorum is { StopsWrites: true, Before.Voters: > 0 }
+                && plan.Change.Datacenter(s.Datacenter) is { New.Servers.IsEmpty: false }
+            );
 
     public static string Describe(HostChangeKind kind) =>
         kind switch
@@ -111,51 +141,54 @@ public static class PlanText
     private static string Change(int before, int after) =>
         before == after ? FormattableString.Invariant($"{after}") : FormattableString.Invariant($"{before} -> {after}");
 
-    /// <summary>Sentences before the first step.</summary>
+    /// <summary>Sentences before the first step. For a blocked plan, they replace the steps.</summary>
     public static IEnumerable<string> Introduction(Plan plan)
     {
+        if (plan.Stages.IsEmpty)
+            yield break;
+        if (plan.Verdict == Verdict.Blocked)
+        {
+            yield return "Careful steps can avoid the error. To get them, add this to the new inventory, and plan "
+                + "again:";
+            var rules = plan.Risks.Where(r => r.Severity == Severity.Error).Select(r => r.Rule).Distinct();
+            yield return $"`risks: [{string.Join(", ", rules.Select(r => $"{{ accept: {r}, reason: ... }}"))}]`";
+            yield break;
+        }
+
         var steps = plan.Stages.SelectMany(s => s.Steps).ToList();
         var actions = steps.SelectMany(s => s.Actions.Concat(s.RollBack)).ToList();
         var commands = steps.SelectMany(s => s.WaitFor).Select(w => w.Command).OfType<StepAction>().ToList();
-        var installs = actions.Exists(a => a is InstallFiles);
-        var playbook = installs ? PlaybookSteps(steps) : null;
-        var required = installs ? RequiredSecrets.ForTopology(plan.Change.New) : null;
-        var hasSecrets = required is { IsEmpty: false };
-        if (hasSecrets || actions.Exists(a => a is CreateSecrets { AreFirst: false } or WriteAcl))
-            yield return $"`{CreateSecrets.Directory}` is where `consulgen secrets` wrote this cluster's secrets. "
-                + "Without `--new-cluster`, it never creates another CA or gossip key.";
-        if (installs)
-        {
-            yield return "Before you start, keep a copy of the bundle that is deployed now, so that you can roll back. "
-                + $"Then run `consulgen build {plan.Change.NewInventory}` to get the new bundle.";
-            const string Host = "hosts/DATACENTER/HOST";
-            yield return "Where a step says `./install.sh OPTIONS`, run this in the new bundle on your machine"
-                + $": `tar -c install.sh -C {Host} .{(hasSecrets ? $" -C {CreateSecrets.Directory}/{Host} ." : "")} | "
-                + $"ssh root@ADDRESS '{ReadmeEmitter.UnpackAndInstall(" OPTIONS")}'`";
-            if (
-                required is { IsEmpty: false, HostDirectories: var directories }
-                && !plan.Change.New.Managed.Hosts.All(h => directories.Contains(h.BundlePath))
-            )
-                yield return $"If `{CreateSecrets.Directory}` has no directory for a host, leave out "
-                    + $"`-C {CreateSecrets.Directory}/{Host} .`.";
-            if (actions.Exists(a => a is InstallFiles { FromOldBundle: true }))
-                yield return "To run install.sh of the old bundle, use the same command in your copy of that bundle.";
-        }
-
-        if (playbook is var (first, last))
-            yield return (first == 1 ? "You" : FormattableString.Invariant($"After step {first - 1}, you"))
-                + " can run `ansible-playbook deploy/site.yml"
-                + (hasSecrets ? $" -e secrets={CreateSecrets.Directory}" : "")
-                + $"` in the new bundle. It does {StepNumbers(first, last)} for you."
-                + (last == steps.Count ? "" : FormattableString.Invariant($" Then continue with step {last + 1}."));
-        if (actions.Concat(commands).Any(a => a.NeedsToken))
-            yield return "Consul's commands need a management token. On each host, first run `read -rs "
-                + "CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN`, paste the token, and press Enter.";
+        if (steps.Exists(s => !s.Hosts.IsEmpty))
+            yield return "On the hosts, work as root."
+                + (
+                    actions.Concat(commands).Any(a => a.NeedsToken)
+                        ? " First run `read -rs CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN` there, and paste a "
+                            + "management token."
+                        : ""
+                );
         if (commands.Count > 0)
-            yield return "Text after `#` is the expected result. After \"Wait until\", repeat the command until you "
-                + "see it. If that takes more than a few minutes, stop and find the cause.";
+            yield return "Text after `#` is the expected result. Repeat the command until you see it. If that takes "
+                + "more than a few minutes, stop and find the cause.";
+        if (actions.Exists(a => a.Text.Contains(plan.Change.Paths.Secrets, StringComparison.Ordinal) || a is WriteAcl))
+            yield return $"If the cluster's secrets are not in `{plan.Change.Paths.Secrets}` on your machine, change "
+                + "that path in the commands.";
+    }
+
+    /// <summary>Sentences after the last step.</summary>
+    public static IEnumerable<string> Closing(Plan plan)
+    {
+        if (plan.Verdict == Verdict.Blocked)
+            yield break;
+        var steps = plan.Stages.SelectMany(s => s.Steps).ToList();
         if (steps.Count(s => !s.RollBack.IsEmpty) > 1)
-            yield return "To roll back several steps, start with the last one.";
+            yield return "To roll back several steps, start with the last one that you did.";
+        if (
+            steps
+                .SelectMany(s => s.Actions)
+                .Any(a => a is CopyBundle && a.Text.Contains(plan.Change.Paths.Secrets, StringComparison.Ordinal))
+        )
+            yield return "When all is well, delete `~/consulgen-old*` and `~/consulgen-new*` on the hosts. They "
+                + "contain secrets.";
     }
 
     /// <summary>Such as <c>step 3</c>, <c>steps 3 and 4</c> or <c>steps 3 to 5</c>.</summary>
@@ -181,6 +214,9 @@ public static class PlanChangeText
     /// <summary>In characters. A longer value is truncated.</summary>
     private const int MaxValue = 60;
 
+    /// <summary>The number of hosts whose values are shown, if the values differ.</summary>
+    private const int MaxHosts = 3;
+
     public static string Hosts(Plan plan, ChangeGroup group) =>
         (plan.Change.Datacenters.Length > 1 ? group.Datacenter + ": " : "") + HostNames.Short(group.Hosts);
 
@@ -190,14 +226,47 @@ public static class PlanChangeText
         {
             HostChangeKind.Added => $"new {PlanText.Role(group.Role, group.Hosts.Length)}",
             HostChangeKind.Removed => $"removed {PlanText.Role(group.Role, group.Hosts.Length)}",
-            _ => ChangeText.Describe(group.Class),
+            _ when group is { Role: "server", Hosts.Length: > 1 } && Effect(group.Class) == "restart" =>
+                "restart, one at a time",
+            _ => Effect(group.Class),
         };
 
-    /// <summary>Such as <c>3 -> 5 (used only to start a new cluster)</c>, or <c>+ 10.0.0.4</c> for a list.</summary>
-    public static string Values(TopologyChange change, ChangeGroup group, KeyChange key, ValueText text)
+    /// <summary>The steps have the details of a procedure. For its host, it is a restart.</summary>
+    public static string Effect(ChangeClass change) =>
+        ChangeText.Describe(change == ChangeClass.Procedure ? ChangeClass.Restart : change);
+
+    /// <summary>
+    /// A row for each key, with values such as <c>3 -> 5 (used only to start a new cluster)</c>, or <c>+ 10.0.0.4</c>
+    /// for a list. If the values differ between the hosts, the first hosts get a row each.
+    /// </summary>
+    public static IEnumerable<(string Key, string Values)> Rows(
+        TopologyChange change,
+        ChangeGroup group,
+        ValueText text
+    )
     {
-        var values = group.VaryingKeys.Contains(key.Path) ? "differs from host to host" : Values(change, key, text);
-        return key.Note is null ? values : $"{values} ({key.Note})";
+        foreach (var (index, key) in group.Keys.Index())
+        {
+            var note = key.Note is null ? "" : $" ({key.Note})";
+            var values = group.VaryingKeys.Contains(key.Path)
+                ? group.KeysByHost.Take(MaxHosts).Select(keys => Values(change, keys[index], text)).ToList()
+                : [Values(change, key, text)];
+            var others = values.Count == 1 ? 0 : group.Hosts.Length - values.Count;
+            if (others == 0 && values.TrueForAll(v => v == values[0]))
+            {
+                yield return (key.Path, values[0] + note);
+                continue;
+            }
+
+            foreach (var (i, value) in values.Index())
+                yield return (
+                    $"{key.Path} of {group.Hosts[i]}",
+                    i == 0 ? value + note
+                    : i == values.Count - 1 && others > 0
+                        ? $"{value}, and so on for {Quantity.Format(others, "more host")}"
+                    : value
+                );
+        }
     }
 
     private static string Values(TopologyChange change, KeyChange key, ValueText text)
@@ -206,12 +275,15 @@ public static class PlanChangeText
             return Short(key.New);
         if (key is { Old: SecretValue secret, New: SecretValue next } && secret.Name == next.Name)
             return $"{Source(change.Old)} -> {Source(change.New)}";
-        if (
-            key is { Old: ListValue old, New: ListValue now }
-            && ListDifference.Create(old, now) is var (removed, added)
-            && removed.Length + added.Length > 0
-        )
-            return string.Join("; ", new[] { Items("+", added), Items("-", removed) }.OfType<string>());
+        if (key is { Old: ListValue old, New: ListValue now })
+        {
+            var (removed, added) = ListDifference.Create(old, now);
+            if (removed.Length + added.Length > 0)
+                return string.Join("; ", new[] { Items("+", added), Items("-", removed) }.OfType<string>());
+            if (old.Items.Length == now.Items.Length && Short(old) != Short(now))
+                return "the same items in another order";
+        }
+
         var (before, after) = (Short(key.Old), Short(key.New));
         return before == after ? $"{after}, updated" : $"{before} -> {after}";
 

@@ -1,111 +1,180 @@
+using ConsulGen.Core.Planning;
 using ConsulGen.Core.Planning.Steps;
+using ConsulGen.Core.Secrets;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Rendering;
 
+/// <summary>A command with its expected result, or sentences.</summary>
+public readonly record struct StepLine(string Text, bool IsCommand = false);
+
 /// <summary>A step as the text and Markdown formats print it.</summary>
+/// <param name="Before">Sentences about this step and some that follow it.</param>
 /// <param name="Title">With the hosts, such as <c>Add server4. On server4:</c>.</param>
-/// <param name="Commands">To run on these hosts, with what they should print.</param>
-/// <param name="Waits">A heading such as <c>Wait until, on server1:</c>, with its commands; none if it is a
-/// sentence.</param>
-/// <param name="RollBack">Commands in one line, or a sentence; null if there is nothing to undo.</param>
+/// <param name="RollBackHeading">Such as <c>Roll back on server4:</c>.</param>
+/// <param name="RollBack">Empty if there is nothing to undo.</param>
 public sealed record StepText(
+    ImmutableArray<string> Before,
+    int Number,
     string Title,
-    ImmutableArray<string> Notes,
-    ImmutableArray<string> Commands,
-    ImmutableArray<(string Heading, ImmutableArray<string> Commands)> Waits,
-    string? RollBack
+    ImmutableArray<StepLine> Lines,
+    string RollBackHeading,
+    ImmutableArray<StepLine> RollBack
 )
 {
     /// <summary>Comments line up if their commands are at most this long.</summary>
     private const int CommentColumn = 60;
 
+    /// <summary>In characters, for a rollback in one line.</summary>
+    private const int MaxRollBack = 80;
+
     /// <summary>Of the rules for a host's firewall. If there are more, only the first one is printed.</summary>
     private const int MaxRules = 10;
 
-    /// <param name="namesDatacenter">Several datacenters change, so the hosts need theirs.</param>
+    /// <summary>Of the commands that copy files to hosts. If there are more, only the first one is printed.</summary>
+    private const int MaxCopies = 40;
+
+    /// <summary>The rollback in one line. Null if it is long, or has more than commands.</summary>
+    public string? ShortRollBack =>
+        RollBack.All(l => l.IsCommand)
+        && string.Join("; ", RollBack.Select(l => l.Text)) is { Length: <= MaxRollBack } line
+            ? line
+            : null;
+
+    /// <summary>Empty for a blocked plan.</summary>
     /// <param name="isVerbose">Every command, even if hundreds are alike.</param>
-    public static StepText Create(Step step, bool namesDatacenter, bool isVerbose)
+    public static ImmutableArray<StepText> FromPlan(Plan plan, bool isVerbose)
     {
-        var datacenter = namesDatacenter && step.Datacenter.Length > 0 ? $" ({step.Datacenter})" : "";
-        var hosts = step.Hosts.IsEmpty ? "" : $" On {HostNames.Short(step.Hosts)}{datacenter}:";
-        // A check has no actions: its conditions are the commands to run.
-        var isCheck = step.Actions.IsEmpty && step.WaitFor.All(w => step.Hosts.Contains(w.Host ?? ""));
-        return new StepText(
-            $"{step.Title}.{hosts}",
-            step.Notes,
-            isCheck ? WithComments(step.WaitFor) : [.. Texts(step.Actions, isVerbose)],
-            isCheck ? [] : [.. Waiting(step)],
-            RollBackOf(step, isVerbose)
-        );
+        if (plan.Verdict == Verdict.Blocked)
+            return [];
+        var texts = ImmutableArray.CreateBuilder<StepText>();
+        var playbook = PlanText.PlaybookSteps([.. plan.Stages.SelectMany(s => s.Steps)]);
+        foreach (var stage in plan.Stages)
+        {
+            var (first, last) = (texts.Count + 1, texts.Count + stage.Steps.Length);
+            foreach (var (index, step) in stage.Steps.Index())
+            {
+                var before = new List<string>();
+                // For one step on one host, the playbook saves no work.
+                if (playbook is var (from, to) && from == first + index && (from < to || step.Hosts.Length > 1))
+                    before.Add(Shortcut(plan, from, to));
+                var notes = step.Notes;
+                if (first == last)
+                    notes = [.. stage.Notes, .. notes];
+                else if (index == 0 && !stage.Notes.IsEmpty)
+                    before.Add($"For {PlanText.StepNumbers(first, last)}: {string.Join(' ', stage.Notes)}");
+                var next = stage.Steps.Skip(index + 1).TakeWhile(s => s.LeaderCheck is null).Count();
+                var leader = step.LeaderCheck is { } check ? CheckLeader(check, first + index + next + 1, last) : [];
+                texts.Add(
+                    new StepText(
+                        [.. before],
+                        first + index,
+                        $"{step.Title}. On {Place(step, plan)}:",
+                        [.. notes.Select(n => new StepLine(n)), .. leader, .. Body(step, isVerbose)],
+                        // Commands for other hosts can stand between the step's own commands and its rollback.
+                        step.WaitFor.Any(w => w.Host is not null)
+                            ? $"Roll back on {HostNames.Short(step.Hosts)}:"
+                            : "Roll back:",
+                        [.. Describe(step.RollBack, isVerbose)]
+                    )
+                );
+            }
+        }
+
+        return texts.ToImmutable();
     }
 
-    private static IEnumerable<(string, ImmutableArray<string>)> Waiting(Step step)
+    private static string Place(Step step, Plan plan) =>
+        step.Hosts.IsEmpty
+            ? step.Place
+            : HostNames.Short(step.Hosts)
+                + (plan.Change.Datacenters.Length > 1 && step.Datacenter.Length > 0 ? $" ({step.Datacenter})" : "");
+
+    private static string Shortcut(Plan plan, int first, int last)
+    {
+        var paths = plan.Change.Paths;
+        var playbook = paths.Playbook(withSecrets: !RequiredSecrets.ForTopology(plan.Change.New).IsEmpty);
+        return $"If you use Ansible, this replaces {PlanText.StepNumbers(first, last)}: "
+            + $"`{paths.New.Build} && {playbook}`";
+    }
+
+    /// <param name="first">The number of the first step of the servers that follow.</param>
+    /// <param name="last">The number of their last step.</param>
+    private static ImmutableArray<StepLine> CheckLeader(LeaderCheck check, int first, int last)
+    {
+        var others = PlanText.StepNumbers(first, last);
+        var advice = (first <= last, check.Transfer) switch
+        {
+            (true, null) => $"do {others} first, and then continue here.",
+            (true, { } transfer) => $"do {others} first. Then run `{transfer}`, and continue here.",
+            (false, { } transfer) => $"run `{transfer}` first.",
+            _ => null,
+        };
+        return advice is null ? [] : [Describe(check.Query), new StepLine("If it prints `leader = true`, " + advice)];
+    }
+
+    private static IEnumerable<StepLine> Body(Step step, bool isVerbose)
+    {
+        // A check has no actions: its conditions are the commands to run.
+        if (step.Actions.IsEmpty && step.WaitFor.All(w => step.Hosts.Contains(w.Host ?? "")))
+            return WithComments(step.WaitFor);
+        return
+        [
+            .. step is { Hosts.Length: > 1, GroupNote: { } note } ? [new(note)] : ImmutableArray<StepLine>.Empty,
+            .. Describe(step.Actions, isVerbose),
+            .. Waiting(step),
+        ];
+    }
+
+    private static IEnumerable<StepLine> Waiting(Step step)
     {
         var conditions = step.WaitFor.DistinctBy(w => (w.Host, w.Command, w.Expected)).ToList();
-        foreach (var group in conditions.GroupBy(w => w.Command is null ? null : w.Host))
-        {
-            if (group.Key is { } host)
-                yield return ($"Wait until, on {host}:", WithComments([.. group]));
-            else
-                foreach (var condition in group)
-                    yield return ($"Wait until {condition.Expected}.", []);
-        }
-    }
-
-    private static ImmutableArray<string> WithComments(ImmutableArray<WaitCondition> conditions)
-    {
-        var commands = conditions
-            .Select(c => (c.Delay > 0 ? FormattableString.Invariant($"sleep {c.Delay}; ") : "") + c.Command?.Text)
-            .ToList();
-        var column = commands.Select(c => c.Length).Where(l => l <= CommentColumn).DefaultIfEmpty().Max();
-        return [.. commands.Zip(conditions, (command, c) => $"{command.PadRight(column)}   # {c.Expected}")];
-    }
-
-    private static string? RollBackOf(Step step, bool isVerbose)
-    {
-        if (step.RollBack.IsEmpty)
-            return null;
-        var isSameInOldBundle =
-            step.RollBack.Length == step.Actions.Length
-            && step.Actions.Zip(step.RollBack)
-                .All(p =>
-                    p switch
-                    {
-                        (InstallFiles now, InstallFiles { FromOldBundle: true } old) => now.Then == old.Then,
-                        var (now, old) => now == old,
-                    }
-                );
-        // Commands for other hosts are printed between the step's own commands and its rollback.
-        var hasOtherCommands = step.WaitFor.Any(w => w.Command is not null) && !step.Hosts.IsEmpty;
-        var hosts = hasOtherCommands ? $"on {HostNames.Short(step.Hosts)}, " : "";
-        if (!isSameInOldBundle)
-            return (hasOtherCommands ? hosts + "run: " : "") + string.Join("; ", Texts(step.RollBack, isVerbose));
-        var commands =
-            hasOtherCommands ? string.Join("; ", Texts(step.Actions, isVerbose))
-            : step.Actions.Length == 1 ? "the same command"
-            : "the same commands";
-        return $"{hosts}run {commands} in the old bundle.";
-    }
-
-    private static IEnumerable<string> Texts(ImmutableArray<StepAction> actions, bool isVerbose)
-    {
-        var rules = actions.Count(a => a is AllowNetwork);
-        if (isVerbose || rules <= MaxRules)
-            return actions.Select(a => a.Text);
-        var first = actions.First(a => a is AllowNetwork);
-        return actions
-            .Where(a => a is not AllowNetwork || ReferenceEquals(a, first))
-            .SelectMany(a =>
-                ReferenceEquals(a, first)
-                    ?
-                    [
-                        a.Text,
-                        FormattableString.Invariant(
-                            $"<{rules - 1} more rules like this one: `plan --verbose` prints them>"
-                        ),
-                    ]
-                    : new[] { a.Text }
+        return conditions
+            .GroupBy(w => w.Command is null ? null : w.Host)
+            .SelectMany(group =>
+                group.Key is { } host
+                    ? WithComments([.. group])
+                        .Prepend(new($"Wait for {(group.Count() == 1 ? "this result" : "these results")} on {host}:"))
+                    : group.Select(c => new StepLine($"Wait until {c.Expected}."))
             );
+    }
+
+    private static IEnumerable<StepLine> WithComments(ImmutableArray<WaitCondition> conditions)
+    {
+        var lines = conditions
+            .Select(c =>
+            {
+                var (command, expected) = c.Summary ?? (c.Command ?? "", c.Expected);
+                var line = Describe(command);
+                if (line.IsCommand && c.Delay > 0)
+                    line = line with { Text = FormattableString.Invariant($"sleep {c.Delay}; {line.Text}") };
+                return (Line: line, Expected: expected);
+            })
+            .ToList();
+        var column = lines.Select(l => l.Line.Text.Length).Where(l => l <= CommentColumn).DefaultIfEmpty().Max();
+        return lines.Select(l => l.Line with { Text = $"{l.Line.Text.PadRight(column)}   # {l.Expected}" });
+    }
+
+    private static StepLine Describe(StepAction action) =>
+        action.ManualTask is { } task
+            ? new StepLine($"By hand: {task}.")
+            : new StepLine(action.Text, IsCommand: true);
+
+    private static IEnumerable<StepLine> Describe(ImmutableArray<StepAction> actions, bool isVerbose)
+    {
+        var count = actions.Count(IsRepeated);
+        var isShortened = !isVerbose && count > (actions.Any(a => a is CopyBundle) ? MaxCopies : MaxRules);
+        var first = actions.FirstOrDefault(IsRepeated);
+        foreach (var action in actions.Where(a => !isShortened || !IsRepeated(a) || ReferenceEquals(a, first)))
+        {
+            yield return Describe(action);
+            if (isShortened && ReferenceEquals(action, first))
+                yield return new StepLine(
+                    FormattableString.Invariant($"Run {count - 1} more commands like this one. ")
+                        + "`consulgen plan --verbose` prints them."
+                );
+        }
+
+        static bool IsRepeated(StepAction action) => action is AllowNetwork or CopyBundle { IsForHosts: true };
     }
 }

@@ -1,8 +1,6 @@
 import { element, inline } from './dom.js';
 import { findingItem } from './findings.js';
 
-const commands = (lines) => (lines.length ? element('pre', { tabIndex: 0 }, lines.join('\n')) : null);
-
 const paragraphs = (texts) => texts.map((text) => element('p', {}, ...inline(text)));
 
 function change({ kind, hosts, effect, keys }) {
@@ -17,27 +15,26 @@ function change({ kind, hosts, effect, keys }) {
   );
 }
 
-function step({ title, notes, commands: lines, waits, roll_back: rollBack }) {
-  return element(
-    'li',
-    {},
-    element('p', {}, title),
-    ...paragraphs(notes),
-    commands(lines),
-    ...waits.flatMap((wait) => [element('p', {}, wait.heading), commands(wait.commands)]),
-    rollBack ? element('p', { className: 'soft' }, 'Roll back: ', element('code', {}, rollBack)) : null,
-  );
+/** Sentences, and a block for commands that follow each other. */
+function blocks(lines) {
+  const result = [];
+  for (const [i, { text, is_command: isCommand }] of lines.entries()) {
+    if (!isCommand) result.push(...paragraphs([text]));
+    else if (lines[i - 1]?.is_command) result.at(-1).append('\n' + text);
+    else result.push(element('pre', { tabIndex: 0 }, text));
+  }
+  return result;
 }
 
-function steps({ stages, introduction }) {
-  // Steps are numbered through all stages, as on the command line.
-  let number = 1;
-  const lists = stages.flatMap((stage) => {
-    const list = element('ol', { className: 'steps', start: number }, ...stage.steps.map(step));
-    number += stage.steps.length;
-    return [...paragraphs(stage.notes), list];
-  });
-  return lists.length ? [element('h2', {}, 'Steps'), ...paragraphs(introduction), ...lists] : [];
+function step({ before, title, lines, roll_back_heading: heading, roll_back: rollBack }, index) {
+  const undo = rollBack.length ? [element('p', { className: 'soft' }, heading), ...blocks(rollBack)] : [];
+  const item = element('li', {}, element('p', {}, title), ...blocks(lines), ...undo);
+  return [...paragraphs(before), element('ol', { className: 'steps', start: index + 1 }, item)];
+}
+
+function steps({ steps: all, introduction, closing }) {
+  const content = [...paragraphs(introduction), ...all.flatMap(step), ...paragraphs(closing)];
+  return content.length ? [element('h2', {}, all.length ? 'Steps' : 'No steps'), ...content] : [];
 }
 
 /** @param {any} plan What Program.Plan returns. */

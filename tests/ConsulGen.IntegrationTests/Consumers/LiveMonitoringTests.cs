@@ -110,9 +110,9 @@ public sealed class LiveMonitoringTests
                 cp $1 "$INVENTORY"
                 prepare
                 for host in s1 c1; do install_host hosts/dc1/$host --restart; done
-                ca=$(sed -n 's/.*<copy the CA of the agents to \([^ ]*\) on the machine of Prometheus>.*/\1/p' ~/plan)
+                ca=$(sed -n 's/.*copy the CA of the agents to \([^ ]*\)\.$/\1/p' ~/plan)
                 [[ ! $ca ]] || on prometheus "mkdir -p ${ca%/*} && cat >$ca" <~/secrets/prometheus/rootfs$ca
-                ! grep -q '<copy prometheus/ of the new bundle' ~/plan || send
+                ! grep -q 'copy `prometheus/` of the new bundle' ~/plan || send
                 on prometheus 'systemctl kill -s HUP metrics'
             }
             count_targets() {

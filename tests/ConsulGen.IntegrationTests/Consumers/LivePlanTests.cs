@@ -51,6 +51,53 @@ public sealed class LivePlanTests
                 .Replace("raft_multiplier: 1", "raft_multiplier: 2", StringComparison.Ordinal)
         );
 
+    /// <summary>Runs every command of the text format where it says, and then the rollbacks.</summary>
+    [NamespaceTheory(Lab.Ssh, Lab.Systemd, OfRoot = true)]
+    [ConsulSince("1.10.11")]
+    public void the_printed_commands_run(string version)
+    {
+        var output = Lab.Run(
+            "prod",
+            $$"""
+            name: prod
+            consul: { version: {{version}} }
+            agent: { data_dir: /opt/consul, performance: { raft_multiplier: 1 }, log_rotate_max_files: 1 }
+            gossip: {}
+            tls: {}
+            datacenters:
+              dc1:
+                servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+                clients:
+                  services: { ssh: { port: 22, check: { tcp: "127.0.0.1:22", interval: 1s } } }
+                  hosts: { c1: { address: 10.0.1.1 } }
+            """,
+            """
+            first_start &>~/log || { tail -n 40 ~/log; exit 1; }
+            cd
+            ln -s secrets prod-secrets
+            sed 's/max_files: 1/max_files: 2/' "$INVENTORY" >next.yml
+            consulgen plan "$INVENTORY" next.yml | tee plan
+            rollbacks=()
+            while IFS= read -r -u 3 line; do
+                if [[ $line =~ (\.\ On|\ on)\ ([a-z0-9 ]+):$ ]]; then host=${BASH_REMATCH[2]}; fi
+                if [[ $line =~ Roll\ back\ on\ (.*) ]]; then rollbacks=("${BASH_REMATCH[1]}" "${rollbacks[@]}"); fi
+                [[ $line == '     $ '* ]] || continue
+                if [[ $host == 'your machine' ]]; then eval "${line#*$ }"; continue; fi
+                for try in {1..20}; do result=$(on "$host" "${line#*$ }") && break; ((try < 20)); sleep 1; done
+                [[ $line != *'wc -l'* ]] || echo "passing checks: $result"
+            done 3<plan
+            count() { for host in s1 s2 s3 c1; do on $host cat /etc/consul.d/consul.hcl; done | grep -c "files = $1"; }
+            echo "changed: $(count 2)"
+            for rollback in "${rollbacks[@]}"; do on "${rollback%%:*}" "${rollback#*: }"; done
+            echo "rolled back: $(count 1)"
+            """
+        );
+
+        Assert.Contains("# at least 2 (all checks of c1 pass)\n", output, StringComparison.Ordinal);
+        Assert.Contains("\npassing checks: 2\nchanged: 4\n", output, StringComparison.Ordinal);
+        Assert.EndsWith("\nrolled back: 4\n", output, StringComparison.Ordinal);
+    }
+
     /// <summary>Follows the steps by hand. A client that is off meanwhile needs what their note says.</summary>
     [NamespaceTheory(Lab.Ssh, Lab.Systemd, OfRoot = true)]
     [ConsulSince("1.10.11")]
@@ -74,7 +121,7 @@ public sealed class LivePlanTests
             sed 's/old/new/g' "$INVENTORY" >~/next.yml
             consulgen plan "$INVENTORY" ~/next.yml >~/plan
             on c1 systemctl stop consul
-            sed "s|<new key>|$(<~/secrets/new)|; s|<old key>|$(<~/secrets/old)|; s/ *#.*//" ~/plan |
+            sed "s|\$NEW_KEY|$(<~/secrets/new)|; s|\$OLD_KEY|$(<~/secrets/old)|; s/ *#.*//" ~/plan |
                 sed -n 's/^ *\$ \(consul keyring .*\)/\1/p' >~/commands
             while read -r command; do on s1 "$command" </dev/null; done <~/commands
             cp ~/next.yml "$INVENTORY"

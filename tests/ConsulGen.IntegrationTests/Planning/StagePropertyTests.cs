@@ -127,7 +127,7 @@ public class StagePropertyTests
         Assert.All(steps, s => Assert.True(s.Actions.Length + s.WaitFor.Length > 0, s.Title));
         Assert.All(steps.Where(s => s.Quorum is not null && s.Quorum.Before.Voters > 0), s => Assert.Single(s.Hosts));
         Assert.All(steps.SelectMany(s => s.Actions).Concat(steps.SelectMany(s => s.RollBack)), a =>
-            Assert.DoesNotMatch("[\n\r;|&`$]", a.Text)
+            Assert.DoesNotMatch(a.ManualTask is null ? "[\n\r;|&`$]" : "[\n\r]", a.Text)
         );
         Assert.All(steps, s => Assert.Equal(s.Hosts.Distinct(), s.Hosts));
         var hosts = steps.SelectMany(s => s.Hosts).ToHashSet(StringComparer.Ordinal);

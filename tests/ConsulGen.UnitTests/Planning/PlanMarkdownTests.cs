@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Planning.Catalog;
+using ConsulGen.Core.Rendering;
 using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Planning;
@@ -22,7 +25,7 @@ public sealed class PlanMarkdownTests : IDisposable
             "prometheus: { scrape_agents: true, scrape_interval: 30s }\n" + Hosts
         );
         Assert.Contains("\n\n<details><summary>1 step</summary>\n", plan, StringComparison.Ordinal);
-        Assert.Contains("1. `Update Prometheus.`", plan, StringComparison.Ordinal);
+        Assert.Contains("1. Update Prometheus. On ", plan, StringComparison.Ordinal);
         Assert.DoesNotContain("mermaid", plan, StringComparison.Ordinal);
     }
 
@@ -31,10 +34,24 @@ public sealed class PlanMarkdownTests : IDisposable
     {
         var plan = Plan(
             "agent: { data_dir: \"/a\\n```\\n</details>\" }\n" + Hosts,
-            "agent: { data_dir: /b }\n" + Hosts
+            "agent: { data_dir: /b }\nrisks: [{ accept: data-directory-moved, reason: rehearsed }]\n" + Hosts
         );
         Assert.Contains("   cp -a -- '/a?```?</details>/.' /b/\n", plan, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("Restart web[1:3] with `a *b* <c>`.", "Restart web[1:3] with `a *b* <c>`.")]
+    [InlineData("Ask @someone", "`Ask @someone`")]
+    [InlineData("Open www.example.org", "`Open www.example.org`")]
+    [InlineData("Open [this](that)", "`Open [this](that)`")]
+    [InlineData("Run `a` <b> `c", "``Run `a` <b> `c``")]
+    [InlineData("1. Restart", "`1. Restart`")]
+    public void only_plain_words_stay_outside_code_spans(string text, string expected) =>
+        Assert.Equal(expected, Markdown.Sentence(text));
+
+    [Fact]
+    public void the_risks_that_change_the_headline_exist() =>
+        Assert.All(PlanText.DisruptiveRisks, rule => Assert.Contains(rule, RiskCatalog.All.Keys));
 
     private string Plan(string old, string next)
     {

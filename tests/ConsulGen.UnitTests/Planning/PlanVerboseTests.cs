@@ -4,7 +4,7 @@ namespace ConsulGen.Tests.Planning;
 
 public sealed class PlanVerboseTests : IDisposable
 {
-    private const string Rule = "$ nft insert rule inet consul input ip saddr ";
+    private const string Rule = "\n     $ nft insert rule inet consul input ip saddr ";
 
     private readonly ScratchDirectory _scratch = new();
 
@@ -16,7 +16,7 @@ public sealed class PlanVerboseTests : IDisposable
         var plan = Plan();
         Assert.Equal(1, Count(plan, Rule));
         Assert.Contains(
-            "$ <19 more rules like this one: `plan --verbose` prints them>\n",
+            " Run 19 more commands like this one. `consulgen plan --verbose` prints them.\n",
             plan,
             StringComparison.Ordinal
         );
@@ -27,7 +27,7 @@ public sealed class PlanVerboseTests : IDisposable
     {
         var plan = Plan("--verbose");
         Assert.Equal(20, Count(plan, Rule));
-        Assert.DoesNotContain("more rules", plan, StringComparison.Ordinal);
+        Assert.DoesNotContain("more commands", plan, StringComparison.Ordinal);
     }
 
     /// <summary>Adds 20 hosts whose addresses are not consecutive.</summary>

@@ -112,6 +112,9 @@ internal sealed class AnsiblePlay(int number, Step step, PlanAnsibleFormat.HostN
     {
         switch (step.Actions)
         {
+            case var actions when actions.Any(a => a is CopyBundle):
+                output.WriteLine(FormattableString.Invariant($"# {number}. {step.Title}: the plays do this."));
+                return;
             case [CreateSecrets create]:
                 output.WriteLine(
                     FormattableString.Invariant($"# {number}. {step.Title}, before you run this playbook:")
@@ -189,6 +192,9 @@ internal sealed class AnsiblePlay(int number, Step step, PlanAnsibleFormat.HostN
                 break;
             case Instruction instruction:
                 Confirm(char.ToUpperInvariant(instruction.What[0]) + instruction.What[1..], output);
+                break;
+            case { NeedsInput: true }:
+                Confirm("Run " + action.Text, output);
                 break;
             default:
                 Run(action, output);

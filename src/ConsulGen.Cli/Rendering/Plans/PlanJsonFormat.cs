@@ -178,8 +178,8 @@ internal sealed class PlanJsonFormat : IPlanFormat
                 _ => "run-command",
             }
         );
-        if (action is Instruction or InstallConsul or FetchFile)
-            json.WriteString("instruction", action.Text[1..^1]);
+        if (action.ManualTask is { } task)
+            json.WriteString("instruction", task);
         else
             json.WriteString("command", action.Text);
         if (action.NeedsToken)

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using ConsulGen.Core;
+using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Planning;
 using ConsulGen.Core.Planning.Changes;
@@ -10,7 +12,7 @@ namespace ConsulGen.Cli.Rendering.Plans;
 /// <summary>
 /// For a comment on a pull request: the verdict, the risks, a diagram, the changes, and the steps folded away.
 /// </summary>
-/// <remarks>Text from inventories is in code spans, so that it can't become markup.</remarks>
+/// <remarks>Text that could become markup is in code spans, because it can come from inventories.</remarks>
 internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
 {
     public void Write(Plan plan, Compilation old, Compilation next, TextWriter output)
@@ -43,8 +45,8 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
         plan.Verdict switch
         {
             Verdict.NoChange => "",
-            Verdict.Safe => "✅ ",
-            Verdict.SafeInOrder => "⚠️ ",
+            Verdict.Safe when !plan.Risks.Any(r => r.Severity == Severity.Warning) => "✅ ",
+            Verdict.Safe or Verdict.SafeInOrder => "⚠️ ",
             _ => "⛔ ",
         };
 
@@ -81,9 +83,9 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
         output.WriteLine("| --- | --- | --- |");
         foreach (var group in plan.Groups)
         {
-            var keys = group.Keys.Select(k =>
-                Markdown.TableCell($"{k.Path}: {PlanChangeText.Values(plan.Change, group, k, values)}")
-            );
+            var keys = PlanChangeText
+                .Rows(plan.Change, group, values)
+                .Select(r => Markdown.TableCell($"{r.Key}: {r.Values}"));
             output.WriteLine(
                 $"| {Markdown.TableCell(PlanChangeText.Hosts(plan, group))} | {PlanChangeText.Effect(group)} | "
                     + $"{string.Join("<br>", keys)} |"
@@ -95,55 +97,68 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
     {
         if (plan.Stages.IsEmpty)
             return;
-        output.WriteLine();
-        var lead = plan.Verdict == Verdict.Blocked ? "The safe way, in " : "";
-        output.WriteLine(
-            $"<details><summary>{lead}{Quantity.Format(plan.Stages.Sum(s => s.Steps.Length), "step")}</summary>"
-        );
-        output.WriteLine();
-        foreach (var line in PlanText.Introduction(plan))
-            output.WriteLine(line);
-        var number = 0;
-        foreach (var stage in plan.Stages)
+        if (plan.Verdict == Verdict.Blocked)
         {
-            if (!stage.Notes.IsEmpty)
-                output.WriteLine();
-            foreach (var note in stage.Notes)
-                output.WriteLine(Markdown.Code(note));
-            output.WriteLine();
-            foreach (var step in stage.Steps)
-                WriteStep(++number, StepText.Create(step, plan.Change.Datacenters.Length > 1, isVerbose), output);
+            WriteParagraphs(PlanText.Introduction(plan), output);
+            return;
         }
 
+        var steps = StepText.FromPlan(plan, isVerbose);
+        output.WriteLine();
+        output.WriteLine($"<details><summary>{Quantity.Format(steps.Length, "step")}</summary>");
+        WriteParagraphs(PlanText.Introduction(plan), output);
+        foreach (var step in steps)
+        {
+            WriteParagraphs(step.Before, output);
+            WriteStep(step, output);
+        }
+
+        WriteParagraphs(PlanText.Closing(plan), output);
         output.WriteLine();
         output.WriteLine("</details>");
     }
 
-    private static void WriteStep(int number, StepText step, TextWriter output)
+    private static void WriteParagraphs(IEnumerable<string> texts, TextWriter output)
     {
-        output.WriteLine(FormattableString.Invariant($"{number}. {Markdown.Code(step.Title)}"));
-        foreach (var note in step.Notes)
-            output.WriteLine($"   - {Markdown.Code(note)}");
-        WriteCommands(step.Commands, output);
-        foreach (var (heading, commands) in step.Waits)
-        {
-            output.WriteLine();
-            output.WriteLine("   " + Markdown.Code(heading));
-            WriteCommands(commands, output);
-        }
-
-        if (step.RollBack is { } rollBack)
-            output.WriteLine($"\n   Roll back: {Markdown.Code(rollBack)}");
+        foreach (var text in texts)
+            output.Write($"\n{Markdown.Sentence(text)}\n");
     }
 
-    private static void WriteCommands(IReadOnlyCollection<string> commands, TextWriter output)
+    private static void WriteStep(StepText step, TextWriter output)
     {
-        if (commands.Count == 0)
+        var marker = FormattableString.Invariant($"{step.Number}. ");
+        var indent = new string(' ', marker.Length);
+        output.Write($"\n{marker}{Markdown.Sentence(step.Title)}\n");
+        WriteLines(step.Lines, indent, output);
+        if (step.RollBack.IsEmpty)
             return;
-        output.WriteLine("   ```sh");
-        foreach (var command in commands)
-            output.WriteLine("   " + SafeText.Sanitize(command));
-        output.WriteLine("   ```");
+        var heading = $"\n{indent}{Markdown.Sentence(step.RollBackHeading)}";
+        if (step.ShortRollBack is { } line)
+        {
+            output.Write($"{heading} {Markdown.Code(line)}\n");
+            return;
+        }
+
+        output.Write(heading + "\n");
+        WriteLines(step.RollBack, indent + "> ", output);
+    }
+
+    private static void WriteLines(ImmutableArray<StepLine> lines, string indent, TextWriter output)
+    {
+        foreach (var (i, line) in lines.Index())
+        {
+            if (!line.IsCommand)
+            {
+                output.Write($"{indent.TrimEnd()}\n{indent}{Markdown.Sentence(line.Text)}\n");
+                continue;
+            }
+
+            if (i == 0 || !lines[i - 1].IsCommand)
+                output.WriteLine(indent + "```sh");
+            output.WriteLine(indent + SafeText.Sanitize(line.Text));
+            if (i == lines.Length - 1 || !lines[i + 1].IsCommand)
+                output.WriteLine(indent + "```");
+        }
     }
 
     private static string Place(SourceSpan span) =>
@@ -210,7 +225,7 @@ internal static class PlanDiagram
             HostChangeKind.Changed when change > ChangeClass.NoEffect => ("~ ", ":::changed"),
             _ => ("", ""),
         };
-        var what = tone == ":::changed" ? $" ({ChangeText.Describe(change)})" : "";
+        var what = tone == ":::changed" ? $" ({PlanChangeText.Effect(change)})" : "";
         text.Line(FormattableString.Invariant($"    n{id}[\"{sign}{MermaidFlowchart.Label(label)}{what}\"]{tone}"));
     }
 }

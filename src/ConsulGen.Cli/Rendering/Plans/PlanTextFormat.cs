@@ -86,12 +86,10 @@ internal sealed class PlanTextFormat(bool color, bool isVerbose) : IPlanFormat
                 $"  {_text.Paint(sign, tone)} {SafeText.Sanitize(names).PadRight(width)}  "
                     + PlanChangeText.Effect(group)
             );
-            var keyWidth = Math.Min(40, group.Keys.Select(k => k.Path.Length).DefaultIfEmpty().Max());
-            foreach (var key in group.Keys)
-                output.WriteLine(
-                    $"      {SafeText.Sanitize(key.Path).PadRight(keyWidth)}  "
-                        + PlanChangeText.Values(plan.Change, group, key, values)
-                );
+            var rows = PlanChangeText.Rows(plan.Change, group, values).ToList();
+            var keyWidth = Math.Min(44, rows.Select(r => r.Key.Length).DefaultIfEmpty().Max());
+            foreach (var (key, value) in rows)
+                output.WriteLine($"      {SafeText.Sanitize(key).PadRight(keyWidth)}  {value}");
         }
     }
 
@@ -100,44 +98,48 @@ internal sealed class PlanTextFormat(bool color, bool isVerbose) : IPlanFormat
         if (plan.Stages.IsEmpty)
             return;
         output.WriteLine();
-        output.WriteLine(
-            Heading(plan.Verdict == Core.Planning.Verdict.Blocked ? "Steps that avoid the errors" : "Steps")
-        );
+        output.WriteLine(Heading(plan.Verdict == Verdict.Blocked ? "No steps" : "Steps"));
         foreach (var line in PlanText.Introduction(plan))
-            output.WriteLine("  " + line);
-        var number = 0;
-        foreach (var stage in plan.Stages)
+            output.WriteLine("  " + SafeText.Sanitize(line));
+        foreach (var step in StepText.FromPlan(plan, isVerbose))
         {
-            if (!stage.Notes.IsEmpty)
-                output.WriteLine(
-                    $"  For {PlanText.StepNumbers(number + 1, number + stage.Steps.Length)}: "
-                        + SafeText.Sanitize(string.Join(' ', stage.Notes))
-                );
-            foreach (var step in stage.Steps)
-                WriteStep(++number, StepText.Create(step, plan.Change.Datacenters.Length > 1, isVerbose), output);
-        }
-    }
-
-    private void WriteStep(int number, StepText step, TextWriter output)
-    {
-        output.WriteLine(FormattableString.Invariant($"{number,3}. {SafeText.Sanitize(step.Title)}"));
-        foreach (var note in step.Notes)
-            output.WriteLine("     " + SafeText.Sanitize(note));
-        WriteCommands(step.Commands, output);
-        foreach (var (heading, commands) in step.Waits)
-        {
-            output.WriteLine("     " + SafeText.Sanitize(heading));
-            WriteCommands(commands, output);
+            WriteParagraph(step.Before, output);
+            WriteStep(step, output);
         }
 
-        if (step.RollBack is { } rollBack)
-            output.WriteLine($"     {_text.Paint("Roll back:", "36")} {SafeText.Sanitize(rollBack)}");
+        WriteParagraph([.. PlanText.Closing(plan)], output);
     }
 
-    private static void WriteCommands(ImmutableArray<string> commands, TextWriter output)
+    private static void WriteParagraph(ImmutableArray<string> lines, TextWriter output)
     {
-        foreach (var command in commands)
-            output.WriteLine("     $ " + SafeText.Sanitize(command));
+        if (!lines.IsEmpty)
+            output.WriteLine();
+        foreach (var line in lines)
+            output.WriteLine("  " + SafeText.Sanitize(line));
+    }
+
+    private void WriteStep(StepText step, TextWriter output)
+    {
+        output.WriteLine();
+        output.WriteLine(FormattableString.Invariant($"{step.Number,3}. {SafeText.Sanitize(step.Title)}"));
+        WriteLines(step.Lines, "     ", output);
+        if (step.RollBack.IsEmpty)
+            return;
+        var heading = "     " + _text.Paint(SafeText.Sanitize(step.RollBackHeading), "36");
+        if (step.ShortRollBack is { } line)
+        {
+            output.WriteLine($"{heading} {SafeText.Sanitize(line)}");
+            return;
+        }
+
+        output.WriteLine(heading);
+        WriteLines(step.RollBack, "       ", output);
+    }
+
+    private static void WriteLines(ImmutableArray<StepLine> lines, string indent, TextWriter output)
+    {
+        foreach (var line in lines)
+            output.WriteLine(indent + (line.IsCommand ? "$ " : "") + SafeText.Sanitize(line.Text));
     }
 
     private string Heading(string text) => _text.Paint(text, "1");

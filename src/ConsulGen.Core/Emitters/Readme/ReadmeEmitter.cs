@@ -30,10 +30,8 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
     }
 
     /// <summary>A command for a host, whose input is an archive of install.sh and the host's directory.</summary>
-    /// <param name="options">For install.sh, each with a space before it.</param>
-    public static string UnpackAndInstall(string options) =>
-        $"""d=$(mktemp -d) && tar -x --no-same-owner -C "$d" && bash "$d/install.sh"{options}; s=$?; rm -rf "$d"; """
-        + "exit $s";
+    private const string UnpackAndInstall =
+        """d=$(mktemp -d) && tar -x --no-same-owner -C "$d" && bash "$d/install.sh"; s=$?; rm -rf "$d"; exit $s""";
 
     private sealed class Page(Topology whole)
     {
@@ -221,7 +219,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
 
                 ```sh
                 tar -c install.sh -C {{Shell.Word(first.BundlePath)}} .{{secrets}} |
-                  ssh root@{{Shell.Word(first.Address)}} '{{UnpackAndInstall("")}}'
+                  ssh root@{{Shell.Word(first.Address)}} '{{UnpackAndInstall}}'
                 ```
 
                 If a server needs a restart, the last line says so. Then add `--restart` after `install.sh"`, for one

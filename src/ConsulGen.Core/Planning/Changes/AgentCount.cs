@@ -24,6 +24,7 @@ internal static class AgentCount
     private static string Part(int count, int all, string noun, DatacenterChange datacenter) =>
         (
             all == 1 ? $"The only {noun}"
+            : count == all && all == 2 ? $"Both {noun}s"
             : count == all ? string.Create(CultureInfo.InvariantCulture, $"All {all} {noun}s")
             : string.Create(CultureInfo.InvariantCulture, $"{count} of the {all} {noun}s")
         ) + $" in {datacenter.Name}";

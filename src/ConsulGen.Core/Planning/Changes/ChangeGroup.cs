@@ -26,6 +26,9 @@ public sealed record ChangeGroup(
     /// <summary>Paths of keys whose values differ between the hosts.</summary>
     public ImmutableHashSet<string> VaryingKeys { get; init; } = [];
 
+    /// <summary>The changes of each of <see cref="Hosts"/>, in the order of <see cref="Keys"/>.</summary>
+    public ImmutableArray<ImmutableArray<KeyChange>> KeysByHost { get; init; } = [];
+
     /// <summary>Changed files, relative to the hosts' directories. Empty for new or removed hosts.</summary>
     public ImmutableArray<FileChange> Files { get; init; } = [];
 
@@ -64,6 +67,7 @@ public sealed record ChangeGroup(
             first.Keys
         )
         {
+            KeysByHost = [.. hosts.Select(h => h.Keys)],
             VaryingKeys =
             [
                 .. first

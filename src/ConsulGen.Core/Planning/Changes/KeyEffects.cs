@@ -109,7 +109,7 @@ public static class KeyEffects
             "consul.version" when next is null => new(ChangeClass.NoEffect, "the inventory no longer sets the release"),
             "managed" when after.IsManaged => new(
                 ChangeClass.Restart,
-                "install.sh takes over the host. To preview it, run `./install.sh --check`"
+                "install.sh takes over the host. To preview it, run it with `--check`"
             ),
             "managed" => new(ChangeClass.NoEffect, "its files stay on the host, and leave the bundle"),
             _ when path.StartsWith("files.", StringComparison.Ordinal) => new(

@@ -1,7 +1,6 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
@@ -21,11 +20,7 @@ public sealed record TopologyChange(
     /// <summary>In ordinal order of datacenters and names.</summary>
     public ImmutableArray<LoadBalancerChange> LoadBalancers { get; init; } = [];
 
-    /// <summary>The path of the new inventory as a word of a shell, or a placeholder if it isn't one file.</summary>
-    public string NewInventory =>
-        New.Hosts.Select(h => h.Span.Path).Distinct(StringComparer.Ordinal).ToList() is [{ Length: > 1 } path]
-            ? Shell.Word(path)
-            : "<new inventory>";
+    public ChangePaths Paths { get; init; } = ChangePaths.Default;
 
     public DatacenterChange? Datacenter(string name) => Datacenters.FirstOrDefault(d => d.Name == name);
 }

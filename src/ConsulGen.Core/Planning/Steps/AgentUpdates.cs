@@ -103,6 +103,7 @@ internal static class ReloadSteps
                 var isSeen = some.Key && health is not null && group.Agents.Any(HealthCommands.HasChecks);
                 yield return group.Step("Reload Consul") with
                 {
+                    GroupNote = some.Key ? null : "A reload doesn't stop Consul, so you can do all hosts at once.",
                     WaitFor = isSeen ? [.. health!.ServicesRestored(group.Agents)] : [],
                 };
             }

@@ -26,7 +26,13 @@ internal sealed class ClientStage(DatacenterChange datacenter)
             .ToList();
         return Stage(
             "Add clients",
-            Steps(coming, "Add", Commands, c => _commands.UndoAdd(c, _moving.Joining, c.Old, Part(c)), Alive)
+            Steps(
+                coming,
+                g => $"Add {Describe(g.Hosts)}",
+                Commands,
+                c => _commands.UndoAdd(c, _moving.Joining, c.Old, Part(c)),
+                Alive
+            )
         );
     }
 
@@ -44,12 +50,10 @@ internal sealed class ClientStage(DatacenterChange datacenter)
                 .SelectMany(t => RestartBatches.Create(datacenter.Old?.Clients ?? [], t, c => c.Old ?? c.Agent)),
         ];
         var restarts = batches.SelectMany(
-            (b, i) =>
+            b =>
                 Steps(
                     b,
-                    batches.Length == 1
-                        ? "Restart"
-                        : string.Create(CultureInfo.InvariantCulture, $"Batch {i + 1} of {batches.Length}: restart"),
+                    g => DescribeRestart(g, b),
                     c => FirewallStage.BeforeRestart(c, _commands.Restart(c), _moving.Leaving),
                     c => [.. _commands.UndoRestart(c), .. FirewallStage.UndoBeforeRestart(c, _moving.Joining)],
                     Alive
@@ -62,13 +66,12 @@ internal sealed class ClientStage(DatacenterChange datacenter)
             .. Stage(
                     "Restart clients",
                     restarts,
-                    "On clients, install.sh restarts Consul even without `--restart`."
-                        + (batches.Length == 1 ? "" : " The batches are small, so that services stay available.")
+                    "install.sh restarts clients without `--restart`."
+                        + (batches.Length == 1 ? "" : " Do one step at a time, so that services stay available.")
                         // Tried with 1.10.11: the sessions of a node that leaves are deleted.
                         + (
                             staying[AgentUpdate.Restart].Any(c => c.Old?.Stop.Leaves is true)
-                                ? " Programs on these hosts lose their Consul locks, because their agents leave the "
-                                    + "cluster when they stop."
+                                ? " Programs on a client lose their Consul locks when it restarts."
                                 : ""
                         )
                 )
@@ -118,13 +121,12 @@ internal sealed class ClientStage(DatacenterChange datacenter)
             foreach (var step in ReloadSteps.Create([], batches[i], _health))
                 yield return step with
                 {
-                    Title =
-                        batches.Length == 1
-                            ? step.Title
-                            : string.Create(
-                                CultureInfo.InvariantCulture,
-                                $"Batch {i + 1} of {batches.Length}: reload Consul"
-                            ),
+                    Title = batches.Length == 1 ? step.Title : $"Reload {Describe(step.Hosts)}",
+                    Notes =
+                        i == 0 && batches.Length > 1
+                            ? ["This reload can hide a client's services for a moment, so clients reload in batches."]
+                            : [],
+                    GroupNote = null,
                     WaitFor = [.. step.WaitFor, .. gates],
                 };
         }
@@ -141,13 +143,25 @@ internal sealed class ClientStage(DatacenterChange datacenter)
                 "Remove clients",
                 Steps(
                     leaving,
-                    "Remove",
+                    g => $"Remove {Describe(g.Hosts)}",
                     c => [.. _commands.Leave(c.Agent), .. HostCommands.DisableHelpers(c.Agent)],
                     c => [.. HostCommands.Enable(c.Agent), .. HostCommands.EnableHelpers(c.Agent)],
                     "left"
                 )
             )
             .Select(w => w with { IsOrdered = givesAddressAway });
+    }
+
+    private static string Describe(ImmutableArray<string> hosts) => hosts is [var name] ? name : "clients";
+
+    private static string DescribeRestart(HostGroup group, ImmutableArray<AgentChange> batch)
+    {
+        // The hosts of a group have the same commands, so they get the same release and address.
+        var change = batch.First(c => ReferenceEquals(c.Agent, group.Agents[0]));
+        var hosts = Describe(group.Hosts);
+        return HostCommands.ChangesAddress(change) ? $"Move {hosts} to {change.Agent.Address}"
+            : change.Key("consul.version") is { New: { } next } ? $"Restart {hosts} with Consul {next}"
+            : $"Restart {hosts}";
     }
 
     private bool IsLocalClient(Agent? agent) => agent is { IsServer: false } && agent.Datacenter == datacenter.Name;
@@ -171,7 +185,7 @@ internal sealed class ClientStage(DatacenterChange datacenter)
 
     private IEnumerable<Step> Steps(
         IEnumerable<AgentChange> clients,
-        string action,
+        Func<HostGroup, string> title,
         Func<AgentChange, ImmutableArray<StepAction>> commands,
         Func<AgentChange, ImmutableArray<StepAction>> undo,
         string status
@@ -179,7 +193,7 @@ internal sealed class ClientStage(DatacenterChange datacenter)
         HostGroups
             .Create(clients, commands, undo)
             .Select(g =>
-                g.Step($"{action} {g.Title}") with
+                g.Step(title(g)) with
                 {
                     WaitFor = _health is null
                         ? []

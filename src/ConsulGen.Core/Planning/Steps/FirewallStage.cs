@@ -31,7 +31,7 @@ internal static class FirewallStage
                 s with
                 {
                     IsOrdered = true,
-                    Notes = ["These rules for the new addresses are temporary. Later steps load the final rules."],
+                    Notes = ["These firewall rules are temporary. A later step loads the final ones."],
                 }
             );
     }
@@ -92,7 +92,7 @@ internal static class FirewallStage
         return
         [
             .. actions[..^1],
-            .. hasFiles || actions.Contains(HostCommands.InstallOnly)
+            .. hasFiles || actions.Any(HostCommands.IsInstallOnly)
                 ? ImmutableArray<StepAction>.Empty
                 : [HostCommands.InstallOnly],
             .. Replace(change.Old, change.Agent),

@@ -3,6 +3,7 @@ using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Planning.Changes;
 using ConsulGen.Core.Planning.Raft;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Planning.Steps;
@@ -107,7 +108,10 @@ internal sealed class HealthCommands
                 Autopilot,
                 $"Healthy: true, FailureTolerance: {tolerance}",
                 new ExpectedLine($"^.\"Healthy\":true,\"FailureTolerance\":{tolerance},")
-            );
+            ) with
+            {
+                Summary = (Autopilot.Pipe("cut -d, -f1,2"), $"Healthy: true, FailureTolerance: {tolerance}"),
+            };
     }
 
     /// <summary>All these nodes have a status in gossip, such as <c>alive</c>.</summary>
@@ -118,11 +122,7 @@ internal sealed class HealthCommands
         WaitCondition.Create(
             Name,
             partition is null ? Members : _commands.Consul(_agent, ["members", "-partition=" + partition]),
-            (
-                agents.Count == 1
-                    ? $"{agents[0].NodeName} is"
-                    : string.Create(CultureInfo.InvariantCulture, $"all {agents.Count} are")
-            ) + $" {status}",
+            $"{ShortNames(agents)}: {status}",
             new ExpectedLine($"^({Names(agents)}) +[^ ]+ +{status} ", agents.Count)
         );
 
@@ -162,6 +162,11 @@ internal sealed class HealthCommands
                 some,
                 CriticalChecks,
                 "no new check of {0} is critical",
+                new CheckCount(
+                    CriticalChecks,
+                    $",\"CheckID\":\"({string.Join('|', checks.Select(ExpectedLine.Escape))})\"",
+                    "0 (no new check is critical)"
+                ),
                 new ExpectedLine(
                     $"\"Node\":\"({Names(some)})\","
                         + $"\"CheckID\":\"({string.Join('|', checks.Select(ExpectedLine.Escape))})\"",
@@ -188,11 +193,18 @@ internal sealed class HealthCommands
                 .Distinct(StringComparer.Ordinal)
                 .Count(i => i.StartsWith(OfService, StringComparison.Ordinal))
         );
+        // Each agent also has the check serfHealth.
+        var all = agents.Sum(a => AgentDefinitions.FromAgent(a).Checks.Length + 1);
         return Checks(
             partition,
             agents,
             agents.Count == 1 ? $"{Health}node/{agents[0].NodeName}" : $"{Health}state/any",
             "the services of {0} are back, and checks that passed before pass again",
+            new CheckCount(
+                Health + "state/passing",
+                "",
+                string.Create(CultureInfo.InvariantCulture, $"at least {all} (all checks of {ShortNames(agents)} pass)")
+            ),
             [
                 new ExpectedLine($"{check}serfHealth\",\"Name\":\"[^\"]*\",\"Status\":\"passing\"", agents.Count)
                 {
@@ -216,6 +228,20 @@ internal sealed class HealthCommands
     private static string Names(IEnumerable<Agent> agents) =>
         string.Join('|', agents.Select(a => ExpectedLine.Escape(a.NodeName)));
 
+    private static string ShortNames(IEnumerable<Agent> agents) => HostNames.Short(agents.Select(a => a.NodeName));
+
+    /// <summary>Like <see cref="Names"/>, but shorter: <c>web(1|2)</c>.</summary>
+    private static string NamePattern(List<Agent> agents)
+    {
+        if (agents is [var only])
+            return ExpectedLine.Escape(only.NodeName);
+        var stem = agents[0].NodeName.TrimEnd("0123456789".ToCharArray());
+        if (!agents.TrueForAll(a => a.NodeName != stem && a.NodeName.StartsWith(stem, StringComparison.Ordinal)))
+            stem = "";
+        var ends = agents.Select(a => ExpectedLine.Escape(a.NodeName[stem.Length..]));
+        return $"{ExpectedLine.Escape(stem)}({string.Join('|', ends)})";
+    }
+
     /// <summary>Gossip and the catalog tell of one partition at a time.</summary>
     private static IEnumerable<WaitCondition> InEachPartition(
         IEnumerable<Agent> agents,
@@ -227,16 +253,18 @@ internal sealed class HealthCommands
         List<Agent> agents,
         string path,
         string expected,
+        CheckCount count,
         params ReadOnlySpan<ExpectedLine> lines
     )
     {
-        if (partition is not null)
-            path += "?partition=" + Uri.EscapeDataString(partition);
+        var query = partition is null ? "" : "?partition=" + Uri.EscapeDataString(partition);
+        var filter = $"grep -oE {Shell.Quote($"\"Node\":\"{NamePattern(agents)}\"{count.Pattern}")} | wc -l";
         var nodes =
             agents.Count == 1
                 ? agents[0].NodeName
                 : string.Create(CultureInfo.InvariantCulture, $"the {agents.Count} hosts");
-        return _commands.Curl(_agent, path) is { } command
+        return _commands.Curl(_agent, path + query) is { } command
+            && _commands.Curl(_agent, count.Path + query) is { } counted
             ? WaitCondition.Create(
                 Name,
                 command,
@@ -245,9 +273,14 @@ internal sealed class HealthCommands
             ) with
             {
                 Delay = ChecksDelay,
+                Summary = (counted.Pipe(filter), count.Expected),
             }
             : new WaitCondition($"the checks of {nodes} pass");
     }
+
+    /// <summary>The number of some agents' checks in a list, which is easier to read than the list.</summary>
+    /// <param name="Pattern">What follows the node's name in a check that counts.</param>
+    private sealed record CheckCount(string Path, string Pattern, string Expected);
 
     /// <param name="before">As it is before the change; else as it will be.</param>
     /// <returns>Null for a datacenter without servers.</returns>

@@ -5,7 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Planning.Steps;
 
-/// <summary>Commands for a host. They run as root in the host's directory of the bundle.</summary>
+/// <summary>Commands for a host. They run as root.</summary>
 /// <param name="hasAcls">Whether <c>consul</c> commands need a token.</param>
 internal sealed class HostCommands(bool hasAcls)
 {
@@ -157,10 +157,10 @@ internal sealed class HostCommands(bool hasAcls)
                 ? $"cp -a -- {Shell.Word(from + "/.")} {Shell.Word(to + "/")}"
                 : null;
         if (ChangesUser(change))
-            return ChangeOwner(old, next, InstallOnly, data);
+            return ChangeOwner(old, next, BeforeMove(change, InstallOnly), data);
         // Without an earlier installation, the new directory doesn't exist yet.
         return data is null ? []
-            : RemovesUnitFile(change) ? [InstallOnly, data]
+            : RemovesUnitFile(change) ? [BeforeMove(change, InstallOnly), data]
             : [data];
     }
 
@@ -171,8 +171,16 @@ internal sealed class HostCommands(bool hasAcls)
             .. ChangesBinary(change) ? GetConsul(change.Agent) : [],
             .. ChangesUser(change)
                 ? ImmutableArray<StepAction>.Empty
-                : [RemovesUnitFile(change) ? new InstallFiles(AfterInstall.OnlyCheck) : InstallOnly],
+                : [BeforeMove(change, RemovesUnitFile(change) ? new(AfterInstall.OnlyCheck) : InstallOnly)],
         ];
+
+    /// <summary>install.sh refuses the files of an address that the machine doesn't have.</summary>
+    private static InstallFiles BeforeMove(AgentChange change, InstallFiles install) =>
+        ChangesAddress(change) ? new(install.Then, install.FromOldBundle, Force: true) : install;
+
+    /// <summary>Whether it installs the new files, and leaves the agent alone.</summary>
+    public static bool IsInstallOnly(StepAction action) =>
+        action is InstallFiles { Then: AfterInstall.LeaveRunning, FromOldBundle: false };
 
     /// <summary>
     /// Whether the new files remove the unit or program file of the agent. Its old service manager must stop it before.
@@ -191,13 +199,13 @@ internal sealed class HostCommands(bool hasAcls)
             {
                 (false, _) => $"give the machine the address {host.Address}",
                 (_, Agent { DataDirectory: { } data }) =>
-                    $"move the data directory {Shell.Word(data)} to the machine {host.Address}, and continue there",
+                    $"move the directory {Shell.Word(data)} to the machine {host.Address}, and continue there",
                 _ => $"continue on the machine {host.Address}",
             }
         );
 
     public static ImmutableArray<StepAction> UndoPrepare(AgentChange change) =>
-        [.. RemovesUnitFile(change) || ChangesUser(change) ? [] : UndoCopy];
+        RemovesUnitFile(change) || ChangesUser(change) ? [] : [BeforeMove(change, OnlyInstallOld)];
 
     /// <summary>
     /// Older releases may not be able to read the data of newer ones, nor the community edition that of Enterprise. So
@@ -215,7 +223,7 @@ internal sealed class HostCommands(bool hasAcls)
             return [.. Leave(next), .. SetAside(next), InstallOld];
         if (!NeedsStop(change))
             return [next.IsServer ? new InstallFiles(AfterInstall.Restart, FromOldBundle: true) : InstallOld];
-        var own = ChangesUser(change) ? ChangeOwner(next, old, OnlyInstallOld, data: null) : [];
+        var own = ChangesUser(change) ? ChangeOwner(next, old, BeforeMove(change, OnlyInstallOld), data: null) : [];
         return [.. UndoPrepare(change), .. End(change, next), .. own, .. UndoMove(change), InstallOld];
     }
 
@@ -286,7 +294,7 @@ internal sealed class HostCommands(bool hasAcls)
     private static bool ChangesUser(AgentChange change) =>
         change.Key("consul.user") is not null || change.Key("consul.group") is not null;
 
-    private static bool ChangesAddress(AgentChange change) =>
+    public static bool ChangesAddress(AgentChange change) =>
         change is { Old: { } old, New: { } next } && old.Address != next.Address && Address.IsIP(next.Address);
 
     private static bool ChangesBinary(AgentChange change) =>

@@ -1,5 +1,4 @@
 using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Planning.Steps;
@@ -12,9 +11,6 @@ internal sealed record HostGroup(
 )
 {
     public ImmutableArray<string> Hosts { get; } = [.. Agents.Select(a => a.Name)];
-
-    /// <summary>The hosts in a step's title.</summary>
-    public string Title => HostGroups.Title(Hosts);
 
     public Step Step(string title) =>
         new(title, Hosts, Actions) { Datacenter = Agents[0].Datacenter, RollBack = RollBack };
@@ -34,10 +30,6 @@ internal static class HostGroups
                 (c.Agent.Datacenter, c.Agent.IsManaged, new ActionTexts(c.Actions), new ActionTexts(c.RollBack))
             )
             .Select(g => new HostGroup([.. g.Select(c => c.Agent)], g.First().Actions, g.First().RollBack));
-
-    /// <summary>One by name, more by their number.</summary>
-    public static string Title(ImmutableArray<string> hosts) =>
-        hosts.Length == 1 ? hosts[0] : Quantity.Format(hosts.Length, "host");
 
     /// <summary>Equal if the texts of all actions are.</summary>
     private readonly struct ActionTexts(ImmutableArray<StepAction> actions) : IEquatable<ActionTexts>

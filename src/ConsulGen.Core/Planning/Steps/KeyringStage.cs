@@ -9,6 +9,10 @@ namespace ConsulGen.Core.Planning.Steps;
 /// </summary>
 internal static class KeyringStage
 {
+    // Variables keep the keys out of the shell's history.
+    private const string NewKey = "NEW_KEY";
+    private const string OldKey = "OLD_KEY";
+
     /// <summary>Before agents get files with the new key.</summary>
     public static IEnumerable<Stage> InstallNewKey(TopologyChange change)
     {
@@ -19,27 +23,28 @@ internal static class KeyringStage
                 datacenter,
                 "Rotate the gossip key",
                 [
-                    new Step("Add the new gossip key", [health.Name], [health.Consul("keyring", "-install <new key>")])
+                    new Step("Add the new gossip key", [health.Name], [Change(health, "-install", NewKey)])
                     {
                         Datacenter = health.Datacenter,
                         Notes =
                         [
-                            "Copy the key's file from your secrets directory. In place of a key, type `\"$(cat "
-                                + "FILE)\"`, so that the key stays out of the shell's history.",
+                            $"Run `read -rs {NewKey}`, and paste the new key from your secrets. Run `read -rs "
+                                + $"{OldKey}`, and paste the key that `consul keyring -list` shows. Keep this shell "
+                                + "open.",
                             "An agent that is off keeps the old key, and can't join later. Before you start it, delete "
                                 + $"{KeyringOf(change, datacenter)} there.",
                         ],
                         WaitFor = [List(health, "-list", $"the new key has {counts}")],
-                        RollBack = [health.Consul("keyring", "-remove <new key>")],
+                        RollBack = [Change(health, "-remove", NewKey)],
                     },
-                    new Step("Use the new gossip key", [health.Name], [health.Consul("keyring", "-use <new key>")])
+                    new Step("Use the new gossip key", [health.Name], [Change(health, "-use", NewKey)])
                     {
                         Datacenter = health.Datacenter,
                         // -list looks the same before and after -use.
                         WaitFor = health.CanListPrimaryKeys
                             ? [List(health, "-list-primary", $"the new key has {counts}")]
                             : [],
-                        RollBack = [health.Consul("keyring", "-use <old key>")],
+                        RollBack = [Change(health, "-use", OldKey)],
                     },
                 ]
             )
@@ -59,12 +64,12 @@ internal static class KeyringStage
                     new Step(
                         "Remove the old gossip key",
                         [health.Name],
-                        [health.Consul("keyring", "-remove <old key>")]
+                        [Change(health, "-remove", OldKey)]
                     )
                     {
                         Datacenter = health.Datacenter,
                         WaitFor = [List(health, "-list", "only the new key")],
-                        RollBack = [health.Consul("keyring", "-install <old key>")],
+                        RollBack = [Change(health, "-install", OldKey)],
                     },
                 ]
             )
@@ -72,6 +77,9 @@ internal static class KeyringStage
                 IsOrdered = true,
             };
     }
+
+    private static StepAction Change(HealthCommands health, string option, string variable) =>
+        health.Consul("keyring", $"{option} \"${variable}\"") with { NeedsInput = true };
 
     private static WaitCondition List(HealthCommands health, string option, string expected) =>
         WaitCondition.Create(health.Name, health.Consul("keyring", option), expected);

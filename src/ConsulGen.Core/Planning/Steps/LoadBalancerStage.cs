@@ -12,6 +12,7 @@ namespace ConsulGen.Core.Planning.Steps;
 internal static class LoadBalancerStage
 {
     private const string PrometheusDirectory = "prometheus/";
+    private const string PrometheusMachine = "the machine of Prometheus";
 
     public static IEnumerable<Stage> Balancers(TopologyChange change, string datacenter)
     {
@@ -27,7 +28,9 @@ internal static class LoadBalancerStage
             .. changed
                 .Where(b => b.New is not null)
                 .Select(b => new Step(
-                    $"{(b.Old is null ? "Add" : "Update")} load balancer {b.Balancer.Name}",
+                    b.Old is null ? $"Add load balancer {b.Balancer.Name}"
+                        : b.Old.Address == b.Balancer.Address ? $"Update load balancer {b.Balancer.Name}"
+                        : $"Move load balancer {b.Balancer.Name} to {b.Balancer.Address}",
                     [b.Balancer.Name],
                     [.. Commands(b, change), .. FirewallStage.LoadBeside(b.Balancer, change)]
                 )
@@ -43,7 +46,7 @@ internal static class LoadBalancerStage
                 .Select(b => new Step(
                     $"Remove load balancer {b.Name}",
                     [b.Name],
-                    [new Instruction("point its users elsewhere"), Disable(b.Gone)]
+                    [new Instruction("point the programs that use it to another address"), Disable(b.Gone)]
                 )
                 {
                     RollBack = [Enable(b.Gone)],
@@ -70,15 +73,16 @@ internal static class LoadBalancerStage
                             [],
                             [
                                 new Instruction(
-                                    "remove the old bundle's prometheus/ from the configuration of Prometheus"
+                                    "remove the old bundle's `prometheus/` from the configuration of Prometheus"
                                 ),
                                 "systemctl reload prometheus",
                             ]
                         )
                         {
+                            Place = PrometheusMachine,
                             RollBack =
                             [
-                                new Instruction($"copy {PrometheusDirectory} of the old bundle to Prometheus"),
+                                new Instruction($"copy `{PrometheusDirectory}` of the old bundle to Prometheus"),
                                 "systemctl reload prometheus",
                             ],
                         },
@@ -91,19 +95,20 @@ internal static class LoadBalancerStage
             [
                 .. ca is null
                     ? ImmutableArray<StepAction>.Empty
-                    : [new Instruction($"copy the CA of the agents to {ca} on the machine of Prometheus")],
+                    : [new Instruction($"copy the CA of the agents to {ca}")],
                 .. changed.Count == 0
                     ? ImmutableArray<StepAction>.Empty
-                    : [new Instruction($"copy {PrometheusDirectory} of the new bundle to Prometheus")],
+                    : [new Instruction($"copy `{PrometheusDirectory}` of the new bundle to Prometheus")],
                 "promtool check config /etc/prometheus/prometheus.yml",
                 "systemctl reload prometheus",
             ]
         )
         {
+            Place = PrometheusMachine,
             WaitFor = [new WaitCondition(Targets(change.New))],
             RollBack =
             [
-                new Instruction($"copy {PrometheusDirectory} of the old bundle to Prometheus"),
+                new Instruction($"copy `{PrometheusDirectory}` of the old bundle to Prometheus"),
                 "systemctl reload prometheus",
             ],
         };
@@ -150,7 +155,7 @@ internal static class LoadBalancerStage
                 b.New is null && b.Balancer.MachineId == change.Balancer.MachineId
             )
         )
-            yield return new Instruction($"point the users of {other.Balancer.Name} elsewhere");
+            yield return new Instruction($"point the programs that use {other.Balancer.Name} to another address");
         // The step of another load balancer on the machine has stopped these units already.
         gone.RemoveAll(
             whole

@@ -23,8 +23,8 @@ internal static class PersistedTokenSteps
                 {
                     Notes =
                     [
-                        "Until then, they use tokens that were set over the API. Delete the old tokens only after this "
-                            + "step.",
+                        "The agents still use tokens that were set over the API. Delete the old tokens only after "
+                            + "this step.",
                     ],
                 }
             ),

@@ -18,7 +18,7 @@ internal static class SecretsStage
         [
             .. Create(change),
             .. CopyExternalTlsFiles(change),
-            .. HasAcls(change.Old) ? Tokens(files) : [],
+            .. HasAcls(change.Old) ? Tokens(files, change.Paths) : [],
         ];
         return steps.IsEmpty ? [] : [new Stage("", "Secrets", steps) { IsOrdered = true }];
     }
@@ -26,11 +26,15 @@ internal static class SecretsStage
     /// <summary>
     /// The first policies and tokens of a running datacenter. Its leader accepts them once all servers have ACLs.
     /// </summary>
-    public static IEnumerable<Stage> AfterServers(DatacenterChange datacenter, ImmutableArray<FileChange> files)
+    public static IEnumerable<Stage> AfterServers(
+        DatacenterChange datacenter,
+        ImmutableArray<FileChange> files,
+        ChangePaths paths
+    )
     {
         if (!datacenter.KeptServers.Any(s => s is { Old.Acl.IsOn: false, New.Acl: { IsOn: true, IsInPrimary: true } }))
             return [];
-        ImmutableArray<Step> steps = [.. Tokens(files)];
+        ImmutableArray<Step> steps = [.. Tokens(files, paths)];
         return steps.IsEmpty ? [] : [new Stage("", "ACL tokens", steps)];
     }
 
@@ -47,22 +51,19 @@ internal static class SecretsStage
         var (before, after) = (SharedSecrets(change.Old), SharedSecrets(change.New));
         var first = string.Join(" and ", after.Except(before));
         yield return new Step(
-            $"Create the secrets of {HostNames.Short(hosts)}",
+            $"Create the missing secrets of {HostNames.Short(hosts)}",
             [],
-            [new CreateSecrets(change.NewInventory, AreFirst: before.IsEmpty && first.Length > 0)]
+            [new CreateSecrets(change.Paths, AreFirst: before.IsEmpty && first.Length > 0)]
         )
         {
             Notes =
-            [
-                "Run this on your machine. It adds missing secrets, and keeps the existing ones. Later steps copy "
-                    + "them to the hosts.",
-                .. before.IsEmpty || first.Length == 0
+                before.IsEmpty || first.Length == 0
                     ? []
-                    : ImmutableArray.Create(
+                    :
+                    [
                         $"Add `--new-cluster` to create the first {first}. The directory must already have the "
-                            + $"{string.Join(" and ", before)} of this cluster."
-                    ),
-            ],
+                            + $"{string.Join(" and ", before)} of this cluster.",
+                    ],
         };
     }
 
@@ -137,18 +138,18 @@ internal static class SecretsStage
                 change.Agents.Where(a =>
                     a.New is { IsManaged: true } next && !NeedsCertificate(a, next) && a.NewTlsFiles().Any()
                 ),
-                a => [.. a.NewTlsFiles().Select(f => new Instruction($"copy {Formats.Shell.Word(f)} to the host"))],
+                a => [.. a.NewTlsFiles().Select(f => new Instruction($"put the new file at {Formats.Shell.Word(f)}"))],
                 _ => []
             )
-            .Select(g => g.Step($"Copy the new TLS files to {g.Title}"));
+            .Select(g => g.Step("Copy the new TLS files"));
 
-    private static IEnumerable<Step> Tokens(ImmutableArray<FileChange> files)
+    private static IEnumerable<Step> Tokens(ImmutableArray<FileChange> files, ChangePaths paths)
     {
         if (!files.Any(f => f.Kind != FileChangeKind.Removed && f.Path.StartsWith("acl/", StringComparison.Ordinal)))
             yield break;
-        yield return new Step("Create the new ACL policies and tokens", [], [new WriteAcl()])
+        yield return new Step("Create the new ACL policies and tokens", [], [new WriteAcl(paths)])
         {
-            Notes = ["Run this on your machine, in the new bundle. Its README shows how to do it without Ansible."],
+            Notes = ["The new bundle's README shows how to do this without Ansible."],
             IsInPlaybook = true,
         };
     }

@@ -55,9 +55,9 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
             Notes =
             [
                 .. step.Notes,
-                $"Writes to {datacenter.Name} fail until the server is back, because "
-                    + $"{Quantity.Format(before.Voters, before.Noun)} can't lose one. To avoid that, add a server "
-                    + "first and remove it afterwards.",
+                $"Writes to {datacenter.Name} fail until the server is back, because {datacenter.Name} has only "
+                    + $"{Quantity.Format(before.Voters, before.Noun)}. To avoid that, add a server first and remove "
+                    + "it afterwards.",
             ],
         };
     }
@@ -207,22 +207,10 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
                     .. Start(change),
                 ],
                 _moving.Leaving,
-                hasFiles: HostCommands.Prepare(change).Contains(HostCommands.InstallOnly)
+                hasFiles: HostCommands.Prepare(change).Any(HostCommands.IsInstallOnly)
             )
         )
         {
-            Notes =
-                IsRenamed(change) && change.Old is { NodeName: var former }
-                    ?
-                    [
-                        .. _health
-                            .PruneOldName(change.Agent.NodeName)
-                            .Select(c =>
-                                $"Only if you roll back: before the old install.sh starts {former}, run "
-                                + $"`{c.Command}` on {c.Host}."
-                            ),
-                    ]
-                    : [],
             WaitFor = Joined(change, quorum),
             RollBack =
             [
@@ -230,6 +218,9 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
                 .. !GetsId(change) || change.Old is not { } old ? [] : HostCommands.RestoreData(old),
                 .. UndoStart(change),
                 .. HostCommands.UndoMove(change),
+                .. (IsRenamed(change) ? _health.PruneOldName(change.Agent.NodeName) : []).Select(c => new Instruction(
+                    $"on {c.Host}, run `{c.Command}`"
+                )),
                 .. HostCommands.UndoInstall,
                 .. FirewallStage.UndoBeforeRestart(change, _moving.Joining),
             ],
@@ -265,7 +256,7 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
                     [
                         WaitCondition.Create(
                             change.Name,
-                            _commands.Consul(change.Agent, "info"),
+                            _commands.Consul(change.Agent, "info").Pipe("grep 'leader ='"),
                             "leader = true",
                             new ExpectedLine("leader = true")
                         ),
@@ -288,11 +279,22 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
         };
     }
 
+    /// <summary>The commands run before the server changes.</summary>
+    public LeaderCheck CheckLeader(AgentChange change, bool canTransfer)
+    {
+        var server = change.Old ?? change.Agent;
+        return new LeaderCheck(
+            _commands.Consul(server, "info").Pipe("grep 'leader ='"),
+            canTransfer ? _commands.Consul(server, "operator raft transfer-leader") : null
+        );
+    }
+
     private static string Restarting(AgentChange change) =>
         change.Key("consul.version") switch
         {
             { Old: { } old, New: { } next } => $"Upgrade {change.Name} from Consul {old} to {next}",
-            { Old: null, New: { } next } => $"Install Consul {next} on {change.Name}",
+            { Old: null, New: { } next } => $"Restart {change.Name} with Consul {next}",
+            _ when HostCommands.ChangesAddress(change) => $"Move {change.Name} to {change.Agent.Address}",
             _ => $"Restart {change.Name}",
         };
 
@@ -348,8 +350,8 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
     private WaitCondition WaitForRestart(Agent server) =>
         WaitCondition.Create(
             server.Name,
-            _commands.Consul(server, "info"),
-            "last_contact is a short time such as 20ms, or 0 on the leader",
+            _commands.Consul(server, "info").Pipe("grep last_contact"),
+            "a time such as 20ms, or 0",
             new ExpectedLine("last_contact = [0-9]")
         );
 
@@ -363,7 +365,7 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
     /// <summary>This request needs no token.</summary>
     private IEnumerable<WaitCondition> WaitForRestartWithoutToken(Agent server) =>
         _commands.Curl(server, "/v1/status/leader") is { } command
-            ? [WaitCondition.Create(server.Name, command, "an address", new ExpectedLine("^\"[^\"]+\""))]
+            ? [WaitCondition.Create(server.Name, command, "the leader's address", new ExpectedLine("^\"[^\"]+\""))]
             : [];
 
     private ImmutableArray<WaitCondition> Joined(AgentChange change, QuorumEffect quorum)

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Planning.Changes;
 using ConsulGen.Core.Planning.Raft;
 
 namespace ConsulGen.Core.Planning.Steps;
@@ -33,6 +34,15 @@ public sealed record Step(string Title, ImmutableArray<string> Hosts, ImmutableA
     /// <summary>Sentences before its commands.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];
 
+    /// <summary>Why its hosts can do it at the same time. Null if that needs no explanation.</summary>
+    public string? GroupNote { get; init; }
+
+    /// <summary>Where a step without hosts runs.</summary>
+    public string Place { get; init; } = "your machine";
+
+    /// <summary>Null unless the leader must do this step last.</summary>
+    public LeaderCheck? LeaderCheck { get; init; }
+
     /// <summary>The conditions for the next step.</summary>
     public ImmutableArray<WaitCondition> WaitFor { get; init; } = [];
 
@@ -46,6 +56,11 @@ public sealed record Step(string Title, ImmutableArray<string> Hosts, ImmutableA
     public QuorumEffect? Quorum { get; init; }
 }
 
+/// <summary>Commands for a server before its first step.</summary>
+/// <param name="Query">Prints <c>leader = true</c> or <c>leader = false</c>.</param>
+/// <param name="Transfer">Makes another server the leader. Null before Consul 1.15.</param>
+public sealed record LeaderCheck(StepAction Query, StepAction? Transfer);
+
 /// <summary>
 /// One action on each host of a step. The simulator uses its type. People and playbooks get its text.
 /// </summary>
@@ -57,6 +72,15 @@ public abstract record StepAction(string Text)
 
     /// <summary>Whether the command can fail for a moment, so that a playbook repeats it.</summary>
     public bool IsRetried { get; init; }
+
+    /// <summary>Whether the command needs a variable that a person sets, so that no playbook can run it.</summary>
+    public bool NeedsInput { get; init; }
+
+    /// <summary>What a person must do, without the angle brackets. Null for a command.</summary>
+    public string? ManualTask => this is Instruction or InstallConsul or FetchFile ? Text[1..^1] : null;
+
+    /// <summary>Sends a command's output through a filter. An instruction stays as it is.</summary>
+    public StepAction Pipe(string filter) => ManualTask is null ? this with { Text = $"{Text} | {filter}" } : this;
 
     /// <summary>A command that neither starts nor stops an agent.</summary>
     public static implicit operator StepAction(string command) => new RunCommand(command);
@@ -81,42 +105,56 @@ public enum AfterInstall
     OnlyCheck,
 }
 
-/// <summary>Runs install.sh in the directory that the bundle has for the host.</summary>
-public sealed record InstallFiles(AfterInstall Then = AfterInstall.Start, bool FromOldBundle = false)
-    : StepAction($"{(FromOldBundle ? OldBundle + "/" : "./")}install.sh {OptionsFor(Then)}".TrimEnd())
+/// <summary>Runs the install.sh that <see cref="CopySteps"/> put on the host.</summary>
+/// <param name="Force">Whether the machine doesn't have the host's address yet.</param>
+public sealed record InstallFiles(
+    AfterInstall Then = AfterInstall.Start,
+    bool FromOldBundle = false,
+    bool Force = false
+) : StepAction(Command(DirectoryFor(FromOldBundle), OptionsFor(Then, Force)))
 {
-    public const string OldBundle = "<old bundle>";
-
     /// <summary>The options of install.sh.</summary>
-    public string Options => OptionsFor(Then);
+    public string Options => OptionsFor(Then, Force);
 
-    private static string OptionsFor(AfterInstall then) =>
-        then switch
+    /// <summary>The usual directory for a host's files, relative to root's home.</summary>
+    public static string DirectoryFor(bool isOld) => isOld ? "consulgen-old" : "consulgen-new";
+
+    /// <param name="directory">A word of a shell, relative to root's home.</param>
+    public InstallFiles In(string directory) => this with { Text = Command(directory, Options) };
+
+    private static string Command(string directory, string options) => $"~/{directory}/install.sh {options}".TrimEnd();
+
+    private static string OptionsFor(AfterInstall then, bool force)
+    {
+        var option = then switch
         {
             AfterInstall.Restart => "--restart",
             AfterInstall.LeaveRunning => "--no-start",
             AfterInstall.OnlyCheck => "--dry-run",
             _ => "",
         };
+        return force ? $"{option} --force".TrimStart() : option;
+    }
 }
 
+/// <summary>Builds a bundle, or copies it to hosts. A playbook has its own way to do that.</summary>
+/// <param name="IsForHosts">Whether it is one of the copy commands, of which there can be hundreds.</param>
+public sealed record CopyBundle(string Text, bool IsForHosts = false) : StepAction(Text);
+
 /// <summary>Puts a release of Consul on the host, beside the one that runs. install.sh switches to it.</summary>
-public sealed record InstallConsul(string Version, string Path) : StepAction($"<copy Consul {Version} to {Path}>");
+public sealed record InstallConsul(string Version, string Path)
+    : StepAction($"<put the Consul {Version} binary at `{Path}`. install.sh switches to it>");
 
 /// <summary>Copies a file, such as a snapshot, away from the host.</summary>
 public sealed record FetchFile(string Path) : StepAction($"<copy {Path} to another machine>");
 
 /// <summary>Creates the missing secrets on the operator's machine.</summary>
 /// <param name="AreFirst">Whether the cluster had no CA, gossip key or other shared secret yet.</param>
-public sealed record CreateSecrets(string Inventory, bool AreFirst = false)
-    : StepAction($"consulgen secrets {Inventory} -o {Directory}{(AreFirst ? " --new-cluster" : "")}")
-{
-    public const string Directory = "<directory of secrets>";
-}
+public sealed record CreateSecrets(ChangePaths Paths, bool AreFirst = false)
+    : StepAction($"consulgen secrets {Paths.New.Inventory} -o {Paths.Secrets}{(AreFirst ? " --new-cluster" : "")}");
 
 /// <summary>Writes the new bundle's ACL policies and tokens to the cluster.</summary>
-public sealed record WriteAcl()
-    : StepAction($"ansible-playbook deploy/site.yml -e secrets={CreateSecrets.Directory} --tags acl");
+public sealed record WriteAcl(ChangePaths Paths) : StepAction(Paths.Playbook(withSecrets: true, " --tags acl"));
 
 /// <summary>A command that changes no agent's state.</summary>
 public sealed record RunCommand(string Text) : StepAction(Text);
@@ -156,6 +194,9 @@ public sealed record WaitCondition(string Expected)
 
     /// <summary>Seconds to wait first, because the command can report an old state.</summary>
     public int Delay { get; init; }
+
+    /// <summary>For people, if the output is too long to read: a command that reduces it, and its result.</summary>
+    public (StepAction Command, string Expected)? Summary { get; init; }
 
     public static WaitCondition Create(
         string host,

@@ -85,6 +85,7 @@ public sealed class StageBuilder
                         last with
                         {
                             Hosts = [.. last.Hosts, .. steps[0].Hosts],
+                            GroupNote = last.GroupNote == steps[0].GroupNote ? last.GroupNote : null,
                         }
                     ),
                 };
@@ -152,7 +153,7 @@ public sealed class StageBuilder
         {
             stages.AddRange([
                 .. Servers(datacenter),
-                .. SecretsStage.AfterServers(datacenter, _files),
+                .. SecretsStage.AfterServers(datacenter, _files, _change.Paths),
                 .. clients.Add(takesOverAddress: false),
                 .. clients.UpdateKeptClients(),
                 .. clients.Add(takesOverAddress: true),
@@ -267,19 +268,29 @@ public sealed class StageBuilder
             return stage;
         return stage with
         {
+            Steps =
+            [
+                .. stage.Steps.Zip(moves, (step, move) =>
+                    move.Kind == ServerMoveKind.Return
+                        ? step
+                        : step with
+                        {
+                            LeaderCheck = steps.CheckLeader(move.Change, health.TransferLeader is not null),
+                        }
+                ),
+            ],
             LeaderLast = true,
             TransferLeader = health.TransferLeader,
             Notes =
             [
-                $"Find the leader with `{health.ListPeers}`, and do its step last.",
-                health.TransferLeader is { } transfer
-                    ? $"Just before that step, run `{transfer}`."
-                    : "Writes pause for some seconds during that step.",
+                .. health.TransferLeader is null
+                    ? ["Writes pause for some seconds when the leader restarts."]
+                    : ImmutableArray<string>.Empty,
                 .. moves.Any(m => HostCommands.LosesDataInRollBack(m.Change))
                     ?
                     [
-                        "The old release may not read the new data. So a rollback moves the server's data away, and "
-                            + "the server copies it from the other servers.",
+                        "A rollback moves the server's data aside, because the old release may not read it. The "
+                            + "server then gets the data from the other servers.",
                     ]
                     : ImmutableArray<string>.Empty,
                 .. moves.Any(m => ServerSteps.StartsInLegacyAclMode(m.Change))

@@ -40,16 +40,20 @@ internal static class UnmanagedHostSteps
         {
             Notes =
             [
-                $"ConsulGen doesn't manage {(step.Hosts.Length == 1 ? step.Hosts[0] : "these hosts")}: ask their "
-                    + "owners to do this.",
+                step.Hosts is [var host]
+                    ? $"ConsulGen doesn't manage {host}. Ask its owner to do this step."
+                    : "ConsulGen doesn't manage these hosts. Ask their owners to do this step.",
                 .. step.Notes,
             ],
+            IsInPlaybook = false,
             Actions = [.. step.Actions.Select(Describe)],
             RollBack = [.. step.RollBack.Select(Describe)],
         };
 
-    private static StepAction Describe(StepAction action)
+    public static StepAction Describe(StepAction action)
     {
+        if (action is InstallConsul consul)
+            return new Instruction($"install Consul {consul.Version}");
         if (action is not InstallFiles install)
             return action;
         var settings = install.FromOldBundle ? "old settings" : "new settings";
