@@ -24,16 +24,14 @@ internal sealed class ClientStage(DatacenterChange datacenter)
                 IsLocalClient(a.New) && !IsLocalClient(a.Old) && _turns.CountMovesBefore(a) > 0 == takesOverAddress
             )
             .ToList();
-        return Stage(
-            "Add clients",
-            Steps(
-                coming,
-                g => $"Add {Describe(g.Hosts)}",
-                Commands,
-                c => _commands.UndoAdd(c, _moving.Joining, c.Old, Part(c)),
-                Alive
-            )
+        var steps = Steps(
+            coming,
+            g => $"Add {Describe(g.Hosts)}",
+            Commands,
+            c => _commands.UndoAdd(c, _moving.Joining, c.Old, Part(c)),
+            Alive
         );
+        return Stage("Add clients", steps).Select(s => s with { IsOrdered = takesOverAddress });
     }
 
     /// <summary>Restarts clients in batches. Changes without a restart go to all clients at once.</summary>
