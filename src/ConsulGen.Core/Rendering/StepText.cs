@@ -63,8 +63,7 @@ public sealed record StepText(
                     notes = [.. stage.Notes, .. notes];
                 else if (index == 0 && !stage.Notes.IsEmpty)
                     before.Add($"For {PlanText.StepNumbers(first, last)}: {string.Join(' ', stage.Notes)}");
-                var next = stage.Steps.Skip(index + 1).TakeWhile(s => s.LeaderCheck is null).Count();
-                var leader = step.LeaderCheck is { } check ? CheckLeader(check, first + index + next + 1, last) : [];
+                var leader = step.LeaderCheck is { } check ? CheckLeader(check, first + NextServer(index), last) : [];
                 texts.Add(
                     new StepText(
                         [.. before],
@@ -79,6 +78,10 @@ public sealed record StepText(
                     )
                 );
             }
+
+            // A server that leaves and joins again has two steps, and only the first one checks for the leader.
+            int NextServer(int index) =>
+                index + 1 + stage.Steps.Skip(index + 1).TakeWhile(s => s.LeaderCheck is null).Count();
         }
 
         return texts.ToImmutable();

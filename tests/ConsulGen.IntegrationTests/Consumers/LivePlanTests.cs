@@ -68,7 +68,7 @@ public sealed class LivePlanTests
               dc1:
                 servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
                 clients:
-                  services: { ssh: { port: 22, check: { tcp: "127.0.0.1:22", interval: 1s } } }
+                  services: { web: { port: 8080, check: { http: "http://127.0.0.1:8080/", interval: 1s } } }
                   hosts: { c1: { address: 10.0.1.1 } }
             """,
             """
