@@ -40,6 +40,7 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             StringComparer.Ordinal
         );
         var linked = FindLinkedServices(topology);
+        var exportsServices = topology.AllConfigEntries.Any(e => e.Kind == "exported-services");
         foreach (var agent in domain.Agents)
         {
             foreach (var needed in AgentToken.FromAgent(agent, management))
@@ -70,6 +71,11 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
                 allowed.Add(Add(AclPolicies.ForDns()));
             else if (needed.FindsUpstreams)
                 allowed.Add(Add(AclPolicies.ForUpstreams()));
+            // Requests without a token get the default token's rights, and mesh:write can reconfigure all proxies.
+            if (needed.RunsMeshGateway && (exportsServices || !needed.Slots.Contains("default")))
+                allowed.Add(Add(AclPolicies.ForMeshGateway()));
+            if (needed.RunsApiGateway)
+                allowed.Add(Add(AclPolicies.ForApiGateway()));
             if (needed.Replicates)
                 allowed.Add(Add(AclPolicies.ForReplication(domain)));
             if (needed.WritesNode && !domain.HasNodeIdentities)
@@ -150,6 +156,18 @@ internal static class AclPolicies
 
     public static AclPolicy ForUpstreams() =>
         new("upstreams", "Find the services that a proxy calls", ReadNodesAndServices);
+
+    /// <remarks>agent/consul/leader_connect_ca.go and agent/proxycfg/mesh_gateway.go.</remarks>
+    public static AclPolicy ForMeshGateway() =>
+        new(
+            "mesh-gateway",
+            "Get the certificate of a mesh gateway, and find peered clusters",
+            "mesh = \"write\"\npeering = \"read\"\n"
+        );
+
+    /// <remarks>agent/proxycfg/api_gateway.go and agent/structs/config_entry_routes.go.</remarks>
+    public static AclPolicy ForApiGateway() =>
+        new("api-gateway", "Read the routes and certificates of an API gateway", "mesh = \"read\"\n");
 
     public static AclPolicy ForSnapshots() =>
         new(

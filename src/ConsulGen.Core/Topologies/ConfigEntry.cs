@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Topologies;
@@ -21,4 +22,14 @@ public sealed record ConfigEntry(string Kind, string Name, MapValue Body)
             "service-router" => 5,
             _ => 6,
         };
+
+    /// <summary>The entries in <c>config_entries.bootstrap</c> of servers. A shared list counts once.</summary>
+    internal static IEnumerable<ConfigEntry> FindBootstrapped(IEnumerable<Datacenter> datacenters) =>
+        datacenters
+            .SelectMany(d => d.Servers)
+            .Select(s => s.Config.At("config_entries", "bootstrap"))
+            .OfType<ListValue>()
+            .Distinct<ListValue>(ReferenceEqualityComparer.Instance)
+            .SelectMany(list => list.Items.OfType<MapValue>())
+            .Select(body => new ConfigEntry(EntryKeys.Text(body, "kind"), EntryKeys.Text(body, "name"), body));
 }

@@ -14,6 +14,7 @@ public sealed class Topology
 {
     private readonly Lazy<ImmutableArray<Agent>> _distinct;
     private readonly Lazy<ImmutableArray<AgentDefinitions>> _definitions;
+    private readonly Lazy<ImmutableArray<ConfigEntry>> _allEntries;
     private readonly Lazy<Topology> _managed;
     private readonly Lazy<OrderedDictionary<string, Machine>> _sharedMachines;
 
@@ -26,6 +27,7 @@ public sealed class Topology
         Agents = [.. datacenters.SelectMany(d => d.Agents)];
         _distinct = new(() => [.. Topologies.DistinctAgents.Filter(Agents)]);
         _definitions = new(() => AgentDefinitions.FromAgent(DistinctAgents));
+        _allEntries = new(() => [.. ConfigEntries, .. ConfigEntry.FindBootstrapped(Datacenters)]);
         _managed = new(OnlyManaged);
         _sharedMachines = new(() => Machine.FindShared(Hosts));
     }
@@ -73,6 +75,9 @@ public sealed class Topology
 
     /// <summary>In the order of the inventory.</summary>
     public ImmutableArray<ConfigEntry> ConfigEntries { get; init; } = [];
+
+    /// <summary><see cref="ConfigEntries"/>, then the entries in <c>config_entries.bootstrap</c> of servers.</summary>
+    internal ImmutableArray<ConfigEntry> AllConfigEntries => _allEntries.Value;
 
     public IEnumerable<ExternalService> ExternalServices => Datacenters.SelectMany(d => d.External);
 

@@ -57,6 +57,17 @@ internal readonly struct AclSettings(Agent agent)
     /// <summary>The key of a token before 1.4.0. The API of releases before 1.4.3 uses it too.</summary>
     public static string OldNameOf(string purpose) => purpose == "default" ? "acl_token" : $"acl_{purpose}_token";
 
+    /// <summary>The key of a token, in the spelling that the agent's release accepts.</summary>
+    /// <param name="purpose">A key of <c>acl.tokens</c>.</param>
+    public string KeyOf(string purpose) =>
+        agent.Version.Has(Feature.AclStanza) ? "acl.tokens." + purpose : OldNameOf(purpose);
+
+    /// <summary>The setting that turns ACLs on in the agent's release.</summary>
+    public string EnablingSetting => agent.Version.Has(Feature.AclStanza) ? "acl.enabled: true" : "acl_datacenter";
+
+    /// <summary>Whether the agent's release has <c>acl.enable_token_persistence</c>.</summary>
+    public bool CanPersistTokens => agent.Version.Has(Feature.AgentTokenNames);
+
     /// <summary>Whether requests have a token even if none is set for their purpose.</summary>
     public bool HasDefaultToken => DefaultToken is not null;
 

@@ -30,6 +30,12 @@ internal sealed record AgentToken(string Name)
     /// <summary>Whether a proxy or gateway uses the token to find the services that it calls.</summary>
     public bool FindsUpstreams { get; private set; }
 
+    /// <summary>Whether a mesh gateway uses the token, in a release that supports peering.</summary>
+    public bool RunsMeshGateway { get; private set; }
+
+    /// <summary>Whether an API gateway uses the token.</summary>
+    public bool RunsApiGateway { get; private set; }
+
     /// <summary>Whether the token copies ACLs from the primary datacenter.</summary>
     public bool Replicates { get; private set; }
 
@@ -67,6 +73,9 @@ internal sealed record AgentToken(string Name)
                 continue;
             token.Services = token.Services.Add(name);
             token.FindsUpstreams |= DefinitionKeys.HasProxy(service);
+            token.RunsMeshGateway |=
+                service.Text("kind") == "mesh-gateway" && agent.Version.Has(Feature.MeshGatewayCertificate);
+            token.RunsApiGateway |= service.Text("kind") == "api-gateway";
             if (service.At("connect", "sidecar_service") is not (null or ScalarValue))
                 token.Services = token.Services.Add(name + "-sidecar-proxy");
         }

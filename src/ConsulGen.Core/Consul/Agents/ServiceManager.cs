@@ -14,6 +14,8 @@ internal static class ServiceManager
 
     public static string Stop(Agent agent) => ControlCommand(agent, "stop", "stop");
 
+    public static string Restart(Agent agent) => ControlCommand(agent, "restart", "restart");
+
     /// <summary>Has the same effect as <c>consul reload</c>.</summary>
     public static string Reload(Agent agent) => ControlCommand(agent, "reload", "signal HUP");
 

@@ -37,6 +37,7 @@ public static class RiskCatalog
         new ClientCertificatesChanged(),
         new ClientPortChanged(),
         new ClientsRemoved(),
+        new ConfigEntryRecreated(),
         new DataDirectoryMoved(),
         new DatacenterRenamed(),
         new DatacentersChanged(),

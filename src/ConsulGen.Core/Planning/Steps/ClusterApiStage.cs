@@ -14,8 +14,11 @@ internal static class ClusterApiStage
 {
     public static IEnumerable<Stage> Create(TopologyChange change)
     {
-        ImmutableArray<Step> steps = [.. ConfigEntries(change), .. Deregistrations(change), .. Registrations(change)];
-        return steps.IsEmpty ? [] : [new Stage("", "Configuration entries and external services", steps)];
+        var entries = ConfigEntries(change).ToList();
+        ImmutableArray<Step> steps = [.. entries, .. Deregistrations(change), .. Registrations(change)];
+        return steps.IsEmpty
+            ? []
+            : [new Stage("", "Configuration entries and external services", steps) { IsOrdered = entries.Count > 1 }];
     }
 
     /// <summary>
@@ -35,28 +38,24 @@ internal static class ClusterApiStage
     {
         if (change.New.Agents.FirstOrDefault(a => a.IsServer) is not { } server)
             yield break;
-        var (before, after) = (ByKey(change.Old), ByKey(change.New));
         var commands = HostCommands.For(server, change);
-        // A staying entry can depend on a removed one.
-        var deleted = before
-            .Where(e => !after.ContainsKey(e.Key))
-            .Select(e => e.Value)
-            .OrderByDescending(e => e.Order)
-            .ToList();
-        if (deleted.Count > 0)
-            yield return Step("Delete configuration entries", deleted.Select(Delete), deleted.Select(Write).Reverse());
-        var written = after
-            .Where(e => !before.TryGetValue(e.Key, out var old) || !ValueComparison.AreEqual(old.Body, e.Value.Body))
-            .ToList();
-        if (written.Count > 0)
+        var schedule = new EntrySchedule(change, server);
+        var rest = schedule.Operations;
+        while (rest.Count > 0)
+        {
+            var deletes = rest[0].New is null;
+            var some = rest.TakeWhile(o => o.New is null == deletes).ToList();
+            rest = rest[some.Count..];
             yield return Step(
-                "Write configuration entries",
-                written.Select(e => Write(e.Value)),
-                written.Select(e => before.TryGetValue(e.Key, out var old) ? Write(old) : Delete(e.Value)).Reverse()
+                deletes ? "Delete configuration entries" : "Write configuration entries",
+                some.Select(o => o.New is null ? Delete(o.Old!) : Write(o.New)),
+                some.Select(o => o.Old is null ? Delete(o.New!) : Write(o.Old)).Reverse()
             ) with
             {
-                IsInPlaybook = true,
+                // The playbook writes all entries by kind.
+                IsInPlaybook = !deletes && !schedule.IsReordered,
             };
+        }
 
         Step Step(string title, IEnumerable<StepAction> actions, IEnumerable<StepAction> rollBack) =>
             new(title, [server.Name], [.. actions]) { Datacenter = server.Datacenter, RollBack = [.. rollBack] };
@@ -72,15 +71,6 @@ internal static class ClusterApiStage
                 server,
                 ["config", "delete", "-kind=" + entry.Kind, "-name=" + NameOf(entry), .. Tenancy.Options(entry.Body)]
             );
-    }
-
-    /// <summary>In the order in which entries must be written.</summary>
-    private static OrderedDictionary<(string Kind, string Name, string Place), ConfigEntry> ByKey(Topology topology)
-    {
-        var entries = new OrderedDictionary<(string Kind, string Name, string Place), ConfigEntry>();
-        foreach (var entry in topology.ConfigEntries.OrderBy(e => e.Order))
-            entries.TryAdd((entry.Kind, entry.Name, string.Join(' ', Tenancy.Options(entry.Body))), entry);
-        return entries;
     }
 
     /// <summary>Some kinds have a single entry with a fixed name.</summary>

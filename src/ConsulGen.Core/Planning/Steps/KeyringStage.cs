@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Planning.Changes;
 
 namespace ConsulGen.Core.Planning.Steps;
@@ -73,6 +74,48 @@ internal static class KeyringStage
             };
     }
 
+    /// <summary>After agents that <see cref="FindCorrected"/> returns got their files.</summary>
+    public static IEnumerable<Stage> ReplaceStoredKeys(TopologyChange change)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var health = HealthCommands.ForDatacenter(datacenter, before: false);
+            ImmutableArray<Step> steps =
+            [
+                .. FindCorrected(datacenter)
+                    .GroupBy(a => a.Agent.IsServer ? a.Name : "", StringComparer.Ordinal)
+                    .SelectMany(agents => HostGroups.Create(agents, DeleteKeyring, _ => []))
+                    .Select(g =>
+                        g.Step("Delete the stored gossip key") with
+                        {
+                            Notes = ["Skip hosts that `consul members` on a server shows as alive."],
+                            WaitFor = [.. health?.HaveStatus(g.Agents, "alive") ?? []],
+                        }
+                    ),
+            ];
+            if (!steps.IsEmpty)
+                yield return new Stage(datacenter.Name, "Correct the gossip key", steps) { IsOrdered = true };
+        }
+    }
+
+    /// <summary>
+    /// Agents that get the key that a server already has. <c>consul keyring</c> can't reach them if their old key kept
+    /// them from joining (github.com/hashicorp/consul issue 719).
+    /// </summary>
+    public static List<AgentChange> FindCorrected(DatacenterChange datacenter) =>
+        datacenter.KeptServers.FirstOrDefault(s => s.Key("encrypt") is null)?.Agent.Config["encrypt"] is { } key
+            ? [.. datacenter.Agents.Where(a => HasNewKey(a) && TokensToCreate.IsSame(key, a.Agent.Config["encrypt"]))]
+            : [];
+
+    private static bool HasNewKey(AgentChange agent) =>
+        agent.Key("encrypt") is { Old: not null, New: not null, Class: ChangeClass.NoEffect };
+
+    private static ImmutableArray<StepAction> DeleteKeyring(AgentChange change) =>
+        [
+            $"rm -f -- {Shell.Word($"{change.Agent.DataDirectory}/serf")}/*.keyring",
+            ServiceManager.Restart(change.Agent),
+        ];
+
     private static WaitCondition List(HealthCommands health, string option, string expected) =>
         WaitCondition.Create(health.Name, health.Consul("keyring", option), expected);
 
@@ -108,11 +151,7 @@ internal static class KeyringStage
     {
         foreach (var datacenter in change.Datacenters)
         {
-            if (
-                !datacenter.KeptServers.Any(s =>
-                    s.Key("encrypt") is { Old: not null, New: not null, Class: ChangeClass.NoEffect }
-                )
-            )
+            if (!datacenter.KeptServers.Any(HasNewKey) || FindCorrected(datacenter).Count > 0)
                 continue;
             if (HealthCommands.ForDatacenter(datacenter, before: false) is not { } health)
                 continue;

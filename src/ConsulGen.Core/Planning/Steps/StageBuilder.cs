@@ -36,6 +36,7 @@ public sealed class StageBuilder
             .. KeyringStage.InstallNewKey(change),
             .. FirewallStage.AllowNewHosts(change),
             .. stages,
+            .. KeyringStage.ReplaceStoredKeys(change),
             .. PersistedTokenSteps.Create(change),
             .. isApiFirst ? api.Select(s => s with { IsOrdered = true }).Concat(builder._last) : [],
             .. FirewallStage.ApplyFinalRules(change),

@@ -59,6 +59,13 @@ public sealed partial class Feature
         "docs, upgrade to specific versions, 1.10"
     );
 
+    public static readonly Feature MeshGatewayCertificate = new(
+        "1.13.0",
+        "A mesh gateway needs mesh:write to get the certificate for exported services. Policies can have the rule "
+            + "peering. They can have the rule mesh since 1.11.0.",
+        "agent/consul/leader_connect_ca.go, changed by 13460; acl/policy.go, changed by 13848"
+    );
+
     public static readonly Feature FileServiceToken = new(
         "1.15.0",
         "acl.tokens.config_file_service_registration registers services and checks of files.",

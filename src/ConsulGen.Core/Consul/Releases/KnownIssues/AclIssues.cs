@@ -98,15 +98,16 @@ internal static class AclIssues
             "1.11.9, 1.12.5, 1.13.2",
             "servers with `auto_config.authorization.enabled`",
             (a, _) => a.IsServer && a.Automatic.SendsConfiguration,
-            "A client with a valid JWT can get the configuration of another node (CVE-2022-41803).",
+            "A client with a valid JWT can get the configuration of another node (CVE-2021-41803).",
             "CHANGELOG 1.13.2; advisory GHSA-hr3v-8cp3-68rf"
         ),
         new(
             "1.8.11, 1.9.6, 1.10.0",
             "1.8.15, 1.9.9, 1.10.2",
-            "ACLs, and services with a proxy but without `token`",
-            (a, _) =>
+            "ACLs that deny by default, and services with a proxy but without `token`",
+            (a, d) =>
                 a.Acl.IsOn
+                && (a.Acl.DeniesByDefault || d.Servers.Any(s => s.Acl.DeniesByDefault))
                 && AgentDefinitions
                     .FromAgent(a)
                     .Services.Any(s => DefinitionKeys.HasProxy(s) && !DefinitionKeys.IsSet(s, "token")),

@@ -306,6 +306,17 @@ internal static class ConfigEntryIssues
             AffectsCluster = t => HasRedirectedRoute(t, "peer"),
         },
         new(
+            "1.15.0",
+            "2.0.4",
+            "an http-route entry for a service whose service-resolver has `failover`",
+            (a, _) => IsGateway(a, "api-gateway"),
+            "Envoy can crash when it starts as an API gateway, if a route leads to a service with `failover`.",
+            "release notes 2.0.4 (23892)"
+        )
+        {
+            AffectsCluster = t => HasRouteToResolver(t, r => r.Has("failover")),
+        },
+        new(
             "1.15.8, 1.16.4, 1.17.1",
             "1.15.10, 1.16.6, 1.17.3",
             "`proxy-defaults` with a protocol, and a service-router or service-splitter entry",
@@ -367,8 +378,8 @@ internal static class ConfigEntryIssues
         },
     ];
 
-    private static bool Has(Topology topology, string kind, Func<EntryFields, bool> affects) =>
-        topology.ConfigEntries.Any(e => e.Kind == kind && affects(new EntryFields(e.Body)));
+    public static bool Has(Topology topology, string kind, Func<EntryFields, bool> affects) =>
+        topology.AllConfigEntries.Any(e => e.Kind == kind && affects(new EntryFields(e.Body)));
 
     private static bool IsGateway(Agent agent, params ReadOnlySpan<string> kinds)
     {
@@ -390,14 +401,17 @@ internal static class ConfigEntryIssues
         Has(topology, "service-resolver", e => e.Text("name") == service.Text("name") && affects(e));
 
     private static bool HasRedirectedRoute(Topology topology, string target) =>
+        HasRouteToResolver(topology, r => r.In("redirect").Has(target));
+
+    private static bool HasRouteToResolver(Topology topology, Func<EntryFields, bool> affects) =>
         Has(topology, "http-route", e =>
-            e.Items("rules").SelectMany(Services).Any(s => HasResolver(topology, s, r => r.In("redirect").Has(target)))
+            e.Items("rules").SelectMany(Services).Any(s => HasResolver(topology, s, affects))
         );
 
     private static bool HasGatewayMode(Topology topology, params string[] modes) =>
         Has(topology, "proxy-defaults", e => modes.Contains(e.In("mesh_gateway").Text("mode")));
 
-    private static bool HasTransparentProxies(Topology topology) =>
+    public static bool HasTransparentProxies(Topology topology) =>
         Has(topology, "proxy-defaults", e => e.Text("mode") == "transparent")
         || Has(topology, "service-defaults", e => e.Text("mode") == "transparent")
         || topology.DistinctAgents.Any(a => a.Services.Any(s => DefinitionKeys.IsTransparentProxy(s.Definition)));
@@ -438,7 +452,11 @@ internal static class ConfigEntryIssues
         listener.Text("protocol") is not ("" or "tcp") && Services(listener).Any(s => s.Text("name") != "*");
 
     private static bool UsesHttp2(Topology topology, string service) =>
-        Has(topology, "service-defaults", e => e.Text("name") == service && e.Text("protocol") is "http2" or "grpc");
+        Has(topology, "service-defaults", e => e.Text("name") == service && e.Has("protocol"))
+            ? Has(topology, "service-defaults", e => e.Text("name") == service && IsHttp2(e))
+            : Has(topology, "proxy-defaults", e => IsHttp2(e.In("config")));
+
+    private static bool IsHttp2(EntryFields defaults) => defaults.Text("protocol") is "http2" or "grpc";
 
     private static bool HasPermissions(Topology topology, Func<List<EntryFields>, bool> affects) =>
         Has(topology, "service-intentions", e => e.Items("sources").Any(s => affects(s.Items("permissions").ToList())));

@@ -59,7 +59,10 @@ public sealed class KnownIssue
     public bool IsIn(ConsulVersion version) => Since.Include(version) && !FixedIn.Include(version);
 
     public bool Affects(Agent agent, Datacenter datacenter, Topology topology) =>
-        _affects(agent, datacenter) && AffectsCluster(topology);
+        AffectsAgent(agent, datacenter) && AffectsCluster(topology);
+
+    /// <summary>Without <see cref="AffectsCluster"/>, which is the same for all agents.</summary>
+    public bool AffectsAgent(Agent agent, Datacenter datacenter) => _affects(agent, datacenter);
 
     /// <summary>
     /// All known bugs of a release. Those that a patch of the same line fixes come first, because reports show only a

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
 
@@ -75,12 +76,14 @@ internal static class MeshIssues
             "1.6.0",
             "1.7.3",
             "a service-router among `config_entries` with a route that has no `destination`",
-            (a, _) => a.IsServer && HasRouteWithoutDestination(a),
+            (a, _) => a.IsServer,
             "Servers crash if a service-router has a route without a `destination` (CVE-2020-12758).",
             "CHANGELOG 1.7.4 (7783); agent/consul/discoverychain/compile.go of 1.7.2 and 1.7.3; run with 1.6.5 and "
                 + "1.8.4"
         )
         {
+            AffectsCluster = t =>
+                ConfigEntryIssues.Has(t, "service-router", e => e.Items("routes").Any(r => r["destination"] is null)),
             Workaround = "Add `destination: { service: NAME }` to the route, with the name of the service-router.",
         },
         new(
@@ -322,27 +325,26 @@ internal static class MeshIssues
         new(
             "1.18.0",
             "2.1.0",
-            "`default_intention_policy: allow` with `acl.default_policy: deny`",
+            "transparent proxies, and `default_intention_policy: allow` with `acl.default_policy: deny`",
             (a, _) => a.IsServer && a.Acl.DeniesByDefault && a.Config.Text("default_intention_policy") == "allow",
             "Transparent proxies can't reach services that only `default_intention_policy` allows.",
             "release notes 2.1.0"
         )
         {
+            AffectsCluster = ConfigEntryIssues.HasTransparentProxies,
             Workaround = "Add intentions that allow the calls.",
         },
     ];
 
-    private static bool HasTransparentProxiesAndProtocols(Topology topology)
-    {
-        var defaults = topology.ConfigEntries.Where(e => e.Kind is "proxy-defaults" or "service-defaults").ToList();
-        return defaults.Exists(e => e.Body.Text("mode") == "transparent")
-            && defaults
-                .Select(e => e.Body.Text("protocol") ?? e.Body.Map("config").Text("protocol"))
-                .OfType<string>()
-                .Distinct(StringComparer.Ordinal)
-                .Skip(1)
-                .Any();
-    }
+    private static bool HasTransparentProxiesAndProtocols(Topology topology) =>
+        topology
+            .AllConfigEntries.Where(e => e.Kind is "proxy-defaults" or "service-defaults")
+            .Select(e => new EntryFields(e.Body))
+            .Select(e => (e.Kind == "proxy-defaults" ? e.In("config") : e).Text("protocol"))
+            .Where(protocol => protocol.Length > 0)
+            .Distinct(StringComparer.Ordinal)
+            .Skip(1)
+            .Any() && ConfigEntryIssues.HasTransparentProxies(topology);
 
     private static bool IsVault(Agent agent) =>
         agent.IsServer && agent.Config.Map("connect").Text("ca_provider") == "vault";
@@ -358,16 +360,6 @@ internal static class MeshIssues
                 return true;
         return false;
     }
-
-    private static bool HasRouteWithoutDestination(Agent agent) =>
-        agent.Config.At("config_entries", "bootstrap") is ListValue entries
-        && entries
-            .Items.OfType<MapValue>()
-            .Any(e =>
-                e.Text("kind") == "service-router"
-                && e["routes"] is ListValue routes
-                && routes.Items.OfType<MapValue>().Any(r => r["destination"] is null && r["Destination"] is null)
-            );
 
     private static bool HasServiceTwice(Agent agent)
     {

@@ -52,7 +52,7 @@ internal static class RpcIssues
             "1.7.2",
             "servers, while clients are older than 1.7.0",
             (a, d) => a.IsServer && HasClientBefore(d, "1.7.0"),
-            "Clients that run Consul 1.6.4 or earlier can't read or renew sessions.",
+            "Clients that run Consul 1.6 or earlier can't read or renew sessions.",
             GeneralIssues.Docs + " (7395)"
         ),
         new(

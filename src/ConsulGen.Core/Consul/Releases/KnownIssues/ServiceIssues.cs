@@ -170,7 +170,10 @@ internal static class ServiceIssues
         (HasCentralConfig(agent) ? ReloadWithCentralConfig : Reload).IsIn(agent.Version);
 
     private static bool VerifiesDefaultName(MapValue check) =>
-        (check.Text("http")?.StartsWith("https:", StringComparison.Ordinal) ?? check.Flag("grpc_use_tls")) is true
+        (
+            (check.Text("http")?.StartsWith("https:", StringComparison.Ordinal) ?? check.Flag("grpc_use_tls")) is true
+            || DefinitionKeys.IsSet(check, "h2ping")
+        )
         && check.Flag("tls_skip_verify") is not true
         && !DefinitionKeys.IsSet(check, "tls_server_name");
 

@@ -30,9 +30,13 @@ internal sealed class AgentTokenMissing()
                 first.Config.At("acl", "enabled")?.Span.PlaceOr(first) ?? first.Span,
                 $"No agent token is set for {HostNames.Summarize(bare)}. Servers in {datacenter.Name} reject node "
                     + $"updates without it, so addresses and health checks are missing in the catalog.",
-                "Set `acl.tokens.agent: { secret: NAME }` to a token with `node:write`. Or set "
-                    + "`acl.enable_token_persistence: true`, and run `consul acl set-agent-token agent TOKEN` on each "
-                    + "host."
+                $"Set `{first.Acl.KeyOf("agent")}: {{ secret: NAME }}` to a token with `node:write`."
+                    + (
+                        first.Acl.CanPersistTokens
+                            ? " Or set `acl.enable_token_persistence: true`, and run `consul acl set-agent-token agent "
+                                + "TOKEN` on each host."
+                            : ""
+                    )
             );
         }
     }

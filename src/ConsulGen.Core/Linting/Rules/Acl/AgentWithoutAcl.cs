@@ -24,7 +24,8 @@ internal sealed class AgentWithoutAcl()
                 first.Span,
                 $"Servers in {datacenter.Name} reject registrations from {HostNames.Summarize(bare)}, because ACLs "
                     + $"are not configured on {(bare.Count == 1 ? "this host" : "these hosts")}.",
-                "Set `acl.enabled: true` and `acl.tokens.agent` in the datacenter's `agent` section."
+                $"Set `{first.Acl.EnablingSetting}` and `{first.Acl.KeyOf("agent")}` in the datacenter's `agent` "
+                    + $"section."
             );
         }
     }

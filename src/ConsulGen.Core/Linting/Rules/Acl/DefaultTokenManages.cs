@@ -27,7 +27,7 @@ internal sealed class DefaultTokenManages()
                 agent.PlaceOf(agent.Acl.DefaultToken),
                 $"The default token of {HostNames.Summarize(exposed)} is the management token. Requests without a "
                     + $"token use it, so anyone who can reach the API has full access.",
-                "Set `acl.tokens.default` to a token that allows only what the local services need."
+                $"Set `{agent.Acl.KeyOf("default")}` to a token that allows only what the local services need."
             );
         }
     }

@@ -35,9 +35,14 @@ internal sealed class ReplicationTokenMissing()
                 $"{HostNames.Summarize(bare)} {(bare.Count == 1 ? "has" : "have")} no token to copy ACLs from "
                     + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check "
                     + $"tokens.",
-                "Set `acl.tokens.replication: { secret: NAME }` to a token with `acl:write` and `operator:write`. Or "
-                    + "set `acl.enable_token_persistence: true`, and run `consul acl set-agent-token replication "
-                    + "TOKEN` on each server."
+                $"Set `{first.Acl.KeyOf("replication")}: {{ secret: NAME }}` to a token with `acl:write` and "
+                    + $"`operator:write`."
+                    + (
+                        first.Acl.CanPersistTokens
+                            ? " Or set `acl.enable_token_persistence: true`, and run `consul acl set-agent-token "
+                                + "replication TOKEN` on each server."
+                            : ""
+                    )
             );
         }
     }

@@ -44,7 +44,7 @@ internal sealed class ServiceTokenMissing()
                 definitions[0].Definition.Span.PlaceOr(agent),
                 $"Servers in {datacenter.Name} reject the registration of {(areServices ? "" : "checks ")}{names} on "
                     + $"{HostNames.Summarize([.. bare.Select(b => b.Agent)])}, because the ACL token is missing.",
-                $"Set `acl.tokens.{TokenKey(agent)}: {{ secret: NAME }}` to a token with "
+                $"Set `{agent.Acl.KeyOf(TokenKey(agent))}: {{ secret: NAME }}` to a token with "
                     + $"`{(areServices ? "service" : "node")}:write`, or set `token` on the "
                     + $"{(areServices ? "service" : "check")}."
             );

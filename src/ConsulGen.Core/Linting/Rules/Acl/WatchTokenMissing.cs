@@ -29,8 +29,8 @@ internal sealed class WatchTokenMissing()
                                 watch.Span.PlaceOr(agent),
                                 $"This `{TruncatedText.Truncate(watch.Text("type") ?? "")}` watch has no ACL token. "
                                     + $"Its handler never runs, unless the anonymous token can read the data.",
-                                "Add `token: { secret: NAME }` to the watch, or set `acl.tokens.default`. The token "
-                                    + "needs read access to the watched data."
+                                $"Add `token: {{ secret: NAME }}` to the watch, or set `{agent.Acl.KeyOf("default")}`. "
+                                    + $"The token needs read access to the watched data."
                             );
         }
     }

@@ -42,6 +42,17 @@ internal sealed class ConfigEntryConflict()
             );
     }
 
+    /// <summary>The entries that Consul rejects in a cluster that has exactly these.</summary>
+    public static IEnumerable<ConfigEntry> FindRejected(IReadOnlyList<ConfigEntry> entries, Agent server)
+    {
+        var set = new EntrySet([.. entries.Select(e => new EntryFields(e.Body))], isWhole: true, saysProtocols: true);
+        return entries.Where(e =>
+            new EntryFields(e.Body) is var entry
+            && !EntrySet.IsElsewhere(entry)
+            && FindProblem(entry, set, server) is not null
+        );
+    }
+
     /// <summary>Reports entries that servers create first, and that the playbook then changes.</summary>
     private static void CheckAgainstBootstrap(Topology topology, Report report)
     {

@@ -18,7 +18,11 @@ internal sealed class KnownBadRelease()
             foreach (var agent in datacenter.Agents.Where(PinnedVersion.IsPinned))
             {
                 if (!known.TryGetValue(agent.Version, out var issues))
-                    known.Add(agent.Version, issues = KnownIssue.In(agent.Version));
+                {
+                    issues = KnownIssue.In(agent.Version).RemoveAll(i => !i.AffectsCluster(topology));
+                    known.Add(agent.Version, issues);
+                }
+
                 if (issues.IsEmpty)
                     continue;
                 var place = PinnedVersion.PlaceOf(agent);
@@ -26,7 +30,7 @@ internal sealed class KnownBadRelease()
                 foreach (var issue in issues)
                     if (
                         !reported.Contains((place, issue))
-                        && issue.Affects(agent, datacenter, topology)
+                        && issue.AffectsAgent(agent, datacenter)
                         && reported.Add((place, issue))
                     )
                         report(

@@ -136,8 +136,8 @@ internal sealed class AclEnforced()
                 first.PlaceOf([.. Keys]),
                 $"{denies}, but no token is set for services on {AgentCount.Describe(silent, "agents")}. These "
                     + "services will disappear from the catalog and DNS.",
-                "First deploy `acl.tokens.default`, or `acl.tokens.config_file_service_registration` (Consul 1.15 and "
-                    + "later), with `service:write`.",
+                $"First deploy `{silent[0].Agent.Acl.KeyOf("default")}`, or "
+                    + "`acl.tokens.config_file_service_registration` (Consul 1.15 and later), with `service:write`.",
                 silent.Select(a => a.Name)
             );
         else
@@ -145,8 +145,8 @@ internal sealed class AclEnforced()
                 Severity.Warning,
                 first.PlaceOf([.. Keys]),
                 $"{denies}. DNS and other anonymous requests return nothing, unless the anonymous token allows them.",
-                "Let the anonymous token or `acl.tokens.dns` read nodes and services. Restart one server first, and "
-                    + "look for \"Permission denied\" in the logs.",
+                $"Let the anonymous token or `{first.Agent.Acl.DnsTokenKey ?? first.Agent.Acl.KeyOf("default")}` read "
+                    + "nodes and services. Restart one server first, and look for \"Permission denied\" in the logs.",
                 datacenter.KeptServers.Select(a => a.Name)
             );
     }

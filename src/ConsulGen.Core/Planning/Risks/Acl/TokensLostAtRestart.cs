@@ -36,7 +36,8 @@ internal sealed class TokensLostAtRestart()
                 $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will restart, and lose the ACL tokens "
                     + $"that were set over the API. The configuration files contain no token, so servers will then "
                     + $"deny the agents' requests.",
-                "Set `acl.tokens.agent` to a secret. Or run `consul acl set-agent-token` again after each restart.",
+                $"Set `{first.Agent.Acl.KeyOf("agent")}` to a secret. Or run `consul acl set-agent-token` again after "
+                    + "each restart.",
                 agents.Select(a => a.Name)
             );
         }

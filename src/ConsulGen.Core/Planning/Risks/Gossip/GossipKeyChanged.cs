@@ -1,6 +1,7 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Planning.Changes;
+using ConsulGen.Core.Planning.Steps;
 using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Planning.Risks.Gossip;
@@ -18,6 +19,20 @@ internal sealed class GossipKeyChanged() : RiskRule("gossip-key-changed", Severi
             var changed = datacenter.Agents.Where(a => a.Key("encrypt") is { Old: not null, New: not null }).ToList();
             if (changed is not [var first, ..])
                 continue;
+            if (KeyringStage.FindCorrected(datacenter).Count == changed.Count)
+            {
+                report(
+                    Severity.Warning,
+                    first.PlaceOf("encrypt"),
+                    $"The new `encrypt` has no effect on {AgentCount.Describe(changed, "agents")} in "
+                        + $"{datacenter.Name}. An agent keeps the key that it stored at its first start, and can't "
+                        + "join if that key is wrong.",
+                    "Follow the steps. They delete `serf/*.keyring` in `data_dir`, and restart Consul.",
+                    changed.Select(a => a.Name)
+                );
+                continue;
+            }
+
             var exposed = changed.Where(a => !KeepsKeyring(a)).ToList();
             // Servers of a new datacenter join these over the WAN.
             var newcomers = datacenter

@@ -1,0 +1,36 @@
+using ConsulGen.Core.Diagnostics;
+using ConsulGen.Core.Planning.Changes;
+using ConsulGen.Core.Planning.Steps;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Planning.Risks.Mesh;
+
+/// <summary>agent/consul/state/config_entry.go; github.com/hashicorp/nomad issue 14802.</summary>
+internal sealed class ConfigEntryRecreated()
+    : RiskRule("config-entry-recreated", Severity.Warning, "A configuration entry must be deleted while others change")
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        if (change.New.Agents.FirstOrDefault(a => a.IsServer) is not { } server)
+            return;
+        foreach (var entry in new EntrySchedule(change, server).Recreated)
+        {
+            var name = TruncatedText.Truncate(entry.Name);
+            var effect = entry.Kind switch
+            {
+                "ingress-gateway" => "the gateway accepts no connections",
+                "service-intentions" => $"wildcard intentions or the default policy decide who can call {name}",
+                _ => $"requests for {name} ignore its rules",
+            };
+            report(
+                Severity.Warning,
+                entry.Body.Span,
+                $"Consul rejects this change while the {entry.Kind} `{name}` exists, because the entries would "
+                    + $"contradict each other in between. The steps delete this entry and write it again. Meanwhile, "
+                    + $"{effect}.",
+                "Run the steps for configuration entries without a pause. The playbook can't do them.",
+                [server.Name]
+            );
+        }
+    }
+}
