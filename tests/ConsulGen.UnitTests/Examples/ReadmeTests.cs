@@ -90,11 +90,28 @@ public class ReadmeTests
     [Fact]
     public void a_sidecar_knows_the_ca_of_an_agent_with_grpc_over_tls() =>
         Assert.Contains(
-            "\nconsul connect envoy -sidecar-for web -grpc-ca-file /etc/ca.pem\n",
+            "\nconsul connect envoy -sidecar-for web -grpc-addr https://127.0.0.1:8503 -grpc-ca-file /etc/ca.pem\n",
             Readme(
                 $"dc1: {{ {Servers}, clients: {{ agent: {{ ports: {{ grpc_tls: 8503 }}, tls: {{ defaults: {{ "
                     + "ca_file: /etc/ca.pem, cert_file: /etc/a.pem, key_file: /etc/a.key } } }, services: { web: { "
                     + "connect: { sidecar_service: {} } } }, hosts: { c1: { address: 10.0.0.4 } } } }"
+            ),
+            StringComparison.Ordinal
+        );
+
+    [Theory]
+    [InlineData("1.7.3", "ports: { grpc: 8502 }", "")]
+    [InlineData("1.7.3", "ports: { grpc: 8502, https: 8501 }", " -grpc-addr https://127.0.0.1:8502 -ca-file /c/ca")]
+    [InlineData("1.21.4", "ports: { grpc: 8502, grpc_tls: 8503 }", " -grpc-addr 127.0.0.1:8502")]
+    [InlineData("1.21.4", "ports: { grpc: 9502, grpc_tls: -1 }", " -grpc-addr 127.0.0.1:9502")]
+    [InlineData("1.7.3", "ports: { grpc: 8502 }, addresses: { grpc: 10.0.0.4 }", " -grpc-addr 10.0.0.4:8502")]
+    public void a_sidecar_finds_the_grpc_port(string version, string keys, string options) =>
+        Assert.Contains(
+            $"\nconsul connect envoy -sidecar-for web{options}\n",
+            Readme(
+                $"dc1: {{ consul: {{ version: {version} }}, {Servers}, clients: {{ agent: {{ {keys}, ca_file: /c/ca, "
+                    + "cert_file: /c/a, key_file: /c/k }, services: { web: { connect: { sidecar_service: {} } } }, "
+                    + "hosts: { c1: { address: 10.0.0.4 } } } }"
             ),
             StringComparison.Ordinal
         );

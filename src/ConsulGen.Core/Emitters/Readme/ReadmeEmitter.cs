@@ -349,17 +349,8 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                 ? StartEnvoy(agent, "-gateway", kind[..kind.IndexOf('-', StringComparison.Ordinal)])
                 : StartEnvoy(agent, "-mesh-gateway");
 
-        private static string? StartEnvoy(Agent agent, params string[] options)
-        {
-            // Envoy must know the CA if the agent offers gRPC only over TLS.
-            string[] ca =
-                agent.Ports["grpc"] <= 0
-                && agent.Ports["grpc_tls"] > 0
-                && agent.Tls.Find(TlsSettings.Grpc, "ca_file") is { IsSet: true, Value: ScalarValue file }
-                    ? ["-grpc-ca-file", file.Text]
-                    : [];
-            return ConsulCommand.Create(agent, ["connect", "envoy", .. options, .. ca]);
-        }
+        private static string? StartEnvoy(Agent agent, params string[] options) =>
+            ConsulCommand.Create(agent, ["connect", "envoy", .. options, .. GrpcPorts.EnvoyOptions(agent)]);
 
         /// <summary>What programs that use Consul can't guess, and what their error messages don't say.</summary>
         private void WriteApi()
