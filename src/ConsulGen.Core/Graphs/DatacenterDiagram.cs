@@ -151,7 +151,7 @@ internal sealed class DatacenterDiagram
     }
 
     private ImmutableArray<string> RaftLabel() =>
-        PortLabels.All(_datacenter.Servers, Connections.ToServers) is { Length: > 0 } ports ? ["raft " + ports] : [];
+        PortLabels.All(_datacenter.Servers, Connections.AmongServers) is { Length: > 0 } ports ? ["raft " + ports] : [];
 
     /// <summary>Load balancers that forward the same ports to the same agents share an arrow.</summary>
     private IEnumerable<Flow> BalancedFlows() =>

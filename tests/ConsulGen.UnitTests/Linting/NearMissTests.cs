@@ -39,8 +39,7 @@ public sealed class NearMissTests
         const string hosts =
             "{ dc1: { servers: { hosts: { a: { address: 10.0.0.1 } } } }, "
             + "dc2: { servers: { hosts: { b: { address: 10.1.0.1 } } } } }";
-        return Inputs
-            .Compile($"{{ {keys.Replace("%", value, StringComparison.Ordinal)}, datacenters: {hosts} }}")
-            .Findings;
+        var datacenters = keys.Contains("datacenters: ", StringComparison.Ordinal) ? "" : $", datacenters: {hosts}";
+        return Inputs.Compile($"{{ {keys.Replace("%", value, StringComparison.Ordinal)}{datacenters} }}").Findings;
     }
 }

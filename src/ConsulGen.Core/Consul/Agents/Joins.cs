@@ -118,6 +118,9 @@ internal static class SelfJoin
             join.Host == agent.Address
             || join.Host == agent.AdvertisedAddress
             || (port == "serf_wan" && join.Host == (AdvertisedAddress.WanSettingOf(agent)?.Text ?? agent.WanAddress))
+            // Hosts in other datacenters can have the same name.
+            || (port == "serf_lan" && join.Host.Equals(agent.Name, StringComparison.OrdinalIgnoreCase))
+            || (join.Host is "127.0.0.1" or "localhost" && Listening.LocalAddressOf(agent, port) == "127.0.0.1")
         );
 }
 

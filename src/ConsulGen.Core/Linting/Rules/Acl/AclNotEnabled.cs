@@ -2,6 +2,7 @@ using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Linting.Rules.Acl;
 
@@ -11,6 +12,8 @@ internal sealed class AclNotEnabled()
 {
     public override void Check(Topology topology, Report report)
     {
+        foreach (var datacenter in topology.Datacenters)
+            CheckOldKeys(datacenter, report);
         foreach (var agent in topology.DistinctAgents)
         {
             // With `enabled: false`, ACLs are off on purpose. Before 1.4.0, the key doesn't exist.
@@ -38,5 +41,28 @@ internal sealed class AclNotEnabled()
                     + "don't want ACLs, set `acl.enabled: false`."
             );
         }
+    }
+
+    /// <summary>Before 1.4.0, only <c>acl_datacenter</c> turns ACLs on.</summary>
+    private static void CheckOldKeys(Datacenter datacenter, Report report)
+    {
+        if (datacenter.Servers is not [var server, ..] || server.Version.Has(Feature.AclStanza) || server.Acl.IsOn)
+            return;
+        foreach (var entry in server.Config.Entries)
+            if (
+                entry.Key.StartsWith("acl_", StringComparison.Ordinal)
+                && entry.Key != "acl_datacenter"
+                && entry.Value is not ScalarValue { Text: "false" }
+            )
+            {
+                report(
+                    entry.KeySpan.PlaceOr(server),
+                    $"ACLs are off, because `acl_datacenter` is not set. `{entry.Key}` has no effect, and anyone can "
+                        + $"read and change everything.",
+                    $"Set `acl_datacenter: {datacenter.Name}` for all agents. If you don't want ACLs, remove "
+                        + $"`{entry.Key}`."
+                );
+                return;
+            }
     }
 }

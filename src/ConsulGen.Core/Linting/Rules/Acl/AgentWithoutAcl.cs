@@ -13,7 +13,11 @@ internal sealed class AgentWithoutAcl()
         foreach (var datacenter in topology.Datacenters)
         {
             if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
+            {
+                CheckAllowing(datacenter, report);
                 continue;
+            }
+
             var bare = datacenter
                 .Servers.Concat(datacenter.Clients)
                 .Where(a => !a.Acl.IsOn && !a.Acl.HasToken && !a.Automatic.RequestsConfiguration)
@@ -28,5 +32,21 @@ internal sealed class AgentWithoutAcl()
                     + $"section."
             );
         }
+    }
+
+    /// <remarks>Each agent's own setting decides: agent/acl_endpoint.go and agent/acl.go, all versions.</remarks>
+    private static void CheckAllowing(Datacenter datacenter, Report report)
+    {
+        if (!datacenter.Servers.Any(s => s.Acl.IsOn))
+            return;
+        var bare = datacenter.Clients.Where(c => !c.Acl.IsOn && !c.Automatic.RequestsConfiguration).ToList();
+        if (bare is not [var first, ..])
+            return;
+        report(
+            first.Span,
+            $"ACLs are on for the servers in {datacenter.Name}, but off for {HostNames.Summarize(bare)}. There, "
+                + $"`consul acl` and the web UI answer \"ACL support disabled\".",
+            $"Set `{first.Acl.EnablingSetting}` in the datacenter's `agent` section, so that clients get it too."
+        );
     }
 }

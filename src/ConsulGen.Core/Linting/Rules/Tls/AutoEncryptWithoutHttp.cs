@@ -1,6 +1,7 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Linting.Rules.Tls;
 
@@ -17,6 +18,7 @@ internal sealed class AutoEncryptWithoutHttp()
 {
     public override void Check(Topology topology, Report report)
     {
+        CheckWatches(topology, report);
         var closed = topology
             .DistinctAgents.Where(a =>
                 !a.IsServer
@@ -36,5 +38,29 @@ internal sealed class AutoEncryptWithoutHttp()
             "Set `tls.clients: files` to use certificate files. Or remove `ports.http: -1`, so that the commands can "
                 + "use plain HTTP. If `tls.https` is on, only the host itself can reach the HTTP port."
         );
+    }
+
+    /// <remarks>
+    /// Watches prefer HTTPS, and verify its certificate if <c>verify_outgoing</c> is on: APIConfig in
+    /// agent/config/runtime.go. Tried with 1.8.4 and 1.21.4.
+    /// </remarks>
+    private static void CheckWatches(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctAgents)
+            if (
+                !agent.IsServer
+                && agent.Config["watches"] is ListValue { Items.IsEmpty: false } watches
+                && agent.Ports["https"] > 0
+                && agent.Tls.GetsCertificate
+                && !agent.Tls.HasCertificate(TlsSettings.Https)
+                && agent.Tls.VerifyOutgoing(TlsSettings.Https) is not null
+            )
+                report(
+                    agent.PlaceOf(watches),
+                    "These watches never run. They connect to the agent's HTTPS port and trust only `ca_file`, but the "
+                        + "agent gets its certificate from the service mesh CA.",
+                    "Set `ports.https: -1` on these clients, so that watches use plain HTTP. Or set `tls.clients: "
+                        + "files` to use certificate files."
+                );
     }
 }
