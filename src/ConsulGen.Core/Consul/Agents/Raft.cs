@@ -12,6 +12,9 @@ internal static class RaftProtocol
     /// <summary>The first version with ids, which autopilot needs.</summary>
     public const int WithIds = 3;
 
+    /// <summary>Raft rejects messages that are older than the previous protocol (raft.go; run with 1.7.3).</summary>
+    public static bool Rejects(int protocol, int sender) => sender < protocol - 1;
+
     public static int UsedBy(Agent server) =>
         server.Config.Number("raft_protocol") is > 0 and var number ? number : WithIds;
 }

@@ -49,6 +49,7 @@ public static class RuleCatalog
         new ApiUnencrypted(),
         new AutoConfigIncomplete(),
         new AutoEncryptAddress(),
+        new AutoEncryptRefused(),
         new AutoEncryptRole(),
         new AutoEncryptUnverified(),
         new AutoEncryptWithoutHttp(),

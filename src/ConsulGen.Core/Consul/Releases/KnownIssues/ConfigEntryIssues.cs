@@ -243,6 +243,17 @@ internal static class ConfigEntryIssues
             AffectsCluster = t => HasLinkedService(t, s => IsExportedToPeer(t, s) && !UsesHttp(t, s)),
         },
         new(
+            "1.14.0",
+            "1.18.17+ent, 1.20.13+ent, 1.21.7+ent, 1.22.1",
+            "a service-intentions entry with sources of the same name from several peers",
+            (a, _) => a.Mesh.HasServices,
+            "Proxies can deny calls that an intention allows, if services of several peers have the same name.",
+            "CHANGELOG 1.22.1 (23049)"
+        )
+        {
+            AffectsCluster = t => Has(t, "service-intentions", HasNamesakesInPeers),
+        },
+        new(
             "1.15.0",
             "1.15.1",
             "an http-route entry whose weights are no whole hundredths of a percent",
@@ -425,6 +436,13 @@ internal static class ConfigEntryIssues
         Has(topology, "exported-services", e =>
             Services(e).Any(s => s.Text("name") == service.Text("name") && s.Items("consumers").Any(IsPeer))
         );
+
+    private static bool HasNamesakesInPeers(EntryFields intentions) =>
+        intentions
+            .Items("sources")
+            .Where(IsPeer)
+            .GroupBy(s => s.Text("name"), s => s.Text("peer"), StringComparer.Ordinal)
+            .Any(peers => peers.Distinct(StringComparer.Ordinal).Skip(1).Any());
 
     private static bool IsPeer(EntryFields target) => target.Has("peer");
 

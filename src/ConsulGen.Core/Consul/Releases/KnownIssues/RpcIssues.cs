@@ -40,6 +40,18 @@ internal static class RpcIssues
             "CHANGELOG 1.10.7 and 1.10.10 (11958, 12496)"
         ),
         new(
+            "1.2.0",
+            "1.3.0",
+            "`watches` with `ports.https`, and CONSUL_TLS_SERVER_NAME in the agent's environment",
+            (a, _) =>
+                a.Config["watches"] is ListValue { Items.IsEmpty: false } && a.Ports["https"] > 0 && SetsServerName(a),
+            "Watches ignore CONSUL_TLS_SERVER_NAME, and fail unless the agent's certificate contains its IP address.",
+            "CHANGELOG 1.3.0 (4727); issue 4718; agent/config/runtime.go of 1.2.2 and 1.3.0"
+        )
+        {
+            Workaround = "Add 127.0.0.1 and the address of the HTTPS port to the certificate.",
+        },
+        new(
             "1.3.0",
             "1.3.1",
             "servers, while clients are older",
@@ -58,17 +70,19 @@ internal static class RpcIssues
         new(
             "1.8.0",
             "1.21.2",
-            "servers with an IPv6 address and without `retry_join_wan`, in several datacenters",
-            (a, _) =>
+            "several servers with IPv6 addresses and without `retry_join_wan`",
+            (a, d) =>
                 a.IsServer
+                && d.Servers.Length > 1
+                && a.Ports["serf_wan"] > 0
                 && !DefinitionKeys.IsSet(a.Config, "retry_join_wan")
-                && Address.IsIPv6(a.Config.Text("advertise_addr") ?? a.Address),
-            "Servers with IPv6 addresses don't join the WAN through other servers of their datacenter.",
+                && AdvertisesIPv6(a),
+            "Servers with IPv6 addresses don't join the WAN through other servers of their datacenter, and keep "
+                + "logging \"Failed to resolve\".",
             "CHANGELOG 1.21.2 (22226); agent/consul/server.go"
         )
         {
-            AffectsCluster = t => t.Datacenters.Length > 1,
-            Workaround = "Set `retry_join_wan` on all servers.",
+            Workaround = "Set `retry_join_wan` on all servers. Without other datacenters, set `ports.serf_wan: -1`.",
         },
         new(
             "1.9.0",
@@ -157,6 +171,21 @@ internal static class RpcIssues
     ];
 
     private const string NoStreaming = "Set `use_streaming_backend: false`.";
+
+    /// <summary>A template probably returns the host's address.</summary>
+    private static bool AdvertisesIPv6(Agent agent) =>
+        Address.IsIPv6(Address.IsIP(agent.AdvertisedAddress) ? agent.AdvertisedAddress : agent.Address);
+
+    private static bool SetsServerName(Agent agent)
+    {
+        var environment = agent.Install.Supervisor
+            ? agent.Supervisor["environment"]
+            : agent.Systemd.At("Service", "Environment");
+        return environment is ListValue list ? list.Items.Any(IsServerName) : IsServerName(environment);
+
+        static bool IsServerName(Value? words) =>
+            (words as ScalarValue)?.Text.Contains("CONSUL_TLS_SERVER_NAME=", StringComparison.Ordinal) is true;
+    }
 
     private static bool HasClientBefore(Datacenter datacenter, string release) =>
         ConsulVersion.Parse(release) is { } first

@@ -50,9 +50,8 @@ internal sealed class AclNotEnabled()
             return;
         foreach (var entry in server.Config.Entries)
             if (
-                entry.Key.StartsWith("acl_", StringComparison.Ordinal)
-                && entry.Key != "acl_datacenter"
-                && entry.Value is not ScalarValue { Text: "false" }
+                entry.Key is "acl_default_policy" or "acl_enforce_version_8" or "acl_master_token"
+                && entry.Value is not ScalarValue { Text: "allow" or "false" or "" }
             )
             {
                 report(

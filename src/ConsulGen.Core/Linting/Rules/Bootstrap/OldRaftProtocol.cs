@@ -17,7 +17,10 @@ internal sealed class OldRaftProtocol()
                     agent.PlaceOf(agent.Config["raft_protocol"]),
                     $"`raft_protocol` is {agent.Config["raft_protocol"]}. After an upgrade to Consul "
                         + $"{Feature.RaftProtocolThreeOnly.Since} or later, servers refuse to start.",
-                    "Remove `raft_protocol` before the upgrade, and restart one server at a time. The default is 3."
+                    RaftProtocol.Rejects(RaftProtocol.WithIds, agent.RaftProtocol)
+                        ? "First deploy `raft_protocol: 2` to all servers. Then remove the key in a second change."
+                        : "Remove `raft_protocol` before the upgrade, and restart one server at a time. The default "
+                            + "is 3."
                 );
     }
 }

@@ -23,6 +23,7 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
             CheckAnswerLimit(agent, report);
             CheckDnsCaching(agent, report);
             CheckRequestLimits(agent, report);
+            CheckAgentTlsForChecks(agent, report);
         }
 
         foreach (var defined in topology.Definitions)
@@ -87,6 +88,22 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
                 agent.PlaceOf(rate),
                 "This rate has no effect, because `request_limits.mode` is `disabled` by default.",
                 "Set `mode: enforcing`. To only log requests above the rate, set `mode: permissive`."
+            );
+    }
+
+    /// <remarks>tlsutil/config.go, <c>OutgoingTLSConfigForCheck</c>; github.com/hashicorp/consul issue 18698.</remarks>
+    private static void CheckAgentTlsForChecks(Agent agent, Report report)
+    {
+        const string Key = "enable_agent_tls_for_checks";
+        if (agent.Config.Flag(Key) is not true || agent.Tls is var tls && tls.GetsCertificate)
+            return;
+        var (https, rpc) = (TlsSettings.Https, TlsSettings.Rpc);
+        if ((tls.HasCa(https) && !tls.HasCa(rpc)) || (tls.HasCertificate(https) && !tls.HasCertificate(rpc)))
+            report(
+                agent.PlaceOf(agent.Config[Key]),
+                $"Health checks don't use the files in `tls.https`. `{Key}` gives them only the files in "
+                    + $"`tls.internal_rpc` or `tls.defaults`.",
+                "Move `ca_file`, `cert_file` and `key_file` from `tls.https` to `tls.defaults`."
             );
     }
 

@@ -18,33 +18,21 @@ internal sealed class AutoEncryptUnverified()
                 is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } allow
             )
                 continue;
-            if (agent.Tls.VerifyIncoming(TlsSettings.Rpc) is not { } setting)
+            if (agent.Tls.VerifyIncoming(TlsSettings.Rpc) is null && !Refuses(agent))
                 report(
                     agent.PlaceOf(allow),
                     "Servers issue certificates with `auto_encrypt.allow_tls`, but don't require clients to present "
-                        + "one. Anyone who can reach the RPC port can connect."
-                        + (Refuses(agent) ? " This Consul release doesn't start." : ""),
+                        + "one. Anyone who can reach the RPC port can connect.",
                     $"Set `{KeyFor(agent)}: true` when all clients have certificates."
-                );
-            else if (
-                setting.Name == "verify_incoming_rpc"
-                && Refuses(agent)
-                && !agent.Version.Has(Feature.VerifyIncomingOfRpcIsEnough)
-            )
-                report(
-                    agent.PlaceOf(allow),
-                    $"Consul {agent.Version} doesn't start, because `auto_encrypt.allow_tls` needs `verify_incoming`, "
-                        + $"not only `verify_incoming_rpc`.",
-                    "Set `verify_incoming: true`."
                 );
         }
     }
 
-    private static string KeyFor(Agent agent) =>
+    public static string KeyFor(Agent agent) =>
         agent.Version.Has(Feature.TlsStanza) ? "tls.internal_rpc.verify_incoming"
         : agent.Version.Has(Feature.VerifyIncomingOfRpcIsEnough) ? "verify_incoming_rpc"
         : "verify_incoming";
 
-    /// <summary>Later releases only warn.</summary>
+    /// <summary><see cref="AutoEncryptRefused"/> reports these releases.</summary>
     private static bool Refuses(Agent agent) => agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming);
 }

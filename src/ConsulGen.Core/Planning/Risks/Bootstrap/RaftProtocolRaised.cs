@@ -16,6 +16,19 @@ internal sealed class RaftProtocolRaised()
     {
         foreach (var datacenter in change.Datacenters)
         {
+            if (FindSkipping(datacenter) is [var skipping, ..] all)
+            {
+                report(
+                    Severity.Error,
+                    skipping.PlaceOf("raft_protocol"),
+                    $"{datacenter.Name} would lose its leader, because servers with `raft_protocol: 3` reject servers "
+                        + $"that still use `raft_protocol: 1`.",
+                    "First deploy `raft_protocol: 2` to all servers. Switch to 3 in a second change.",
+                    all.Select(s => s.Name)
+                );
+                continue;
+            }
+
             var raised = datacenter
                 .KeptServers.Where(s =>
                     s is { Old: { } old, New: { } next }
@@ -48,5 +61,20 @@ internal sealed class RaftProtocolRaised()
                     raised.Select(s => s.Name)
                 );
         }
+    }
+
+    /// <summary>Staying and new servers whose new protocol rejects the oldest one that runs.</summary>
+    private static List<AgentChange> FindSkipping(DatacenterChange datacenter)
+    {
+        if (datacenter.Old is not { Servers.IsEmpty: false } old)
+            return [];
+        var oldest = old.Servers.Min(s => s.RaftProtocol);
+        return
+        [
+            .. datacenter
+                .KeptServers.Where(s => s.Key("raft_protocol") is not null)
+                .Concat(datacenter.AddedServers)
+                .Where(s => RaftProtocol.Rejects(s.Agent.RaftProtocol, oldest)),
+        ];
     }
 }
