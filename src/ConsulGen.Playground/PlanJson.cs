@@ -15,7 +15,9 @@ internal static class PlanJson
         json.WriteString("verdict", PlanText.Describe(plan.Verdict));
         json.WriteString("sentence", PlanText.Sentence(plan));
         WriteStrings(json, "summary", plan.Change.Datacenters.Select(Summary).Append(PlanText.OldErrors(plan)));
-        WriteArray(json, "findings", plan.Errors, e => WriteFinding(json, "error", e.Rule, e.Span, e.Message, e.Help));
+        WriteArray(json, "findings", plan.Findings, f =>
+            WriteFinding(json, FindingText.Describe(f.Severity), f.Rule, f.Span, f.Message, f.Help)
+        );
         WriteArray(json, "risks", plan.Risks, r => WriteRisk(json, r, FindingText.Describe(r.Severity)));
         WriteArray(json, "accepted", plan.Accepted, a =>
         {

@@ -31,6 +31,7 @@ public static class Planner
         {
             Errors = [.. next.Findings.Where(f => f.Severity == Severity.Error)],
             OldErrors = [.. old.Findings.Where(f => f.Severity == Severity.Error)],
+            NewWarnings = NewWarnings(old, next, all),
             Accepted = accepted,
             SharedFiles = files,
             Groups = ChangeGroup.GroupHosts(change, withFiles),
@@ -45,6 +46,19 @@ public static class Planner
         {
             Stages = CopySteps.Insert(stages.IsDefault ? StageBuilder.Build(change, files) : stages, change),
         };
+    }
+
+    /// <summary>A risk at the same position says more about the change, so the warning would only repeat it.</summary>
+    private static ImmutableArray<Finding> NewWarnings(Compilation old, Compilation next, ImmutableArray<Risk> risks)
+    {
+        var known = old.Findings.Select(f => f.Rule).ToHashSet(StringComparer.Ordinal);
+        var explained = risks.Where(r => r.Severity != Severity.Info).Select(r => r.Span).ToHashSet();
+        return
+        [
+            .. next.Findings.Where(f =>
+                f.Severity == Severity.Warning && !known.Contains(f.Rule) && !explained.Contains(f.Span)
+            ),
+        ];
     }
 
     private static InventoryPaths PathsOf(Compilation compilation, string side, string output) =>
@@ -85,6 +99,12 @@ public sealed record Plan(TopologyChange Change, ImmutableArray<Risk> Risks)
 
     /// <summary>Errors in the old inventory. The cluster can differ from it then, and no files are compared.</summary>
     public ImmutableArray<Finding> OldErrors { get; init; } = [];
+
+    /// <summary>Warnings of lint rules that report nothing for the old inventory. They don't block the plan.</summary>
+    public ImmutableArray<Finding> NewWarnings { get; init; } = [];
+
+    /// <summary>What the plan shows of <c>lint</c>.</summary>
+    public ImmutableArray<Finding> Findings => [.. Errors, .. NewWarnings];
 
     /// <summary>Risks that the new inventory accepts. They don't affect the verdict.</summary>
     public ImmutableArray<AcceptedRisk> Accepted { get; init; } = [];

@@ -51,8 +51,9 @@ public static class PlanText
             Verdict.Safe when IsDisruptive(plan) => "Can interrupt your services. Read the warnings first.",
             _ when IsDisruptive(plan) =>
                 "Can interrupt your services. Read the warnings, then follow the steps in order.",
+            Verdict.SafeInOrder when !plan.NewWarnings.IsEmpty => "Read the warnings, then follow the steps in order.",
             Verdict.SafeInOrder => "Safe if you follow the steps in order.",
-            _ when plan.Risks.Any(r => r.Severity == Severity.Warning) =>
+            _ when !plan.NewWarnings.IsEmpty || plan.Risks.Any(r => r.Severity == Severity.Warning) =>
                 "Safe in any order, but read the warnings first.",
             _ when plan.Risks.Any(r => r.Rule == "service-restarts-at-once") =>
                 "Safe if you don't restart all clients at once.",

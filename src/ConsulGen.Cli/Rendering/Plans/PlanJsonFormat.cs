@@ -31,6 +31,9 @@ internal sealed class PlanJsonFormat : IPlanFormat
             WriteArray(json, "datacenters", plan.Change.Datacenters, d => WriteDatacenter(json, d));
             WriteArray(json, "errors", plan.Errors, e => WriteMessage(json, e.Rule, e.Span, e.Message, e.Help));
             WriteArray(json, "old_errors", plan.OldErrors, e => WriteMessage(json, e.Rule, e.Span, e.Message, e.Help));
+            WriteArray(json, "new_warnings", plan.NewWarnings, w =>
+                WriteMessage(json, w.Rule, w.Span, w.Message, w.Help)
+            );
             WriteArray(json, "risks", plan.Risks, d => WriteRisk(json, d));
             WriteArray(json, "accepted", plan.Accepted, a => WriteAccepted(json, a));
             WriteArray(json, "changes", plan.Groups, g => WriteGroup(json, g, text));

@@ -52,11 +52,14 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
 
     private static void WriteRisks(Plan plan, TextWriter output)
     {
-        if (plan.Errors.Length + plan.Risks.Length + plan.Accepted.Length == 0)
+        if (plan.Findings.Length + plan.Risks.Length + plan.Accepted.Length == 0)
             return;
         output.WriteLine();
-        foreach (var error in plan.Errors)
-            output.WriteLine($"- **error** `{error.Rule}` at {Place(error.Span)}: {Markdown.Code(error.Message)}");
+        foreach (var finding in plan.Findings)
+            output.WriteLine(
+                $"- **{FindingText.Describe(finding.Severity)}** `{finding.Rule}` at {Place(finding.Span)}: "
+                    + Markdown.Code(finding.Message)
+            );
         foreach (var risk in plan.Risks)
         {
             output.WriteLine(

@@ -33,13 +33,13 @@ internal sealed class PlanTextFormat(bool color, bool isVerbose) : IPlanFormat
 
     private void WriteRisks(Plan plan, Compilation old, Compilation next, TextWriter output)
     {
-        if (plan.Errors.Length + plan.Risks.Length + plan.Accepted.Length == 0)
+        if (plan.Findings.Length + plan.Risks.Length + plan.Accepted.Length == 0)
             return;
         output.WriteLine();
         var source = new MaskedSource(old, next);
         var findings = new TextFormat(color);
-        foreach (var error in plan.Errors)
-            findings.Write(error, source, output);
+        foreach (var finding in plan.Findings)
+            findings.Write(finding, source, output);
         foreach (var risk in plan.Risks)
         {
             WriteRisk(risk, FindingText.Describe(risk.Severity), source, output);

@@ -73,7 +73,7 @@ public abstract record StepAction(string Text)
     /// <summary>Whether the command can fail for a moment, so that a playbook repeats it.</summary>
     public bool IsRetried { get; init; }
 
-    /// <summary>Whether the command needs a variable that a person sets, so that no playbook can run it.</summary>
+    /// <summary>Whether a person must set a variable or make a decision, so that no playbook can run it.</summary>
     public bool NeedsInput { get; init; }
 
     /// <summary>What a person must do, without the angle brackets. Null for a command.</summary>

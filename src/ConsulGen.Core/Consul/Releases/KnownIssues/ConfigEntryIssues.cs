@@ -243,6 +243,17 @@ internal static class ConfigEntryIssues
             AffectsCluster = t => HasLinkedService(t, s => IsExportedToPeer(t, s) && !UsesHttp(t, s)),
         },
         new(
+            "1.14.0",
+            "1.18.17+ent, 1.20.13+ent, 1.21.7+ent, 1.22.1",
+            "a service-intentions entry with sources of the same name from several peers",
+            (a, _) => a.Mesh.HasServices,
+            "Proxies can deny calls that an intention allows, if services of several peers have the same name.",
+            "CHANGELOG 1.22.1 (23049)"
+        )
+        {
+            AffectsCluster = t => Has(t, "service-intentions", HasNamesakesInPeers),
+        },
+        new(
             "1.15.0",
             "1.15.1",
             "an http-route entry whose weights are no whole hundredths of a percent",
@@ -306,6 +317,17 @@ internal static class ConfigEntryIssues
             AffectsCluster = t => HasRedirectedRoute(t, "peer"),
         },
         new(
+            "1.15.0",
+            "2.0.4",
+            "an http-route entry for a service whose service-resolver has `failover`",
+            (a, _) => IsGateway(a, "api-gateway"),
+            "Envoy can crash when it starts as an API gateway, if a route leads to a service with `failover`.",
+            "release notes 2.0.4 (23892)"
+        )
+        {
+            AffectsCluster = t => HasRouteToResolver(t, r => r.Has("failover")),
+        },
+        new(
             "1.15.8, 1.16.4, 1.17.1",
             "1.15.10, 1.16.6, 1.17.3",
             "`proxy-defaults` with a protocol, and a service-router or service-splitter entry",
@@ -367,8 +389,8 @@ internal static class ConfigEntryIssues
         },
     ];
 
-    private static bool Has(Topology topology, string kind, Func<EntryFields, bool> affects) =>
-        topology.ConfigEntries.Any(e => e.Kind == kind && affects(new EntryFields(e.Body)));
+    public static bool Has(Topology topology, string kind, Func<EntryFields, bool> affects) =>
+        topology.AllConfigEntries.Any(e => e.Kind == kind && affects(new EntryFields(e.Body)));
 
     private static bool IsGateway(Agent agent, params ReadOnlySpan<string> kinds)
     {
@@ -390,14 +412,17 @@ internal static class ConfigEntryIssues
         Has(topology, "service-resolver", e => e.Text("name") == service.Text("name") && affects(e));
 
     private static bool HasRedirectedRoute(Topology topology, string target) =>
+        HasRouteToResolver(topology, r => r.In("redirect").Has(target));
+
+    private static bool HasRouteToResolver(Topology topology, Func<EntryFields, bool> affects) =>
         Has(topology, "http-route", e =>
-            e.Items("rules").SelectMany(Services).Any(s => HasResolver(topology, s, r => r.In("redirect").Has(target)))
+            e.Items("rules").SelectMany(Services).Any(s => HasResolver(topology, s, affects))
         );
 
     private static bool HasGatewayMode(Topology topology, params string[] modes) =>
         Has(topology, "proxy-defaults", e => modes.Contains(e.In("mesh_gateway").Text("mode")));
 
-    private static bool HasTransparentProxies(Topology topology) =>
+    public static bool HasTransparentProxies(Topology topology) =>
         Has(topology, "proxy-defaults", e => e.Text("mode") == "transparent")
         || Has(topology, "service-defaults", e => e.Text("mode") == "transparent")
         || topology.DistinctAgents.Any(a => a.Services.Any(s => DefinitionKeys.IsTransparentProxy(s.Definition)));
@@ -411,6 +436,13 @@ internal static class ConfigEntryIssues
         Has(topology, "exported-services", e =>
             Services(e).Any(s => s.Text("name") == service.Text("name") && s.Items("consumers").Any(IsPeer))
         );
+
+    private static bool HasNamesakesInPeers(EntryFields intentions) =>
+        intentions
+            .Items("sources")
+            .Where(IsPeer)
+            .GroupBy(s => s.Text("name"), s => s.Text("peer"), StringComparer.Ordinal)
+            .Any(peers => peers.Distinct(StringComparer.Ordinal).Skip(1).Any());
 
     private static bool IsPeer(EntryFields target) => target.Has("peer");
 
@@ -438,7 +470,11 @@ internal static class ConfigEntryIssues
         listener.Text("protocol") is not ("" or "tcp") && Services(listener).Any(s => s.Text("name") != "*");
 
     private static bool UsesHttp2(Topology topology, string service) =>
-        Has(topology, "service-defaults", e => e.Text("name") == service && e.Text("protocol") is "http2" or "grpc");
+        Has(topology, "service-defaults", e => e.Text("name") == service && e.Has("protocol"))
+            ? Has(topology, "service-defaults", e => e.Text("name") == service && IsHttp2(e))
+            : Has(topology, "proxy-defaults", e => IsHttp2(e.In("config")));
+
+    private static bool IsHttp2(EntryFields defaults) => defaults.Text("protocol") is "http2" or "grpc";
 
     private static bool HasPermissions(Topology topology, Func<List<EntryFields>, bool> affects) =>
         Has(topology, "service-intentions", e => e.Items("sources").Any(s => affects(s.Items("permissions").ToList())));

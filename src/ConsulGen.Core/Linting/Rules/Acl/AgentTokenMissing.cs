@@ -30,8 +30,8 @@ internal sealed class AgentTokenMissing()
                 first.Config.At("acl", "enabled")?.Span.PlaceOr(first) ?? first.Span,
                 $"No agent token is set for {HostNames.Summarize(bare)}. Servers in {datacenter.Name} reject node "
                     + $"updates without it, so addresses and health checks are missing in the catalog.",
-                "Create a token with `node:write`. Set `acl.tokens.agent: { secret: agent_token }`, and add "
-                    + "`agent_token: { env: AGENT_TOKEN }` to `secrets`."
+                $"Create a token with `node:write`. Set `{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}`, and "
+                    + $"add `agent_token: {{ env: AGENT_TOKEN }}` to `secrets`."
             );
         }
     }

@@ -35,8 +35,9 @@ internal sealed class ReplicationTokenMissing()
                 $"{HostNames.Summarize(bare)} {(bare.Count == 1 ? "has" : "have")} no token to copy ACLs from "
                     + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check "
                     + $"tokens.",
-                "Create a token with `acl:write` and `operator:write`. Set `acl.tokens.replication: { secret: "
-                    + "replication_token }`, and add `replication_token: { env: REPLICATION_TOKEN }` to `secrets`."
+                $"Create a token with `acl:write` and `operator:write`. Set `{first.Acl.KeyOf("replication")}: "
+                    + $"{{ secret: replication_token }}`, and add `replication_token: {{ env: REPLICATION_TOKEN }}` "
+                    + $"to `secrets`."
             );
         }
     }

@@ -44,8 +44,9 @@ internal sealed class ServiceTokenMissing()
                 definitions[0].Definition.Span.PlaceOr(agent),
                 $"Servers in {datacenter.Name} reject the registration of {(areServices ? "" : "checks ")}{names} on "
                     + $"{HostNames.Summarize([.. bare.Select(b => b.Agent)])}, because the ACL token is missing.",
-                $"Create a token with `{(areServices ? "service" : "node")}:write`. Set `acl.tokens.{TokenKey(agent)}: "
-                    + $"{{ secret: service_token }}`, and add `service_token: {{ env: SERVICE_TOKEN }}` to `secrets`."
+                $"Create a token with `{(areServices ? "service" : "node")}:write`. Set "
+                    + $"`{agent.Acl.KeyOf(TokenKey(agent))}: {{ secret: service_token }}`, and add "
+                    + $"`service_token: {{ env: SERVICE_TOKEN }}` to `secrets`."
             );
         }
     }
