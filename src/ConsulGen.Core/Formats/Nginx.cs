@@ -57,8 +57,8 @@ public static class Nginx
             else if (c is ';' or '{' or '}' || (starts && c == '#'))
             {
                 throw new FormatException(
-                    $"Remove `{c}` from the value. To keep this character, use double quotes inside single quotes, "
-                        + $"such as `'\"a{c}b\"'`."
+                    $"Remove `{c}` from the value. If it is part of the text, quote it for both YAML and nginx: "
+                        + $"`'\"a{c}b\"'`."
                 );
             }
 

@@ -21,7 +21,9 @@ public static class TodoComments
                 findings.Add(
                     Rule,
                     comment,
-                    $"This todo comment blocks the build. {comment.Text.Split(Mark, 2)[1].Trim()}".TrimEnd(),
+                    comment.Text.Split(Mark, 2)[1].Trim() is { Length: > 0 } task
+                        ? $"This todo comment blocks the build. It says: {task}"
+                        : "This todo comment blocks the build.",
                     "Do what the comment says, then delete it."
                 );
     }

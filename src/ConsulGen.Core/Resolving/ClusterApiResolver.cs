@@ -86,9 +86,8 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             findings.Add(
                 "undefined-agent",
                 name.Span,
-                $"The services of {machine.Name} won't be registered. `registered_by` names "
-                    + $"{TruncatedText.Truncate(name.Text)} to register them, but {datacenter} has no agent with this "
-                    + $"name.",
+                $"The services of {machine.Name} won't be registered, because `registered_by` is "
+                    + $"{TruncatedText.Truncate(name.Text)}, and {datacenter} has no agent with this name.",
                 Suggestion.For(name.Text, agents.Select(a => a.Name)) is { } close
                     ? $"Did you mean `{close}`?"
                     : $"Use the name of a client or server in {datacenter}."

@@ -199,7 +199,7 @@ internal sealed class ExpandedTypes(FindingBag findings)
             "int" or "uint" => "a whole number",
             "float" => "a number",
             "bool" => "true or false",
-            "duration" => "a duration with its unit",
+            "duration" => "a duration such as 10s",
             "list<string>" => "a list of strings",
             "map<string,string>" => "a mapping of strings",
             "string" => "a string",

@@ -169,7 +169,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
             {
                 Report(
                     scalar.Span,
-                    $"A placeholder has no closing brace in `{TruncatedText.Truncate(text)}`.",
+                    $"`{TruncatedText.Truncate(text)}` opens a placeholder, but doesn't close it.",
                     "Add `}`. To write a literal `${`, use `$${`."
                 );
                 return scalar;
@@ -220,7 +220,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         if (value is not null)
             Report(
                 span,
-                $"`${{{TruncatedText.Truncate(name.ToString())}}}` is defined, but it is {Describe(value)}, which "
+                $"`${{{TruncatedText.Truncate(name.ToString())}}}` is {Describe(value)}, which "
                     + $"can't be part of a string.",
                 "Remove the text around the placeholder, so that it is the whole value."
             );
@@ -319,7 +319,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         {
             Report(
                 span,
-                $"`${{{name}}}` has a value only in the settings of a host, and this setting belongs to no host.",
+                $"`${{{name}}}` has no value here, because this setting doesn't belong to a host.",
                 "Write the value itself. For the addresses of the servers, you can name their datacenter, such as "
                     + "`${servers.dc1}`."
             );

@@ -145,9 +145,9 @@ public static class SchemaValidator
                 $"`{Abbreviate(key)}` is not a valid key here.",
                 Place(node, key, schema)
                     ?? (
-                        close is not null
-                            ? $"Did you mean `{close}`?"
-                            : $"Use one of these keys: {Choices(known, "and")}."
+                        close is null ? $"Use one of these keys: {Choices(known, "and")}."
+                        : key == close + "+" ? "Remove the `+`. It works only for lists that hosts inherit."
+                        : $"Did you mean `{close}`?"
                     ),
                 IsCaseOf(key, close) && reader.MappingOf(node)?.Entries.Count(e => IsCaseOf(e.Key.Text, close)) == 1
                     ? Fix.Word(node.Span, key, close)
@@ -162,6 +162,13 @@ public static class SchemaValidator
                 return null;
             if (schema.Properties.TryGetValue("agent", out var agent) && agent.ActualSchema.Properties.ContainsKey(key))
                 return "Move it below `agent`.";
+            if (
+                schema.Properties.ContainsKey("zone")
+                && !schema.Properties.ContainsKey("hosts")
+                && !schema.Properties.ContainsKey("address")
+                && Suggestion.For(key, ["address"]) is not null
+            )
+                return "Set `address` on each host instead.";
             var value = reader.MappingOf(node)?[key];
             if (
                 schema.Properties.ContainsKey("datacenters")
@@ -351,6 +358,8 @@ public static class SchemaValidator
                 return $"Write `{{ address: {((YamlScalar)node).Text} }}`.";
             if (InventorySchema.Expected(schema, "x-expected") is { } expected && !type.HasFlag(JsonObjectType.Object))
                 return $"Use {expected}.";
+            if (node is YamlSequence && (InventorySchema.Expected(schema, "x-words") ?? Words(type)) == "a mapping")
+                return "Write `key: value` pairs instead of a list.";
             if (node is not YamlScalar scalar)
                 return $"Use {InventorySchema.Expected(schema, "x-words") ?? Words(type)}.";
             if (

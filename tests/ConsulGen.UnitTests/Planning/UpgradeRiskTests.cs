@@ -42,7 +42,7 @@ public sealed class UpgradeRiskTests
         Assert.StartsWith("1.10.12: Set `raft_protocol: 3`", hops[1], StringComparison.Ordinal);
         Assert.Contains("Run `consul acl token list`", hops[2], StringComparison.Ordinal);
         Assert.Contains("`acl_default_policy` with `acl.default_policy`", hops[2], StringComparison.Ordinal);
-        Assert.Contains("`cert_file` with `tls.defaults.cert_file`", hops[2], StringComparison.Ordinal);
+        Assert.Matches(@"Move [^.]*`cert_file`[^.]* into `tls\.defaults`", hops[2]);
         Assert.Contains("Set `ports.grpc_tls`", hops[3], StringComparison.Ordinal);
     }
 

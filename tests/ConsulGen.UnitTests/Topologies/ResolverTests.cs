@@ -106,7 +106,7 @@ public class ResolverTests
             .Compile($"consul: {{ version: 1.21.4 }}\nagent: {{ node_meta: {{ a: '{written}' }} }}\n" + Servers)
             .Findings;
         Assert.Contains(findings, f =>
-            f.Rule == "undefined-placeholder" && f.Message.Contains("has no closing brace", StringComparison.Ordinal)
+            f.Rule == "undefined-placeholder" && f.Message.Contains("doesn't close it", StringComparison.Ordinal)
         );
     }
 
@@ -118,7 +118,7 @@ public class ResolverTests
             .Compile($"consul: {{ version: 1.21.4 }}\nagent: {{ node_meta: {{ a: '{text}' }} }}\n" + Servers)
             .Findings;
         Assert.Equal(
-            $"A placeholder has no closing brace in `${{{new string('x', 72)}😀...`.",
+            $"`${{{new string('x', 72)}😀...` opens a placeholder, but doesn't close it.",
             Assert.Single(findings).Message
         );
     }

@@ -42,7 +42,7 @@ internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableAr
     private static IEnumerable<PortBinding> Find(LoadBalancer balancer) =>
         balancer.Listeners.Select(l => new PortBinding(
             balancer,
-            $"the load balancer's `{l.Name.Name}` listener for {l.Role}",
+            $"the `{l.Name.Name}` listener for {l.Role}",
             l.Port,
             balancer.Addresses,
             l.Span

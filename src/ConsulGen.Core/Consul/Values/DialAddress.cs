@@ -12,8 +12,7 @@ internal static class DialAddress
         if (address.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme)
             return (
                 "begins with a protocol, but must be `HOST:PORT`",
-                $"Remove the protocol, and write `{address[(scheme + 3)..].TrimEnd('/')}`. Add the port if it is "
-                    + $"missing."
+                $"Write only the host and the port: `{HostAndPort(address[(scheme + 3)..])}`."
             );
         var colon = address.LastIndexOf(':');
         // A name or an IPv4 address has one colon, before its port.
@@ -26,5 +25,13 @@ internal static class DialAddress
         return colon > 0 && colon < address.Length - 1 && !address.EndsWith(']')
             ? null
             : ("has no port", $"Write `{address.TrimEnd(':')}:PORT`.");
+    }
+
+    private static string HostAndPort(string afterScheme)
+    {
+        var host = afterScheme.Split('/')[0].TrimEnd(':');
+        return host.Length == 0 ? "HOST:PORT"
+            : host.Contains(':', StringComparison.Ordinal) && !host.EndsWith(']') ? host
+            : host + ":PORT";
     }
 }

@@ -72,7 +72,7 @@ internal static partial class GoTemplate
             if (Starts(text, at, "}}"))
             {
                 end = at + 2;
-                return isEmpty ? ("is empty", "Add a function, such as `GetInterfaceIP \"^eth0$\"`.") : null;
+                return isEmpty ? ("is empty", "Add a function, such as `GetPrivateIP`.") : null;
             }
 
             var letter = text[at];
@@ -91,7 +91,7 @@ internal static partial class GoTemplate
                 at = SkipQuoted(text, at);
                 if (at < 0)
                     return (
-                        "has no closing quote",
+                        letter == '`' ? "has no closing backtick" : "has no closing quote",
                         letter == '`' ? "Add the closing backtick." : $"Add the closing quote ({letter})."
                     );
                 // In Go, single quotes are for a single character.

@@ -52,14 +52,14 @@ public static class MachineFiles
                     .ToHashSet(StringComparer.Ordinal);
                 var help = pair.Select(p =>
                         custom.Contains(p.Path) || custom.Contains(p.Other)
-                            ? "In `files`, change the `dest` for one of the hosts."
+                            ? "Give your own file (in `files`) another `dest` on one of the hosts."
                             : "Give each host its own `consul.unit` and its own paths."
                     )
                     .Distinct(StringComparer.Ordinal);
                 findings.Add(
                     BetweenHosts,
                     host.Span,
-                    $"{host.DescribeWith(other)} are on one machine, but would write different content to "
+                    $"{host.DescribeWith(other)} are on one machine, and their files conflict at "
                         + $"{string.Join(", ", paths.Order(StringComparer.Ordinal))}.",
                     string.Join(' ', help)
                 );

@@ -76,7 +76,7 @@ internal static class DnsIssues
             "github.com/hashicorp/consul issue 21574; CHANGELOG 1.19.2"
         )
         {
-            Workaround = OldDns,
+            Workaround = "Set `experiments: [v1dns]` to use Consul's previous DNS implementation.",
         },
     ];
 

@@ -26,8 +26,8 @@ internal sealed class AutoEncryptWithoutToken()
                 $"No ACL token is set for {HostNames.Summarize(bare)}, so servers in {datacenter.Name} don't issue "
                     + $"`auto_encrypt` certificates. A new client hangs at its first start.",
                 client.Acl.IsOn
-                    ? "Remove `tokens: null` from `acl`. ConsulGen then creates a token for each agent. Or set "
-                        + "`acl.tokens.agent`."
+                    ? "Set `acl.tokens.agent`. Or remove `acl.tokens: null`, so that ConsulGen creates a token for "
+                        + "each agent."
                     : "Set `acl.enabled: true` and `acl.tokens.agent`."
             );
         }

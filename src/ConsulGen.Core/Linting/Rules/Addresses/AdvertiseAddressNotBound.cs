@@ -28,8 +28,8 @@ internal sealed class AdvertiseAddressNotBound()
                 agent,
                 agent.AdvertisedAddress,
                 Lan,
-                "Remove the agent keys `serf_lan` and `serf_wan`, which override `bind_addr`. Then set `bind_addr` to "
-                    + "the advertised address."
+                "Set `bind_addr` to the advertised address. Remove the addresses in `agent.serf_lan` and "
+                    + "`agent.serf_wan`, because they override it."
             );
             if (agent.IsServer && WanJoins.IsJoined(agent))
                 CheckAddress(

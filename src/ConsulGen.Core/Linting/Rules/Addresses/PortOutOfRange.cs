@@ -95,7 +95,7 @@ internal sealed class PortOutOfRange()
     }
 
     private static string Moves(IEnumerable<Entry> ports) =>
-        string.Join(", ", ports.Select(e => $"{e.Key} to {e.Value}"));
+        string.Join(", ", ports.Select(e => $"`{e.Key}` becomes {e.Value}"));
 
     private static bool IsPort(string text) =>
         int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var port)

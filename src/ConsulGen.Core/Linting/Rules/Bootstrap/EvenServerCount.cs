@@ -21,8 +21,9 @@ internal sealed class EvenServerCount()
             var voter = hasZones ? "redundancy zone" : quorum.VoterNoun(datacenter.Servers.Length);
             report(
                 datacenter.ServersSpan,
-                $"{datacenter.Name} has {count} {voter}s, but tolerates {Failures(quorum.Tolerance)}, the same as "
-                    + $"{Quantity.Format(fewer, voter)}.{(hasZones ? " Only one server in each zone votes." : "")}",
+                $"{datacenter.Name} has {count} {(hasZones ? "voters (one in each redundancy zone)" : voter + "s")}, "
+                    + $"but tolerates {Failures(quorum.Tolerance)}, the same as "
+                    + $"{Quantity.Format(fewer, hasZones ? "voter" : voter)}.",
                 fewer == 1
                     ? $"Use 3 {voter}s to tolerate 1 failure."
                     : string.Create(

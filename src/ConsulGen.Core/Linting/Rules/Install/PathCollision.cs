@@ -54,19 +54,21 @@ internal sealed class PathCollision()
         Report report
     )
     {
+        var (placeholder, meaning) =
+            agent.Name == owner.Name ? ("${datacenter}", "datacenter") : ("${node_name}", "name");
         var paths = string.Join(", ", shared.Select(s => $"`{s.Kind}: {s.Path}`"));
         report(
             agent.Span,
             $"{agent.DescribeWith(owner)}{(owner.Span == agent.Span ? "" : $" ({owner.Span.Describe(agent.Span)})")} "
                 + $"are on one machine, and overwrite each other's files. Both use {paths}.",
             shared is [("unit", _, _)]
-                ? "Name the unit after the host: `unit: consul-${node_name}`."
-                : $"Put `${{node_name}}`, which stands for each host's name, into "
+                ? $"Give each host its own unit: `unit: consul-{placeholder}`."
+                : $"Put `{placeholder}`, which stands for each host's {meaning}, into "
                     + $"{(shared.Count == 1 ? "the path" : "each of these settings")}"
                     + (
                         shared[0].Kind is "log_file" or "pid_file"
                             ? "."
-                            : $", such as `{shared[0].Kind}: {shared[0].Path}-${{node_name}}`."
+                            : $", such as `{shared[0].Kind}: {shared[0].Path}-{placeholder}`."
                     )
         );
     }

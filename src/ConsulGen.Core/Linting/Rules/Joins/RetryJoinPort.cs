@@ -44,24 +44,28 @@ internal sealed class RetryJoinPort()
                 foreach (var item in list.Items.Where(i => i.Span.Exists))
                     if (
                         JoinEntry.Parse(item) is { IsLoopback: false } entry
-                        && Problem(joining, entry, agent.Ports[joining.Port], addresses) is { } problem
+                        && Problem(joining, entry, agent.Ports[joining.Port], addresses, out var correct)
+                            is { } problem
                         && reported.Add(item.Span)
                     )
                         report(
                             item.Span,
                             problem,
-                            $"Write this entry as the host's address and its gossip port (`ports.{joining.Port}`). Or "
-                                + $"remove `{joining.List}`, and ConsulGen generates the list."
+                            (correct is null ? $"Use the host's `{joining.Port}` port." : $"Write `\"{correct}\"`.")
+                                + $" Or remove `{joining.List}`, and ConsulGen generates the list."
                         );
     }
 
+    /// <summary>Sets <c>correct</c> to the entry that works, or to null if that is unknown.</summary>
     private static RuleMessage? Problem(
         JoinList joining,
         JoinEntry entry,
         int own,
-        IReadOnlyDictionary<string, List<Agent>> addresses
+        IReadOnlyDictionary<string, List<Agent>> addresses,
+        out string? correct
     )
     {
+        correct = null;
         var port = entry.Port ?? own;
         if (addresses.TryGetValue(entry.Host, out var targets))
         {
@@ -70,11 +74,12 @@ internal sealed class RetryJoinPort()
             var (name, gossip) = (targets[0].Name, targets[0].Ports[joining.Port]);
             if (gossip == 0)
                 return $"`{joining.List}` contains {entry.Host}, but `{joining.Port}` is disabled on {name}.";
+            correct = Address.WithPort(entry.Host, gossip);
             if (entry.Port is null)
                 return $"`{joining.List}` contains {entry.Host} without a port, so agents try their own port {own}. "
                     + $"But {name} listens for gossip on {gossip}.";
-            return $"`{joining.List}` uses port {port} of {entry.Host}, but the `{joining.Port}` port of that host "
-                + $"({name}) is {gossip}. Joins through this entry fail.";
+            return $"Agents can't join {name} through this entry of `{joining.List}`. It has port {port}, but {name} "
+                + $"listens for gossip on {gossip}.";
         }
 
         if (
@@ -82,9 +87,12 @@ internal sealed class RetryJoinPort()
             && addresses.TryGetValue(Address.Canonical(entry.Host[..colon]), out targets)
             && targets.Find(t => IsNumber(entry.Host[(colon + 1)..], t.Ports[joining.Port])) is { } meant
         )
-            return $"`{joining.List}` contains {entry.Host}. Without brackets, Consul reads the port as a part of the "
-                + $"IPv6 address. To join {meant.Name}, write "
-                + $"{Address.WithPort(entry.Host[..colon], meant.Ports[joining.Port])}.";
+        {
+            correct = Address.WithPort(entry.Host[..colon], meant.Ports[joining.Port]);
+            return $"Agents can't join {meant.Name} through {entry.Host} in `{joining.List}`. Without brackets, Consul "
+                + $"reads the port as a part of the IPv6 address.";
+        }
+
         // For a host outside the inventory, only Consul's other default ports are surely wrong.
         if (
             port == own

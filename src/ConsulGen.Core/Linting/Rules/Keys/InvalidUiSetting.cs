@@ -79,8 +79,8 @@ internal sealed class InvalidUiSetting()
                 if (NameProblem(template.Key) is { } problem)
                     report(
                         template.KeySpan.PlaceOr(agent),
-                        $"Consul refuses to start, because "
-                            + $"`ui_config.dashboard_url_templates.{TruncatedText.Truncate(template.Key)}` {problem}.",
+                        $"Consul refuses to start, because the name `{TruncatedText.Truncate(template.Key)}` in "
+                            + $"`ui_config.dashboard_url_templates` {problem}.",
                         "Use only lower-case letters, digits, `_` and `-` in the name."
                     );
                 CheckEach(

@@ -151,15 +151,14 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
         if (records > DnsService.MaxUdpAnswers)
             report(
                 agent.PlaceOf(limit),
-                $"`udp_answer_limit: {records}` has no effect beyond {DnsService.MaxUdpAnswers} records, which is "
-                    + $"Consul's maximum.",
+                $"`udp_answer_limit` is {records}, but Consul lowers it to the maximum of {DnsService.MaxUdpAnswers}.",
                 $"Set it to {DnsService.MaxUdpAnswers}. To make resolvers ask for all records over TCP, set "
                     + $"`dns_config.enable_truncate: true`."
             );
         else if (records is > 0 and < DnsService.DefaultUdpAnswers && dns["a_record_limit"] is null)
             report(
                 agent.PlaceOf(limit),
-                "`udp_answer_limit` has no effect on queries with EDNS, which most resolvers send.",
+                "`udp_answer_limit` has no effect for most resolvers, because they ask for large UDP answers (EDNS).",
                 $"To limit the addresses in all answers, set `dns_config.a_record_limit: {records}`."
             );
     }

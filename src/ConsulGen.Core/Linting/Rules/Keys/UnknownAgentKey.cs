@@ -24,8 +24,8 @@ internal sealed class UnknownAgentKey() : LintRule("unknown-agent-key", Severity
             if (close is not null && string.Equals(close, visit.Entry.Key, StringComparison.OrdinalIgnoreCase))
                 report(
                     visit.Entry.KeySpan,
-                    $"The correct spelling of `{visit.Name}` is `{close}`. Consul accepts your spelling, but ignores "
-                        + $"it as soon as `{close}` is also set.",
+                    $"`{visit.Name}` should be `{close}`. Consul accepts both, but if both are set, it ignores "
+                        + $"`{visit.Name}`.",
                     $"Rename the key to `{close}`.",
                     visit.Rename(close)
                 );
@@ -44,6 +44,8 @@ internal sealed class UnknownAgentKey() : LintRule("unknown-agent-key", Severity
     {
         if (visit.Prefix.Length == 0 && visit.Entry.Key is "Kind" or "kind")
             return "If this is a configuration entry, move all its keys to `config_entries`, outside `agent`.";
+        if (visit is { Prefix: "service." or "check.", Entry.Key: "namespace" or "partition" })
+            return "Remove it. Only Consul Enterprise has this key.";
         if (visit.Prefix == "config_entries.")
             return "Put each configuration entry into the list `config_entries.bootstrap`.";
         if (AgentKeys.Instance.Find(visit.Prefix, "enable_" + visit.Entry.Key) is { } flag)

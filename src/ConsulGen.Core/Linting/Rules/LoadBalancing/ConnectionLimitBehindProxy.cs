@@ -23,9 +23,8 @@ internal sealed class ConnectionLimitBehindProxy()
             var agents = limited.Select(c => c.Agent).ToList();
             report(
                 limited.Key.Listener.Span,
-                $"All users of this load balancer share a limit of {limited.First().Limit} connections per agent, on "
-                    + $"{HostNames.Summarize(agents)}. Agents limit the connections from each address, and see only "
-                    + $"the load balancer's address.",
+                $"This load balancer can open only {limited.First().Limit} connections to each agent "
+                    + $"({HostNames.Summarize(agents)}). The limit is per address, so all its users share it.",
                 $"Raise `agent.limits.http_max_conns_per_client` for the {limited.Key.Listener.Role} to the total that "
                     + $"all users need, such as 1000."
             );

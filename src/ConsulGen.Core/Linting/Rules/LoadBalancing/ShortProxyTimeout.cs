@@ -30,8 +30,8 @@ internal sealed class ShortProxyTimeout()
                     value.Span.Exists ? value.Span : listener.Span,
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"nginx interrupts blocking queries after {value.Text}, but these queries can take longer, up "
-                            + $"to {Math.Ceiling(longest)} seconds."
+                        $"nginx interrupts blocking queries after {seconds} seconds, but they can take up to "
+                            + $"{Math.Ceiling(longest)} seconds."
                     ),
                     $"Set `proxy_timeout` to more than {(int)Math.Ceiling(longest)} seconds. Or remove the key, and "
                         + $"ConsulGen sets 11m (660 seconds)."

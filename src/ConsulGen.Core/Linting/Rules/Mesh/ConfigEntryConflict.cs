@@ -24,7 +24,8 @@ internal sealed class ConfigEntryConflict()
                 Check(
                     list.Items.OfType<MapValue>(),
                     server,
-                    "The datacenter gets no leader until you fix this bootstrap entry. Servers reject it",
+                    "The datacenter gets no leader until you fix this entry of `config_entries.bootstrap`. Servers "
+                        + "reject it",
                     isWhole: true,
                     saysProtocols: true,
                     report

@@ -191,7 +191,7 @@ internal sealed class ConfigEntryKey()
             entry.KeySpan.PlaceOr(written.Agent),
             $"{written.Refusal}, because `{prefix[(kind.Length + 1)..]}{TruncatedText.Truncate(entry.Key)}` is not a "
                 + $"valid key in {kind} entries.",
-            close is null ? $"Remove the key, or use one of {string.Join(", ", names)}." : $"Did you mean `{close}`?"
+            close is null ? $"Remove it. The valid keys are {string.Join(", ", names)}." : $"Did you mean `{close}`?"
         );
     }
 

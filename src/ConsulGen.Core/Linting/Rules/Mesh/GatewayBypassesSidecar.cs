@@ -25,8 +25,8 @@ internal sealed class GatewayBypassesSidecar()
                         $"Some instances of {TruncatedText.Truncate(linked.Text("name"))} have a sidecar, but this "
                             + $"terminating gateway calls all instances directly. A call fails if the instance listens "
                             + $"only on localhost.",
-                        "Give the instances without a sidecar their own service name, and list only that name in this "
-                            + "entry."
+                        "Give the instances without a sidecar their own service name, and list that name here. The "
+                            + "gateway then calls only them."
                     );
         }
     }

@@ -47,7 +47,7 @@ internal sealed class InvalidConfigEntry()
         else if (word == "proxy-defaults" && !TakesName(entry["name"], agent.Version))
             report(
                 place,
-                $"{refusal}, because the name of proxy-defaults must be `global` in Consul {agent.Version}.",
+                $"{refusal}, because Consul {agent.Version} needs the name `global` for a proxy-defaults entry.",
                 "Write `name: global`."
             );
         else if (
@@ -68,7 +68,7 @@ internal sealed class InvalidConfigEntry()
         )
             report(
                 place,
-                $"{refusal}, because the name of exported-services must be `default` without Consul Enterprise.",
+                $"{refusal}, because the community edition needs the name `default` for an exported-services entry.",
                 "Write `name: default`."
             );
     }

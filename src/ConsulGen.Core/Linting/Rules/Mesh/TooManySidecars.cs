@@ -23,9 +23,8 @@ internal sealed class TooManySidecars()
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"The agent on {agent.Name} doesn't start, because it has "
-                        + $"{Quantity.Format(sidecars.Count, "sidecar")}, but "
-                        + $"{(room == 0 ? "no port" : "only " + Quantity.Format(room, "port"))} in its port range for "
-                        + $"sidecars."
+                        + $"{Quantity.Format(sidecars.Count, "sidecar")}, but the port range for sidecars "
+                        + $"{(room == 0 ? "is empty" : "has only " + Quantity.Format(room, "port"))}."
                 ),
                 "Increase `ports.sidecar_max_port`, or set `port` in each `sidecar_service`."
             );

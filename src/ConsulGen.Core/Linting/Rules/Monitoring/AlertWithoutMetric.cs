@@ -55,9 +55,9 @@ internal sealed class AlertWithoutMetric()
                     PinnedVersion.PlaceOf(server),
                     $"Consul {server.Version} has no Raft metrics, so the alerts ConsulSlowLeaderContact and "
                         + $"ConsulSlowCommit never fire.",
-                    $"Use a Consul release before {Feature.RaftMetricsMissing.Since}, or try Consul "
-                        + $"{Feature.RaftMetricsMissing.Until}. If you don't need these two alerts, add "
-                        + $"`alert-without-metric: \"your reason\"` to `lint.ignore`."
+                    $"Use a Consul release before {Feature.RaftMetricsMissing.Since}. It is not confirmed that "
+                        + $"{Feature.RaftMetricsMissing.Until} has the metrics again. If you don't need these alerts, "
+                        + $"add `alert-without-metric: \"your reason\"` to `lint.ignore`."
                 );
             var metrics = server.Metrics;
             if (metrics.OtherPrefix is { } prefix)

@@ -21,8 +21,8 @@ internal sealed class AltDomainConflict()
             )
                 report(
                     agent.PlaceOf(agent.Config["alt_domain"]),
-                    $"The agent doesn't start, because `alt_domain` begins with `{word}.`, which Consul already uses "
-                        + $"as a part of its own DNS names.",
+                    $"The agent doesn't start, because `alt_domain` begins with `{word}.`, which is reserved for "
+                        + $"Consul's own DNS names.",
                     $"Use a domain that doesn't begin with `{word}.`."
                 );
     }

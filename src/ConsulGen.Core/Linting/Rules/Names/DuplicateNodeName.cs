@@ -61,8 +61,8 @@ internal sealed class DuplicateNodeName()
             host.Span,
             $"{host.Name} in {datacenter.Name} is already defined at {first.Describe(host.Span)}. A host can be in "
                 + $"only one group.",
-            "Keep the host in one group. Move the other group's settings to a named set under `traits` at the top of "
-                + "the inventory, and add that name to the host's `traits` list."
+            "Keep the host in one group. To share settings between groups, define them under `traits` at the top of "
+                + "the inventory, and add `traits: [NAME]` to the hosts that need them."
         );
 
     private static void Duplicate(

@@ -52,9 +52,11 @@ internal sealed class MetadataLimit()
                     pair.KeySpan.PlaceOr(agent),
                     $"The agent doesn't start, because the key `{TruncatedText.Truncate(pair.Key)}` in `{name}` "
                         + $"{problem}.",
-                    pair.Key.StartsWith(Reserved, StringComparison.Ordinal)
+                    pair.Key == MeshGateways.FederationKey
+                        ? "Remove it. Only a service with `kind: mesh-gateway` can have this key."
+                    : pair.Key.StartsWith(Reserved, StringComparison.Ordinal)
                         ? $"Use a key that doesn't begin with `{Reserved}`."
-                        : "Use up to 128 letters, digits, `-` and `_`."
+                    : "Use up to 128 letters, digits, `-` and `_`."
                 );
             if (
                 pair.Value is ScalarValue value

@@ -41,7 +41,7 @@ internal sealed class ServiceAddressUnusable()
                         place,
                         $"DNS returns no address for this service, because `{TruncatedText.Truncate(address.Text)}` is "
                             + $"neither an IP address nor a DNS name.",
-                        "Write only the IP address or the name. The port belongs in `port`."
+                        "Write only the IP address or the name, without a protocol, port or network mask."
                     );
                 // Servers accept other spellings of 0.0.0.0.
                 else if (ServiceAddress.IsLocalOnly(defined.Agent, service))

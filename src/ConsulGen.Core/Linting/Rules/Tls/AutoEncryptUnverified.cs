@@ -33,8 +33,8 @@ internal sealed class AutoEncryptUnverified()
             )
                 report(
                     agent.PlaceOf(allow),
-                    $"Consul {agent.Version} doesn't start, because `auto_encrypt.allow_tls` needs `verify_incoming`, "
-                        + $"not only `verify_incoming_rpc`.",
+                    $"Consul {agent.Version} doesn't start, because `auto_encrypt.allow_tls` needs `verify_incoming`. "
+                        + $"In this release, `verify_incoming_rpc` is not enough.",
                     "Set `verify_incoming: true`."
                 );
         }

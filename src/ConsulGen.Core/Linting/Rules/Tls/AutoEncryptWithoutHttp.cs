@@ -31,10 +31,10 @@ internal sealed class AutoEncryptWithoutHttp()
         var ca = client.Tls.Find(TlsSettings.Https, "ca_file")?.Value.ToString() ?? "their CA file";
         report(
             client.PlaceOf(client.Config.Map("auto_encrypt")["tls"]!),
-            $"Commands such as `consul members` fail on {HostNames.Summarize(closed)}, because they can't verify the "
-                + $"agent's HTTPS certificate. `auto_encrypt` gets it from the service mesh CA, which isn't in {ca}.",
-            "Remove `ports.http: -1`, so that local commands can use HTTP. Or set `tls.clients: files`, which gives "
-                + "clients certificate files that the commands trust."
+            $"Commands such as `consul members` fail on {HostNames.Summarize(closed)}. They must use HTTPS, but don't "
+                + $"trust the agent's `auto_encrypt` certificate, because its CA isn't in {ca}.",
+            "Remove `ports.http: -1`, so that local commands can use plain HTTP. Or set `tls.clients: files`, which "
+                + "gives clients certificate files that the commands trust."
         );
     }
 }

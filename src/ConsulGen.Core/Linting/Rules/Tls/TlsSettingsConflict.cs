@@ -50,8 +50,8 @@ internal sealed class TlsSettingsConflict()
             strict,
             s => s.Strict,
             "accepts only connections with a certificate",
-            "Set `ca_file`, `cert_file`, `key_file` and `verify_outgoing: true`. On clients, `auto_encrypt.tls: true` "
-                + "can replace `cert_file` and `key_file`.",
+            "On the hosts without TLS, set `ca_file`, `cert_file`, `key_file` and `verify_outgoing: true`. Clients can "
+                + "use `auto_encrypt.tls: true` instead of `cert_file` and `key_file`.",
             report
         );
         ReportConflict(

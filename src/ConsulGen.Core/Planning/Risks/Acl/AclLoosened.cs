@@ -40,8 +40,7 @@ internal sealed class AclLoosened()
                         + "reach the API will have full access."
                         + (
                             implied
-                                ? " Until now, `acl_datacenter` enabled ACLs. Its replacement `primary_datacenter` "
-                                    + "doesn't enable them."
+                                ? " `acl_datacenter` enabled ACLs, but its replacement `primary_datacenter` doesn't."
                                 : ""
                         ),
                     implied

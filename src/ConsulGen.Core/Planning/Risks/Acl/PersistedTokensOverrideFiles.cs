@@ -29,9 +29,9 @@ internal sealed class PersistedTokensOverrideFiles()
                 first.PlaceOf([.. keys]),
                 $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} may keep an old token instead of the "
                     + $"new {string.Join(", ", keys.Select(k => $"`{k}`"))}. A token that was set over the API is "
-                    + $"saved in `data_dir`, and overrides the configuration files until you remove it.",
-                "Follow the steps of this plan. They remove the saved token with `consul acl set-agent-token`. Delete "
-                    + "the old token only after that.",
+                    + $"saved in `data_dir`, and overrides the configuration files.",
+                "Follow the steps of this plan. They clear the saved token with `consul acl set-agent-token`. Until "
+                    + "then, don't delete the old token from the cluster, because agents may still use it.",
                 agents.Select(a => a.Name)
             );
         }

@@ -32,12 +32,9 @@ internal sealed class AddressesSwapped()
             report(
                 Severity.Error,
                 first.Agent.AddressSpan.Exists ? first.Agent.AddressSpan : first.Agent.Span,
-                string.Join(
-                    ", ",
-                    ring.Select(a => $"{a.Name} takes {a.New?.Address} from {FindAddressOwner(a, holders)?.Name}")
-                )
-                    + ". Whichever host moves first, two machines would have the same address for a while, and Raft "
-                    + "and gossip would confuse them.",
+                "These hosts swap addresses: "
+                    + string.Join(", ", ring.Select(a => $"{a.Name} gets {a.New?.Address}"))
+                    + ". In any order, two machines would share an address for a while, which breaks Raft and gossip.",
                 $"Use separate changes. First move {first.Name} to an unused address. Then move the other hosts. Last, "
                     + $"move {first.Name} to {first.New?.Address}.",
                 ring.Select(a => a.Name)

@@ -39,7 +39,8 @@ internal sealed class ClientPortChanged()
                     ),
                     to > 0
                         ? $"Point these programs to port {to} when their agent restarts. To avoid an outage, first "
-                            + "move them to a port that doesn't change, such as HTTPS instead of HTTP."
+                            + "switch them to another port that stays open"
+                            + (port == "http" ? ", such as the HTTPS port." : ".")
                         : "Move the programs to another port first, and close this one in a later change.",
                     agents.Select(a => a.Name)
                 );

@@ -46,8 +46,8 @@ internal sealed class ServerRoleChanged()
                     $"{string.Join(", ", promoted.Select(a => a.Name))} in {datacenter.Name} will become "
                         + $"{(promoted.Count == 1 ? "a server" : "servers")}. If a host was a server before, its old "
                         + $"`raft` directory has an outdated list of servers, and it may fail to join.",
-                    "Follow the steps of this plan. After `consul leave`, delete the `raft` directory in `data_dir` if "
-                        + "there is one.",
+                    "Follow the steps of this plan. On each of these hosts, run `consul leave`, then delete `raft` in "
+                        + "`data_dir` if it exists.",
                     promoted.Select(a => a.Name)
                 );
         }

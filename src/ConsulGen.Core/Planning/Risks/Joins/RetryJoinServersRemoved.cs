@@ -73,11 +73,10 @@ internal sealed class RetryJoinServersRemoved()
                     level,
                     first.Agent.Config[Key] is { Span.Exists: true } list ? list.Span : first.Agent.Span,
                     $"`retry_join` of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} lists {listed} of "
-                        + "the servers that remain after the change "
-                        + $"({string.Join(", ", kept.Select(s => s.Name).Take(3))}"
-                        + $"{(kept.Count > 3 ? " and others" : "")}). "
-                        + consequence,
-                    "Remove `retry_join`, so that ConsulGen lists all servers. Or list two of the remaining servers.",
+                        + $"the servers that remain after the change. {consequence}",
+                    "Remove `retry_join`, so that ConsulGen lists all servers. Or list the servers that remain: "
+                        + $"{string.Join(", ", kept.Select(s => s.Name).Take(3))}"
+                        + $"{(kept.Count > 3 ? " and others" : "")}.",
                     agents.Select(a => a.Name)
                 );
             }

@@ -29,8 +29,8 @@ internal sealed class TlsChanged()
     [
         "no TLS",
         "TLS without verification",
-        "`verify_outgoing`",
-        "`verify_incoming`",
+        "TLS with `verify_outgoing`",
+        "TLS with `verify_incoming`",
     ];
 
     public override void Check(TopologyChange change, Report report)
@@ -136,6 +136,6 @@ internal sealed class TlsChanged()
 
     private static string PhaseOf(RpcTls side) =>
         side.UsesAutoEncrypt ? "`auto_encrypt`"
-        : side.VerifiesName && Step(side) == 2 ? "`verify_server_hostname`"
+        : side.VerifiesName && Step(side) == 2 ? "TLS with `verify_server_hostname`"
         : Names[Step(side)];
 }

@@ -28,8 +28,8 @@ internal sealed class EnvoyTooOld()
                 report(
                     Severity.Warning,
                     agents.First().PlaceOf("consul.version"),
-                    $"Consul {next} supports Envoy {after}. Check your Envoy release before the upgrade, because "
-                        + $"proxies with an older one get no configuration.",
+                    $"Consul {next} supports Envoy {after}. After the upgrade, proxies with an older Envoy get no "
+                        + $"configuration.",
                     before.Intersect(after) is { } both
                         ? $"Before the upgrade, run Envoy {both}, which both Consul releases support."
                         : $"No Envoy release works with both Consul {old} and {next}. Upgrade to a Consul release "

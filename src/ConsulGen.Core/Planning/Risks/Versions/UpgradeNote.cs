@@ -93,8 +93,13 @@ internal sealed record UpgradeNote(
             .Select(k => (k.Path, New: k.ReplacementFor(hop.To)?.Key))
             .Where(k => k.New is not null)
             .ToList();
-        if (renamed.Count > 0)
-            yield return $"Replace {string.Join(", ", renamed.Select(k => $"`{k.Path}` with `{k.New}`"))}.";
+        var moved = renamed.ToLookup(k =>
+            k.New!.EndsWith("." + k.Path, StringComparison.Ordinal) ? k.New[..^(k.Path.Length + 1)] : ""
+        );
+        foreach (var block in moved.Where(b => b.Key.Length > 0))
+            yield return $"Move {string.Join(", ", block.Select(k => $"`{k.Path}`"))} into `{block.Key}`.";
+        if (moved[""].Any())
+            yield return $"Replace {string.Join(", ", moved[""].Select(k => $"`{k.Path}` with `{k.New}`"))}.";
     }
 
     /// <summary>The keys that the inventory uses in a datacenter, each once.</summary>

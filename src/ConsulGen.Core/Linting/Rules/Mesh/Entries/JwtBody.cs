@@ -64,7 +64,9 @@ internal static class JwtBody
         else if (isLocal && keys.In("local").Count("filename", "jwks") != 1)
             reportProblem(
                 keys["local"],
-                "needs exactly one of `filename` and `jwks` in `json_web_key_set.local`",
+                keys.In("local").Count("filename", "jwks") == 0
+                    ? "has neither `filename` nor `jwks` in `json_web_key_set.local`"
+                    : "has both `filename` and `jwks` in `json_web_key_set.local`",
                 "Set either `filename` or `jwks`."
             );
         else if (

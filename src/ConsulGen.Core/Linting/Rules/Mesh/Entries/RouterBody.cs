@@ -15,7 +15,9 @@ internal static class RouterBody
             if (destination.Has("prefix_rewrite") && http.Count("path_exact", "path_prefix") == 0)
                 reportProblem(
                     destination["prefix_rewrite"],
-                    "has a `prefix_rewrite` in a route without `path_prefix` or `path_exact`",
+                    http.Has("path_regex")
+                        ? "has a route with `prefix_rewrite`, which doesn't work with `path_regex`"
+                        : "has a `prefix_rewrite` in a route without `path_prefix` or `path_exact`",
                     http.Has("path_regex")
                         ? "Use `path_prefix` or `path_exact` instead of `path_regex`."
                         : "Add `path_prefix` or `path_exact` to `match.http`."
