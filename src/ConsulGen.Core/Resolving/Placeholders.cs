@@ -59,7 +59,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         var value = Expand(scalar, 0);
         if (value is ScalarValue expanded)
             return expanded;
-        Report(
+        ReportInvalid(
             scalar.Span,
             $"`{TruncatedText.Truncate(scalar.Text)}` is {Describe(value)}, but this setting needs a single value.",
             "Use a variable that is a string or a number."
@@ -167,7 +167,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
             var close = rest.IndexOf('}');
             if (close < 0)
             {
-                Report(
+                ReportInvalid(
                     scalar.Span,
                     $"`{TruncatedText.Truncate(text)}` opens a placeholder, but doesn't close it.",
                     "Add `}`. To write a literal `${`, use `$${`."
@@ -181,7 +181,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
             rest = rest[(close + 1)..];
             if (length <= MaxLength)
                 continue;
-            Report(
+            ReportInvalid(
                 scalar.Span,
                 "The placeholders in this value expand to more than 64 KB of text.",
                 "Use fewer variables that contain other variables."
@@ -218,7 +218,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         if (value is ScalarValue scalar)
             return scalar.Kind == ScalarKind.Null ? "" : scalar.Spelling;
         if (value is not null)
-            Report(
+            ReportInvalid(
                 span,
                 $"`${{{TruncatedText.Truncate(name.ToString())}}}` is {Describe(value)}, which "
                     + $"can't be part of a string.",
@@ -269,13 +269,13 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         if (_open.IndexOf(name) is >= 0 and var at)
         {
             var circle = _open.Skip(at).Append(name).Select(n => TruncatedText.Truncate(n)).ToList();
-            Report(
+            ReportInvalid(
                 span,
                 circle.Count == 2
-                    ? $"`{circle[0]}` contains itself."
-                    : $"These variables contain each other: {string.Join(" -> ", circle)}.",
+                    ? $"The value of `{circle[0]}` uses `${{{circle[0]}}}`, so it refers to itself."
+                    : $"These variables refer to each other in a circle: {string.Join(" -> ", circle)}.",
                 circle.Count == 2
-                    ? "Write its value without this placeholder."
+                    ? $"Remove `${{{circle[0]}}}` from the value."
                     : "Give one of these variables a value without a placeholder."
             );
             return null;
@@ -283,7 +283,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
 
         if (depth > MaxDepth)
         {
-            Report(
+            ReportInvalid(
                 span,
                 $"`${{{TruncatedText.Truncate(name)}}}` is nested too deep: more than {MaxDepth} variables contain "
                     + "each other.",
@@ -346,6 +346,9 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
 
     private void Report(SourceSpan span, string message, string help) =>
         findings.Add("undefined-placeholder", span, message, help);
+
+    private void ReportInvalid(SourceSpan span, string message, string help) =>
+        findings.Add("invalid-placeholder", span, message, help);
 }
 
 /// <summary>The values of a host's placeholders, except variables.</summary>

@@ -22,7 +22,7 @@ internal static class HostileInputs
             "text of text of `vars`, 2¹⁵ times",
             Doubled() + Dc + "agent: { node_meta: { a: \"${vars.a0}\" } }\n",
             1,
-            "undefined-placeholder"
+            "invalid-placeholder"
         ),
         TooLarge("3,999 servers", Servers(3999)),
         TooLarge("1,000 ranges of 9,999 hosts", Ranges()),
@@ -64,7 +64,7 @@ internal static class HostileInputs
                 + $"services: {{ web: {{ port: 80, checks: [{{ tcp: x, interval: \"{Times("${", 16_000)}\\n\", "
                 + "timeout: 1s }] } }\n",
             1,
-            "undefined-placeholder"
+            "invalid-placeholder"
         ),
         new(
             "3,000 unknown placeholders in a string",

@@ -39,7 +39,7 @@ public class ResolverTests
         var findings = Inputs
             .Compile($"vars: {{ {vars}, v12: x }}\nagent: {{ node_meta: {{ a: \"${{vars.v0}}\" }} }}\n" + Servers)
             .Findings;
-        Assert.Contains(findings, f => f.Rule == "undefined-placeholder");
+        Assert.Contains(findings, f => f.Rule == "invalid-placeholder");
     }
 
     /// <summary>YAML reads 1.20 as 1.2 and 0640 as 640, but these texts must stay.</summary>
@@ -106,7 +106,7 @@ public class ResolverTests
             .Compile($"consul: {{ version: 1.21.4 }}\nagent: {{ node_meta: {{ a: '{written}' }} }}\n" + Servers)
             .Findings;
         Assert.Contains(findings, f =>
-            f.Rule == "undefined-placeholder" && f.Message.Contains("doesn't close it", StringComparison.Ordinal)
+            f.Rule == "invalid-placeholder" && f.Message.Contains("doesn't close it", StringComparison.Ordinal)
         );
     }
 
@@ -130,7 +130,7 @@ public class ResolverTests
             .Compile($"agent: {{ node_meta: {{ a: '{new string('x', 70_000)}${{index}}' }} }}\n" + Servers)
             .Findings;
         Assert.Contains(findings, f =>
-            f.Rule == "undefined-placeholder" && f.Message.Contains("more than 64 KB", StringComparison.Ordinal)
+            f.Rule == "invalid-placeholder" && f.Message.Contains("more than 64 KB", StringComparison.Ordinal)
         );
     }
 
@@ -392,7 +392,7 @@ public class ResolverTests
     [InlineData(
         "consul: { version: 1.21.4 }\nvars: { a: \"${vars.b}\", b: \"${vars.a}\" }\nagent: { node_meta: { x: "
             + "\"${vars.a}\" } }",
-        "undefined-placeholder"
+        "invalid-placeholder"
     )]
     [InlineData("consul: { version: \"${zone}\" }\nzone: x", "unsupported-version")]
     [InlineData("consul: { version: 1.0.8 }", "unsupported-version")]

@@ -62,9 +62,6 @@ internal readonly struct AclSettings(Agent agent)
     public string KeyOf(string purpose) =>
         agent.Version.Has(Feature.AclStanza) ? "acl.tokens." + purpose : OldNameOf(purpose);
 
-    /// <summary>The setting that turns ACLs on in the agent's release.</summary>
-    public string EnablingSetting => agent.Version.Has(Feature.AclStanza) ? "acl.enabled: true" : "acl_datacenter";
-
     /// <summary>Whether requests have a token even if none is set for their purpose.</summary>
     public bool HasDefaultToken => DefaultToken is not null;
 

@@ -261,6 +261,7 @@ public static class RuleCatalog
         InventoryRule("invalid-custom-file", "A custom file can't be written"),
         InventoryRule("invalid-name", "A name contains characters that don't work in paths or configuration files"),
         InventoryRule("invalid-path", "A path is not absolute or has unusual characters"),
+        InventoryRule("invalid-placeholder", "A placeholder can't be replaced with its value"),
         InventoryRule("invalid-secret-source", "A secret has no source or several sources"),
         InventoryRule(Limits.Rule, "The inventory is too large"),
         InventoryRule("missing-key", "A required key is missing"),

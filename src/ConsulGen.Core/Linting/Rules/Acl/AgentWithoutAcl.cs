@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
 
@@ -28,11 +29,16 @@ internal sealed class AgentWithoutAcl()
                 first.Span,
                 $"Servers in {datacenter.Name} reject registrations from {HostNames.Summarize(bare)}, because ACLs "
                     + $"are not configured on {(bare.Count == 1 ? "this host" : "these hosts")}.",
-                $"Set `{first.Acl.EnablingSetting}` and `{first.Acl.KeyOf("agent")}` in the datacenter's `agent` "
-                    + $"section."
+                $"Set `{EnablingSetting(first, datacenter)}` and `{first.Acl.KeyOf("agent")}` in the datacenter's "
+                    + $"`agent` section."
             );
         }
     }
+
+    private static string EnablingSetting(Agent agent, Datacenter datacenter) =>
+        agent.Version.Has(Feature.AclStanza)
+            ? "acl.enabled: true"
+            : "acl_datacenter: " + datacenter.Servers.First(s => s.Acl.IsOn).Acl.Primary;
 
     /// <remarks>Each agent's own setting decides: agent/acl_endpoint.go and agent/acl.go, all versions.</remarks>
     private static void CheckAllowing(Datacenter datacenter, Report report)
@@ -44,9 +50,10 @@ internal sealed class AgentWithoutAcl()
             return;
         report(
             first.Span,
-            $"ACLs are on for the servers in {datacenter.Name}, but off for {HostNames.Summarize(bare)}. There, "
-                + $"`consul acl` and the web UI answer \"ACL support disabled\".",
-            $"Set `{first.Acl.EnablingSetting}` in the datacenter's `agent` section, so that clients get it too."
+            $"ACLs are on for the servers in {datacenter.Name}, but off for {HostNames.Summarize(bare)}. "
+                + $"On {(bare.Count == 1 ? "this client" : "these clients")}, `consul acl` and the web UI answer "
+                + $"\"ACL support disabled\".",
+            $"Set `{EnablingSetting(first, datacenter)}` in the datacenter's `agent` section, so that clients get it."
         );
     }
 }

@@ -66,8 +66,8 @@ internal sealed class FederationChanged()
         (was, becomes) switch
         {
             (_, Link.None) =>
-                "Replication from the primary datacenter stops, but the servers stay connected through WAN gossip, "
-                    + "even after a restart.",
+                "Replication from the primary datacenter stops. The separation is incomplete while the WAN port is "
+                    + "open, because the servers remember each other and reconnect.",
             (Link.None, _) => "The policies, intentions and configuration entries of the primary datacenter overwrite "
                 + "those of each secondary datacenter.",
             _ => "Until all servers have restarted, some can't reach the other datacenters.",
@@ -76,8 +76,8 @@ internal sealed class FederationChanged()
     private static string Help(Link was, Link becomes, string? primary) =>
         (was, becomes) switch
         {
-            (_, Link.None) => "To disconnect them, set `ports.serf_wan: -1` in all datacenters except one, in the same "
-                + "change. Restart one server at a time, and check `consul members -wan`.",
+            (_, Link.None) => "Close the WAN port in the same change: set `ports.serf_wan: -1` for the servers. "
+                + "Restart one server at a time, and check `consul members -wan`.",
             (Link.None, _) => "First export the ACLs, intentions and configuration entries of the secondary, and use "
                 + "one gossip key and CA. Restart the primary's servers first, one at a time.",
             (_, Link.Gateways) => $"First start the gateways of {primary ?? "the primary"} with `-expose-servers`, and "
