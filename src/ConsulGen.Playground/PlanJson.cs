@@ -22,7 +22,20 @@ internal static class PlanJson
             WriteRisk(json, a.Risk, "accepted");
             json.WriteString("reason", a.Reason);
         });
-        WriteArray(json, "changes", plan.Groups, g => WriteGroup(json, plan, g, values));
+        WriteArray(
+            json,
+            "changes",
+            plan.Groups.Select(g =>
+                    new Change(
+                        g.Kind,
+                        PlanChangeText.Hosts(plan, g),
+                        PlanChangeText.Effect(g),
+                        PlanChangeText.Rows(plan.Change, g, values)
+                    )
+                )
+                .Concat(plan.ClusterChanges.Select(c => new Change(c.Kind, c.Name, PlanChangeText.Effect(c), []))),
+            c => WriteChange(json, c)
+        );
         WriteStrings(json, "introduction", PlanText.Introduction(plan));
         WriteArray(json, "steps", StepText.FromPlan(plan, isVerbose: true), s => WriteStep(json, s));
         WriteStrings(json, "closing", PlanText.Closing(plan));
@@ -52,12 +65,19 @@ internal static class PlanJson
         json.WriteString("help", help);
     }
 
-    private static void WriteGroup(Utf8JsonWriter json, Plan plan, ChangeGroup group, ValueText values)
+    private sealed record Change(
+        HostChangeKind Kind,
+        string Name,
+        string Effect,
+        IEnumerable<(string Key, string Values)> Rows
+    );
+
+    private static void WriteChange(Utf8JsonWriter json, Change change)
     {
-        json.WriteString("kind", PlanText.Describe(group.Kind));
-        json.WriteString("hosts", PlanChangeText.Hosts(plan, group));
-        json.WriteString("effect", PlanChangeText.Effect(group));
-        WriteArray(json, "keys", PlanChangeText.Rows(plan.Change, group, values), row =>
+        json.WriteString("kind", PlanText.Describe(change.Kind));
+        json.WriteString("hosts", change.Name);
+        json.WriteString("effect", change.Effect);
+        WriteArray(json, "keys", change.Rows, row =>
         {
             json.WriteString("path", row.Key);
             json.WriteString("value", row.Values);

@@ -34,6 +34,7 @@ public static class Planner
             Accepted = accepted,
             SharedFiles = files,
             Groups = ChangeGroup.GroupHosts(change, withFiles),
+            ClusterChanges = ClusterChange.Find(change, files),
         };
         if (
             !plan.Errors.IsEmpty
@@ -96,6 +97,8 @@ public sealed record Plan(TopologyChange Change, ImmutableArray<Risk> Risks)
     public ImmutableArray<Stage> Stages { get; init; } = [];
 
     public ImmutableArray<ChangeGroup> Groups { get; init; } = [];
+
+    public ImmutableArray<ClusterChange> ClusterChanges { get; init; } = [];
 
     /// <summary>Whether the inventory accepts a risk that breaks something.</summary>
     public bool AcceptsError => Accepted.Any(a => a.Risk.Severity == Severity.Error);

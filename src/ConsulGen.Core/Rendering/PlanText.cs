@@ -3,6 +3,7 @@ using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Planning;
 using ConsulGen.Core.Planning.Changes;
+using ConsulGen.Core.Planning.Risks.Versions;
 using ConsulGen.Core.Planning.Steps;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -38,6 +39,10 @@ public static class PlanText
         "tokens-lost-at-restart",
     ];
 
+    /// <summary>Warnings whose fix is another inventory, so that no step can do it.</summary>
+    public static ImmutableHashSet<string> UnresolvedRisks { get; } =
+    ["min-quorum-outdated", "too-much-in-one-change", "upgrade-to-bad-release", "upgrade-unprepared"];
+
     public static string Sentence(Plan plan) =>
         plan.Verdict switch
         {
@@ -48,19 +53,27 @@ public static class PlanText
             _ when plan.AcceptsError => "Risky, but allowed by `risks` in the inventory. Follow the steps in order.",
             _ when StopsWrites(plan) =>
                 "Causes an outage: writes fail while a server is down. Follow the steps in order.",
-            Verdict.Safe when IsDisruptive(plan) => "Can interrupt your services. Read the warnings first.",
+            Verdict.Safe when IsDisruptive(plan) && !IsBatched(plan) =>
+                "Can interrupt your services. Read the warnings first.",
             _ when IsDisruptive(plan) =>
                 "Can interrupt your services. Read the warnings, then follow the steps in order.",
+            _ when IsUnresolved(plan) =>
+                "Risky: the steps don't fix every warning. Read the warnings, then follow the steps in order.",
             Verdict.SafeInOrder => "Safe if you follow the steps in order.",
+            _ when IsBatched(plan) => "Safe if you do one step at a time.",
             _ when plan.Risks.Any(r => r.Severity == Severity.Warning) =>
                 "Safe in any order, but read the warnings first.",
-            _ when plan.Risks.Any(r => r.Rule == "service-restarts-at-once") =>
-                "Safe if you don't restart all clients at once.",
             _ => "Safe in any order.",
         };
 
     private static bool IsDisruptive(Plan plan) =>
         plan.Risks.Any(r => r.Severity == Severity.Warning && DisruptiveRisks.Contains(r.Rule));
+
+    private static bool IsUnresolved(Plan plan) =>
+        plan.Risks.Any(r => r.Severity == Severity.Warning && UnresolvedRisks.Contains(r.Rule))
+        || (plan.Risks.Any(r => r.Rule == "upgrade-order") && UpgradeOrder.LeavesServersBehind(plan.Change));
+
+    private static bool IsBatched(Plan plan) => plan.Stages.Any(s => s.IsBatched);
 
     /// <summary>A removed datacenter needs no writes.</summary>
     private static bool StopsWrites(Plan plan) =>
@@ -198,13 +211,20 @@ public static class PlanText
             : FormattableString.Invariant($"steps {first} {(last == first + 1 ? "and" : "to")} {last}");
 
     /// <summary>
-    /// The numbers of the first and last step that the playbook does. Null if it does none, or if there are other steps
-    /// between them.
+    /// The numbers of the first and last step that the playbook does. Null if it does none, if there are other steps
+    /// between them, or if it would do a later step too early.
     /// </summary>
     public static (int First, int Last)? PlaybookSteps(List<Step> steps)
     {
         var (first, last) = (steps.FindIndex(s => s.IsInPlaybook), steps.FindLastIndex(s => s.IsInPlaybook));
-        return first < 0 || !steps[first..last].TrueForAll(s => s.IsInPlaybook) ? null : (first + 1, last + 1);
+        if (first < 0 || !steps[first..last].TrueForAll(s => s.IsInPlaybook))
+            return null;
+        // It installs the files of all hosts, and loads firewall rules that block hosts which are still to leave.
+        var later = steps[(last + 1)..].SelectMany(s => s.Actions).ToList();
+        var isEarly =
+            later.Exists(a => a is InstallFiles)
+            || (later.Exists(a => a is LoadFirewall) && later.Exists(a => a is LeaveCluster));
+        return isEarly ? null : (first + 1, last + 1);
     }
 }
 
@@ -230,6 +250,10 @@ public static class PlanChangeText
                 "restart, one at a time",
             _ => Effect(group.Class),
         };
+
+    /// <summary>Such as <c>removed configuration entry</c>.</summary>
+    public static string Effect(ClusterChange change) =>
+        $"{(change.Kind == HostChangeKind.Added ? "new" : PlanText.Describe(change.Kind))} {change.Noun}";
 
     /// <summary>The steps have the details of a procedure. For its host, it is a restart.</summary>
     public static string Effect(ChangeClass change) =>

@@ -49,6 +49,9 @@ public sealed record StepText(
             return [];
         var texts = ImmutableArray.CreateBuilder<StepText>();
         var playbook = PlanText.PlaybookSteps([.. plan.Stages.SelectMany(s => s.Steps)]);
+        var renamed = plan
+            .Change.Agents.Where(a => a.Old is { } old && old.Name != a.Name)
+            .ToLookup(a => (a.Agent.Datacenter, a.Name), a => a.Old?.Name);
         foreach (var stage in plan.Stages)
         {
             var (first, last) = (texts.Count + 1, texts.Count + stage.Steps.Length);
@@ -63,17 +66,22 @@ public sealed record StepText(
                     notes = [.. stage.Notes, .. notes];
                 else if (index == 0 && !stage.Notes.IsEmpty)
                     before.Add($"For {PlanText.StepNumbers(first, last)}: {string.Join(' ', stage.Notes)}");
-                var leader = step.LeaderCheck is { } check ? CheckLeader(check, first + NextServer(index), last) : [];
+                var leader = step.LeaderCheck is { } check
+                    ? CheckLeader(check, first + index, first + NextServer(index), last)
+                    : [];
+                var hosts = HostNames.Short(
+                    step.ShowsOldNames
+                        ? step.Hosts.Select(h => renamed[(step.Datacenter, h)].FirstOrDefault() ?? h)
+                        : step.Hosts
+                );
                 texts.Add(
                     new StepText(
                         [.. before],
                         first + index,
-                        $"{step.Title}. On {Place(step, plan)}:",
+                        $"{step.Title}. On {Place(step, hosts, plan)}:",
                         [.. notes.Select(n => new StepLine(n)), .. leader, .. Body(step, isVerbose)],
                         // Commands for other hosts can stand between the step's own commands and its rollback.
-                        step.WaitFor.Any(w => w.Host is not null)
-                            ? $"Roll back on {HostNames.Short(step.Hosts)}:"
-                            : "Roll back:",
+                        step.WaitFor.Any(w => w.Host is not null) ? $"Roll back on {hosts}:" : "Roll back:",
                         [.. Describe(step.RollBack, isVerbose)]
                     )
                 );
@@ -87,30 +95,39 @@ public sealed record StepText(
         return texts.ToImmutable();
     }
 
-    private static string Place(Step step, Plan plan) =>
+    private static string Place(Step step, string hosts, Plan plan) =>
         step.Hosts.IsEmpty
             ? step.Place
-            : HostNames.Short(step.Hosts)
-                + (plan.Change.Datacenters.Length > 1 && step.Datacenter.Length > 0 ? $" ({step.Datacenter})" : "");
+            : hosts + (plan.Change.Datacenters.Length > 1 && step.Datacenter.Length > 0 ? $" ({step.Datacenter})" : "");
 
     private static string Shortcut(Plan plan, int first, int last)
     {
         var paths = plan.Change.Paths;
         var playbook = paths.Playbook(withSecrets: !RequiredSecrets.ForTopology(plan.Change.New).IsEmpty);
-        return $"If you use Ansible, this replaces {PlanText.StepNumbers(first, last)}: "
+        var steps = plan.Stages.SelectMany(s => s.Steps).Take((first - 1)..last);
+        var binaries = string.Join(
+            " and ",
+            steps.SelectMany(s => s.Actions).OfType<InstallConsul>().Select(c => $"`~/consul/{c.Version}/consul`")
+                .Distinct()
+        );
+        return $"If you use Ansible, {(binaries.Length == 0 ? "" : $"put the Consul binary at {binaries}. Then ")}"
+            + $"this replaces {PlanText.StepNumbers(first, last)}: "
             + $"`{paths.New.Build} && {playbook}`";
     }
 
-    /// <param name="first">The number of the first step of the servers that follow.</param>
+    /// <param name="own">The number of the server's first step.</param>
+    /// <param name="next">The number of the first step of the servers that follow.</param>
     /// <param name="last">The number of their last step.</param>
-    private static ImmutableArray<StepLine> CheckLeader(LeaderCheck check, int first, int last)
+    private static ImmutableArray<StepLine> CheckLeader(LeaderCheck check, int own, int next, int last)
     {
-        var others = PlanText.StepNumbers(first, last);
-        var advice = (first <= last, check.Transfer) switch
+        var (steps, them) = next == own + 1 ? ("this step", "it") : (PlanText.StepNumbers(own, next - 1), "them");
+        var skip = $"skip {steps} for now, and do {them} after {PlanText.StepNumbers(last, last)}.";
+        var transfer = $"first run `{check.Transfer}` to make another server the leader.";
+        var advice = (next <= last, check.Transfer is not null) switch
         {
-            (true, null) => $"do {others} first, and then continue here.",
-            (true, { } transfer) => $"do {others} first. Then run `{transfer}`, and continue here.",
-            (false, { } transfer) => $"run `{transfer}` first.",
+            (true, false) => skip,
+            (true, true) => $"{skip} When you come back, {transfer}",
+            (false, true) => transfer,
             _ => null,
         };
         return advice is null ? [] : [Describe(check.Query), new StepLine("If it prints `leader = true`, " + advice)];
@@ -132,14 +149,17 @@ public sealed record StepText(
     private static IEnumerable<StepLine> Waiting(Step step)
     {
         var conditions = step.WaitFor.DistinctBy(w => (w.Host, w.Command, w.Expected)).ToList();
+        var tasks = conditions.Where(c => c.Task is not null);
         return conditions
+            .Where(c => c.Task is null)
             .GroupBy(w => w.Command is null ? null : w.Host)
             .SelectMany(group =>
                 group.Key is { } host
                     ? WithComments([.. group])
                         .Prepend(new($"Wait for {(group.Count() == 1 ? "this result" : "these results")} on {host}:"))
                     : group.Select(c => new StepLine($"Wait until {c.Expected}."))
-            );
+            )
+            .Concat(tasks.SelectMany(c => new[] { new($"On {c.Host}, {c.Task}:"), Describe(c.Command ?? "") }));
     }
 
     private static IEnumerable<StepLine> WithComments(ImmutableArray<WaitCondition> conditions)

@@ -93,7 +93,7 @@ public sealed class LivePlanTests
             """
         );
 
-        Assert.Contains("# at least 2 (all checks of c1 pass)\n", output, StringComparison.Ordinal);
+        Assert.Contains("# at least 2 (c1 has 2 checks)\n", output, StringComparison.Ordinal);
         Assert.Contains("\npassing checks: 2\nchanged: 4\n", output, StringComparison.Ordinal);
         Assert.EndsWith("\nrolled back: 4\n", output, StringComparison.Ordinal);
     }

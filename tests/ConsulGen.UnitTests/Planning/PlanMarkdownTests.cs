@@ -51,7 +51,9 @@ public sealed class PlanMarkdownTests : IDisposable
 
     [Fact]
     public void the_risks_that_change_the_headline_exist() =>
-        Assert.All(PlanText.DisruptiveRisks, rule => Assert.Contains(rule, RiskCatalog.All.Keys));
+        Assert.All(PlanText.DisruptiveRisks.Union(PlanText.UnresolvedRisks), rule =>
+            Assert.Contains(rule, RiskCatalog.All.Keys)
+        );
 
     private string Plan(string old, string next)
     {

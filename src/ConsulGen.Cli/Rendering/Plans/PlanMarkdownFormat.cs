@@ -38,6 +38,10 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
             WriteChanges(plan, new ValueText(old, next), output);
         }
 
+        if (!plan.ClusterChanges.IsEmpty)
+            output.Write("\nOther changes:\n\n");
+        foreach (var change in plan.ClusterChanges)
+            output.WriteLine($"- {Markdown.Code(change.Name)}: {PlanChangeText.Effect(change)}");
         WriteSteps(plan, output);
     }
 

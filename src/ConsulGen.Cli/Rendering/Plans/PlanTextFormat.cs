@@ -68,28 +68,38 @@ internal sealed class PlanTextFormat(bool color, bool isVerbose) : IPlanFormat
 
     private void WriteChanges(Plan plan, ValueText values, TextWriter output)
     {
-        if (plan.Groups.IsEmpty)
+        if (plan.Groups.IsEmpty && plan.ClusterChanges.IsEmpty)
             return;
         output.WriteLine();
         output.WriteLine(Heading("Changes"));
         var hosts = plan.Groups.Select(g => PlanChangeText.Hosts(plan, g)).ToList();
-        var width = hosts.Where(h => h.Length <= 40).Select(h => h.Length).DefaultIfEmpty().Max();
+        var width = hosts
+            .Concat(plan.ClusterChanges.Select(c => c.Name))
+            .Select(h => h.Length)
+            .Where(length => length <= 40)
+            .DefaultIfEmpty()
+            .Max();
         foreach (var (group, names) in plan.Groups.Zip(hosts))
         {
-            var (sign, tone) = group.Kind switch
+            WriteChange(group.Kind, names, PlanChangeText.Effect(group));
+            var rows = PlanChangeText.Rows(plan.Change, group, values).ToList();
+            var keyWidth = Math.Min(44, rows.Select(r => r.Key.Length).DefaultIfEmpty().Max());
+            foreach (var (key, value) in rows)
+                output.WriteLine($"      {SafeText.Sanitize(key).PadRight(keyWidth)}  {value}");
+        }
+
+        foreach (var change in plan.ClusterChanges)
+            WriteChange(change.Kind, change.Name, PlanChangeText.Effect(change));
+
+        void WriteChange(HostChangeKind kind, string name, string effect)
+        {
+            var (sign, tone) = kind switch
             {
                 HostChangeKind.Added => ("+", "32"),
                 HostChangeKind.Removed => ("-", "31"),
                 _ => ("~", "33"),
             };
-            output.WriteLine(
-                $"  {_text.Paint(sign, tone)} {SafeText.Sanitize(names).PadRight(width)}  "
-                    + PlanChangeText.Effect(group)
-            );
-            var rows = PlanChangeText.Rows(plan.Change, group, values).ToList();
-            var keyWidth = Math.Min(44, rows.Select(r => r.Key.Length).DefaultIfEmpty().Max());
-            foreach (var (key, value) in rows)
-                output.WriteLine($"      {SafeText.Sanitize(key).PadRight(keyWidth)}  {value}");
+            output.WriteLine($"  {_text.Paint(sign, tone)} {SafeText.Sanitize(name).PadRight(width)}  {effect}");
         }
     }
 

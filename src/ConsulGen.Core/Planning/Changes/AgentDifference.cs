@@ -251,7 +251,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             new (string Key, string? Text)[]
             {
                 ("address", agent.Address),
-                ("managed", agent.IsManaged ? null : "false"),
+                ("managed", agent.IsManaged ? "true" : "false"),
                 ("wan_address", agent.WanAddress),
                 ("zone", agent.Zone),
             }

@@ -109,9 +109,9 @@ public static class KeyEffects
             "consul.version" when next is null => new(ChangeClass.NoEffect, "the inventory no longer sets the release"),
             "managed" when after.IsManaged => new(
                 ChangeClass.Restart,
-                "install.sh takes over the host. To preview it, run it with `--check`"
+                "install.sh replaces the host's files. `install.sh --check` shows how"
             ),
-            "managed" => new(ChangeClass.NoEffect, "its files stay on the host, and leave the bundle"),
+            "managed" => new(ChangeClass.NoEffect, "ConsulGen stops managing the host, and deletes nothing there"),
             _ when path.StartsWith("files.", StringComparison.Ordinal) => new(
                 ChangeClass.NoEffect,
                 "your own file, which Consul doesn't read"
@@ -166,7 +166,7 @@ public static class KeyEffects
     private static Effect GetUsualEffect(string path, Agent before, Agent after)
     {
         if (Known(path) is var (server, client, note))
-            return new(before.IsServer || after.IsServer ? server : client, note);
+            return new(before.IsServer || after.IsServer ? server : client, DescribeChange(path, before, after, note));
         var block = path.AsSpan(0, path.IndexOf('.', StringComparison.Ordinal) + 1);
         if (block is "services.")
             return new(ChangeClass.Reload);
@@ -175,7 +175,7 @@ public static class KeyEffects
         if (before.IsServer == after.IsServer && Nearest(path)?.AppliesToRole(after.IsServer) is false)
             return new(ChangeClass.NoEffect, $"only {(after.IsServer ? "clients" : "servers")} use it");
         if (IsTls(path) && before.Tls.IsOn != after.Tls.IsOn)
-            return new(ChangeClass.Procedure, TlsSwitch);
+            return new(ChangeClass.Procedure, $"turning TLS {(after.Tls.IsOn ? "on" : "off")} needs a restart");
         if (before.Tls.NeedsRestartForGrpc(path))
             return new(
                 ChangeClass.Restart,
@@ -184,6 +184,29 @@ public static class KeyEffects
             );
         return new(IsReloadable(path, before.Version) ? ChangeClass.Reload : ChangeClass.Restart);
     }
+
+    /// <summary>What this change of the key does. Null if its values say enough.</summary>
+    /// <param name="usual">The table's note, which fits any change of the key.</param>
+    private static string? DescribeChange(string path, Agent before, Agent after, string usual) =>
+        path switch
+        {
+            "acl.enabled" when before.Acl.IsOn != after.Acl.IsOn => $"turns ACLs {(after.Acl.IsOn ? "on" : "off")}",
+            "acl.default_policy" or "acl_default_policy" =>
+                $"requests without a rule will be {(after.Acl.DeniesByDefault ? "denied" : "allowed")}",
+            "advertise_addr" or "bind_addr" => "the agent moves to the new address",
+            "consul.version" or "firewall" => null,
+            "datacenter" => "the agent starts again without its data",
+            "server" => after.IsServer ? "becomes a server" : "becomes a client" + DescribeClosedPort(before, after),
+            _ => usual,
+        };
+
+    /// <summary>Only servers open this port by default.</summary>
+    private static string DescribeClosedPort(Agent before, Agent after) =>
+        before.Ports["grpc_tls"] is > 0 and var port
+        && after.Ports["grpc_tls"] <= 0
+        && PortName.Find("grpc_tls")?.ExistsIn(before.Version) is true
+            ? FormattableString.Invariant($", which closes the grpc_tls port {port}")
+            : "";
 
     /// <summary>What servers and clients need for any change of the key. Null if the table of keys is enough.</summary>
     public static (ChangeClass Server, ChangeClass Client, string Note)? Known(string path)

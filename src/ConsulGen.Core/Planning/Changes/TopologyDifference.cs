@@ -147,7 +147,7 @@ public static class TopologyDifference
                         : []
                 )
                 .Concat(AgentDifference.FilesOf(topology, balancer).Entries.Select(f => ("files." + f.Key, f.Value)))
-                .Concat(balancer.IsManaged ? [] : [("managed", (Value)ScalarValue.From(false))])
+                .Append(("managed", ScalarValue.From(balancer.IsManaged)))
         );
 }
 

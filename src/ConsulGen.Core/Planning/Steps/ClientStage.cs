@@ -26,7 +26,7 @@ internal sealed class ClientStage(DatacenterChange datacenter)
             .ToList();
         var steps = Steps(
             coming,
-            g => $"Add {Describe(g.Hosts)}",
+            (g, first) => g.Step(DescribeAdd(g, first)),
             Commands,
             c => _commands.UndoAdd(c, _moving.Joining, c.Old, Part(c)),
             Alive
@@ -51,38 +51,38 @@ internal sealed class ClientStage(DatacenterChange datacenter)
             b =>
                 Steps(
                     b,
-                    g => DescribeRestart(g, b),
+                    (g, first) => g.Step(DescribeRestart(g, first)) with { ShowsOldNames = IsRenamed(first) },
                     c => FirewallStage.BeforeRestart(c, _commands.Restart(c), _moving.Leaving),
                     c => [.. _commands.UndoRestart(c), .. FirewallStage.UndoBeforeRestart(c, _moving.Joining)],
                     Alive
                 )
         );
+        var notes = (
+            (batches.Length > 1 ? "Do one step at a time, so that services stay available." : "")
+            // Tried with 1.10.11: the sessions of a node that leaves are deleted.
+            + (
+                staying[AgentUpdate.Restart].Any(c => c.Old?.Stop.Leaves is true)
+                    ? " Programs on a client lose their Consul locks when it restarts."
+                    : ""
+            )
+        ).TrimStart();
         var moves = new ServiceHandovers(staying[AgentUpdate.Reload]);
         var reloads = moves.Unaffected.ToLookup(c => AddedCheck.FindOnReload(c).Any() || c.MayLoseServices());
+        var disruptive = RestartBatches.Create(datacenter.Old?.Clients ?? [], reloads[true], c => c.Old ?? c.Agent);
         return
         [
-            .. Stage(
-                    "Restart clients",
-                    restarts,
-                    "install.sh restarts clients without `--restart`."
-                        + (batches.Length == 1 ? "" : " Do one step at a time, so that services stay available.")
-                        // Tried with 1.10.11: the sessions of a node that leaves are deleted.
-                        + (
-                            staying[AgentUpdate.Restart].Any(c => c.Old?.Stop.Leaves is true)
-                                ? " Programs on a client lose their Consul locks when it restarts."
-                                : ""
-                        )
-                )
+            .. Stage("Restart clients", restarts, notes.Length == 0 ? [] : [notes])
                 .Select(w =>
                     w with
                     {
                         IsOrdered = staying[AgentUpdate.Restart].Any(c => _turns.CountMovesBefore(c) > 0),
+                        IsBatched = batches.Length > 1,
                     }
                 ),
             .. Stage(
                     "Update clients without a restart",
                     [
-                        .. BatchDisruptiveReloads(reloads[true]),
+                        .. BatchDisruptiveReloads(disruptive),
                         .. ReloadSteps.Create(staying[AgentUpdate.Copy], reloads[false], _health),
                         .. ReloadSteps
                             .Create([], moves.Targets, null)
@@ -98,16 +98,15 @@ internal sealed class ClientStage(DatacenterChange datacenter)
                     ],
                     ReloadSteps.Notes(staying[AgentUpdate.Reload])
                 )
-                .Select(w => w with { IsOrdered = moves.Sources.Length > 0 }),
+                .Select(w => w with { IsOrdered = moves.Sources.Length > 0, IsBatched = disruptive.Length > 1 }),
         ];
     }
 
     /// <summary>
     /// Reloads that make checks critical until they have run, or that can lose services. These also run in batches.
     /// </summary>
-    private IEnumerable<Step> BatchDisruptiveReloads(IEnumerable<AgentChange> reloads)
+    private IEnumerable<Step> BatchDisruptiveReloads(ImmutableArray<ImmutableArray<AgentChange>> batches)
     {
-        var batches = RestartBatches.Create(datacenter.Old?.Clients ?? [], reloads, c => c.Old ?? c.Agent);
         for (var i = 0; i < batches.Length; i++)
         {
             var ids = batches[i]
@@ -141,7 +140,7 @@ internal sealed class ClientStage(DatacenterChange datacenter)
                 "Remove clients",
                 Steps(
                     leaving,
-                    g => $"Remove {Describe(g.Hosts)}",
+                    (g, _) => g.Step($"Remove {Describe(g.Hosts)}"),
                     c => [.. _commands.Leave(c.Agent), .. HostCommands.DisableHelpers(c.Agent)],
                     c => [.. HostCommands.Enable(c.Agent), .. HostCommands.EnableHelpers(c.Agent)],
                     "left"
@@ -152,15 +151,31 @@ internal sealed class ClientStage(DatacenterChange datacenter)
 
     private static string Describe(ImmutableArray<string> hosts) => hosts is [var name] ? name : "clients";
 
-    private static string DescribeRestart(HostGroup group, ImmutableArray<AgentChange> batch)
+    private static string DescribeAdd(HostGroup group, AgentChange first) =>
+        first.Old switch
+        {
+            { } old when old.Datacenter != first.Agent.Datacenter =>
+                $"Move {Describe(group.Hosts)} to {first.Agent.Datacenter}",
+            { IsServer: true } when group.Hosts is [var name] => $"Start {name} as a client",
+            { IsServer: true } => "Start the former servers as clients",
+            _ => $"Add {Describe(group.Hosts)}",
+        };
+
+    /// <param name="first">The hosts of a group have the same commands, so they get the same release and address.
+    /// </param>
+    private static string DescribeRestart(HostGroup group, AgentChange first)
     {
-        // The hosts of a group have the same commands, so they get the same release and address.
-        var change = batch.First(c => ReferenceEquals(c.Agent, group.Agents[0]));
         var hosts = Describe(group.Hosts);
-        return HostCommands.ChangesAddress(change) ? $"Move {hosts} to {change.Agent.Address}"
-            : change.Key("consul.version") is { New: { } next } ? $"Restart {hosts} with Consul {next}"
+        if (IsRenamed(first))
+            return group.Hosts.Length > 1
+                ? "Rename clients"
+                : $"Rename {first.Old?.NodeName} to {first.Agent.NodeName}";
+        return HostCommands.ChangesAddress(first) ? $"Move {hosts} to {first.Agent.Address}"
+            : first.Key("consul.version") is { New: { } next } ? $"Restart {hosts} with Consul {next}"
             : $"Restart {hosts}";
     }
+
+    private static bool IsRenamed(AgentChange change) => change.Key("node_name") is not null;
 
     private bool IsLocalClient(Agent? agent) => agent is { IsServer: false } && agent.Datacenter == datacenter.Name;
 
@@ -181,9 +196,10 @@ internal sealed class ClientStage(DatacenterChange datacenter)
     /// </summary>
     private static string? Part(AgentChange change) => change.Old?.Datacenter == change.New?.Datacenter ? "raft" : null;
 
+    /// <param name="create">Gets a group, and the change of its first host.</param>
     private IEnumerable<Step> Steps(
         IEnumerable<AgentChange> clients,
-        Func<HostGroup, string> title,
+        Func<HostGroup, AgentChange, Step> create,
         Func<AgentChange, ImmutableArray<StepAction>> commands,
         Func<AgentChange, ImmutableArray<StepAction>> undo,
         string status
@@ -191,13 +207,13 @@ internal sealed class ClientStage(DatacenterChange datacenter)
         HostGroups
             .Create(clients, commands, undo)
             .Select(g =>
-                g.Step(title(g)) with
+                create(g, g.First) with
                 {
                     WaitFor = _health is null
                         ? []
                         :
                         [
-                            .. _health.HaveStatus(g.Agents, status),
+                            .. _health.HaveStatus(g.Agents, status, g.First.VersionChange()?.New),
                             .. status == Alive && g.Agents.Any(HealthCommands.HasChecks)
                                 ? _health.ServicesRestored(g.Agents)
                                 : [],

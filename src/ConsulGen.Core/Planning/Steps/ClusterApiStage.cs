@@ -15,7 +15,53 @@ internal static class ClusterApiStage
     public static IEnumerable<Stage> Create(TopologyChange change)
     {
         ImmutableArray<Step> steps = [.. ConfigEntries(change), .. Deregistrations(change), .. Registrations(change)];
-        return steps.IsEmpty ? [] : [new Stage("", "Configuration entries and external services", steps)];
+        // Consul rejects an entry that contradicts another one, such as a new protocol for a service with a router.
+        var isOrdered = ConfigEntries(change).Count() > 1;
+        return steps.IsEmpty
+            ? []
+            : [new Stage("", "Configuration entries and external services", steps) { IsOrdered = isOrdered }];
+    }
+
+    /// <summary>The entries and external services that differ between the inventories.</summary>
+    public static IEnumerable<ClusterChange> Changes(TopologyChange change) =>
+        [
+            .. Compare(Entries(change.Old), Entries(change.New), "configuration entry"),
+            .. Compare(Services(change.Old, change), Services(change.New, change), "external service"),
+        ];
+
+    private static IEnumerable<(string Name, MapValue Body)> Entries(Topology topology) =>
+        ByKey(topology)
+            .Values.Select(e =>
+                (
+                    $"{e.Kind} {NameOf(e)}"
+                        + string.Concat(Tenancy.Options(e.Body).Select(o => $", {o[1..].Replace('=', ' ')}")),
+                    e.Body
+                )
+            );
+
+    private static IEnumerable<(string Name, MapValue Body)> Services(Topology topology, TopologyChange change) =>
+        topology.ExternalServices.Select(s =>
+            (
+                $"{s.Service.Id} at {s.Agent.Name}"
+                    + (change.Datacenters.Length == 1 ? "" : $" ({s.Agent.Datacenter})"),
+                s.Service.Definition
+            )
+        );
+
+    private static IEnumerable<ClusterChange> Compare(
+        IEnumerable<(string Name, MapValue Body)> old,
+        IEnumerable<(string Name, MapValue Body)> next,
+        string noun
+    )
+    {
+        var (before, after) = (old.ToLookup(e => e.Name, e => e.Body), next.ToLookup(e => e.Name, e => e.Body));
+        foreach (var name in before.Concat(after).Select(g => g.Key).Distinct(StringComparer.Ordinal))
+            if (!after.Contains(name))
+                yield return new ClusterChange(HostChangeKind.Removed, name, noun);
+            else if (!before.Contains(name))
+                yield return new ClusterChange(HostChangeKind.Added, name, noun);
+            else if (!ValueComparison.AreEqual(before[name].First(), after[name].First()))
+                yield return new ClusterChange(HostChangeKind.Changed, name, noun);
     }
 
     /// <summary>

@@ -8,6 +8,9 @@ internal static partial class CopyLoops
 {
     private const int MinLoop = 3;
 
+    /// <summary>For fewer hosts, plain lines are easier to read than arithmetic or <c>printf</c>.</summary>
+    private const int MinComputedLoop = 7;
+
     /// <param name="command">Gets the name and the address, as two words of a shell.</param>
     public static IEnumerable<string> Create(List<(string Name, string Address)> hosts, Func<string, string> command)
     {
@@ -26,7 +29,8 @@ internal static partial class CopyLoops
                 && sorted[start + count].Address == right?.Plus(count)
             )
                 count++;
-            if (count < MinLoop || left is null || right is null)
+            var isComputed = left?.Number != right?.Number || left?.Width > 1 || right?.Width > 1;
+            if (count < (isComputed ? MinComputedLoop : MinLoop) || left is null || right is null)
             {
                 yield return command(Shell.Line(name, address));
                 start++;

@@ -16,10 +16,11 @@ internal sealed class CopySteps
     private readonly List<Copy> _copies;
     private readonly HashSet<(bool IsOld, string Machine)> _sharedMachines;
     private readonly HashSet<string> _vacatedMachines;
+    private readonly UnmanagedHostSteps _unmanaged;
 
     private CopySteps(TopologyChange change, List<Step> steps)
     {
-        _change = change;
+        (_change, _unmanaged) = (change, new UnmanagedHostSteps(change));
         var hosts = change
             .Agents.Select(a => new HostChange(a.Old, a.New, a.MovesToOtherMachine))
             .Concat(change.LoadBalancers.Select(b => new HostChange(b.Old, b.New, b.MovesToOtherMachine)))
@@ -79,6 +80,7 @@ internal sealed class CopySteps
             if (step.Actions.Any(a => a is InstallFiles) && CopiesFor(step).Where(IsLate).ToList() is [_, ..] late)
                 yield return CreateStep("Copy the files to the new host", late, buildsNew: false, defines: false) with
                 {
+                    Notes = [DescribeTakeover(late)],
                     IsInPlaybook = step.IsInPlaybook,
                 };
             foreach (var part in UseDirectories(step))
@@ -95,6 +97,12 @@ internal sealed class CopySteps
                 };
         }
     }
+
+    private string DescribeTakeover(List<Copy> late) =>
+        late is [{ Machine: var host }]
+            ? $"{host.Name} takes over the address {host.Address} from "
+                + $"{_change.Old.Hosts.First(h => h.MachineId == host.MachineId).Name}."
+            : "These hosts take over addresses that other hosts had until now.";
 
     /// <param name="defines">Whether it defines the shell function, which later steps use too.</param>
     private Step CreateStep(string title, List<Copy> copies, bool buildsNew, bool defines)
@@ -120,7 +128,11 @@ internal sealed class CopySteps
         {
             Notes =
                 defines && hasFunction
-                    ? ["Paste these lines as they are. Each host gets only its own files, in root's home."]
+                    ?
+                    [
+                        "`copy BUNDLE DC/HOST ADDRESS DIRECTORY` sends one host's files over SSH. It replaces "
+                            + "DIRECTORY in root's home there.",
+                    ]
                     : [],
             Place = defines || copies.Count == 0 ? "your machine" : "your machine, in the shell that has `copy`",
         };
@@ -144,7 +156,7 @@ internal sealed class CopySteps
             : count == _copies.Count ? $" -C {directory} ."
             : $" $(test -d {directory} && echo -C {directory} .)";
         return $"copy() {{ tar -cC $1 install.sh -C hosts/$2 .{secrets} | "
-            + "ssh root@$3 \"rm -rf $4; mkdir $4; tar -xoC $4\"; }";
+            + "ssh root@$3 \"rm -rf ${4:?}; mkdir $4; tar -xoC $4\"; }";
 
         static IReadOnlySet<string> SecretDirectories(Topology topology) =>
             RequiredSecrets.ForTopology(topology).HostDirectories;
@@ -187,8 +199,9 @@ internal sealed class CopySteps
                 step with
                 {
                     Hosts = [.. group],
-                    Actions = [.. step.Actions.Select(a => Use(a, group.Key))],
-                    RollBack = [.. step.RollBack.Select(a => Use(a, group.Key))],
+                    Actions = [.. step.Actions.Select(a => Use(a, group))],
+                    RollBack = [.. step.RollBack.Select(a => Use(a, group))],
+                    IsInPlaybook = step.IsInPlaybook && group.Key.New is not null,
                     WaitFor = i == groups.Count - 1 ? step.WaitFor : [],
                     Quorum = i == groups.Count - 1 ? step.Quorum : null,
                 }
@@ -199,10 +212,10 @@ internal sealed class CopySteps
             : _hosts.GetValueOrDefault((step.Datacenter, name))?.Files(isOld) is { } files ? DirectoryOf(files, isOld)
             : null;
 
-        static StepAction Use(StepAction action, (string? Old, string? New) directories) =>
+        StepAction Use(StepAction action, IGrouping<(string? Old, string? New), string> hosts) =>
             action is not InstallFiles install ? action
-            : (install.FromOldBundle ? directories.Old : directories.New) is { } directory ? install.In(directory)
-            : UnmanagedHostSteps.Describe(install);
+            : (install.FromOldBundle ? hosts.Key.Old : hosts.Key.New) is { } directory ? install.In(directory)
+            : _unmanaged.Describe(install, step with { Hosts = [.. hosts] });
     }
 
     private sealed record HostChange(Host? Old, Host? New, bool MovesToOtherMachine)

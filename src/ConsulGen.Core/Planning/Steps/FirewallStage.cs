@@ -43,7 +43,7 @@ internal static class FirewallStage
             .Select(d => d.Name)
             .ToHashSet(StringComparer.Ordinal);
         var added = new TemporaryRules(AddedAddresses(change));
-        return Stage(
+        var stages = Stage(
             change,
             "Load the new firewall rules",
             a =>
@@ -55,6 +55,11 @@ internal static class FirewallStage
                     ? [.. HostCommands.UndoCopy, .. Replace(a.New, old), .. added.For(old)]
                     : []
         );
+        return stages.Select(s => s with { Steps = [.. s.Steps.Select(NameCleanup)] });
+
+        // New hosts loaded their final rules when they started, so they have nothing to roll back.
+        static Step NameCleanup(Step step) =>
+            step.RollBack.IsEmpty ? step with { Title = "Remove the temporary firewall rules" } : step;
     }
 
     private static bool NeedsNewRules(AgentChange change) =>
@@ -80,15 +85,19 @@ internal static class FirewallStage
     /// <param name="actions">The last one starts the agent.</param>
     /// <param name="hasFiles">The new rules are in place already.</param>
     /// <param name="leaving">Of <see cref="Moving"/>.</param>
+    /// <param name="isStopped">An earlier step has stopped the agent.</param>
     public static ImmutableArray<StepAction> BeforeRestart(
         AgentChange change,
         ImmutableArray<StepAction> actions,
         TemporaryRules leaving,
-        bool hasFiles = false
+        bool hasFiles = false,
+        bool isStopped = false
     )
     {
         if (!HasNewPorts(change))
             return actions;
+        // install.sh loads the firewall again when it starts a stopped agent, which removes temporary rules.
+        var isReloaded = isStopped || actions.Any(a => a is StopAgent);
         return
         [
             .. actions[..^1],
@@ -96,8 +105,9 @@ internal static class FirewallStage
                 ? ImmutableArray<StepAction>.Empty
                 : [HostCommands.InstallOnly],
             .. Replace(change.Old, change.Agent),
-            .. leaving.For(change.New),
+            .. isReloaded ? [] : leaving.For(change.New),
             actions[^1],
+            .. isReloaded ? leaving.For(change.New) : [],
         ];
     }
 
@@ -119,13 +129,13 @@ internal static class FirewallStage
             .SelectMany(a => Load(a.Agent));
 
     private static IEnumerable<StepAction> Load(Host host) =>
-        HostTools.LoadFirewall(host, isNew: false).Select(c => new RunCommand(c));
+        HostTools.LoadFirewall(host, isNew: false).Select(c => new LoadFirewall(c));
 
     private static IEnumerable<StepAction> Replace(Host? old, Host next) =>
         [
             .. HostTools
                 .LoadFirewall(next, isNew: old?.Firewall?.Tool != next.Firewall?.Tool)
-                .Select(c => new RunCommand(c)),
+                .Select(c => new LoadFirewall(c)),
             .. RemoveRules(old, next),
         ];
 

@@ -115,15 +115,23 @@ internal sealed class HealthCommands
     }
 
     /// <summary>All these nodes have a status in gossip, such as <c>alive</c>.</summary>
-    public IEnumerable<WaitCondition> HaveStatus(IEnumerable<Agent> agents, string status) =>
-        InEachPartition(agents, (partition, some) => HaveStatus(partition, some, status));
+    /// <param name="version">Their release, in the column <c>Build</c>. Null for any.</param>
+    public IEnumerable<WaitCondition> HaveStatus(
+        IEnumerable<Agent> agents,
+        string status,
+        ConsulVersion? version = null
+    ) => InEachPartition(agents, (partition, some) => HaveStatus(partition, some, status, version?.ToString()));
 
-    private WaitCondition HaveStatus(string? partition, List<Agent> agents, string status) =>
+    private WaitCondition HaveStatus(string? partition, List<Agent> agents, string status, string? build) =>
         WaitCondition.Create(
             Name,
             partition is null ? Members : _commands.Consul(_agent, ["members", "-partition=" + partition]),
-            $"{ShortNames(agents)}: {status}",
-            new ExpectedLine($"^({Names(agents)}) +[^ ]+ +{status} ", agents.Count)
+            $"{ShortNames(agents)}: {status}{(build is null ? "" : $", build {build}")}",
+            new ExpectedLine(
+                $"^({Names(agents)}) +[^ ]+ +{status} "
+                    + (build is null ? "" : $"+[^ ]+ +{ExpectedLine.Escape(build.Split('+', '-')[0])}[^0-9]"),
+                agents.Count
+            )
         );
 
     /// <summary>
@@ -139,7 +147,10 @@ internal sealed class HealthCommands
                     Consul("force-leave -prune", Shell.Word(node)),
                     "fails with \"No node found\" once the old name is gone",
                     new ExpectedLine("No node found")
-                ),
+                ) with
+                {
+                    Task = "remove the old name. Repeat the command until it answers \"No node found\"",
+                },
             ]
             : [];
 
@@ -203,7 +214,8 @@ internal sealed class HealthCommands
             new CheckCount(
                 Health + "state/passing",
                 "",
-                string.Create(CultureInfo.InvariantCulture, $"at least {all} (all checks of {ShortNames(agents)} pass)")
+                string.Create(CultureInfo.InvariantCulture, $"at least {all} ({ShortNames(agents)} ")
+                    + $"{(agents.Count == 1 ? "has" : "have")} {Quantity.Format(all, "check")})"
             ),
             [
                 new ExpectedLine($"{check}serfHealth\",\"Name\":\"[^\"]*\",\"Status\":\"passing\"", agents.Count)

@@ -197,7 +197,8 @@ internal sealed class HostCommands(bool hasAcls)
         new(
             (isOtherMachine, host) switch
             {
-                (false, _) => $"give the machine the address {host.Address}",
+                (false, _) =>
+                    $"give the machine the address {host.Address}. SSH disconnects, so log in at that address",
                 (_, Agent { DataDirectory: { } data }) =>
                     $"move the directory {Shell.Word(data)} to the machine {host.Address}, and continue there",
                 _ => $"continue on the machine {host.Address}",

@@ -4,7 +4,9 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Planning.Steps;
 
 /// <summary>Hosts of one datacenter that share a step.</summary>
+/// <param name="First">The change of the first agent.</param>
 internal sealed record HostGroup(
+    AgentChange First,
     ImmutableArray<Agent> Agents,
     ImmutableArray<StepAction> Actions,
     ImmutableArray<StepAction> RollBack
@@ -25,11 +27,13 @@ internal static class HostGroups
         Func<AgentChange, ImmutableArray<StepAction>> rollBack
     ) =>
         changes
-            .Select(c => (c.Agent, Actions: actions(c), RollBack: rollBack(c)))
+            .Select(c => (Change: c, c.Agent, Actions: actions(c), RollBack: rollBack(c)))
             .GroupBy(c =>
                 (c.Agent.Datacenter, c.Agent.IsManaged, new ActionTexts(c.Actions), new ActionTexts(c.RollBack))
             )
-            .Select(g => new HostGroup([.. g.Select(c => c.Agent)], g.First().Actions, g.First().RollBack));
+            .Select(g =>
+                new HostGroup(g.First().Change, [.. g.Select(c => c.Agent)], g.First().Actions, g.First().RollBack)
+            );
 
     /// <summary>Equal if the texts of all actions are.</summary>
     private readonly struct ActionTexts(ImmutableArray<StepAction> actions) : IEquatable<ActionTexts>

@@ -75,7 +75,7 @@ public sealed class PlanSimulator
             {
                 var before = play._faults.Count;
                 // Thousands of hosts can have hundreds of firewall rules.
-                var actions = step.Actions.RemoveAll(a => a is RunCommand or AllowNetwork);
+                var actions = step.Actions.RemoveAll(a => a is RunCommand or AllowNetwork or LoadFirewall);
                 foreach (var host in step.Hosts)
                     foreach (var action in actions)
                         if (play.Find(host, step.Datacenter) is { } agent)
@@ -197,7 +197,7 @@ public sealed class PlanSimulator
             if (!_holders.TryAdd(held, agent))
                 Note(
                     agent,
-                    $"{next.Name} starts while {_holders[held].Name} still has its "
+                    $"{next.Name} starts while {_holders[held].Name} still has the same "
                         + (held == Place(next) ? "address" : "name")
                 );
         foreach (var pool in Pools(next))

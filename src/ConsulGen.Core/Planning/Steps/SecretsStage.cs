@@ -49,6 +49,9 @@ internal static class SecretsStage
         if (hosts.IsEmpty)
             yield break;
         var (before, after) = (SharedSecrets(change.Old), SharedSecrets(change.New));
+        var kept = before is [_, .., var last]
+            ? $"{string.Join(", ", before[..^1])} and {last}"
+            : string.Concat(before);
         var first = string.Join(" and ", after.Except(before));
         yield return new Step(
             $"Create the missing secrets of {HostNames.Short(hosts)}",
@@ -57,13 +60,18 @@ internal static class SecretsStage
         )
         {
             Notes =
-                before.IsEmpty || first.Length == 0
-                    ? []
-                    :
+                before.IsEmpty ? []
+                : first.Length == 0
+                    ?
                     [
-                        $"Add `--new-cluster` to create the first {first}. The directory must already have the "
-                            + $"{string.Join(" and ", before)} of this cluster.",
-                    ],
+                        $"This keeps the existing {kept}."
+                            + (before.Contains("CA") ? " That CA signs new certificates." : ""),
+                    ]
+                :
+                [
+                    $"Add `--new-cluster` to create the first {first}. The directory must already have the "
+                        + $"{kept} of this cluster.",
+                ],
         };
     }
 

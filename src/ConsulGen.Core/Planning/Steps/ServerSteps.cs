@@ -133,8 +133,9 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
     private Step Join(AgentChange change, QuorumEffect quorum)
     {
         var restore = quorum.Before.Voters == 0;
+        var isPromoted = change.Old is { IsServer: false } client && client.Datacenter == datacenter.Name;
         return new Step(
-            $"Add {change.Name}",
+            isPromoted ? $"Turn client {change.Name} into a server" : $"Add {change.Name}",
             [change.Name],
             restore ? [.. Commands(change), Restore] : Commands(change)
         )
@@ -143,6 +144,9 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
             [
                 .. change.Old is { } old && old.Name != change.Name
                     ? [$"This machine was {old.Name} until now."]
+                    : ImmutableArray<string>.Empty,
+                .. isPromoted && change.Agent.DataDirectory is { } data
+                    ? [$"If `{data}/raft` exists, move it away first."]
                     : ImmutableArray<string>.Empty,
                 .. _joins.ContainsKey(change)
                     ? ["The servers in its `retry_join` don't run yet, so it gets a temporary join list."]
@@ -166,7 +170,9 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
         var old = change.Old ?? change.Agent;
         var isLast = quorum.After.Voters == 0;
         return new Step(
-            isLast ? $"Stop {old.Name}, the last server" : $"Remove {old.Name}",
+            isLast ? $"Stop {old.Name}, the last server"
+                : change.New is { IsServer: false } ? $"Stop server {old.Name}, to turn it into a client"
+                : $"Remove {old.Name}",
             [old.Name],
             [.. _commands.Leave(old), .. change.New is null ? HostCommands.DisableHelpers(old) : []]
         )
@@ -182,13 +188,14 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
         var old = change.Old ?? change.Agent;
         // The new bundle has a directory only for the new name.
         return new Step(
-            $"Stop {old.Name}, to restart it {Reason(change)}",
+            Renaming(change, "leave the cluster") ?? $"Stop {old.Name}, to restart it {Reason(change)}",
             [change.Name],
             [.. HostCommands.Prepare(change), .. _commands.Leave(old)]
         )
         {
             WaitFor = [.. WaitForRemoval(old, quorum), .. IsRenamed(change) ? _health.PruneOldName(old.NodeName) : []],
             RollBack = HostCommands.UndoInstall,
+            ShowsOldNames = true,
             Quorum = quorum,
         };
     }
@@ -196,7 +203,7 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
     private Step Return(AgentChange change, QuorumEffect quorum)
     {
         return new Step(
-            $"Start {(change.Old ?? change.Agent).Name} {Reason(change)}",
+            Renaming(change, "join again") ?? $"Start {(change.Old ?? change.Agent).Name} {Reason(change)}",
             [change.Name],
             FirewallStage.BeforeRestart(
                 change,
@@ -207,10 +214,12 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
                     .. Start(change),
                 ],
                 _moving.Leaving,
-                hasFiles: HostCommands.Prepare(change).Any(HostCommands.IsInstallOnly)
+                hasFiles: HostCommands.Prepare(change).Any(HostCommands.IsInstallOnly),
+                isStopped: true
             )
         )
         {
+            ShowsOldNames = true,
             WaitFor = Joined(change, quorum),
             RollBack =
             [
@@ -261,7 +270,12 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
                             new ExpectedLine("leader = true")
                         ),
                     ]
-                : [WaitForRestart(change.Agent), .. Joined(change, quorum)],
+                :
+                [
+                    WaitForRestart(change.Agent),
+                    .. Joined(change, quorum),
+                    .. change.VersionChange() is var (_, next) ? _health.HaveStatus([change.Agent], "alive", next) : [],
+                ],
             RollBack =
             [
                 .. aside.Count > 0 && change.Old is { } former
@@ -328,12 +342,16 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
         return _removed.FirstOrDefault(o => o.MachineId == change.Agent.MachineId && o.DataDirectory == data);
     }
 
+    /// <returns>Null if it keeps its name.</returns>
+    private static string? Renaming(AgentChange change, string part) =>
+        change is { Old: { } old, New: { } next } && old.NodeName != next.NodeName
+            ? $"Rename {old.NodeName} to {next.NodeName}: {part}"
+            : null;
+
     private static string Reason(AgentChange change)
     {
         if (change is not { Old: { } old, New: { } next })
             return "";
-        if (old.NodeName != next.NodeName)
-            return $"as {next.NodeName}";
         if (GetsId(change))
             return "with another node ID";
         if (old.Address != next.Address)
@@ -351,7 +369,7 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
         WaitCondition.Create(
             server.Name,
             _commands.Consul(server, "info").Pipe("grep last_contact"),
-            "a time such as 20ms, or 0",
+            "a time such as 20ms, or 0, but not \"never\"",
             new ExpectedLine("last_contact = [0-9]")
         );
 

@@ -19,6 +19,9 @@ public sealed record Stage(string Datacenter, string Title, ImmutableArray<Step>
     /// <summary>Whether its steps need earlier ones, or later steps need them.</summary>
     public bool IsOrdered { get; init; }
 
+    /// <summary>Whether its steps can run in any order, but not at the same time.</summary>
+    public bool IsBatched { get; init; }
+
     /// <summary>Whether its steps must run in order.</summary>
     public bool NeedsOrder => IsOrdered || Steps.Any(s => s.Quorum is not null);
 }
@@ -39,6 +42,9 @@ public sealed record Step(string Title, ImmutableArray<string> Hosts, ImmutableA
 
     /// <summary>Where a step without hosts runs.</summary>
     public string Place { get; init; } = "your machine";
+
+    /// <summary>Whether it renames its hosts, so that people still know them by their old names.</summary>
+    public bool ShowsOldNames { get; init; }
 
     /// <summary>Null unless the leader must do this step last.</summary>
     public LeaderCheck? LeaderCheck { get; init; }
@@ -162,6 +168,9 @@ public sealed record RunCommand(string Text) : StepAction(Text);
 /// <summary>Adds a temporary firewall rule for one network. There can be hundreds.</summary>
 public sealed record AllowNetwork(string Text) : StepAction(Text);
 
+/// <summary>Loads a host's firewall rules from its files, which removes temporary rules.</summary>
+public sealed record LoadFirewall(string Text) : StepAction(Text);
+
 /// <summary>Makes the agent leave the cluster and stop.</summary>
 public sealed record LeaveCluster(string Text) : StepAction(Text);
 
@@ -191,6 +200,9 @@ public sealed record WaitCondition(string Expected)
 
     /// <summary>The expected output of <see cref="Command"/>. Empty if a person must check it.</summary>
     public ImmutableArray<ExpectedLine> Lines { get; init; } = [];
+
+    /// <summary>For people, if the command changes something: an instruction without a period. Else null.</summary>
+    public string? Task { get; init; }
 
     /// <summary>Seconds to wait first, because the command can report an old state.</summary>
     public int Delay { get; init; }

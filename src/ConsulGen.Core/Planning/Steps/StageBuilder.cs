@@ -62,7 +62,7 @@ public sealed class StageBuilder
                 }
             ),
         ];
-        return UnmanagedHostSteps.Describe(MergeNeighbors(all), change);
+        return StepNotes.Add(MergeNeighbors(new UnmanagedHostSteps(change).Describe(all)));
     }
 
     /// <summary>

@@ -46,8 +46,7 @@ internal sealed class ServerRoleChanged()
                     $"{string.Join(", ", promoted.Select(a => a.Name))} in {datacenter.Name} will become "
                         + $"{(promoted.Count == 1 ? "a server" : "servers")}. If a host was a server before, its old "
                         + $"`raft` directory has an outdated list of servers, and it may fail to join.",
-                    "Follow the steps of this plan. After `consul leave`, delete the `raft` directory in `data_dir` if "
-                        + "there is one.",
+                    "If its `data_dir` has a `raft` directory, move that away first.",
                     promoted.Select(a => a.Name)
                 );
         }

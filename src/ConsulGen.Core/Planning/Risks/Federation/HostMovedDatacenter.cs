@@ -24,8 +24,7 @@ internal sealed class HostMovedDatacenter()
                 agents.First().Agent.Span,
                 $"{AgentCount.Describe([.. agents], "agents")} will move from {agents.Key.Old} to {agents.Key.New}. "
                     + $"Both datacenters reject an agent that still has its old data in `data_dir`.",
-                "One agent at a time: run `consul leave`, clear `data_dir`, change `node_id` if it is set, and start "
-                    + "the agent.",
+                "Run `consul leave`, move `data_dir` away, change `node_id` if it is set, and start the agent.",
                 agents.Select(a => a.Name)
             );
     }

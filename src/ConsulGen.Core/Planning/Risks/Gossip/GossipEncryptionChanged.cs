@@ -77,7 +77,7 @@ internal sealed class GossipEncryptionChanged()
                 first.PlaceOf([.. Keys]),
                 $"{AgentCount.Describe(changed, "agents")} {which} will change from {before.Gossip.Name} to "
                     + $"{after.Gossip.Name}. This works with running agents, but each one needs a restart.",
-                "Restart all agents, one at a time, before you start the next phase." + keyring,
+                "Restart all agents, one at a time, before you change gossip encryption again." + keyring,
                 changed.Select(a => a.Name)
             );
         return false;

@@ -59,7 +59,7 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
                         $"The node ID of {AgentCount.Describe(pinned, isServer ? "servers" : "clients")} in "
                             + $"{datacenter.Name} is set for the first time. If it isn't the agent's current ID, the "
                             + "agent can't join.",
-                        "Compare it with the file `node-id` in `data_dir`, as this plan does. If they differ, use the "
+                        "Compare it with the file `node-id` in `data_dir`. If they differ, use the "
                             + "ID in the file.",
                         pinned.Select(a => a.Name)
                     );

@@ -32,7 +32,8 @@ internal sealed class NodeRenamed() : RiskRule("node-renamed", Severity.Warning,
                         servers > 0 ? "the leader adds and removes the server in a loop." : "the renamed agent can't "
                             + "join."
                     ),
-                "Rename one agent at a time. First run `consul leave` on it"
+                (servers > 0 ? "Rename one agent at a time. First run" : "Before you rename an agent, run")
+                    + " `consul leave` on it"
                     + (servers > 0 ? $", and `consul force-leave -prune {first.Old?.NodeName}` on another agent" : "")
                     + ". If its ACL token is tied to the old name (a node identity), create a new token.",
                 agents.Select(a => a.Name)

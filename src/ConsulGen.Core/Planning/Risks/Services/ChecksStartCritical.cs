@@ -39,7 +39,7 @@ internal sealed class ChecksStartCritical()
                         + $"on {AgentCount.Describe([.. service.Select(s => s.Agent)], "agents")}. A new check starts "
                         + "as critical, so these instances disappear from DNS until the check "
                         + $"passes{(check.Interval is { } interval ? $", for up to {interval}" : "")}.",
-                    "Set `status: passing` on the check. Or reload the agents in batches, as this plan does.",
+                    "Set `status: passing` on the check. Or reload the agents in batches.",
                     service.Select(s => s.Agent.Name)
                 );
             }

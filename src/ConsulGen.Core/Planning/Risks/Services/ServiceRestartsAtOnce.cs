@@ -48,7 +48,7 @@ internal sealed class ServiceRestartsAtOnce()
                             ? ""
                             : $" So would most instances of {Quantity.Format(worst.Count - 1, "other service")}."
                     ),
-                "Restart the agents in batches, as this plan does. Don't run `install.sh` on all of them at once.",
+                "Restart the agents in batches. Don't run `install.sh` on all of them at once.",
                 worst.SelectMany(s => s.Restarted).Select(a => a.Name)
             );
         }

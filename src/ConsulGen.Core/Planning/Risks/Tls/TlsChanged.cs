@@ -74,7 +74,13 @@ internal sealed class TlsChanged()
             var needsRestart = before.Tls.IsOn != after.Tls.IsOn;
             var what =
                 $"{AgentCount.Describe(changed, "agents")} in {datacenter.Name} will change from "
-                + $"{PhaseOf(RpcTls.FromAgent(before))} to {PhaseOf(RpcTls.FromAgent(after))}";
+                + $"{PhaseOf(RpcTls.FromAgent(before))} to "
+                + (
+                    RpcTls.FromAgent(before).UsesAutoEncrypt
+                    && RpcTls.FromAgent(after) is { UsesAutoEncrypt: false, HasCertificate: true }
+                        ? "certificate files"
+                        : PhaseOf(RpcTls.FromAgent(after))
+                );
             if (conflicts is [var conflict, ..])
                 report(
                     Severity.Error,
@@ -97,8 +103,9 @@ internal sealed class TlsChanged()
                         )
                         + (needsRestart ? ", but each one needs a restart." : "."),
                     needsRestart
-                        ? "Restart all agents before the next phase: servers first, one at a time, the leader last."
-                        : "Change all agents before the next phase.",
+                        ? "Restart all agents before you change TLS again: servers first, one at a time, the leader "
+                            + "last."
+                        : "Finish this change on all agents before you change TLS again.",
                     changed.Select(a => a.Name)
                 );
         }

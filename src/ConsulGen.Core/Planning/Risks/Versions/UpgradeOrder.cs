@@ -15,9 +15,7 @@ internal sealed class UpgradeOrder()
 {
     public override void Check(TopologyChange change, Report report)
     {
-        var upgraded = change
-            .Agents.Where(a => a.VersionChange() is var (old, next) && UpgradePath.MinorsAhead(next, old) > 0)
-            .ToList();
+        var upgraded = Upgraded(change);
         CheckClientsAhead(change, upgraded, report);
         CheckSecondariesAhead(change, upgraded, report);
         // An upgrade that skips releases has other steps: upgrade-skips-stops.
@@ -55,6 +53,19 @@ internal sealed class UpgradeOrder()
             upgraded.Select(a => a.Name)
         );
     }
+
+    /// <summary>Whether servers that must be upgraded first keep their release.</summary>
+    public static bool LeavesServersBehind(TopologyChange change)
+    {
+        var (upgraded, isFound) = (Upgraded(change), false);
+        Report note = (_, _, _, _, _) => isFound = true;
+        CheckClientsAhead(change, upgraded, note);
+        CheckSecondariesAhead(change, upgraded, note);
+        return isFound;
+    }
+
+    private static List<AgentChange> Upgraded(TopologyChange change) =>
+        [.. change.Agents.Where(a => a.VersionChange() is var (old, next) && UpgradePath.MinorsAhead(next, old) > 0)];
 
     /// <summary>Reports clients that will be newer than servers which stay.</summary>
     private static void CheckClientsAhead(TopologyChange change, List<AgentChange> upgraded, Report report)
@@ -117,7 +128,7 @@ internal sealed class UpgradeOrder()
                 first.PlaceOf("consul.version"),
                 $"{servers.Key} will run Consul {first.Agent.Version}, but its primary datacenter {primary.Name} stays "
                     + $"at {oldest}. Replication of ACLs and configuration entries can fail.",
-                $"Upgrade the servers of {primary.Name} first.",
+                $"Upgrade the servers of {primary.Name} first, in a separate change.",
                 servers.Select(s => s.Name)
             );
         }
