@@ -35,6 +35,7 @@ public static class Planner
             Accepted = accepted,
             SharedFiles = files,
             Groups = ChangeGroup.GroupHosts(change, withFiles),
+            ClusterChanges = ClusterChange.Find(change, files),
         };
         if (
             !plan.Errors.IsEmpty
@@ -116,6 +117,8 @@ public sealed record Plan(TopologyChange Change, ImmutableArray<Risk> Risks)
     public ImmutableArray<Stage> Stages { get; init; } = [];
 
     public ImmutableArray<ChangeGroup> Groups { get; init; } = [];
+
+    public ImmutableArray<ClusterChange> ClusterChanges { get; init; } = [];
 
     /// <summary>Whether the inventory accepts a risk that breaks something.</summary>
     public bool AcceptsError => Accepted.Any(a => a.Risk.Severity == Severity.Error);

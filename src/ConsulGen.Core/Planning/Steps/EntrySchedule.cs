@@ -108,7 +108,7 @@ internal sealed class EntrySchedule
         ];
 
     /// <summary>In the order in which a new cluster needs them.</summary>
-    private static OrderedDictionary<EntryId, ConfigEntry> ById(Topology topology)
+    public static OrderedDictionary<EntryId, ConfigEntry> ById(Topology topology)
     {
         var entries = new OrderedDictionary<EntryId, ConfigEntry>();
         foreach (var entry in topology.ConfigEntries.OrderBy(e => e.Order))

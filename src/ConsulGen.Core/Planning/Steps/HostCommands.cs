@@ -144,7 +144,7 @@ internal sealed class HostCommands(bool hasAcls)
     {
         var (old, next) = OldAndNew(change);
         if (!NeedsStop(change))
-            return [.. ChangesBinary(change) ? GetConsul(next) : [], next.IsServer ? InstallAndRestart : Install];
+            return [.. ChangesBinary(change) ? GetConsul(next) : [], InstallAndRestart];
         return [.. Prepare(change), .. End(change, old), .. MigrateData(change), .. Move(change), Install];
     }
 
@@ -197,7 +197,8 @@ internal sealed class HostCommands(bool hasAcls)
         new(
             (isOtherMachine, host) switch
             {
-                (false, _) => $"give the machine the address {host.Address}",
+                (false, _) =>
+                    $"give the machine the address {host.Address}. SSH disconnects, so log in at that address",
                 (_, Agent { DataDirectory: { } data }) =>
                     $"move the directory {Shell.Word(data)} to the machine {host.Address}, and continue there",
                 _ => $"continue on the machine {host.Address}",
@@ -222,7 +223,7 @@ internal sealed class HostCommands(bool hasAcls)
         if (LosesDataInRollBack(change))
             return [.. Leave(next), .. SetAside(next), InstallOld];
         if (!NeedsStop(change))
-            return [next.IsServer ? new InstallFiles(AfterInstall.Restart, FromOldBundle: true) : InstallOld];
+            return [new InstallFiles(AfterInstall.Restart, FromOldBundle: true)];
         var own = ChangesUser(change) ? ChangeOwner(next, old, BeforeMove(change, OnlyInstallOld), data: null) : [];
         return [.. UndoPrepare(change), .. End(change, next), .. own, .. UndoMove(change), InstallOld];
     }

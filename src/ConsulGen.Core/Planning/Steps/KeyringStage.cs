@@ -14,6 +14,8 @@ internal static class KeyringStage
     private const string NewKey = "NEW_KEY";
     private const string OldKey = "OLD_KEY";
 
+    public static bool RotatesKey(TopologyChange change) => ClustersWithNewKey(change).Any();
+
     /// <summary>Before agents get files with the new key.</summary>
     public static IEnumerable<Stage> InstallNewKey(TopologyChange change)
     {
@@ -29,7 +31,7 @@ internal static class KeyringStage
                         Datacenter = health.Datacenter,
                         Notes =
                         [
-                            $"Run `read -rs {NewKey}`, and paste the new key from your secrets. Run `read -rs "
+                            $"Run `read -rs {NewKey}`, and paste the new gossip key. Run `read -rs "
                                 + $"{OldKey}`, and paste the key that `consul keyring -list` shows. Keep this shell "
                                 + "open.",
                             "An agent that is off keeps the old key, and can't join later. Before you start it, delete "

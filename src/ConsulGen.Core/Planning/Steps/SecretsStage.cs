@@ -12,6 +12,8 @@ namespace ConsulGen.Core.Planning.Steps;
 /// <summary>Certificates, keys and ACL tokens that the new inventory needs, before install.sh needs them.</summary>
 internal static class SecretsStage
 {
+    private const string GossipKey = "gossip key";
+
     public static IEnumerable<Stage> Build(TopologyChange change, ImmutableArray<FileChange> files)
     {
         ImmutableArray<Step> steps =
@@ -56,15 +58,34 @@ internal static class SecretsStage
             [new CreateSecrets(change.Paths, AreFirst: before.IsEmpty && first.Length > 0)]
         )
         {
-            Notes =
-                before.IsEmpty || first.Length == 0
-                    ? []
-                    :
-                    [
-                        $"Add `--new-cluster` to create the first {first}. The directory must already have the "
-                            + $"{string.Join(" and ", before)} of this cluster.",
-                    ],
+            Notes = [.. DescribeSharedSecrets(change, before, first)],
         };
+    }
+
+    /// <param name="first">Shared secrets that the cluster doesn't have yet.</param>
+    private static IEnumerable<string> DescribeSharedSecrets(
+        TopologyChange change,
+        ImmutableArray<string> existing,
+        string first
+    )
+    {
+        if (KeyringStage.RotatesKey(change))
+        {
+            existing = existing.Remove(GossipKey);
+            var values = RequiredSecrets.ForTopology(change.New).Values;
+            if (values.FirstOrDefault(v => v.Kind == SecretKind.GossipKey)?.Variable is { } variable)
+                yield return $"First export the new gossip key as `{variable}`. `consulgen keygen` prints one.";
+        }
+
+        var kept = existing is [_, .., var last]
+            ? $"{string.Join(", ", existing[..^1])} and {last}"
+            : string.Concat(existing);
+        if (kept.Length > 0 && first.Length > 0)
+            yield return $"Add `--new-cluster` to create the first {first}. The directory must already have the "
+                + $"{kept} of this cluster.";
+        else if (kept.Length > 0)
+            yield return $"This keeps the existing {kept}."
+                + (existing.Contains("CA") ? " That CA signs new certificates." : "");
     }
 
     /// <summary>Secrets that <c>consulgen secrets</c> creates only once for a cluster.</summary>
@@ -74,7 +95,7 @@ internal static class SecretsStage
         var values = required.Values.Select(v =>
             v.Kind switch
             {
-                SecretKind.GossipKey => "gossip key",
+                SecretKind.GossipKey => GossipKey,
                 SecretKind.ManagementToken => "management token",
                 SecretKind.Password => "keepalived password",
                 _ => null,

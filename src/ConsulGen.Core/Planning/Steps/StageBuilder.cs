@@ -63,7 +63,7 @@ public sealed class StageBuilder
                 }
             ),
         ];
-        return UnmanagedHostSteps.Describe(MergeNeighbors(all), change);
+        return StepNotes.Add(MergeNeighbors(new UnmanagedHostSteps(change).Describe(all)));
     }
 
     /// <summary>
@@ -267,6 +267,15 @@ public sealed class StageBuilder
             return stage with { Notes = ["Writes pause for some seconds when the leader leaves."] };
         if (!isInPlace || moves.Select(m => m.Change.Name).Distinct(StringComparer.Ordinal).Take(2).Count() < 2)
             return stage;
+        if (steps.HasTemporaryJoins)
+            return stage with
+            {
+                Notes =
+                [
+                    "Keep this order, so that each server finds another one. Writes pause for some seconds when the "
+                        + "leader stops.",
+                ],
+            };
         return stage with
         {
             Steps =

@@ -12,11 +12,9 @@ internal sealed class ListenerWithoutBackend()
             foreach (var listener in balancer.Listeners.Where(l => l.Backends.IsEmpty))
                 report(
                     listener.Span,
-                    balancer.IsHaproxy
-                        ? $"haproxy rejects all connections for `{listener.Name.Name}`, because none of the "
-                            + $"{listener.Role} in {balancer.Datacenter} opens this port."
-                        : $"nginx doesn't start, because none of the {listener.Role} in {balancer.Datacenter} opens "
-                            + $"the port `{listener.Name.Name}`.",
+                    $"This listener has no backend, because the port `{listener.Name.Name}` is off on all "
+                        + $"{listener.Role} in {balancer.Datacenter}. "
+                        + $"{(balancer.IsHaproxy ? "haproxy rejects its connections" : "nginx doesn't start")}.",
                     $"Set `ports.{listener.Name.Name}` on the {listener.Role}, or remove the listener."
                 );
     }

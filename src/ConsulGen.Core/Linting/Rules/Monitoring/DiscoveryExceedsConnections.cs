@@ -36,7 +36,8 @@ internal sealed class DiscoveryExceedsConnections()
                 $"To discover services, Prometheus opens {count} connections to {agent.Name}, but this agent allows "
                     + $"only {exceeded.Limit}. Some targets will be missing.",
                 $"Set `limits.http_max_conns_per_client` to {needed + 1} or more on the {agent.Role}s of "
-                    + $"{datacenter.Name}."
+                    + $"{datacenter.Name}. That leaves room "
+                    + $"{(count < needed ? "if one agent gets all connections" : "for one more caller")}."
             );
         }
     }

@@ -53,7 +53,7 @@ internal sealed class DuplicateNodeId()
                 agent.Span,
                 $"{agent.Name} and {other.Name} reject each other, because both derive their node ID from the same "
                     + $"machine.",
-                $"Remove `{Random}: false`, or set a different `node_id` for each agent."
+                $"Set `{Random}: true`, so that each agent gets a random ID."
             );
         }
     }

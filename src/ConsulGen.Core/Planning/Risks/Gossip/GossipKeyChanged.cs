@@ -65,8 +65,8 @@ internal sealed class GossipKeyChanged() : RiskRule("gossip-key-changed", Severi
                 report(
                     Severity.Warning,
                     first.PlaceOf("encrypt"),
-                    $"{what} Running agents keep the old key, and agents that start with an empty data directory can't "
-                        + "join.",
+                    $"{what} New files aren't enough, because agents keep the key that they stored at their first "
+                        + "start.",
                     "Follow the steps of this plan. They rotate the key with `consul keyring`, without a restart.",
                     changed.Select(a => a.Name)
                 );

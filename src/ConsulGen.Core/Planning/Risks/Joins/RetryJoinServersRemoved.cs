@@ -98,14 +98,14 @@ internal sealed class RetryJoinServersRemoved()
                     + (
                         BootstrapExpect.SelfElectionKey(first.Agent) is { } key
                             ? $"`{key}` makes it the leader."
-                            : "the servers in its `retry_join` don't run yet."
+                            : "no server runs yet at the addresses in its new `retry_join`."
                     )
                     + (
                         alone.Count > 1
                             ? $" The same applies to {Quantity.Format(alone.Count - 1, "other server")}."
                             : ""
                     ),
-                "Follow the steps of this plan. They give the new server a temporary `retry_join` with servers that "
+                "Follow the steps of this plan. They give this server a temporary `retry_join` with servers that "
                     + "already run.",
                 alone.Select(a => a.Name)
             );
