@@ -9,7 +9,8 @@ namespace ConsulGen.Core.Consul.Agents;
 /// </summary>
 internal static class RequiredFileLimit
 {
-    private const long Own = 20;
+    /// <summary>Files that an agent needs in addition to the HTTP connections.</summary>
+    public const long Own = 20;
 
     /// <summary>0 if the agent doesn't check its limit.</summary>
     public static long ForAgent(Agent agent) =>

@@ -52,7 +52,7 @@ public static class MachineFiles
                     .ToHashSet(StringComparer.Ordinal);
                 var help = pair.Select(p =>
                         custom.Contains(p.Path) || custom.Contains(p.Other)
-                            ? "Give your own file (in `files`) another `dest` on one of the hosts."
+                            ? "On one of the hosts, change the `dest` of the conflicting entry in `files`."
                             : "Give each host its own `consul.unit` and its own paths."
                     )
                     .Distinct(StringComparer.Ordinal);

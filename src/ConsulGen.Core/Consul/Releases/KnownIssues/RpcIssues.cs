@@ -82,7 +82,8 @@ internal static class RpcIssues
             "CHANGELOG 1.21.2 (22226); agent/consul/server.go"
         )
         {
-            Workaround = "Set `retry_join_wan` on all servers. Without other datacenters, set `ports.serf_wan: -1`.",
+            Workaround = "Set `retry_join_wan` on all servers. Or, if you have only one datacenter, set "
+                + "`ports.serf_wan: -1`.",
         },
         new(
             "1.9.0",

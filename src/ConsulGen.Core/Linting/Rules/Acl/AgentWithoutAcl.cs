@@ -29,8 +29,9 @@ internal sealed class AgentWithoutAcl()
                 first.Span,
                 $"Servers in {datacenter.Name} reject registrations from {HostNames.Summarize(bare)}, because ACLs "
                     + $"are not configured on {(bare.Count == 1 ? "this host" : "these hosts")}.",
-                $"Set `{EnablingSetting(first, datacenter)}` and `{first.Acl.KeyOf("agent")}` in the datacenter's "
-                    + $"`agent` section."
+                $"Set `{EnablingSetting(first, datacenter)}` and "
+                    + $"`{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}` in the datacenter's `agent` section. "
+                    + $"Define `agent_token` in `secrets`."
             );
         }
     }
@@ -53,7 +54,8 @@ internal sealed class AgentWithoutAcl()
             $"ACLs are on for the servers in {datacenter.Name}, but off for {HostNames.Summarize(bare)}. "
                 + $"On {(bare.Count == 1 ? "this client" : "these clients")}, `consul acl` and the web UI answer "
                 + $"\"ACL support disabled\".",
-            $"Set `{EnablingSetting(first, datacenter)}` in the datacenter's `agent` section, so that clients get it."
+            $"Set `{EnablingSetting(first, datacenter)}` in the datacenter's `agent` section. This turns on ACLs for "
+                + $"its clients too."
         );
     }
 }

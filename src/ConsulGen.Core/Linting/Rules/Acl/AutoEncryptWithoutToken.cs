@@ -26,9 +26,10 @@ internal sealed class AutoEncryptWithoutToken()
                 $"No ACL token is set for {HostNames.Summarize(bare)}, so servers in {datacenter.Name} don't issue "
                     + $"`auto_encrypt` certificates. A new client hangs at its first start.",
                 client.Acl.IsOn
-                    ? "Set `acl.tokens.agent`. Or remove `acl.tokens: null`, so that ConsulGen creates a token for "
-                        + "each agent."
-                    : "Set `acl.enabled: true` and `acl.tokens.agent`."
+                    ? "Set `acl.tokens.agent: { secret: agent_token }`, and define `agent_token` in `secrets`. Or "
+                        + "let ConsulGen create a token for each agent: remove `acl.tokens: null`."
+                    : "Set `acl.enabled: true` and `acl.tokens.agent: { secret: agent_token }`. Define "
+                        + "`agent_token` in `secrets`."
             );
         }
     }

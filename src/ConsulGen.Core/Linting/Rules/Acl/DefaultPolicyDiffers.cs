@@ -23,9 +23,9 @@ internal sealed class DefaultPolicyDiffers()
             report(
                 first.Acl.DefaultPolicy?.Span.PlaceOr(first) ?? first.Span,
                 $"{HostNames.Summarize(denying)} {(denying.Count == 1 ? "denies" : "deny")} API requests without a "
-                    + $"token, but the servers in {datacenter.Name} allow them. Without a token, Prometheus can't read "
-                    + $"this client's metrics, and services can't register on it.",
-                "Set the same `acl.default_policy` for servers and clients."
+                    + $"token, but the servers in {datacenter.Name} allow such requests. Without a token, Prometheus "
+                    + $"can't read this client's metrics, and services can't register on it.",
+                "Set `acl.default_policy` to the same value (`allow` or `deny`) on servers and clients."
             );
         }
     }

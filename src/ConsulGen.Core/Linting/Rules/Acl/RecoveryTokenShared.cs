@@ -25,8 +25,8 @@ internal sealed class RecoveryTokenShared()
             )
                 report(
                     agent.PlaceOf(recovery),
-                    $"The {purpose} token and the recovery token have the same value. A recovery token works only for "
-                        + $"the agent's own API, so servers reject the agent's requests with it.",
+                    $"The {purpose} token and the recovery token have the same value. Servers reject requests with "
+                        + $"this value, because a recovery token works only for the agent's own API.",
                     "Give the recovery token its own secret, with a new value from `uuidgen`."
                 );
         }

@@ -94,7 +94,9 @@ internal sealed class AddressNotUsable()
                 "Use an IPv4 address."
             ),
             Family.IPv6 when Address.IsIPv4(Address.Canonical(address)) => (
-                $"is the IPv4 address {address}, but must be an IPv6 address. Consul refuses to start.",
+                $"is the IPv4 address {Address.Canonical(address)}"
+                    + (Address.IsIPv4(address) ? "" : " in IPv6 notation")
+                    + ", but must be an IPv6 address. Consul refuses to start.",
                 "Use an IPv6 address."
             ),
             _ => null,

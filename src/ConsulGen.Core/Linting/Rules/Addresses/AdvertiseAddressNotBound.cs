@@ -29,7 +29,7 @@ internal sealed class AdvertiseAddressNotBound()
                 agent.AdvertisedAddress,
                 Lan,
                 "Set `bind_addr` to the advertised address. Remove the addresses in `agent.serf_lan` and "
-                    + "`agent.serf_wan`, because they override it."
+                    + "`agent.serf_wan`, because they override `bind_addr`."
             );
             if (agent.IsServer && WanJoins.IsJoined(agent))
                 CheckAddress(

@@ -33,7 +33,8 @@ internal sealed class WritesFromHostDenied()
                         + $"{(denied.Count == 1 ? "denies" : "deny")} API writes from local programs. These programs "
                         + $"can't register services, and `consul leave` fails.",
                     $"Add {denied[0].Address}/{(Address.IsIPv4(denied[0].Address!) ? "32" : "128")} to "
-                        + $"`allow_write_http_from`."
+                        + $"`allow_write_http_from`. Local programs on {denied[0].Agent.Name} connect from this "
+                        + $"address."
                 );
         }
     }

@@ -16,9 +16,9 @@ internal sealed class FewTrailingLogs()
                 if (server.Config.Number(Key) is { } logs && logs < datacenter.Agents.Length)
                     report(
                         server.PlaceOf(server.Config[Key]),
-                        $"Servers keep only {logs} Raft log entries after a snapshot, too few for a datacenter with "
-                            + $"{datacenter.Agents.Length} agents. A server that was down may never catch up with the "
-                            + $"leader.",
+                        $"Servers keep only {logs} Raft log entries after a snapshot, less than one for each of the "
+                            + $"{datacenter.Agents.Length} agents. A server that was down may never catch up, because "
+                            + $"the leader deletes the missed entries too soon.",
                         $"Remove `{Key}`. The default is 10240."
                     );
     }

@@ -31,9 +31,10 @@ internal sealed class MinQuorumCount()
                         least < quorum.Size
                             ? $"Autopilot can remove failed servers until fewer than the quorum of {quorum.Size} are "
                                 + $"left."
-                            : "Autopilot never removes failed servers, even after you replace them."
+                            : $"Autopilot removes a failed server only if {least} are left, so failed servers stay in "
+                                + $"Raft even after you replace them."
                     ),
-                string.Create(CultureInfo.InvariantCulture, $"Set `min_quorum: {quorum.Size}`.")
+                string.Create(CultureInfo.InvariantCulture, $"Set `min_quorum: {quorum.Size}`, the quorum of {voters}.")
             );
         }
     }

@@ -24,8 +24,8 @@ internal sealed class ImplicitPrimaryDatacenter()
         report(
             topology.Datacenters.First(d => d.Name == primary).Span,
             $"`primary_datacenter` is not set, so ConsulGen uses {primary}, the first datacenter in alphabetical "
-                + $"order. If you add a datacenter, it could become the primary, without the existing ACLs and "
-                + $"certificates.",
+                + $"order. A new datacenter that sorts before {primary} would become the primary, but wouldn't have "
+                + $"the existing ACLs and certificates.",
             $"Set `agent.primary_datacenter: {primary}` at the top of the inventory."
         );
     }

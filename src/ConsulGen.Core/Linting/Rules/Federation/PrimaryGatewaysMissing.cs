@@ -39,9 +39,9 @@ internal sealed class PrimaryGatewaysMissing()
                     + $"{lost.Acl.Primary}.",
                 gateway is null
                     ? "Set `primary_gateways` on its servers to the addresses and ports of the primary's mesh gateways."
-                    : $"Mark the service `{gateway.Id}` in {known?.Name} as a gateway for federation, with "
-                        + $"`meta: {{ {MeshGateways.FederationKey}: \"1\" }}`. ConsulGen then sets `primary_gateways`, "
-                        + $"if `federation` is `mesh_gateways`."
+                    : $"Add `meta: {{ {MeshGateways.FederationKey}: \"1\" }}` to the service `{gateway.Id}` in "
+                        + $"{known?.Name}. With `federation: mesh_gateways`, ConsulGen then lists this gateway in "
+                        + $"`primary_gateways`."
             );
         }
     }

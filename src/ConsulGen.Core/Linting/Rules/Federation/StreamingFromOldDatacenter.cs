@@ -27,8 +27,8 @@ internal sealed class StreamingFromOldDatacenter()
                 )
                     report(
                         agent.PlaceOf(agent.Config.Map("dns_config")["use_cache"]),
-                        $"Agents in {datacenter.Name} can't look up services of {old.Name} in DNS, because the servers "
-                            + $"in {old.Name} don't support streaming.",
+                        $"Agents in {datacenter.Name} can't look up services of {old.Name} in DNS. With `use_cache`, "
+                            + $"these lookups use streaming, which the servers in {old.Name} don't support.",
                         $"Set `use_streaming_backend: false` in {datacenter.Name} until {old.Name} runs Consul 1.10 or "
                             + $"later."
                     );

@@ -21,7 +21,8 @@ internal sealed class FirewallAllowUnused()
                 $"`{entry.Key.Port}` in `firewall.allow` has no effect, because {entry.First().Host.Name} doesn't open "
                     + $"this port to other hosts.",
                 $"Remove `{entry.Key.Port}` from `firewall.allow`. If other hosts need the port, set "
-                    + $"`ports.{entry.Key.Port}`, and listen on an address that they can reach."
+                    + $"`ports.{entry.Key.Port}` to a port number, and listen on the host's address instead of "
+                    + $"localhost."
             );
     }
 }

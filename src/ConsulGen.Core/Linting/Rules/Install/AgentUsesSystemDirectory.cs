@@ -16,8 +16,8 @@ internal sealed class AgentUsesSystemDirectory()
                     report(
                         agent.PlaceOf(written.Source),
                         $"`{written.Key}` is {(written.File.Length > 1 ? "in " : "")}the {kind} {written.Path}. The "
-                            + $"generated install.sh doesn't give the user `{agent.Install.User}` access to it, so "
-                            + $"Consul refuses to start.",
+                            + $"generated install.sh doesn't give the user `{agent.Install.User}` access to this "
+                            + $"directory, so Consul refuses to start.",
                         $"Use a path that only Consul uses, such as {written.WithDirectory(Suggested(written))}."
                     );
             var directory = agent.Install.ConfigDir;

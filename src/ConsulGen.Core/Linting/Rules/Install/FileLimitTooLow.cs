@@ -32,8 +32,9 @@ internal sealed class FileLimitTooLow()
                 var fix = set.Text.Split(':') is [_, var hard] && IsEnough(hard, needed) ? $":{hard}" : "";
                 report(
                     set.Span.PlaceOr(agent),
-                    $"{subject} is {allowed}, but the agent needs {needed} file descriptors for "
-                        + $"`limits.http_max_conns_per_client`. Consul refuses to start.",
+                    $"{subject} is {allowed}, but the agent needs {needed} file descriptors "
+                        + $"(`limits.http_max_conns_per_client` plus {RequiredFileLimit.Own}). Consul refuses to "
+                        + $"start.",
                     $"Set `{Key}: {needed}{fix}`. Or remove the key, and ConsulGen sets a high enough limit."
                 );
             }

@@ -23,7 +23,7 @@ internal sealed class RootFileWritableByAgent()
                         agent.PlaceOf(place),
                         $"{what} is in {directory}, which the user `{agent.Install.User}` can change. Anyone who takes "
                             + $"over the agent {harm}.",
-                        $"Move it out of {directory}, to a directory that only root can change."
+                        $"Use a path outside {directory}, in a directory that only root can change."
                     );
         }
     }

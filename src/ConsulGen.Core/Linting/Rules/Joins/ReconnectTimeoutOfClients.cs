@@ -32,10 +32,10 @@ internal sealed class ReconnectTimeoutOfClients()
                     AgentKeys.Instance.Find("advertise_reconnect_timeout")?.IsKnownTo(client.Version) is true;
                 report(
                     client.PlaceOf(client.Config[Key]),
-                    $"`{Key}` on a client has no effect on the servers. They still remove a failed client after "
-                        + $"{hours} hours.",
+                    $"Servers still remove a failed client only after {hours} hours, because they ignore the client's "
+                        + $"`{Key}`.",
                     hasOwnKey
-                        ? "On clients, set `advertise_reconnect_timeout` instead."
+                        ? "On clients, rename the key to `advertise_reconnect_timeout`."
                         : $"Set `{Key}` on the servers."
                 );
             }

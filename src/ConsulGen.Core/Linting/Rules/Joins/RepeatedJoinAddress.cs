@@ -26,8 +26,8 @@ internal sealed class RepeatedJoinAddress()
                 Address.IsIP(same.Key.Host)
                     ? $"`{path}` contains {same.Key.Host} more than once. You may have meant the address of another "
                         + $"server."
-                    : $"`{path}` contains {same.Key.Host} more than once. If several servers share this name, a server "
-                        + $"may reach only itself on every try, and find no leader.",
+                    : $"`{path}` contains {same.Key.Host} more than once. If several servers share this name, a "
+                        + $"server may resolve it to its own address, join only itself, and find no leader.",
                 $"Write the address of each server once. Or remove `{path}`, and ConsulGen gives agents the addresses "
                     + $"of the servers."
             );

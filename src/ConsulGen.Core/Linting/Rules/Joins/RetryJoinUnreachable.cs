@@ -36,8 +36,8 @@ internal sealed class RetryJoinUnreachable()
                 first.PlaceOf(first.Config["retry_join"]),
                 $"The agents in the datacenter {datacenter.Name} don't form a cluster, because `retry_join` is empty "
                     + $"on all of them.",
-                "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers. To leave it unset and "
-                    + "run `consul join` yourself, write `retry_join: null`."
+                "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers. If you want to run "
+                    + "`consul join` yourself instead, write `retry_join: null`."
             );
 
         static bool HasOnlyEmptyList(Agent agent) =>

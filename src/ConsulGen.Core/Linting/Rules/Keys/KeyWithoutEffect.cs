@@ -169,8 +169,8 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
             report(
                 agent.PlaceOf(limit),
                 $"`udp_answer_limit` is {records}, but Consul lowers it to the maximum of {DnsService.MaxUdpAnswers}.",
-                $"Set it to {DnsService.MaxUdpAnswers}. To make resolvers ask for all records over TCP, set "
-                    + $"`dns_config.enable_truncate: true`."
+                $"Set it to {DnsService.MaxUdpAnswers}. If you need more records, set "
+                    + $"`dns_config.enable_truncate: true`, so that resolvers ask again over TCP."
             );
         else if (records is > 0 and < DnsService.DefaultUdpAnswers && dns["a_record_limit"] is null)
             report(
@@ -232,8 +232,8 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
         if (agent.IsServer && streaming is { UsesStreaming: true, Serves: false })
             report(
                 agent.PlaceOf(streaming.ServesValue ?? agent.Config["use_streaming_backend"]),
-                "`use_streaming_backend` can't work, because this server has `rpc.enable_streaming` off. Service "
-                    + "lookups on this server can fail.",
+                "Service lookups on this server can fail. They use streaming (`use_streaming_backend`), but "
+                    + "`rpc.enable_streaming` is off.",
                 "Set `rpc.enable_streaming: true` on the servers, or `use_streaming_backend: false` on all agents."
             );
     }

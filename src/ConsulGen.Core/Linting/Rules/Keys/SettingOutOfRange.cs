@@ -13,6 +13,9 @@ internal sealed class SettingOutOfRange()
 {
     private const double Unlimited = double.MaxValue;
 
+    /// <summary>This key is required, and has no default.</summary>
+    private const string ListenerPort = "service.proxy.expose.paths[].listener_port";
+
     public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
     {
         if (visit.Entry.Value is not ScalarValue value || Problem(agent, visit.Path, value) is not { } expected)
@@ -21,7 +24,9 @@ internal sealed class SettingOutOfRange()
             agent.PlaceOf(value),
             $"`{visit.Name}` is {TruncatedText.Truncate(value.Text)}, but must be {expected}. Consul {agent.Version} "
                 + $"refuses to start.",
-            $"Set it to {expected}, or remove the key to use the default."
+            visit.Path == ListenerPort
+                ? $"Set it to {expected}."
+                : $"Set it to {expected}, or remove the key to use the default."
         );
     }
 
@@ -58,7 +63,7 @@ internal sealed class SettingOutOfRange()
             // 1.9.0 and later reject older protocols on clients too. Earlier releases check only servers.
             "raft_protocol" when agent.Version.Has(Feature.RaftProtocolThreeOnly) => (3, 3),
             "raft_protocol" when agent.IsServer && number != 0 => (1, 3),
-            "service.proxy.expose.paths[].listener_port" or "service.weights.passing" => (1, 65535),
+            ListenerPort or "service.weights.passing" => (1, 65535),
             "service.weights.warning" => (0, 65535),
             _ when AgentKeys.Instance.Find(path)?.Type == "uint" => (0, Unlimited),
             _ => null,

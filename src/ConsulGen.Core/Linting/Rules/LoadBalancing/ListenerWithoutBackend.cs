@@ -15,7 +15,8 @@ internal sealed class ListenerWithoutBackend()
                     $"This listener has no backend, because the port `{listener.Name.Name}` is off on all "
                         + $"{listener.Role} in {balancer.Datacenter}. "
                         + $"{(balancer.IsHaproxy ? "haproxy rejects its connections" : "nginx doesn't start")}.",
-                    $"Set `ports.{listener.Name.Name}` on the {listener.Role}, or remove the listener."
+                    $"Set `ports.{listener.Name.Name}: {listener.Name.Standard}` on the {listener.Role}, or remove "
+                        + $"the listener."
                 );
     }
 }

@@ -31,7 +31,7 @@ internal sealed class ShortProxyTimeout()
                     string.Create(
                         CultureInfo.InvariantCulture,
                         $"nginx interrupts blocking queries after {seconds} seconds, but they can take up to "
-                            + $"{Math.Ceiling(longest)} seconds."
+                            + $"{Math.Ceiling(longest)} seconds (Consul's `max_query_time` plus a random delay)."
                     ),
                     $"Set `proxy_timeout` to more than {(int)Math.Ceiling(longest)} seconds. Or remove the key, and "
                         + $"ConsulGen sets 11m (660 seconds)."

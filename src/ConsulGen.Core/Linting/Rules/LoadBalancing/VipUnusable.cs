@@ -41,9 +41,9 @@ internal sealed class VipUnusable()
                     report(
                         other.AddressSpan,
                         $"keepalived doesn't start on {other.Name}, because its address "
-                            + $"{TruncatedText.Truncate(other.Address)} and the `vip` {vip} are not both IPv4 or both "
-                            + $"IPv6.",
-                        "Use the same IP version for the host and the `vip`."
+                            + $"{TruncatedText.Truncate(other.Address)} and the `vip` {vip} have different IP "
+                            + $"versions.",
+                        "Use IPv4 for both the host and the `vip`, or IPv6 for both."
                     );
             }
         }

@@ -23,8 +23,8 @@ internal sealed class GatewayBypassesSidecar()
                     report(
                         agent.PlaceOf(linked["name"]),
                         $"Some instances of {TruncatedText.Truncate(linked.Text("name"))} have a sidecar, but this "
-                            + $"terminating gateway calls all instances directly. A call fails if the instance listens "
-                            + $"only on localhost.",
+                            + $"terminating gateway calls all instances directly. Instances with a sidecar often "
+                            + $"listen only on localhost, so calls to them can fail.",
                         "Give the instances without a sidecar their own service name, and list that name here. The "
                             + "gateway then calls only them."
                     );

@@ -55,7 +55,7 @@ internal sealed class AlertWithoutMetric()
                     PinnedVersion.PlaceOf(server),
                     $"Consul {server.Version} has no Raft metrics, so the alerts ConsulSlowLeaderContact and "
                         + $"ConsulSlowCommit never fire.",
-                    $"Use a Consul release before {Feature.RaftMetricsMissing.Since}. It is not confirmed that "
+                    $"Use a Consul release before {Feature.RaftMetricsMissing.Since}, or test whether "
                         + $"{Feature.RaftMetricsMissing.Until} has the metrics again. If you don't need these alerts, "
                         + $"add `alert-without-metric: \"your reason\"` to `lint.ignore`."
                 );

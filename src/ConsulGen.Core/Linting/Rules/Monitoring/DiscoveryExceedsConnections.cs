@@ -36,8 +36,9 @@ internal sealed class DiscoveryExceedsConnections()
                 $"To discover services, Prometheus opens {count} connections to {agent.Name}, but this agent allows "
                     + $"only {exceeded.Limit}. Some targets will be missing.",
                 $"Set `limits.http_max_conns_per_client` to {needed + 1} or more on the {agent.Role}s of "
-                    + $"{datacenter.Name}. That leaves room "
-                    + $"{(count < needed ? "if one agent gets all connections" : "for one more caller")}."
+                    + $"{datacenter.Name}. Prometheus needs "
+                    + $"{needed}{(count < needed ? " in total, which may all go to one agent" : "")}. The extra one "
+                    + $"is for another caller."
             );
         }
     }

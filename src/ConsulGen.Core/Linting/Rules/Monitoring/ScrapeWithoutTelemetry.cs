@@ -21,7 +21,7 @@ internal sealed class ScrapeWithoutTelemetry()
                 report(
                     Place(agent, "prometheus_retention_time"),
                     "Prometheus can't scrape this agent, because `prometheus_retention_time` is 0 or `null`.",
-                    "Remove this `telemetry` setting. ConsulGen then sets `prometheus_retention_time: 60s`."
+                    "Set `telemetry.prometheus_retention_time` to at least twice the scrape interval, such as `60s`."
                 );
             else if (agent.Metrics.Retention is > 0 and var retention && retention < interval)
                 report(
@@ -31,14 +31,14 @@ internal sealed class ScrapeWithoutTelemetry()
                         $"Most metrics are missing, because the agent deletes them after {retention:0.###}s, but "
                             + $"Prometheus scrapes every {interval:0}s."
                     ),
-                    "Set `prometheus_retention_time` to at least twice the scrape interval."
+                    $"Set `prometheus_retention_time` to at least {interval * 2:0}s, twice the scrape interval."
                 );
             if (agent.Metrics.HasHostNames)
                 report(
                     Place(agent, "disable_hostname"),
                     "Alerts and dashboards don't find metrics of this agent, because the metric names contain "
                         + "the host name.",
-                    "Remove this `telemetry` setting. ConsulGen then sets `disable_hostname: true`."
+                    "Set `telemetry.disable_hostname: true`."
                 );
         }
     }

@@ -38,7 +38,7 @@ internal sealed class ClientDomainDiffers()
     private static string? ConsequenceFor(Agent client, Agent server)
     {
         if (client.Tls.VerifyServerHostname is not null)
-            return "The client rejects the servers' certificates.";
+            return "The client rejects the servers' certificates, because it expects its own domain in them.";
         return DnsService.DomainsOf(client).Contains(DnsService.DomainOf(server))
             ? null
             : "A DNS name that works on the servers fails on this client.";

@@ -83,9 +83,10 @@ internal sealed class InvalidDefinition()
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"The agent doesn't start, because `failures_before_warning` ({warning}) is higher than "
-                        + $"`failures_before_critical` ({critical})."
+                        + $"`failures_before_critical` "
+                        + $"({critical}{(check["failures_before_critical"] is null ? " by default" : "")})."
                 ),
-                "Set `failures_before_critical` to at least the value of `failures_before_warning`."
+                $"Set `failures_before_critical` to at least {warning}."
             );
     }
 

@@ -88,7 +88,7 @@ internal sealed class InvalidWatch()
                 $"has `{TruncatedText.Truncate(entry.Key)}`, which doesn't work with the type `{word}`",
                 Suggestion.For(entry.Key, [.. Common, .. type.Takes]) is { } close
                     ? $"Did you mean `{close}`?"
-                    : "Remove it."
+                    : $"Remove `{TruncatedText.Truncate(entry.Key)}`."
             );
         CheckHandler(agent, watch, Tell);
 

@@ -53,7 +53,7 @@ internal sealed class MetadataLimit()
                     $"The agent doesn't start, because the key `{TruncatedText.Truncate(pair.Key)}` in `{name}` "
                         + $"{problem}.",
                     pair.Key == MeshGateways.FederationKey
-                        ? "Remove it. Only a service with `kind: mesh-gateway` can have this key."
+                        ? "Remove the key. Consul allows it only for a service with `kind: mesh-gateway`."
                     : pair.Key.StartsWith(Reserved, StringComparison.Ordinal)
                         ? $"Use a key that doesn't begin with `{Reserved}`."
                     : "Use up to 128 letters, digits, `-` and `_`."

@@ -38,7 +38,8 @@ internal sealed class RemoteScriptChecks()
                     + $"because `enable_script_checks` is on and "
                     + $"{(agent.Acl.IsOn ? "ACLs allow everything by default" : "ACLs are off")}.",
                 AgentKeys.Instance.Find(Local) is { } local && local.IsKnownTo(agent.Version)
-                    ? $"Replace it with `{Local}`. The agent then runs only commands from its own configuration files."
+                    ? $"Replace `enable_script_checks` with `{Local}: true`. The agent then runs only commands from "
+                        + $"its own configuration files."
                     : "Set `client_addr: 127.0.0.1`, or turn on ACLs with `default_policy: deny`."
             );
         }

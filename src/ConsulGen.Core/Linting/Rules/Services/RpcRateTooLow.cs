@@ -24,8 +24,8 @@ internal sealed class RpcRateTooLow()
             if (perSecond < services && burst < services)
                 report(
                     agent.PlaceOf(rate),
-                    $"{agent.Name} registers {services} services, but `limits` allows only {rate} RPC "
-                        + $"{(perSecond == 1 ? "request" : "requests")} per second (burst {burst}). "
+                    $"{agent.Name} registers {services} services, but `limits.rpc_rate` allows only {rate} RPC "
+                        + $"{(perSecond == 1 ? "request" : "requests")} per second (`rpc_max_burst` is {burst}). "
                         + $"Services appear late or not at all.",
                     "Remove `rpc_rate`, or increase both `rpc_rate` and `rpc_max_burst`."
                 );

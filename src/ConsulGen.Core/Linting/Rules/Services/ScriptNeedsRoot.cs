@@ -39,13 +39,17 @@ internal sealed class ScriptNeedsRoot()
                             agent.PlaceOf(check["docker_container_id"] ?? check["args"]),
                             $"This check always fails. systemd runs Consul in a sandbox without root rights, where "
                                 + $"`{command}` {why}.",
-                            directive == Groups
-                                ? "Use a `tcp` or `http` check instead. Or set `systemd.Service.SupplementaryGroups: "
-                                    + "docker`, which gives Consul root access."
-                                : $"Use a `tcp` or `http` check instead. Or override `systemd.Service.{directive}` in "
-                                    + $"the inventory, which makes the host less secure."
+                            $"Use a `tcp` or `http` check instead. Or {Override(directive)}."
                         );
     }
+
+    private static string Override(string directive) =>
+        directive switch
+        {
+            Groups => $"set `systemd.Service.{Groups}: docker`, which gives Consul root access",
+            Processes => $"set `systemd.Service.{Processes}: default`, which lets Consul see all processes",
+            _ => $"override `systemd.Service.{directive}` in the inventory, which makes the host less secure",
+        };
 
     private static (string Command, string Directive, string Why)? Forbidden(Agent agent, MapValue check)
     {

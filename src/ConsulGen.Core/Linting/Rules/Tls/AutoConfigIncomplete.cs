@@ -46,7 +46,7 @@ internal sealed class AutoConfigIncomplete()
         agent.IsServer ? ("it is a server", "Set `auto_config.enabled` only for clients.")
         : agent.Tls.VerifyOutgoing(TlsSettings.Rpc) is null
             ? (
-                "it doesn't verify the certificates of servers",
+                "`verify_outgoing` is off",
                 $"Set `{(agent.Version.Has(Feature.TlsStanza) ? "tls.defaults.verify_outgoing" : "verify_outgoing")}: "
                     + $"true` and a `ca_file`."
             )

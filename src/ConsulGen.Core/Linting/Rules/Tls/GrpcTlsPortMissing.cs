@@ -21,7 +21,7 @@ internal sealed class GrpcTlsPortMissing()
                 agent.Ports.SpanOf("grpc").PlaceOr(agent),
                 $"Consul {agent.Version} doesn't start, because gRPC has a certificate (`{material.Key}`), but "
                     + $"`ports.grpc_tls` is not set.",
-                "Set `ports.grpc_tls: 8503`, or -1 to disable gRPC over TLS."
+                "Set `ports.grpc_tls: 8503`. To disable gRPC over TLS, set `ports.grpc_tls: -1`."
             );
         }
     }

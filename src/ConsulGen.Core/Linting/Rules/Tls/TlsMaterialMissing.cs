@@ -48,8 +48,9 @@ internal sealed class TlsMaterialMissing()
             return "Set `ca_file`.";
         // Later releases accept the certificate that servers give to the client.
         return !agent.IsServer && agent.Tls.GetsCertificate
-            ? $"Before Consul {Feature.GivenCertificateCounts.Since.FirstAfter(agent.Version)}, the certificate that a "
-                + $"client gets from the servers doesn't count. Upgrade, or set `{setting.Key}` only on servers."
+            ? $"Set `{setting.Key}` only on servers. Or upgrade to Consul "
+                + $"{Feature.GivenCertificateCounts.Since.FirstAfter(agent.Version)}, where a client can use the "
+                + $"certificate that it gets from the servers."
             : "Set `cert_file` and `key_file`.";
     }
 

@@ -104,7 +104,7 @@ internal sealed class TlsSettingsConflict()
         report(
             span,
             $"{HostNames.Summarize([.. callers.Select(c => c.Agent)])} can't connect to {server.Agent.Name}. "
-                + $"{(callers.Count == 1 ? "It" : "They")} {(callers.Count == 1 ? Singular(what) : what)}, but "
+                + $"{(callers.Count == 1 ? $"{callers[0].Agent.Name} {Singular(what)}" : $"These hosts {what}")}, but "
                 + $"{server.Agent.Name}{(other == span ? "" : $" (at {other.Describe(span)})")} {but}.",
             help
         );

@@ -42,7 +42,8 @@ internal sealed class ClientNewerThanServers()
     /// </summary>
     private static string Consequence(Agent client, Agent server) =>
         Feature.ServersFilterByHealth.IsAddedBetween(server.Version, client.Version)
-            ? "Service lookups on this client can return unhealthy instances."
+            ? "Service lookups on this client can return unhealthy instances, because the client expects the server "
+                + "to filter them out."
             : "The server may not support all requests of this client.";
 
     private static string At(Agent server, SourceSpan from) =>

@@ -23,7 +23,8 @@ internal sealed class EnterpriseWithoutLicense()
                 without.Key,
                 $"Consul {without.First().Version} doesn't start without a license, and "
                     + $"{HostNames.Summarize([.. without])} {(without.Count() == 1 ? "has" : "have")} no license.",
-                "Set `license_path`, or add an `EnvironmentFile` with `CONSUL_LICENSE` to the systemd unit."
+                "Set `license_path` to the license file on the host. Or add an `EnvironmentFile` with "
+                    + "`CONSUL_LICENSE` to the systemd unit."
             );
     }
 }

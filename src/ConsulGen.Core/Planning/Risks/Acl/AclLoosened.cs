@@ -40,7 +40,8 @@ internal sealed class AclLoosened()
                         + "reach the API will have full access."
                         + (
                             implied
-                                ? " `acl_datacenter` enabled ACLs, but its replacement `primary_datacenter` doesn't."
+                                ? " The cause is the switch from `acl_datacenter`, which also turns on ACLs, to "
+                                    + "`primary_datacenter`, which doesn't."
                                 : ""
                         ),
                     implied

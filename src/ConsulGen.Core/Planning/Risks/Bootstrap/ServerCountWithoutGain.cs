@@ -29,7 +29,7 @@ internal sealed class ServerCountWithoutGain()
                 2 => "If one of them fails, the datacenter is unavailable.",
                 > MaxVoters => string.Create(
                     CultureInfo.InvariantCulture,
-                    $"Each write waits for a majority of them, so more than {MaxVoters} servers make writes slow."
+                    $"That slows down writes, because each write waits for {next.Size} of them."
                 ),
                 _ when next.Voters % 2 == 0 => string.Create(
                     CultureInfo.InvariantCulture,

@@ -46,7 +46,7 @@ internal sealed class ServerRoleChanged()
                     $"{string.Join(", ", promoted.Select(a => a.Name))} in {datacenter.Name} will become "
                         + $"{(promoted.Count == 1 ? "a server" : "servers")}. If a host was a server before, its old "
                         + $"`raft` directory has an outdated list of servers, and it may fail to join.",
-                    "If its `data_dir` has a `raft` directory, move that away first.",
+                    "Before a host starts as a server, move any old `raft` directory out of its `data_dir`.",
                     promoted.Select(a => a.Name)
                 );
         }

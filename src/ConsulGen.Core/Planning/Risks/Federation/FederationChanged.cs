@@ -66,8 +66,8 @@ internal sealed class FederationChanged()
         (was, becomes) switch
         {
             (_, Link.None) =>
-                "Replication from the primary datacenter stops. The separation is incomplete while the WAN port is "
-                    + "open, because the servers remember each other and reconnect.",
+                "Replication from the primary datacenter stops. If the WAN port stays open, the servers remember "
+                    + "each other and reconnect.",
             (Link.None, _) => "The policies, intentions and configuration entries of the primary datacenter overwrite "
                 + "those of each secondary datacenter.",
             _ => "Until all servers have restarted, some can't reach the other datacenters.",

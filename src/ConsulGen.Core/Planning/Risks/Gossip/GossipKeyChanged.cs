@@ -47,7 +47,7 @@ internal sealed class GossipKeyChanged() : RiskRule("gossip-key-changed", Severi
                 .ToList();
             var what =
                 $"The gossip key of {AgentCount.Describe(changed, "agents")} in {datacenter.Name} changes"
-                + (IsKnown(first) ? "." : ", unless the new secret has the same value.");
+                + (IsKnown(first) ? "." : " (ConsulGen assumes that the new secret has another value).");
             if (exposed.Count > 0 || newcomers.Count > 0)
                 report(
                     Severity.Error,

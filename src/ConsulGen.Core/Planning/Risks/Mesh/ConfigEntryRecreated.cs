@@ -25,9 +25,9 @@ internal sealed class ConfigEntryRecreated()
             report(
                 Severity.Warning,
                 entry.Body.Span,
-                $"Consul rejects this change while the {entry.Kind} `{name}` exists, because the entries would "
-                    + $"contradict each other in between. The steps delete this entry and write it again. Meanwhile, "
-                    + $"{effect}.",
+                $"Consul rejects this change while the {entry.Kind} `{name}` exists. Consul updates one entry at a "
+                    + $"time, and in any order, a new entry contradicts an old one. The steps delete `{name}` and "
+                    + $"write it again. Meanwhile, {effect}.",
                 "Run the steps for configuration entries without a pause. The playbook can't do them.",
                 [server.Name]
             );

@@ -31,8 +31,8 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
                         isServer && datacenter.StopsWithout(changed) ? Severity.Error : Severity.Warning,
                         first.PlaceOf("node_id"),
                         $"The node ID of {AgentCount.Describe(changed, isServer ? "servers" : "clients")} in "
-                            + $"{datacenter.Name} changes. An agent can't join with a new ID while its name is "
-                            + $"registered with the old one."
+                            + $"{datacenter.Name} changes. An agent can't join with a new ID while the cluster knows "
+                            + $"its name under the old ID."
                             + (isServer ? " The old ID also still counts for the quorum." : ""),
                         "Keep the old `node_id`. Or change one agent at a time: run `consul leave`, clear `data_dir`, "
                             + "and start the agent.",

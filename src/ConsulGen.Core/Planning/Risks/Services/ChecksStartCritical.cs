@@ -37,8 +37,8 @@ internal sealed class ChecksStartCritical()
                     check.Check.Place.Exists ? check.Check.Place : agent.PlaceOf("services"),
                     $"The service {service.Key} in {datacenter.Name} gets a check with a new ID (`{check.Check.Id}`) "
                         + $"on {AgentCount.Describe([.. service.Select(s => s.Agent)], "agents")}. A new check starts "
-                        + "as critical, so these instances disappear from DNS until the check "
-                        + $"passes{(check.Interval is { } interval ? $", for up to {interval}" : "")}.",
+                        + "as critical, so these instances disappear from DNS until the check passes."
+                        + (check.Interval is { } interval ? $" Its first run is within {interval}." : ""),
                     "Set `status: passing` on the check. Or reload the agents in batches.",
                     service.Select(s => s.Agent.Name)
                 );

@@ -91,7 +91,8 @@ internal sealed class UpgradeOrder()
                     + $"a server stays at {oldest}. "
                     + (
                         Feature.ServersFilterByHealth.IsAddedBetween(oldest, first.Agent.Version)
-                            ? "Service lookups can return unhealthy instances."
+                            ? "Service lookups can return unhealthy instances, because the clients expect the server "
+                                + "to filter them out."
                             : "The server may not support the clients' requests."
                     ),
                 "Upgrade the servers first.",

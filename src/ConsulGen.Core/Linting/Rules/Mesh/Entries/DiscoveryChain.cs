@@ -132,7 +132,7 @@ internal sealed class DiscoveryChain
             if (subset.Length > 0 && !_entries.HasSubset(service, subset))
                 Refuse(
                     $"the service {TruncatedText.Truncate(service)} has no subset `{TruncatedText.Truncate(subset)}`",
-                    $"Add it to `subsets` in the service-resolver entry for {TruncatedText.Truncate(service)}."
+                    $"Add the subset to `subsets` in the service-resolver entry for {TruncatedText.Truncate(service)}."
                 );
             if (
                 _entries.Find("service-defaults", service)?.Has("external_sni") is true
