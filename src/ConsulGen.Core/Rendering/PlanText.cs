@@ -64,8 +64,8 @@ public static class PlanText
             Verdict.SafeInOrder => "Safe if you follow the steps in order.",
             _ when IsBatched(plan) => "Safe if you do one step at a time.",
             _ when !plan.NewWarnings.IsEmpty || plan.Risks.Any(r => r.Severity == Severity.Warning) =>
-                "Safe in any order, but read the warnings first.",
-            _ => "Safe in any order.",
+                "Safe, but read the warnings first. You can update the hosts in any order.",
+            _ => "Safe. You can update the hosts in any order.",
         };
 
     private static bool IsDisruptive(Plan plan) =>
@@ -107,8 +107,8 @@ public static class PlanText
         plan.OldErrors.IsEmpty
             ? null
             : $"The old inventory has {Quantity.Format(plan.OldErrors.Length, "error")}, so it may not describe the "
-                + $"running cluster. First run `consulgen lint {Shell.Word(plan.OldErrors[0].Span.Path)}`, and correct "
-                + "it.";
+                + $"running cluster. First run `consulgen lint {Shell.Word(plan.OldErrors[0].Span.Path)}`, fix the "
+                + "file, and plan again.";
 
     public static string Role(string role, int count) =>
         (role, count) switch
@@ -196,7 +196,12 @@ public static class PlanText
             yield break;
         var steps = plan.Stages.SelectMany(s => s.Steps).ToList();
         if (steps.Count(s => !s.RollBack.IsEmpty) > 1)
-            yield return "To roll back several steps, start with the last one that you did.";
+            yield return "To roll back several steps, start with the last one that you did."
+                + (
+                    steps.Where(RestartsServerInRollBack).DistinctBy(s => (s.Datacenter, s.Hosts[0])).Skip(1).Any()
+                        ? " After each server, wait until the cluster is healthy."
+                        : ""
+                );
         if (
             steps
                 .SelectMany(s => s.Actions)
@@ -206,6 +211,9 @@ public static class PlanText
                 + "contain secrets.";
     }
 
+    private static bool RestartsServerInRollBack(Step step) =>
+        step.Quorum is not null && step.RollBack.Any(a => a is InstallFiles);
+
     /// <summary>Such as <c>step 3</c>, <c>steps 3 and 4</c> or <c>steps 3 to 5</c>.</summary>
     public static string StepNumbers(int first, int last) =>
         first == last
@@ -214,12 +222,18 @@ public static class PlanText
 
     /// <summary>
     /// The numbers of the first and last step that the playbook does. Null if it does none, if there are other steps
-    /// between them, or if it would do a later step too early.
+    /// between them, if it would start while a server is stopped, or if it would do a later step too early.
     /// </summary>
     public static (int First, int Last)? PlaybookSteps(List<Step> steps)
     {
         var (first, last) = (steps.FindIndex(s => s.IsInPlaybook), steps.FindLastIndex(s => s.IsInPlaybook));
         if (first < 0 || !steps[first..last].TrueForAll(s => s.IsInPlaybook))
+            return null;
+        if (
+            first > 0
+            && steps[first - 1].Actions.Any(a => a is LeaveCluster)
+            && steps[first - 1].Hosts.SequenceEqual(steps[first].Hosts)
+        )
             return null;
         // It installs the files of all hosts, and loads firewall rules that block hosts which are still to leave.
         var later = steps[(last + 1)..].SelectMany(s => s.Actions).ToList();
@@ -295,6 +309,13 @@ public static class PlanChangeText
         }
     }
 
+    /// <summary>An item of a join list with its port. Null for the items of other lists.</summary>
+    private static string? Endpoint(Value item, int defaultPort) =>
+        defaultPort == 0 || item is not ScalarValue { Text: var address } ? null
+        : Address.IsIP(address) || !address.Contains(':', StringComparison.Ordinal)
+            ? Address.WithPort(address, defaultPort)
+        : address;
+
     private static string Values(TopologyChange change, KeyChange key, ValueText text)
     {
         if (key.IsRename && Short(key.Old) == Short(key.New))
@@ -305,13 +326,29 @@ public static class PlanChangeText
         {
             var (removed, added) = ListDifference.Create(old, now);
             if (removed.Length + added.Length > 0)
-                return string.Join("; ", new[] { Items("+", added), Items("-", removed) }.OfType<string>());
+                return Difference(removed, added);
             if (old.Items.Length == now.Items.Length && Short(old) != Short(now))
                 return "the same items in another order";
         }
 
-        var (before, after) = (Short(key.Old), Short(key.New));
+        var (before, after) = (OrDefault(key.Old, key.Ports.Old), OrDefault(key.New, key.Ports.New));
         return before == after ? $"{after}, updated" : $"{before} -> {after}";
+
+        string OrDefault(Value? value, int port) =>
+            value is null && port > 0 && key.Ports.Old != key.Ports.New && (key.Old ?? key.New) is ScalarValue
+                ? FormattableString.Invariant($"{port} (default)")
+                : Short(value);
+        string Difference(ImmutableArray<Value> removed, ImmutableArray<Value> added)
+        {
+            var kept = removed.Select(v => Endpoint(v, key.Ports.Old)).OfType<string>().ToHashSet();
+            kept.IntersectWith(added.Select(v => Endpoint(v, key.Ports.New)).OfType<string>());
+            string?[] parts =
+            [
+                Items("+", added.RemoveAll(v => kept.Contains(Endpoint(v, key.Ports.New) ?? ""))),
+                Items("-", removed.RemoveAll(v => kept.Contains(Endpoint(v, key.Ports.Old) ?? ""))),
+            ];
+            return parts is [null, null] ? "the same addresses and ports" : string.Join("; ", parts.OfType<string>());
+        }
 
         string Source(Topology topology) =>
             topology.SourceOf(secret.Name) is { } source ? $"{{ {text.Format(source)} }}" : "(hidden)";

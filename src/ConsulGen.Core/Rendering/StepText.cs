@@ -67,7 +67,7 @@ public sealed record StepText(
                 else if (index == 0 && !stage.Notes.IsEmpty)
                     before.Add($"For {PlanText.StepNumbers(first, last)}: {string.Join(' ', stage.Notes)}");
                 var leader = step.LeaderCheck is { } check
-                    ? CheckLeader(check, first + index, first + NextServer(index), last)
+                    ? CheckLeader(check, first + NextServer(index), last)
                     : [];
                 var hosts = HostNames.Short(
                     step.ShowsOldNames
@@ -111,23 +111,20 @@ public sealed record StepText(
                 .Distinct()
         );
         return $"If you use Ansible, {(binaries.Length == 0 ? "" : $"put the Consul binary at {binaries}. Then ")}"
-            + $"this replaces {PlanText.StepNumbers(first, last)}: "
+            + $"run this instead of {PlanText.StepNumbers(first, last)}: "
             + $"`{paths.New.Build} && {playbook}`";
     }
 
-    /// <param name="own">The number of the server's first step.</param>
     /// <param name="next">The number of the first step of the servers that follow.</param>
     /// <param name="last">The number of their last step.</param>
-    private static ImmutableArray<StepLine> CheckLeader(LeaderCheck check, int own, int next, int last)
+    private static ImmutableArray<StepLine> CheckLeader(LeaderCheck check, int next, int last)
     {
-        var (steps, them) = next == own + 1 ? ("this step", "it") : (PlanText.StepNumbers(own, next - 1), "them");
-        var skip = $"skip {steps} for now, and do {them} after {PlanText.StepNumbers(last, last)}.";
-        var transfer = $"first run `{check.Transfer}` to make another server the leader.";
         var advice = (next <= last, check.Transfer is not null) switch
         {
-            (true, false) => skip,
-            (true, true) => $"{skip} When you come back, {transfer}",
-            (false, true) => transfer,
+            (true, false) => $"do {PlanText.StepNumbers(next, last)} first. Then continue here.",
+            (true, true) =>
+                $"do {PlanText.StepNumbers(next, last)} first. Then run `{check.Transfer}` and continue here.",
+            (false, true) => $"run `{check.Transfer}` first.",
             _ => null,
         };
         return advice is null ? [] : [Describe(check.Query), new StepLine("If it prints `leader = true`, " + advice)];
@@ -153,11 +150,16 @@ public sealed record StepText(
         return conditions
             .Where(c => c.Task is null)
             .GroupBy(w => w.Command is null ? null : w.Host)
-            .SelectMany(group =>
-                group.Key is { } host
-                    ? WithComments([.. group])
-                        .Prepend(new($"Wait for {(group.Count() == 1 ? "this result" : "these results")} on {host}:"))
-                    : group.Select(c => new StepLine($"Wait until {c.Expected}."))
+            .SelectMany((group, index) =>
+                group.Key switch
+                {
+                    null => group.Select(c => new StepLine($"Wait until {c.Expected}.")),
+                    // The reader is still on the step's own host.
+                    var host when index == 0 && !step.Actions.IsEmpty && step.Hosts is [var own] && own == host =>
+                        WithComments([.. group]),
+                    var host => WithComments([.. group])
+                        .Prepend(new($"Wait for {(group.Count() == 1 ? "this result" : "these results")} on {host}:")),
+                }
             )
             .Concat(tasks.SelectMany(c => new[] { new($"On {c.Host}, {c.Task}:"), Describe(c.Command ?? "") }));
     }

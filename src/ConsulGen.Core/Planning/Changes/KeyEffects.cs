@@ -93,7 +93,18 @@ public static class KeyEffects
             ?? FindEquivalence(path, old, next, before, after)
             ?? FindSpecialCase(path, isReplaced: old is not null && next is not null, before, after)
             ?? GetUsualEffect(path, before, after);
-        return new KeyChange(path, old, next, effect.Class) { Note = effect.Note, KeepsValue = effect.KeepsValue };
+        var port = path switch
+        {
+            "retry_join" => "serf_lan",
+            "retry_join_wan" => "serf_wan",
+            _ => PortName.At(path)?.Name,
+        };
+        return new KeyChange(path, old, next, effect.Class)
+        {
+            Note = effect.Note,
+            KeepsValue = effect.KeepsValue,
+            Ports = port is null ? default : (Math.Max(before.Ports[port], 0), Math.Max(after.Ports[port], 0)),
+        };
     }
 
     private sealed record Effect(ChangeClass Class, string? Note = null, bool KeepsValue = false);
@@ -275,9 +286,9 @@ public static class KeyEffects
                     == after.Tls.VerifyIncoming(TlsSettings.Grpc) is null:
                 return "gRPC still has the same certificate check";
             default:
-                return PortName.At(path) is { Name: var port } && before.Ports[port] == after.Ports[port]
-                    ? "the same port"
-                    : null;
+                if (PortName.At(path) is not { Name: var port } || before.Ports[port] != after.Ports[port])
+                    return null;
+                return after.Ports[port] > 0 ? "the same port" : "the agent doesn't open this port";
         }
     }
 

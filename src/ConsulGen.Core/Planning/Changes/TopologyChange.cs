@@ -187,6 +187,12 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
     /// <summary>True if the old inventory has the value under another key.</summary>
     public bool IsRename { get; init; }
 
+    /// <summary>
+    /// For a port or a join list: the agent's port before and after, which applies where the value names none. 0 if
+    /// the port is closed, and for other keys.
+    /// </summary>
+    public (int Old, int New) Ports { get; init; }
+
     /// <summary>Why the change has this class, if it isn't obvious.</summary>
     public string? Note { get; init; }
 

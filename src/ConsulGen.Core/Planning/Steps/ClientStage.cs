@@ -121,7 +121,7 @@ internal sealed class ClientStage(DatacenterChange datacenter)
                     Title = batches.Length == 1 ? step.Title : $"Reload {Describe(step.Hosts)}",
                     Notes =
                         i == 0 && batches.Length > 1
-                            ? ["This reload can hide a client's services for a moment, so clients reload in batches."]
+                            ? ["This reload can hide a client's services for a moment, so do one step at a time."]
                             : [],
                     GroupNote = null,
                     WaitFor = [.. step.WaitFor, .. gates],

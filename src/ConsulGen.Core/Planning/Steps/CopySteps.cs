@@ -110,9 +110,9 @@ internal sealed class CopySteps
         var (paths, hasFunction) = (_change.Paths, _copies.Count > 0);
         ImmutableArray<StepAction> actions =
         [
+            .. defines && hasFunction ? [new CopyBundle(Function())] : ImmutableArray<StepAction>.Empty,
             .. copies.Exists(c => c.IsOld) ? Build(paths.Old, "old") : [],
             .. buildsNew ? Build(paths.New, "new") : [],
-            .. defines && hasFunction ? [new CopyBundle(Function())] : ImmutableArray<StepAction>.Empty,
             .. copies
                 .GroupBy(c => (c.IsOld, Directory: DirectoryOf(c.Files, c.IsOld)))
                 .OrderByDescending(g => g.Key.IsOld)
@@ -128,11 +128,7 @@ internal sealed class CopySteps
         {
             Notes =
                 defines && hasFunction
-                    ?
-                    [
-                        "`copy BUNDLE DC/HOST ADDRESS DIRECTORY` sends one host's files over SSH. It replaces "
-                            + "DIRECTORY in root's home there.",
-                    ]
+                    ? ["`copy` sends a host's files over SSH, and replaces an earlier copy in root's home."]
                     : [],
             Place = defines || copies.Count == 0 ? "your machine" : "your machine, in the shell that has `copy`",
         };

@@ -148,11 +148,12 @@ internal static class FirewallStage
         var mark = new FirewallUnit(old).UfwMark;
         if (!isKept)
             yield return new Instruction(
-                $"disable {(tool == FirewallTool.Ufw ? "ufw" : "firewalld")}, or open Consul's ports there with your "
-                    + "own rules"
+                tool == FirewallTool.Ufw
+                    ? $"disable ufw. If you keep it, replace the rules that have the comment `{mark}` with your own"
+                    : "disable firewalld. If you keep it, open Consul's ports there with your own rules"
             );
-        if (tool == FirewallTool.Ufw && (!isKept || mark != new FirewallUnit(next).UfwMark))
-            yield return new Instruction($"delete the rules with the comment {mark} from ufw");
+        else if (tool == FirewallTool.Ufw && mark != new FirewallUnit(next).UfwMark)
+            yield return new Instruction($"delete the rules with the comment `{mark}` from ufw");
     }
 
     /// <summary>Addresses that the old firewalls block, or let in only for some ports.</summary>

@@ -224,7 +224,10 @@ internal sealed class HostCommands(bool hasAcls)
             return [.. Leave(next), .. SetAside(next), InstallOld];
         if (!NeedsStop(change))
             return [new InstallFiles(AfterInstall.Restart, FromOldBundle: true)];
-        var own = ChangesUser(change) ? ChangeOwner(next, old, BeforeMove(change, OnlyInstallOld), data: null) : [];
+        var own =
+            ChangesUser(change) && SharedDirectories(next, old).Count > 0
+                ? ChangeOwner(next, old, BeforeMove(change, OnlyInstallOld), data: null)
+                : [];
         return [.. UndoPrepare(change), .. End(change, next), .. own, .. UndoMove(change), InstallOld];
     }
 
@@ -269,12 +272,15 @@ internal sealed class HostCommands(bool hasAcls)
         yield return install;
         if (data is not null)
             yield return data;
-        var directories = OwnDirectories(from).Intersect(OwnDirectories(to), StringComparer.Ordinal).ToList();
+        var directories = SharedDirectories(from, to);
         if (data is not null && to.DataDirectory is { } directory && !directories.Contains(directory))
             directories.Add(directory);
         if (directories.Count > 0)
             yield return $"chown -R -- {Shell.Word($"{to.Install.User}:{to.Install.Group}")} {Shell.Line(directories)}";
     }
+
+    private static List<string> SharedDirectories(Agent from, Agent to) =>
+        [.. OwnDirectories(from).Intersect(OwnDirectories(to), StringComparer.Ordinal)];
 
     private static IEnumerable<string> OwnDirectories(Agent agent) =>
         WritableDirectory

@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Planning.Changes;
 using ConsulGen.Core.Secrets;
@@ -20,13 +21,14 @@ internal static class SecretsStage
         [
             .. Create(change),
             .. CopyExternalTlsFiles(change),
-            .. HasAcls(change.Old) ? Tokens(files, change.Paths) : [],
+            .. HasAcls(change.Old) && !change.Datacenters.Any(GetsPolicyApi) ? Tokens(files, change.Paths) : [],
         ];
         return steps.IsEmpty ? [] : [new Stage("", "Secrets", steps) { IsOrdered = true }];
     }
 
     /// <summary>
-    /// The first policies and tokens of a running datacenter. Its leader accepts them once all servers have ACLs.
+    /// The first policies and tokens of a running datacenter. Its leader accepts them once all servers have ACLs and
+    /// the API for policies.
     /// </summary>
     public static IEnumerable<Stage> AfterServers(
         DatacenterChange datacenter,
@@ -34,11 +36,22 @@ internal static class SecretsStage
         ChangePaths paths
     )
     {
-        if (!datacenter.KeptServers.Any(s => s is { Old.Acl.IsOn: false, New.Acl: { IsOn: true, IsInPrimary: true } }))
+        var getsAcls = datacenter.KeptServers.Any(s =>
+            s is { Old.Acl.IsOn: false, New.Acl: { IsOn: true, IsInPrimary: true } }
+        );
+        if (!getsAcls && !GetsPolicyApi(datacenter))
             return [];
         ImmutableArray<Step> steps = [.. Tokens(files, paths)];
         return steps.IsEmpty ? [] : [new Stage("", "ACL tokens", steps)];
     }
+
+    /// <summary>Whether the primary's servers upgrade from a release before 1.4.0, which has no policies.</summary>
+    private static bool GetsPolicyApi(DatacenterChange datacenter) =>
+        datacenter.KeptServers.Any(s =>
+            s is { Old: { Acl.IsOn: true } old, New: { Acl: { IsOn: true, IsInPrimary: true } } next }
+            && !old.Version.Has(Feature.AclStanza)
+            && next.Version.Has(Feature.AclStanza)
+        );
 
     private static bool HasAcls(Topology topology) => !AclDomain.In(topology).IsEmpty;
 

@@ -11,6 +11,8 @@ namespace ConsulGen.Core.Planning.Steps;
 /// <summary>The steps for a datacenter's servers, with wait conditions and rollbacks.</summary>
 internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands health)
 {
+    private static readonly ImmutableArray<string> ClusterPorts = ["server", "serf_lan", "serf_wan"];
+
     private readonly HashSet<AgentChange> _moved = new(ReferenceEqualityComparer.Instance);
     private readonly HostCommands _commands = HostCommands.In(datacenter);
 
@@ -74,6 +76,12 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
             .Create(servers, Commands, s => HostCommands.Disable(s.Agent))
             .Select(g => g.Step("Start Consul"))
             .ToList();
+        if (!met.IsEmpty && !servers.All(s => s.Agent.Mesh.FederatesThroughGateways))
+            steps[0] = steps[0] with
+            {
+                Title = $"Open the ports `server` and `serf_wan` to and from {string.Join(", ", met)}, then start "
+                    + "Consul",
+            };
         steps[^1] = steps[^1] with
         {
             WaitFor =
@@ -199,11 +207,26 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
             [.. HostCommands.Prepare(change), .. _commands.Leave(old)]
         )
         {
+            Notes = [.. OpenNewPorts(change)],
             WaitFor = [.. WaitForRemoval(old, quorum), .. IsRenamed(change) ? _health.PruneOldName(old.NodeName) : []],
             RollBack = HostCommands.UndoInstall,
             ShowsOldNames = true,
             Quorum = quorum,
         };
+    }
+
+    /// <summary>If the inventory has the host's firewall, a command opens them.</summary>
+    private static IEnumerable<string> OpenNewPorts(AgentChange change)
+    {
+        if (change is not { Old: { } old, New: { Firewall: null } next })
+            yield break;
+        var ports = ClusterPorts
+            .Where(p => next.Ports[p] > 0 && next.Ports[p] != old.Ports[p])
+            .Select(p => next.Ports[p].ToString(CultureInfo.InvariantCulture))
+            .ToList();
+        if (ports.Count > 0)
+            yield return $"If {old.Name} has a firewall, first open {(ports.Count == 1 ? "port" : "ports")} "
+                + $"{string.Join(", ", ports)} in it.";
     }
 
     private Step Return(AgentChange change, QuorumEffect quorum)
@@ -376,7 +399,7 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
         WaitCondition.Create(
             server.Name,
             _commands.Consul(server, "info").Pipe("grep last_contact"),
-            "a time such as 20ms, or 0, but not \"never\"",
+            "a number, not \"never\"",
             new ExpectedLine("last_contact = [0-9]")
         );
 

@@ -13,7 +13,7 @@ internal static class StepNotes
 
     private static IEnumerable<string> Find(ImmutableArray<StepAction> actions)
     {
-        if (actions.Any(HostCommands.IsInstallOnly) && actions.Any(a => a is StopAgent))
+        if (actions.SkipWhile(a => !HostCommands.IsInstallOnly(a)).Any(a => a is StopAgent))
             yield return "`--no-start` validates and installs the files while Consul still runs.";
         if (actions.Any(a => a is InstallFiles { Force: true }))
             yield return "`--force` is needed because the machine doesn't have the new address yet.";
