@@ -53,10 +53,14 @@ public static class Planner
     {
         var known = old.Findings.Select(f => f.Rule).ToHashSet(StringComparer.Ordinal);
         var explained = risks.Where(r => r.Severity != Severity.Info).Select(r => r.Span).ToHashSet();
+        var skipsReleases = risks.Any(r => r.Rule == "upgrade-skips-stops");
         return
         [
             .. next.Findings.Where(f =>
-                f.Severity == Severity.Warning && !known.Contains(f.Rule) && !explained.Contains(f.Span)
+                f.Severity == Severity.Warning
+                && !known.Contains(f.Rule)
+                // Each upgrade has a risk at its version, but that is about the steps, and not about the result.
+                && (!explained.Contains(f.Span) || (f.Rule == "versions-too-far-apart" && !skipsReleases))
             ),
         ];
     }

@@ -57,6 +57,20 @@ public sealed class KnownIssueTests
         );
     }
 
+    [Fact]
+    public void security_holes_of_servers_do_not_hide_a_bug_that_breaks_a_client()
+    {
+        const string keys =
+            "agent: { acl: { enabled: true }, connect: { enabled: true }, verify_server_hostname: true, "
+            + "verify_outgoing: true, ca_file: /c/ca, cert_file: /c/s, key_file: /c/k }, datacenters: { dc1: { "
+            + "servers: { hosts: { s: { address: 10.0.0.1 } } }, clients: { hosts: { c: { address: 10.0.1.1 } }, "
+            + "agent: { checks: [{ name: a, alias_node: s }] } } } }";
+        var messages = Of("1.8.14", keys).Select(f => f.Message).ToList();
+        Assert.Contains(messages, m => m.Contains("alias check", StringComparison.Ordinal));
+        Assert.DoesNotContain("CVE-", messages[0], StringComparison.Ordinal);
+        Assert.EndsWith("not shown.", messages[^1], StringComparison.Ordinal);
+    }
+
     private static bool IsOf(string text, KnownIssue issue) => issue.Effect.StartsWith(text, StringComparison.Ordinal);
 
     /// <summary>Reports show only the first bugs of a release, so this asks the table.</summary>

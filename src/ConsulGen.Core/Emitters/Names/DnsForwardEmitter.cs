@@ -127,12 +127,13 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
             .. domains.SelectMany(domain =>
                 (string[])[$"    domain-insecure: \"{domain}\"", $"    private-domain: \"{domain}\""]
             ),
+            // For a stub zone, unbound first asks for `service.consul`, and Consul answers NXDOMAIN (issue 6579).
             .. domains.SelectMany(domain =>
                 (string[])
                     [
-                        "stub-zone:",
+                        "forward-zone:",
                         $"    name: \"{domain}\"",
-                        string.Create(CultureInfo.InvariantCulture, $"    stub-addr: {dns.Address}@{dns.Port}"),
+                        string.Create(CultureInfo.InvariantCulture, $"    forward-addr: {dns.Address}@{dns.Port}"),
                     ]
             ),
         ];

@@ -88,12 +88,16 @@ public static class Linter
         [
             .. all.GroupBy(f => (f.Rule, f.Span))
                 .SelectMany(LimitPerPosition)
-                .OrderBy(f => f, Comparer<Finding>.Create(Finding.Compare)),
+                .OrderBy(f => f, Comparer<Finding>.Create(Compare)),
         ];
         return sorted.Length <= Limits.Findings && findings.FirstOmitted is null
             ? sorted
             : Limit(sorted, findings.FirstOmitted);
     }
+
+    /// <summary>The known bugs of a release keep their order, which puts the most urgent first.</summary>
+    private static int Compare(Finding a, Finding b) =>
+        a.Rule == "known-bad-release" && b.Rule == a.Rule && a.Span == b.Span ? 0 : Finding.Compare(a, b);
 
     /// <summary>
     /// Limits the number of findings. The dropped ones can be errors, so this is reported as an error.

@@ -78,6 +78,25 @@ public sealed partial class Feature
         "command/flags/http.go of 1.4.4 and 1.5.0"
     );
 
+    public static readonly Feature ManagementPolicyHasMesh = new(
+        "1.11.0",
+        "The built-in policy global-management has the rule mesh.",
+        "agent/structs/acl.go of 1.10.11 and 1.12.9, changed by commit ee372a854a"
+    );
+
+    public static readonly Feature ManagementPolicyHasPeering = new(
+        "1.13.0",
+        "The built-in policy global-management has the rule peering.",
+        "agent/structs/acl.go, changed by 13848"
+    );
+
+    public static readonly Feature ManagementPolicyHasIdentity = new(
+        "1.17.0",
+        "The built-in policy global-management has the rule identity_prefix.",
+        "agent/structs/acl.go, changed by 18769 and 21592",
+        until: "1.20.0"
+    );
+
     public static readonly Feature DnsToken = new(
         "1.17.0",
         "DNS asks with acl.tokens.dns, if there is one.",

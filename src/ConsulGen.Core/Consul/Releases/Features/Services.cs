@@ -3,6 +3,19 @@ namespace ConsulGen.Core.Consul.Releases;
 /// <content>Services, checks, watches and the mesh.</content>
 public sealed partial class Feature
 {
+    public static readonly Feature DnsLoopsEnd = new(
+        "1.4.1",
+        "DNS stops following an address that leads to itself, instead of using up all memory.",
+        "CHANGELOG 1.4.1 (4907)"
+    );
+
+    public static readonly Feature CentralConfigIsOptIn = new(
+        "1.5.0",
+        "Proxies get the settings of proxy-defaults and service-defaults only with enable_central_service_config.",
+        "agent/agent.go, addServiceLocked; CHANGELOG 1.9.0",
+        until: "1.9.0"
+    );
+
     public static readonly Feature ConnectByDefault = new(
         "1.14.0",
         "The service mesh is on unless connect.enabled is false.",

@@ -56,6 +56,10 @@ public sealed class KnownIssue
     /// <summary>What to do without another release, as a sentence; null if nothing helps.</summary>
     public string? Workaround { get; init; }
 
+    /// <summary>Whether the bug does harm only if someone exploits it. A crash needs no attacker.</summary>
+    public bool NeedsAttacker =>
+        Effect.Contains("CVE-", StringComparison.Ordinal) && !Effect.Contains("crash", StringComparison.Ordinal);
+
     public bool IsIn(ConsulVersion version) => Since.Include(version) && !FixedIn.Include(version);
 
     public bool Affects(Agent agent, Datacenter datacenter, Topology topology) =>
@@ -65,11 +69,15 @@ public sealed class KnownIssue
     public bool AffectsAgent(Agent agent, Datacenter datacenter) => _affects(agent, datacenter);
 
     /// <summary>
-    /// All known bugs of a release. Those that a patch of the same line fixes come first, because reports show only a
-    /// few.
+    /// All known bugs of a release. Reports show only a few, so those that need no attacker come first, and among
+    /// them those that a patch of the same line fixes.
     /// </summary>
     public static ImmutableArray<KnownIssue> In(ConsulVersion version) =>
-        [.. All.Where(i => i.IsIn(version)).OrderBy(i => i.FixedIn.FirstAfter(version).IsSameLine(version) ? 0 : 1)];
+        [
+            .. All.Where(i => i.IsIn(version))
+                .OrderBy(i => i.NeedsAttacker)
+                .ThenBy(i => i.FixedIn.FirstAfter(version).IsSameLine(version) ? 0 : 1),
+        ];
 
     /// <summary>The next release that fixes this bug, and has no other one that affects the agent.</summary>
     public string Fix(Agent agent, Datacenter datacenter, Topology topology)

@@ -87,10 +87,14 @@ internal static class RpcIssues
         new(
             "1.9.0",
             "1.9.2",
-            "`use_streaming_backend` without TLS",
-            (a, _) => a.Streaming.UsesStreaming && !a.Tls.IsOn,
-            "Health queries that use streaming fail between agents without TLS.",
-            "CHANGELOG 1.9.2 (9512)"
+            "`use_streaming_backend` without `verify_outgoing`, where servers have a CA",
+            (a, d) =>
+                a.Streaming.UsesStreaming
+                && a.Tls.VerifyOutgoing(TlsSettings.Rpc) is null
+                && !a.Tls.GetsCertificate
+                && d.Servers.Any(s => s.Tls.HasCa(TlsSettings.Rpc)),
+            "Health queries that use streaming fail if servers have a CA, but `verify_outgoing` is off.",
+            "CHANGELOG 1.9.2 (9512); issue 9474; agent/grpc/client.go"
         )
         {
             Workaround = NoStreaming,

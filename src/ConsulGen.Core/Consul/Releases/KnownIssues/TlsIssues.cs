@@ -68,6 +68,28 @@ internal static class TlsIssues
         ),
         new(
             "1.5.2",
+            "1.5.3",
+            "`auto_encrypt.tls` without a port in `retry_join`",
+            (a, _) => GetsByAutoEncrypt(a) && !JoinsOverCloud(a) && AllJoins(a, address => !HasPort(address)),
+            "Clients with `auto_encrypt` get no certificate, because their join addresses have no port.",
+            "CHANGELOG 1.5.3 (6205); issue 6098"
+        )
+        {
+            Workaround = "Add the servers' gossip port, by default `:8301`, to each address in `retry_join`.",
+        },
+        new(
+            "1.5.3",
+            "1.6.0",
+            "`auto_encrypt.tls` with ports in `retry_join`",
+            (a, _) => GetsByAutoEncrypt(a) && !JoinsOverCloud(a) && AllJoins(a, HasPort),
+            "Clients with `auto_encrypt` get no certificate, because they ask for it on the port in `retry_join`.",
+            "CHANGELOG 1.6.0 (6287); agent/consul/auto_encrypt.go, changed by 6205"
+        )
+        {
+            Workaround = "If the servers use the default ports, remove the ports from `retry_join`.",
+        },
+        new(
+            "1.5.2",
             "1.6.0",
             "`auto_encrypt.tls` where servers have another `ports.server`",
             (a, d) => GetsByAutoEncrypt(a) && d.Servers.Any(s => s.Ports["server"] is not 8300),
@@ -167,6 +189,13 @@ internal static class TlsIssues
     private static bool JoinsOverCloud(Agent agent) =>
         agent.Config["retry_join"] is ListValue list
         && list.Items.Any(i => i is ScalarValue entry && CloudJoin.IsCloudJoin(entry.Text));
+
+    private static bool AllJoins(Agent agent, Func<string, bool> matches) =>
+        agent.Config["retry_join"] is ListValue { Items: [_, ..] items }
+        && items.All(i => i is ScalarValue { Text: var text } && matches(text));
+
+    private static bool HasPort(string address) =>
+        address.Contains(':', StringComparison.Ordinal) && !Address.IsIPv6(address.Trim('[', ']'));
 
     private static bool IsStrictServer(Agent agent) =>
         agent.IsServer

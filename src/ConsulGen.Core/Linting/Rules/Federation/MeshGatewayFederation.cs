@@ -22,6 +22,19 @@ internal sealed class MeshGatewayFederation()
                     $"{message}. Consul refuses to start.",
                     help
                 );
+            // agent/consul/wanfed/wanfed.go, SplitNodeName; github.com/hashicorp/consul issue 12614.
+            if (
+                connect.Flag(Key) is true
+                && agent.IsServer
+                && agent.Config["node_name"] is not { HasPlaceholders: true }
+                && agent.NodeName.Contains('.', StringComparison.Ordinal)
+            )
+                report(
+                    agent.PlaceOf(agent.Config["node_name"]),
+                    $"Other datacenters can't reach the server {agent.NodeName} through mesh gateways, because its "
+                        + $"name contains a dot.",
+                    $"Give it a name without dots, such as `{agent.NodeName.Replace('.', '-')}`."
+                );
             // Consul ignores empty entries.
             if (
                 agent.Config["primary_gateways"] is ListValue gateways

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Keys;
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Linting.Rules.Mesh.Entries;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -16,10 +17,53 @@ internal static class IgnoredMeshKeys
         var set = new EntrySet([.. entries.Select(e => e.Fields)], isWhole: false, saysProtocols: false);
         foreach (var entry in entries)
             CheckEntry(entry.Agent, entry.Fields, set, report);
+        var isRouted = entries.Exists(e =>
+            e.Fields.Kind is "service-router" or "service-splitter" or "ingress-gateway"
+        );
         foreach (var agent in topology.DistinctAgents)
             foreach (var service in agent.Services)
                 if (DefinitionKeys.SidecarOf(service.Definition) is var (_, proxy))
+                {
                     CheckSidecar(agent, proxy, set, report);
+                    CheckCentralConfig(agent, service, proxy, set, isRouted, report);
+                }
+    }
+
+    /// <param name="isRouted">Whether other entries need the protocol, even if proxies don't get it.</param>
+    private static void CheckCentralConfig(
+        Agent agent,
+        Service service,
+        MapValue proxy,
+        EntrySet set,
+        bool isRouted,
+        Report report
+    )
+    {
+        const string Key = "enable_central_service_config";
+        if (agent.Config[Key] is not null || !agent.Version.Has(Feature.CentralConfigIsOptIn))
+            return;
+        foreach (var entry in set.Find("proxy-defaults", "global")?.In("config").Map.Entries ?? [])
+            if (IsIgnored(entry.Key, entry.Value))
+            {
+                Ignored(entry.Key, entry.Value, "proxy-defaults");
+                return;
+            }
+
+        var name = service.Definition.Text("name") ?? "";
+        if (set.Find("service-defaults", name)?["protocol"] is { } protocol && IsIgnored("protocol", protocol))
+            Ignored("protocol", protocol, "service-defaults");
+
+        bool IsIgnored(string key, Value value) =>
+            proxy.Map("config")[key] is null
+            && (key != "protocol" || (!isRouted && value is not ScalarValue { Text: "" or "tcp" }));
+
+        void Ignored(string key, Value value, string kind) =>
+            report(
+                agent.PlaceOf(value),
+                $"Sidecar proxies ignore `{TruncatedText.Truncate(key)}` in {kind}, because `{Key}` is off by "
+                    + $"default in Consul {agent.Version}.",
+                $"Set `{Key}: true` under `agent`."
+            );
     }
 
     private static void CheckEntry(Agent agent, EntryFields entry, EntrySet set, Report report)

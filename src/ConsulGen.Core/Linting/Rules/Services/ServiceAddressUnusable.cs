@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -43,6 +44,14 @@ internal sealed class ServiceAddressUnusable()
                             + $"neither an IP address nor a DNS name.",
                         "Write only the IP address or the name, without a protocol, port or network mask."
                     );
+                else if (IsOwnName(defined.Agent, service, address.Text))
+                    report(
+                        place,
+                        $"DNS can't resolve this service, because its address "
+                            + $"`{TruncatedText.Truncate(address.Text)}` is its own name in Consul."
+                            + $"{LoopEffect(defined.Agent)}",
+                        "Set `address` to the IP address of the service."
+                    );
                 // Servers accept other spellings of 0.0.0.0.
                 else if (ServiceAddress.IsLocalOnly(defined.Agent, service))
                     report(
@@ -54,6 +63,18 @@ internal sealed class ServiceAddressUnusable()
                     );
             }
     }
+
+    /// <summary>A name with another tag or datacenter leads to other instances, so it makes no loop.</summary>
+    private static bool IsOwnName(Agent agent, MapValue service, string address) =>
+        address.Contains(".service.", StringComparison.OrdinalIgnoreCase)
+        && DnsService
+            .DomainsOf(agent)
+            .SelectMany(domain => (string[])[domain, $"{agent.Datacenter}.{domain}"])
+            .Select(suffix => $"{service.Text("name")}.service.{suffix}")
+            .Contains(address.TrimEnd('.'), StringComparer.OrdinalIgnoreCase);
+
+    private static string LoopEffect(Agent agent) =>
+        agent.Version.Has(Feature.DnsLoopsEnd) ? "" : $" In Consul {agent.Version}, one query crashes the agent.";
 
     /// <summary>A mistyped IPv4 address, an address with a port or a prefix length, or a URL.</summary>
     /// <remarks>github.com/hashicorp/consul issue 12537; github.com/prometheus/prometheus issue 8438.</remarks>

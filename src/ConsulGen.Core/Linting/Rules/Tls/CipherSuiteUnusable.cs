@@ -41,8 +41,10 @@ internal sealed class CipherSuiteUnusable()
                     agent.PlaceOf(list),
                     $"The agent doesn't start, because Consul {agent.Version} doesn't support the cipher suite "
                         + $"`{TruncatedText.Truncate(unknown)}`.",
-                    $"Use one or more of these, separated by commas without spaces: "
-                        + $"{string.Join(", ", AllowedValues.CipherSuites.KnownTo(agent.Version))}."
+                    Translate(list.Text, agent) is { } names
+                        ? $"Write the same suites as Consul expects them: `{names}`."
+                        : $"Use one or more of these, separated by commas without spaces: "
+                            + $"{string.Join(", ", AllowedValues.CipherSuites.KnownTo(agent.Version))}."
                 );
         // Consul ignores a list that is inherited from the defaults.
         foreach (var (side, setting) in lists.Where(_ => agent.Version.Has(Feature.TlsVersionWordsChecked)))
@@ -63,6 +65,25 @@ internal sealed class CipherSuiteUnusable()
         Stanza(list) != "tls.defaults" || Stanza(least) == "tls.defaults";
 
     private static string Stanza(string key) => key.LastIndexOf('.') is > 0 and var dot ? key[..dot] : "tls.defaults";
+
+    /// <summary>A list in the style of OpenSSL or Envoy, in Consul's. Null if Consul lacks one of the suites.</summary>
+    private static string? Translate(string list, Agent agent)
+    {
+        var known = AllowedValues.CipherSuites.KnownTo(agent.Version);
+        var names = list.Split([',', ':', ' '], StringSplitOptions.RemoveEmptyEntries)
+            .Select(suite => known.FirstOrDefault(name => name == suite || OpenSslName(name) == suite))
+            .Distinct()
+            .ToList();
+        return names.Count == 0 || names.Contains(null) ? null : string.Join(',', names);
+    }
+
+    private static string OpenSslName(string name) =>
+        name["TLS_".Length..]
+            .Replace("_WITH", "", StringComparison.Ordinal)
+            .Replace("AES_", "AES", StringComparison.Ordinal)
+            .Replace("_CBC", "", StringComparison.Ordinal)
+            .Replace("POLY1305_SHA256", "POLY1305", StringComparison.Ordinal)
+            .Replace('_', '-');
 
     private static string? Unknown(string list, Agent agent) =>
         list.Trim() is { Length: > 0 } suites

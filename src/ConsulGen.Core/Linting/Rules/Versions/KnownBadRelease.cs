@@ -12,6 +12,7 @@ internal sealed class KnownBadRelease()
     public override void Check(Topology topology, Report report)
     {
         var known = new Dictionary<ConsulVersion, ImmutableArray<KnownIssue>>();
+        var found = new List<(KnownIssue Issue, int Rank, SourceSpan Place, Agent Agent, Datacenter Datacenter)>();
         foreach (var datacenter in topology.Datacenters)
         {
             var reported = new HashSet<(SourceSpan, KnownIssue)>();
@@ -33,12 +34,16 @@ internal sealed class KnownBadRelease()
                         && issue.AffectsAgent(agent, datacenter)
                         && reported.Add((place, issue))
                     )
-                        report(
-                            place,
-                            $"Consul {agent.Version} has a known bug. {issue.Effect}",
-                            issue.Fix(agent, datacenter, topology)
-                        );
+                        found.Add((issue, issues.IndexOf(issue), place, agent, datacenter));
             }
         }
+
+        // Reports show only the first bugs at a position, and those of the first host may matter least.
+        foreach (var (issue, _, place, agent, datacenter) in found.OrderBy(f => f.Rank))
+            report(
+                place,
+                $"Consul {agent.Version} has a known bug. {issue.Effect}",
+                issue.Fix(agent, datacenter, topology)
+            );
     }
 }
