@@ -88,6 +88,17 @@ public class ReadmeTests
         );
 
     [Fact]
+    public void it_says_which_envoy_to_install() =>
+        Assert.Contains(
+            "Use Envoy 1.29 with Consul 1.19.2.",
+            Readme(
+                $"dc1: {{ consul: {{ version: 1.19.2 }}, {Servers}, clients: {{ services: {{ web: {{ connect: {{ "
+                    + "sidecar_service: {} } } }, hosts: { c1: { address: 10.0.0.4 } } } }"
+            ),
+            StringComparison.Ordinal
+        );
+
+    [Fact]
     public void a_sidecar_knows_the_ca_of_an_agent_with_grpc_over_tls() =>
         Assert.Contains(
             "\nconsul connect envoy -sidecar-for web -grpc-addr https://127.0.0.1:8503 -grpc-ca-file /etc/ca.pem\n",

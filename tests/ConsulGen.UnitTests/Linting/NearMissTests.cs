@@ -34,6 +34,12 @@ public sealed class NearMissTests
             EnvoyVersions.For(new(1, 8, 2))?.Intersect(EnvoyVersions.For(new(1, 9, 0))!)?.ToString()
         );
 
+    [Theory]
+    [InlineData(2, "1.28 to 1.31")]
+    [InlineData(3, "1.28 to 1.33")]
+    public void a_patch_of_consul_1_20_adds_envoy_releases(int patch, string expected) =>
+        Assert.Equal(expected, EnvoyVersions.For(new(1, 20, patch))?.ToString());
+
     private static ImmutableArray<Finding> Lint(string keys, string value)
     {
         const string hosts =

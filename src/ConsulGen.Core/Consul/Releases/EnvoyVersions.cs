@@ -32,7 +32,15 @@ public sealed record EnvoyVersions(int Oldest, int Newest, int OldestPatch = 0)
     };
 
     /// <summary>Null for releases that aren't in the table.</summary>
-    public static EnvoyVersions? For(ConsulVersion consul) => Supported.GetValueOrDefault((consul.Major, consul.Minor));
+    /// <remarks>Patches of some lines add Envoy releases: CHANGELOG 1.20.3 and 2.0.0, ENVOY_VERSIONS of 1.21.</remarks>
+    public static EnvoyVersions? For(ConsulVersion consul) =>
+        (Supported.GetValueOrDefault((consul.Major, consul.Minor)), consul) switch
+        {
+            ({ } line, { Major: 1, Minor: 20, Patch: < 3 }) => line with { Newest = 31 },
+            ({ } line, { Major: 1, Minor: 21, Patch: < 3 }) => line with { Newest = 33 },
+            ({ } line, { Major: 2, Minor: 0, Patch: 0 }) => line with { Newest = 37 },
+            var (line, _) => line,
+        };
 
     /// <summary>The Envoy releases that both support. Null if there is none.</summary>
     public EnvoyVersions? Intersect(EnvoyVersions other) =>

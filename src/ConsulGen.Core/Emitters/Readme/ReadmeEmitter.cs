@@ -298,6 +298,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                 The command writes the configuration that Envoy needs for this Consul release.
                 """
             );
+            WriteEnvoyVersion(agent);
             if (_managed.Definitions.Any(d => d.Services.Count(DefinitionKeys.HasProxy) > 1))
                 _text.Line(
                     "If a host runs several Envoys, give each its own `-admin-bind`, such as `localhost:19001`."
@@ -338,8 +339,15 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                     Except for mesh gateways, each needs a configuration entry of its `kind` and `name`, which lists its
                     services. Until then, it forwards nothing.
                     """
-                )
-                .Line();
+                );
+            WriteEnvoyVersion(commands[0].Agent);
+            _text.Line();
+        }
+
+        private void WriteEnvoyVersion(Agent agent)
+        {
+            if (EnvoyVersions.For(agent.Version) is { } envoy)
+                _text.Line($"Use Envoy 1.{envoy.Newest} with Consul {agent.Version}. Other versions may not start.");
         }
 
         private static string? StartGateway(Agent agent, string kind) =>

@@ -12,6 +12,13 @@ internal sealed class DataInTemporaryDirectory()
 
     public override void Check(Topology topology, Report report)
     {
+        foreach (var server in topology.Datacenters.SelectMany(d => d.Servers))
+            if (StartCommand(server) is { } command && command.Text.Split(' ').Any(w => w is "-dev" or "--dev"))
+                report(
+                    server.PlaceOf(command),
+                    "Servers lose the cluster's data at each restart, because `-dev` keeps it only in memory.",
+                    "Remove this line. ConsulGen's own command keeps the data in `data_dir`."
+                );
         foreach (var server in topology.Agents.Where(a => a.IsServer))
             if (
                 server.Config["data_dir"] is ScalarValue { Kind: ScalarKind.String } path
@@ -25,4 +32,8 @@ internal sealed class DataInTemporaryDirectory()
                     "Use a directory on disk, such as /opt/consul."
                 );
     }
+
+    private static ScalarValue? StartCommand(Agent agent) =>
+        (agent.Install.Supervisor ? agent.Supervisor["command"] : agent.Systemd.At("Service", "ExecStart"))
+        as ScalarValue;
 }

@@ -2,6 +2,7 @@ using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Planning.Changes;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Planning.Risks.Tls;
 
@@ -26,8 +27,7 @@ internal sealed class GrpcTlsChanged()
                         + $"their connection to the agent."
                 ),
                 isEncrypted
-                    ? $"Open a separate port for TLS with `ports.grpc_tls` (Consul {Feature.GrpcTlsPort.Since} and "
-                        + "later). Close the plaintext port when all proxies use the new one."
+                    ? TlsHelp(first.Agent)
                     : string.Create(
                         CultureInfo.InvariantCulture,
                         $"To keep TLS on this port, set `ports.grpc_tls: {port}`. Set `ports.grpc` to another port, or "
@@ -37,6 +37,13 @@ internal sealed class GrpcTlsChanged()
             );
         }
     }
+
+    private static string TlsHelp(Agent agent) =>
+        agent.Version.Has(Feature.GrpcTlsPort)
+            ? "Open a separate port for TLS with `ports.grpc_tls`. Close the plaintext port when all proxies use the "
+                + "new one."
+            : $"Consul {agent.Version} can't serve gRPC with and without TLS. Accept this risk, and right after each "
+                + $"agent restarts, restart its proxies with `{string.Join(' ', GrpcPorts.EnvoyOptions(agent))}`.";
 
     private static (int Port, bool IsEncrypted)? Crossed(AgentChange agent)
     {
