@@ -290,10 +290,7 @@ public class AgreementTests
         public int Voters => Votes.Length;
 
         /// <summary>The word that lint uses.</summary>
-        public string Noun =>
-            Voters == Servers ? "server"
-            : Voters % 2 == 0 && Edition == Edition.EnterpriseWithZones ? "redundancy zone"
-            : "voter";
+        public string Noun => Voters == Servers ? "server" : "voter";
 
         public bool ZoneTakesQuorum => Votes.GroupBy(v => ZoneOf(v[0])).Any(z => z.Count() > Tolerance);
 

@@ -283,6 +283,12 @@ internal readonly struct AutomaticSettings(Agent agent)
     /// <summary>Whether a server signs certificates for clients.</summary>
     public bool IssuesCertificates => agent.Config.Map("auto_encrypt").Flag("allow_tls") is true;
 
+    /// <summary>The key with which a server that issues certificates also requires them from its callers.</summary>
+    public string VerifyIncomingKey =>
+        agent.Version.Has(Feature.TlsStanza) ? "tls.internal_rpc.verify_incoming"
+        : agent.Version.Has(Feature.VerifyIncomingOfRpcIsEnough) ? "verify_incoming_rpc"
+        : "verify_incoming";
+
     /// <summary>Whether a server accepts certificates from <c>auto_encrypt</c>.</summary>
     public bool TrustsMesh =>
         IssuesCertificates

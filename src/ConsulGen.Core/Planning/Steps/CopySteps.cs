@@ -101,8 +101,10 @@ internal sealed class CopySteps
     private string DescribeTakeover(List<Copy> late) =>
         late is [{ Machine: var host }]
             ? $"{host.Name} takes over the address {host.Address} from "
-                + $"{_change.Old.Hosts.First(h => h.MachineId == host.MachineId).Name}."
-            : "These hosts take over addresses that other hosts had until now.";
+                + $"{_change.Old.Hosts.First(h => h.MachineId == host.MachineId).Name}. Give it that address "
+                + "now. To roll back, take the address away again."
+            : "These hosts take over addresses that other hosts had until now. Give them those addresses now. To roll "
+                + "back, take the addresses away again.";
 
     /// <param name="defines">Whether it defines the shell function, which later steps use too.</param>
     private Step CreateStep(string title, List<Copy> copies, bool buildsNew, bool defines)
@@ -128,7 +130,7 @@ internal sealed class CopySteps
         {
             Notes =
                 defines && hasFunction
-                    ? ["`copy` sends a host's files over SSH, and replaces an earlier copy in root's home."]
+                    ? ["`copy BUNDLE HOST ADDRESS DIR` sends a host's files over SSH. It replaces only `~root/DIR`."]
                     : [],
             Place = defines || copies.Count == 0 ? "your machine" : "your machine, in the shell that has `copy`",
         };

@@ -300,7 +300,8 @@ public sealed class StageBuilder
                     ?
                     [
                         "A rollback moves the server's data aside, because the old release may not read it. The "
-                            + "server then gets the data from the other servers.",
+                            + "server then gets the data from the other servers. If it can't read that either, start "
+                            + "all servers empty, and restore the snapshot.",
                     ]
                     : ImmutableArray<string>.Empty,
                 .. moves.Any(m => ServerSteps.StartsInLegacyAclMode(m.Change))

@@ -101,19 +101,17 @@ internal sealed class ServerSettingsDiffer()
                 var other = first.PlaceOf(setting.Value(first));
                 report(
                     span,
-                    $"`{setting.Path}` is {Show(server)} on {server.Name}{Where(server)}, but {Show(first)} on "
-                        + $"{first.Name}{Where(first)}{(other == span ? "" : $" (see {other.Describe(span)})")}. "
-                        + $"{setting.Consequence}",
+                    $"Servers disagree about `{setting.Path}`. {Describe(server)}, but {Describe(first)}"
+                        + $"{(other == span ? "" : $" (see {other.Describe(span)})")}. {setting.Consequence}",
                     $"Set `{setting.Path}` to the same value on all servers."
                 );
             }
         }
 
-        string Where(Agent server) => isOverWan ? $" in datacenter {server.Datacenter}" : "";
-
-        string Show(Agent server) =>
-            $"`{TruncatedText.Truncate(setting.Meaning(server))}`"
-            + (setting.Value(server) is null ? " by default" : "");
+        string Describe(Agent server) =>
+            $"{(isOverWan ? $"{server.Datacenter}'s server " : "")}{server.Name} "
+            + $"{(setting.Value(server) is null ? "defaults to" : "has")} "
+            + $"`{TruncatedText.Truncate(setting.Meaning(server))}`";
     }
 
     private static string Switch(bool isOn) => isOn ? "true" : "false";

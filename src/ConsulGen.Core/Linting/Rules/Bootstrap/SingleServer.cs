@@ -20,10 +20,15 @@ internal sealed class SingleServer()
                     + (
                         datacenter.Servers.Length == 1
                             ? "If its disk fails, the catalog, the KV store and the ACLs are lost."
-                            : "While it is down, no server accepts writes."
+                            : "The other servers don't vote, so all writes fail while it is down."
                     ),
-                $"Use 3 {noun}s to tolerate 1 failure. For a test cluster, add `single-server: \"your reason\"` to "
-                    + $"`lint.ignore`."
+                $"Use 3 {noun}s to tolerate 1 failure."
+                    + (
+                        datacenter.Servers.Length == 1 ? ""
+                        : datacenter.Servers.All(Voters.MayVote) ? " Only one server in each redundancy zone votes."
+                        : " Read replicas (`read_replica` or `non_voting_server`) don't count."
+                    )
+                    + $" For a test cluster, add `single-server: \"your reason\"` to `lint.ignore`."
             );
         }
     }

@@ -26,8 +26,8 @@ internal sealed class ConnectionLimitBehindProxy()
                 $"This load balancer can open only {limited.First().Limit} connections to each agent "
                     + $"({HostNames.Summarize(agents)}). All its users share this limit, because agents see only the "
                     + $"load balancer's address.",
-                $"Raise `agent.limits.http_max_conns_per_client` for the {limited.Key.Listener.Role} to the total that "
-                    + $"all users need, such as 1000."
+                $"On these agents, raise `limits.http_max_conns_per_client` to the total that all users need, such as "
+                    + $"1000."
             );
         }
     }

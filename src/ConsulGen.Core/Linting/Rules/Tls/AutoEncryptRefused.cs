@@ -11,7 +11,7 @@ internal sealed class AutoEncryptRefused()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctAgents)
+        foreach (var agent in topology.DistinctConfigs)
         {
             if (
                 !agent.IsServer
@@ -23,7 +23,7 @@ internal sealed class AutoEncryptRefused()
             var checksRpc = agent.Tls.VerifyIncoming(TlsSettings.Rpc) is not null;
             if (checksRpc && agent.Version.Has(Feature.VerifyIncomingOfRpcIsEnough))
                 continue;
-            var key = AutoEncryptUnverified.KeyFor(agent);
+            var key = agent.Automatic.VerifyIncomingKey;
             report(
                 agent.PlaceOf(agent.Config.At("auto_encrypt", "allow_tls")),
                 $"Consul {agent.Version} doesn't start, because `auto_encrypt.allow_tls` needs `{key}`"

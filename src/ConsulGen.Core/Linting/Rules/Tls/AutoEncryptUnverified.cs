@@ -23,15 +23,10 @@ internal sealed class AutoEncryptUnverified()
                     agent.PlaceOf(allow),
                     "Servers issue certificates with `auto_encrypt.allow_tls`, but don't require clients to present "
                         + "one. Anyone who can reach the RPC port can connect.",
-                    $"Set `{KeyFor(agent)}: true` when all clients have certificates."
+                    $"Set `{agent.Automatic.VerifyIncomingKey}: true` when all clients have certificates."
                 );
         }
     }
-
-    public static string KeyFor(Agent agent) =>
-        agent.Version.Has(Feature.TlsStanza) ? "tls.internal_rpc.verify_incoming"
-        : agent.Version.Has(Feature.VerifyIncomingOfRpcIsEnough) ? "verify_incoming_rpc"
-        : "verify_incoming";
 
     /// <summary><see cref="AutoEncryptRefused"/> reports these releases.</summary>
     private static bool Refuses(Agent agent) => agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming);

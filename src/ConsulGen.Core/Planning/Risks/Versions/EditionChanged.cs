@@ -69,7 +69,7 @@ internal sealed class EditionChanged()
                     : "the community edition. Services in other namespaces or partitions are lost."
                 ),
             toEnterprise
-                ? "Set `license_path` first, and take a snapshot. Upgrade one server at a time, then " + "the clients."
+                ? "Before you start, check that each host has the license. Keep the snapshot: you need it to go back."
                 : "Stay with Enterprise. Or build a new community cluster, and move services, KV data and "
                     + "configuration entries to it.",
             agents.Select(a => a.Name)

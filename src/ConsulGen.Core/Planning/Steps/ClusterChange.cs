@@ -1,6 +1,6 @@
-using ConsulGen.Core.Planning.Steps;
+using ConsulGen.Core.Planning.Changes;
 
-namespace ConsulGen.Core.Planning.Changes;
+namespace ConsulGen.Core.Planning.Steps;
 
 /// <summary>A change that belongs to no host's files.</summary>
 /// <param name="Name">Such as <c>service-defaults web</c>.</param>
