@@ -150,7 +150,8 @@ public static class PlanText
     public static string? Clients(DatacenterChange datacenter)
     {
         var (before, after) = (datacenter.Old?.Clients.Length ?? 0, datacenter.New?.Clients.Length ?? 0);
-        return before + after == 0 ? null : $"{Change(before, after)} {(after == 1 ? "client" : "clients")}";
+        var count = Change(datacenter.Old is null ? after : before, after);
+        return before + after == 0 ? null : $"{count} {(after == 1 ? "client" : "clients")}";
     }
 
     private static string Change(int before, int after) =>

@@ -110,8 +110,8 @@ public sealed record StepText(
             steps.SelectMany(s => s.Actions).OfType<InstallConsul>().Select(c => $"`~/consul/{c.Version}/consul`")
                 .Distinct()
         );
-        return $"If you use Ansible, {(binaries.Length == 0 ? "" : $"put the Consul binary at {binaries}. Then ")}"
-            + $"run this instead of {PlanText.StepNumbers(first, last)}: "
+        var prepare = binaries.Length == 0 ? "" : $"put the Consul binary on your machine at {binaries}. Then ";
+        return $"If you use Ansible, {prepare}run this instead of {PlanText.StepNumbers(first, last)}: "
             + $"`{paths.New.Build} && {playbook}`";
     }
 
@@ -119,11 +119,11 @@ public sealed record StepText(
     /// <param name="last">The number of their last step.</param>
     private static ImmutableArray<StepLine> CheckLeader(LeaderCheck check, int next, int last)
     {
+        var later = $"this server goes last: do {PlanText.StepNumbers(next, last)} now.";
         var advice = (next <= last, check.Transfer is not null) switch
         {
-            (true, false) => $"do {PlanText.StepNumbers(next, last)} first. Then continue here.",
-            (true, true) =>
-                $"do {PlanText.StepNumbers(next, last)} first. Then run `{check.Transfer}` and continue here.",
+            (true, false) => $"{later} Then continue here.",
+            (true, true) => $"{later} Then run `{check.Transfer}` and continue here.",
             (false, true) => $"run `{check.Transfer}` first.",
             _ => null,
         };

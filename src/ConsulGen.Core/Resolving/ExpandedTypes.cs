@@ -153,9 +153,10 @@ internal sealed class ExpandedTypes(FindingBag findings)
             place,
             $"{(inner is null ? "" : $"`{inner}` in ")}`{TruncatedText.Truncate(place.Text)}` is {Describe(value)}, "
                 + $"but Consul needs {Article(type)}{(inner is null ? " for this key" : "")}.",
-            inner is null
-                ? $"Write {Article(type)} here, or use a `${{…}}` placeholder with a value of this type."
-                : $"Set `{inner}` to {Article(type)}."
+            inner is not null ? $"Set `{inner}` to {Article(type)}."
+                : place.Text.Contains("${vars.", StringComparison.Ordinal)
+                    ? $"Change the value of this variable in `vars` to {Article(type)}."
+                : $"Write {Article(type)} here instead."
         );
         return value;
     }

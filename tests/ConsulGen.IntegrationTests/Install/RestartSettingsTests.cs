@@ -77,14 +77,16 @@ public sealed class RestartSettingsTests
         Assert.All(
             change.Agents.Where(a =>
                 a is { Old.IsManaged: true, New.IsManaged: true }
-                && a.Keys.Any(k => k.Class >= ChangeClass.Restart && !k.KeepsValue && Reaches(k.Path))
+                && a.Keys.Any(k => k.Class >= ChangeClass.Restart && !k.KeepsValue && Reaches(k.Path, a.Old))
             ),
             a => Assert.NotEqual(PartOf(a.Old!, old), PartOf(a.New!, next))
         );
 
-        static bool Reaches(string path) =>
+        // A key that the old release doesn't know comes with an upgrade, which restarts the agent anyway.
+        static bool Reaches(string path, Agent old) =>
             !Others.Any(o => path.StartsWith(o, StringComparison.Ordinal))
-            && path is not ("address" or "wan_address" or "zone");
+            && path is not ("address" or "wan_address" or "zone")
+            && AgentKeys.Instance.Find(path)?.IsKnownTo(old.Version) is not false;
     }
 
     /// <summary>Keys whose new value equals the old effective one.</summary>

@@ -53,15 +53,16 @@ public static class MachineFiles
                 var help = pair.Select(p =>
                         custom.Contains(p.Path) || custom.Contains(p.Other)
                             ? "On one of the hosts, change the `dest` of the conflicting entry in `files`."
-                            : "Give each host its own `consul.unit` and its own paths."
+                            : "Set another systemd unit name (`consul.unit`) and other directories for one of them."
                     )
-                    .Distinct(StringComparer.Ordinal);
+                    .Distinct(StringComparer.Ordinal)
+                    .ToList();
                 findings.Add(
                     BetweenHosts,
                     host.Span,
                     $"{host.DescribeWith(other)} are on one machine, and their files conflict at "
                         + $"{string.Join(", ", paths.Order(StringComparer.Ordinal))}.",
-                    string.Join(' ', help)
+                    (help.Count > 1 ? "Do both. " : "") + string.Join(' ', help)
                 );
             }
 

@@ -35,7 +35,7 @@ public static class KeyEffects
         ("advertise_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
         ("autopilot", ChangeClass.NoEffect, ChangeClass.NoEffect, InRaft),
         ("bind_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
-        ("backup", ChangeClass.NoEffect, ChangeClass.NoEffect, "a script beside the agent"),
+        ("backup", ChangeClass.NoEffect, ChangeClass.NoEffect, "Consul doesn't restart for this"),
         ("bootstrap_expect", ChangeClass.NoEffect, ChangeClass.NoEffect, "used only to start a new cluster"),
         ("config_entries.bootstrap", ChangeClass.NoEffect, ChangeClass.NoEffect, "the leader skips entries that exist"),
         ("connect.ca_config", ChangeClass.NoEffect, ChangeClass.NoEffect, CaInRaft),
@@ -51,14 +51,14 @@ public static class KeyEffects
         ("consul.version", ChangeClass.Procedure, ChangeClass.Restart, "servers first, one at a time"),
         ("data_dir", ChangeClass.Procedure, ChangeClass.Procedure, "the data moves too"),
         ("datacenter", ChangeClass.NotInPlace, ChangeClass.NotInPlace, "a datacenter can't be renamed"),
-        ("dns_forward", ChangeClass.NoEffect, ChangeClass.NoEffect, "the host's resolver"),
+        ("dns_forward", ChangeClass.NoEffect, ChangeClass.NoEffect, "changes only the host's resolver"),
         (
             "encrypt",
             ChangeClass.Procedure,
             ChangeClass.Procedure,
             "agents with and without a key can't talk to each other"
         ),
-        ("firewall", ChangeClass.NoEffect, ChangeClass.NoEffect, "the host's firewall"),
+        ("firewall", ChangeClass.NoEffect, ChangeClass.NoEffect, "changes only the host's firewall"),
         ("node_id", ChangeClass.NotInPlace, ChangeClass.NotInPlace, "the cluster treats it as another node"),
         ("node_name", ChangeClass.Procedure, ChangeClass.Procedure, "the old name leaves the cluster first"),
         ("ports.serf_lan", ChangeClass.Procedure, ChangeClass.Restart, "other agents connect to it"),
@@ -123,6 +123,9 @@ public static class KeyEffects
                 "install.sh replaces the host's files. `install.sh --check` shows how"
             ),
             "managed" => new(ChangeClass.NoEffect, "ConsulGen stops managing the host, and deletes nothing there"),
+            "backup" when next is null => new(ChangeClass.NoEffect, "backups stop; saved snapshots stay"),
+            "dns_forward" when next is null => new(ChangeClass.NoEffect, "the host stops resolving Consul's names"),
+            "firewall" when next is null => new(ChangeClass.NoEffect, "ConsulGen's firewall rules are removed"),
             _ when path.StartsWith("files.", StringComparison.Ordinal) => new(
                 ChangeClass.NoEffect,
                 "your own file, which Consul doesn't read"

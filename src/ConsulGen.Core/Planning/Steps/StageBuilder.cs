@@ -267,6 +267,9 @@ public sealed class StageBuilder
             return stage with { Notes = ["Writes pause for some seconds when the leader leaves."] };
         if (!isInPlace || moves.Select(m => m.Change.Name).Distinct(StringComparer.Ordinal).Take(2).Count() < 2)
             return stage;
+        // A read replica is never the leader.
+        if (!moves.Any(m => Voters.MayVote(m.Change.Old ?? m.Change.Agent)))
+            return stage;
         if (steps.HasTemporaryJoins)
             return stage with
             {

@@ -33,8 +33,8 @@ internal sealed class AutoEncryptWithoutHttp()
         var ca = client.Tls.Find(TlsSettings.Https, "ca_file")?.Value.ToString() ?? "their CA file";
         report(
             client.PlaceOf(client.Config.Map("auto_encrypt")["tls"]!),
-            $"Commands such as `consul members` fail on {HostNames.Summarize(closed)}. HTTP is off, and over HTTPS "
-                + $"the commands reject the agent's `auto_encrypt` certificate, because its CA isn't in {ca}.",
+            $"Commands such as `consul members` fail on {HostNames.Summarize(closed)}. They must use HTTPS, "
+                + $"and trust only {ca}. But with `auto_encrypt`, another CA signs the agent's certificate.",
             "Turn on plain HTTP for local commands: remove `ports.http: -1`. Or set `tls.clients: files`, which "
                 + "gives clients certificate files that the commands trust."
         );

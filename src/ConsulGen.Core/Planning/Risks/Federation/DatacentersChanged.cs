@@ -48,7 +48,7 @@ internal sealed class DatacentersChanged()
                     Severity.Info,
                     datacenter.New.Span,
                     $"{datacenter.Name} will be added. Its {connection}.",
-                    "Open the ports in both directions first. After the first server starts, run `consul members -wan` "
+                    "First allow this traffic in both directions. Afterwards, check `consul members -wan` "
                         + "in each datacenter.",
                     servers.Select(s => s.Name)
                 );
