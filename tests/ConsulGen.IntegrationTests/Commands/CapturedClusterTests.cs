@@ -91,7 +91,7 @@ public sealed class CapturedClusterTests : IDisposable
     /// <summary>Files of the other hosts still contain it, so nothing changes there.</summary>
     [Theory]
     [InlineData("c2 gone", "+ c2 new client")]
-    [InlineData("s3 gone", "+ s3 new server + scan at scanner new external service")]
+    [InlineData("s3 gone", "+ s3 new server + scanner-scan at s3 new external service")]
     public void a_missing_host_changes_no_other_one(string state, string expected)
     {
         var inventory = _scratch.Write("old.yml", Inventory);
