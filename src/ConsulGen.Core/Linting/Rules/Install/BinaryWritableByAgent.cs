@@ -9,7 +9,7 @@ internal sealed class BinaryWritableByAgent()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.Agents)
+        foreach (var agent in topology.DistinctConfigs)
             if (
                 agent.Install is { User: not "root" } install
                 && WritableDirectory

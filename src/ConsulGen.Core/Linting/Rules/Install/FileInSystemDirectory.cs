@@ -9,7 +9,7 @@ internal sealed class FileInSystemDirectory()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.Agents.Where(a => a.Install.User != "root"))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Install.User != "root"))
             foreach (var written in WritableDirectory.UsedBy(agent))
                 if (
                     StandardDirectories.OwnerOf(written.Path) == DirectoryOwner.Shared

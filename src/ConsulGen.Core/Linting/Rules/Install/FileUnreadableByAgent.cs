@@ -19,12 +19,7 @@ internal sealed class FileUnreadableByAgent()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (
-            var agent in topology.DistinctAgents.Where(a =>
-                a.Install.User != "root" && a.Systemd.At("Service", "SupplementaryGroups") is null
-            )
-        )
-        {
+        foreach (var agent in topology.DistinctConfigs.Where(IsRestricted))
             foreach (var files in AgentFiles.RequiredFiles(agent).GroupBy(f => FindDirectory(f.Path)))
                 if (files.Key is { } directory && files.Select(f => f.Key).ToList() is [var first, .. var more])
                     report(
@@ -36,7 +31,8 @@ internal sealed class FileUnreadableByAgent()
                         $"Copy the files to {agent.Install.ConfigDir.TrimEnd('/')}/tls with read access for the group "
                             + $"`{agent.Install.Group}`. Copy them again after each renewal of the certificate."
                     );
-            foreach (var check in AgentDefinitions.FromAgent(agent).Checks)
+        foreach (var (agent, checks) in topology.Definitions.Select(d => (d.Agent, d.Checks)))
+            foreach (var check in IsRestricted(agent) ? checks : [])
                 if (AgentCommands.WordsOf(check).FirstOrDefault(c => FindDirectory(c) is not null) is { } command)
                     report(
                         agent.PlaceOf(check["args"]),
@@ -44,8 +40,10 @@ internal sealed class FileUnreadableByAgent()
                             + $"so the check is always critical.",
                         "Move the program to a directory that everyone can read, such as /usr/local/bin."
                     );
-        }
     }
+
+    private static bool IsRestricted(Agent agent) =>
+        agent.Install.User != "root" && agent.Systemd.At("Service", "SupplementaryGroups") is null;
 
     private static string? FindDirectory(string path) =>
         Directories.FirstOrDefault(f => StandardDirectories.IsBelow(path, f));

@@ -10,7 +10,7 @@ internal sealed class RootFileWritableByAgent()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.Agents.Where(a => a.Install.User != "root"))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Install.User != "root"))
         {
             var directories = WritableDirectory
                 .UsedBy(agent)
