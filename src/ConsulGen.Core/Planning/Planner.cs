@@ -31,7 +31,7 @@ public static class Planner
         {
             Errors = [.. next.Findings.Where(f => f.Severity == Severity.Error)],
             OldErrors = [.. old.Findings.Where(f => f.Severity == Severity.Error)],
-            NewWarnings = NewWarnings(old, next, all),
+            NewWarnings = FindNewWarnings(old, next),
             Accepted = accepted,
             SharedFiles = files,
             Groups = ChangeGroup.GroupHosts(change, withFiles),
@@ -49,21 +49,10 @@ public static class Planner
         };
     }
 
-    /// <summary>A risk at the same position says more about the change, so the warning would only repeat it.</summary>
-    private static ImmutableArray<Finding> NewWarnings(Compilation old, Compilation next, ImmutableArray<Risk> risks)
+    private static ImmutableArray<Finding> FindNewWarnings(Compilation old, Compilation next)
     {
         var known = old.Findings.Select(f => f.Rule).ToHashSet(StringComparer.Ordinal);
-        var explained = risks.Where(r => r.Severity != Severity.Info).Select(r => r.Span).ToHashSet();
-        var skipsReleases = risks.Any(r => r.Rule == "upgrade-skips-stops");
-        return
-        [
-            .. next.Findings.Where(f =>
-                f.Severity == Severity.Warning
-                && !known.Contains(f.Rule)
-                // Each upgrade has a risk at its version, but that is about the steps, and not about the result.
-                && (!explained.Contains(f.Span) || (f.Rule == "versions-too-far-apart" && !skipsReleases))
-            ),
-        ];
+        return [.. next.Findings.Where(f => f.Severity == Severity.Warning && !known.Contains(f.Rule))];
     }
 
     private static InventoryPaths PathsOf(Compilation compilation, string side, string output) =>

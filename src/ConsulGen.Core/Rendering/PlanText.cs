@@ -1,9 +1,11 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Planning;
+using ConsulGen.Core.Planning.Catalog;
 using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Planning.Risks.Versions;
+using ConsulGen.Core.Planning.Risks;
 using ConsulGen.Core.Planning.Steps;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -23,25 +25,6 @@ public static class PlanText
             Verdict.SafeInOrder => "safe-in-order",
             _ => "blocked",
         };
-
-    /// <summary>Warnings about what users of the cluster lose, whichever steps you follow.</summary>
-    public static ImmutableHashSet<string> DisruptiveRisks { get; } =
-    [
-        "acl-enforced",
-        "calls-denied",
-        "client-port-changed",
-        "envoy-too-old",
-        "federation-changed",
-        "load-balancer-moved",
-        "mesh-removed",
-        "service-removed",
-        "service-unreachable",
-        "tokens-lost-at-restart",
-    ];
-
-    /// <summary>Warnings whose fix is another inventory, so that no step can do it.</summary>
-    public static ImmutableHashSet<string> UnresolvedRisks { get; } =
-    ["min-quorum-outdated", "too-much-in-one-change", "upgrade-to-bad-release", "upgrade-unprepared"];
 
     public static string Sentence(Plan plan) =>
         plan.Verdict switch
@@ -63,17 +46,18 @@ public static class PlanText
                 "Read the warnings, then follow the steps in order.",
             Verdict.SafeInOrder => "Safe if you follow the steps in order.",
             _ when IsBatched(plan) => "Safe if you do one step at a time.",
-            _ when !plan.NewWarnings.IsEmpty || plan.Risks.Any(r => r.Severity == Severity.Warning) =>
-                "Safe, but read the warnings first. You can update the hosts in any order.",
+            _ when HasWarnings(plan) => "Safe, but read the warnings first. You can update the hosts in any order.",
             _ => "Safe. You can update the hosts in any order.",
         };
 
-    private static bool IsDisruptive(Plan plan) =>
-        plan.Risks.Any(r => r.Severity == Severity.Warning && DisruptiveRisks.Contains(r.Rule));
+    public static bool HasWarnings(Plan plan) => !plan.NewWarnings.IsEmpty || WarningRules(plan).Any();
 
-    private static bool IsUnresolved(Plan plan) =>
-        plan.Risks.Any(r => r.Severity == Severity.Warning && UnresolvedRisks.Contains(r.Rule))
-        || (plan.Risks.Any(r => r.Rule == "upgrade-order") && UpgradeOrder.LeavesServersBehind(plan.Change));
+    private static bool IsDisruptive(Plan plan) => WarningRules(plan).Any(r => r.InterruptsServices);
+
+    private static bool IsUnresolved(Plan plan) => WarningRules(plan).Any(r => r.NeedsOtherInventory(plan.Change));
+
+    private static IEnumerable<RiskRule> WarningRules(Plan plan) =>
+        plan.Risks.Where(r => r.Severity == Severity.Warning).Select(r => RiskCatalog.All[r.Rule]).Distinct();
 
     private static bool IsBatched(Plan plan) => plan.Stages.Any(s => s.IsBatched);
 
@@ -312,10 +296,9 @@ public static class PlanChangeText
 
     /// <summary>An item of a join list with its port. Null for the items of other lists.</summary>
     private static string? Endpoint(Value item, int defaultPort) =>
-        defaultPort == 0 || item is not ScalarValue { Text: var address } ? null
-        : Address.IsIP(address) || !address.Contains(':', StringComparison.Ordinal)
-            ? Address.WithPort(address, defaultPort)
-        : address;
+        defaultPort > 0 && JoinEntry.Parse(item) is { } entry
+            ? Address.WithPort(entry.Host, entry.Port ?? defaultPort)
+            : null;
 
     private static string Values(TopologyChange change, KeyChange key, ValueText text)
     {

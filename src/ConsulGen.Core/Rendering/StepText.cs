@@ -146,9 +146,9 @@ public sealed record StepText(
     private static IEnumerable<StepLine> Waiting(Step step)
     {
         var conditions = step.WaitFor.DistinctBy(w => (w.Host, w.Command, w.Expected)).ToList();
-        var tasks = conditions.Where(c => c.Task is not null);
+        var tasks = conditions.Where(c => c.Instruction is not null);
         return conditions
-            .Where(c => c.Task is null)
+            .Where(c => c.Instruction is null)
             .GroupBy(w => w.Command is null ? null : w.Host)
             .SelectMany((group, index) =>
                 group.Key switch
@@ -161,7 +161,7 @@ public sealed record StepText(
                         .Prepend(new($"Wait for {(group.Count() == 1 ? "this result" : "these results")} on {host}:")),
                 }
             )
-            .Concat(tasks.SelectMany(c => new[] { new($"On {c.Host}, {c.Task}:"), Describe(c.Command ?? "") }));
+            .Concat(tasks.SelectMany(c => new[] { new($"On {c.Host}, {c.Instruction}:"), Describe(c.Command ?? "") }));
     }
 
     private static IEnumerable<StepLine> WithComments(ImmutableArray<WaitCondition> conditions)

@@ -27,14 +27,12 @@ internal sealed class HostSecrets(ImmutableSortedDictionary<string, SecretDefini
         Placeholders placeholders
     )
     {
-        var all = _all;
-        foreach (var secret in _own)
-            if (
-                SecretValue.IsUsedIn(config, secret.Name)
-                || services.Any(s => SecretValue.IsUsedIn(s.Definition, secret.Name))
-            )
-                all = all.SetItem(secret.Name, Expanded(secret, placeholders));
-        return all;
+        if (_own.IsEmpty || (!config.HoldsSecret && !services.Any(s => s.Definition.HoldsSecret)))
+            return _all;
+        var needed = SecretValue.NamesIn(config).Union(services.SelectMany(s => SecretValue.NamesIn(s.Definition)));
+        return _all.SetItems(
+            _own.Where(s => needed.Contains(s.Name)).Select(s => KeyValuePair.Create(s.Name, Expanded(s, placeholders)))
+        );
     }
 
     private SecretDefinition Expanded(SecretDefinition secret, Placeholders placeholders)

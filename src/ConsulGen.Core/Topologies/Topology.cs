@@ -26,8 +26,8 @@ public sealed class Topology
         Name = name;
         Datacenters = datacenters;
         Agents = [.. datacenters.SelectMany(d => d.Agents)];
-        _distinct = new(() => [.. Topologies.DistinctAgents.Filter(Agents, a => a.DeclaredServices)]);
-        _distinctConfigs = new(() => [.. Topologies.DistinctAgents.Filter(DistinctAgents, _ => MapValue.Empty)]);
+        _distinct = new(() => Topologies.DistinctAgents.Filter(Agents, a => a.DeclaredServices));
+        _distinctConfigs = new(() => Topologies.DistinctAgents.Filter(DistinctAgents, _ => MapValue.Empty));
         _definitions = new(() => AgentDefinitions.FromAgent(DistinctAgents));
         _allEntries = new(() => [.. ConfigEntries, .. ConfigEntry.FindBootstrapped(Datacenters)]);
         _managed = new(OnlyManaged);
@@ -251,13 +251,13 @@ public sealed class Topology
 
 /// <summary>
 /// Skips agents whose settings equal those of an earlier one, so that rules report each mistake once and stay fast. Two
-/// agents are equal if they have the same datacenter, role, version and declared values without placeholders. Addresses
-/// and ports can still differ, so rules about these must look at all agents.
+/// agents are equal if they have the same datacenter, role, version, installation, and declared values without
+/// placeholders. Addresses and ports can still differ, so rules about these must look at all agents.
 /// </summary>
 internal static class DistinctAgents
 {
     /// <param name="services">The services that count as settings of an agent.</param>
-    public static IEnumerable<Agent> Filter(IEnumerable<Agent> agents, Func<Agent, MapValue> services)
+    public static ImmutableArray<Agent> Filter(IEnumerable<Agent> agents, Func<Agent, MapValue> services)
     {
         var seen = new HashSet<Key>();
         return agents.Where(a =>
@@ -276,7 +276,7 @@ internal static class DistinctAgents
                     a.DnsForward
                 )
             )
-        );
+        ).ToImmutableArray();
     }
 
     /// <summary>Values are compared by reference, because hosts of a group share theirs.</summary>

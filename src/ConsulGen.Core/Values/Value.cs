@@ -126,22 +126,6 @@ public sealed class SecretValue(string name) : Value
             MapValue map => [.. map.Entries.SelectMany(e => NamesIn(e.Value))],
             _ => [],
         };
-
-    /// <summary>Whether a value refers to the secret with this name.</summary>
-    public static bool IsUsedIn(Value value, string name)
-    {
-        if (!value.HoldsSecret)
-            return false;
-        if (value is MapValue map)
-            foreach (var entry in map.Entries)
-                if (IsUsedIn(entry.Value, name))
-                    return true;
-        if (value is ListValue list)
-            foreach (var item in list.Items)
-                if (IsUsedIn(item, name))
-                    return true;
-        return value is SecretValue secret && secret.Name == name;
-    }
 }
 
 public readonly record struct Entry(string Key, SourceSpan KeySpan, Value Value);

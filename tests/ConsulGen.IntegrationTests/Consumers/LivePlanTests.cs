@@ -51,7 +51,7 @@ public sealed class LivePlanTests
                 .Replace("raft_multiplier: 1", "raft_multiplier: 2", StringComparison.Ordinal)
         );
 
-    /// <summary>Runs every command of the text format where it says, and then the rollbacks.</summary>
+    /// <summary>Runs every command of the text format where it says, with TLS and ACLs. Then it rolls back.</summary>
     [NamespaceTheory(Lab.Ssh, Lab.Systemd, OfRoot = true)]
     [ConsulSince("1.10.11")]
     public void the_printed_commands_run(string version)
@@ -63,7 +63,8 @@ public sealed class LivePlanTests
             consul: { version: {{version}} }
             agent: { data_dir: /opt/consul, performance: { raft_multiplier: 1 }, log_rotate_max_files: 1 }
             gossip: {}
-            tls: {}
+            tls: { https: true }
+            acl: {}
             datacenters:
               dc1:
                 servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
@@ -78,17 +79,20 @@ public sealed class LivePlanTests
             sed 's/max_files: 1/max_files: 2/' "$INVENTORY" >next.yml
             consulgen plan "$INVENTORY" next.yml | tee plan
             rollbacks=()
+            ask() {
+                on "$1" "read -rs CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN; $2" <secrets/acl/dc1/management.token
+            }
             while IFS= read -r -u 3 line; do
                 if [[ $line =~ (\.\ On|\ on)\ ([a-z0-9 ]+):$ ]]; then host=${BASH_REMATCH[2]}; fi
                 if [[ $line =~ Roll\ back\ on\ (.*) ]]; then rollbacks=("${BASH_REMATCH[1]}" "${rollbacks[@]}"); fi
                 [[ $line == '     $ '* ]] || continue
                 if [[ $host == 'your machine' ]]; then eval "${line#*$ }"; continue; fi
-                for try in {1..20}; do result=$(on "$host" "${line#*$ }") && break; ((try < 20)); sleep 1; done
+                for try in {1..20}; do result=$(ask "$host" "${line#*$ }") && break; ((try < 20)); sleep 1; done
                 [[ $line != *'wc -l'* ]] || echo "passing checks: $result"
             done 3<plan
             count() { for host in s1 s2 s3 c1; do on $host cat /etc/consul.d/consul.hcl; done | grep -c "files = $1"; }
             echo "changed: $(count 2)"
-            for rollback in "${rollbacks[@]}"; do on "${rollback%%:*}" "${rollback#*: }"; done
+            for rollback in "${rollbacks[@]}"; do ask "${rollback%%:*}" "${rollback#*: }"; done
             echo "rolled back: $(count 1)"
             """
         );

@@ -72,6 +72,20 @@ public class GroupLintingTests
     }
 
     [Fact]
+    public void each_host_of_a_range_is_checked_if_its_installation_has_a_placeholder()
+    {
+        var findings = Inputs.Findings(
+            """
+            consul: { version: 1.21.4, binary: "/opt/${node_name}/consul" }
+            agent: { data_dir: /opt/s3 }
+            datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
+            """
+        );
+
+        Assert.Contains(findings, f => f.Rule == "binary-writable-by-agent");
+    }
+
+    [Fact]
     public void many_hosts_report_the_same_rules_as_few_hosts()
     {
         var few = new StringBuilder(Ranged).Replace("250", "5").ToString();

@@ -1,6 +1,4 @@
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Core.Rendering;
 using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Planning;
@@ -48,12 +46,6 @@ public sealed class PlanMarkdownTests : IDisposable
     [InlineData("1. Restart", "`1. Restart`")]
     public void only_plain_words_stay_outside_code_spans(string text, string expected) =>
         Assert.Equal(expected, Markdown.Sentence(text));
-
-    [Fact]
-    public void the_risks_that_change_the_headline_exist() =>
-        Assert.All(PlanText.DisruptiveRisks.Union(PlanText.UnresolvedRisks), rule =>
-            Assert.Contains(rule, RiskCatalog.All.Keys)
-        );
 
     private string Plan(string old, string next)
     {

@@ -29,6 +29,26 @@ public class SecurityBlocksTests
 
         """;
 
+    /// <summary>In 1.14, the default token registers services, and requests without a token get its rights.</summary>
+    [Theory]
+    [InlineData("", false)]
+    [InlineData(", token: { secret: gateway }", true)]
+    public void a_mesh_gateway_gets_mesh_write_only_with_its_own_token(string token, bool expected)
+    {
+        var bundle = Inputs.Build(
+            $$"""
+            consul: { version: 1.14.11 }
+            acl: {}
+            secrets: { gateway: { env: GATEWAY_TOKEN } }
+            agent: { ports: { grpc: 8502 } }
+            services: { mesh: { kind: mesh-gateway, port: 8445{{token}} } }
+            datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
+            """
+        );
+
+        Assert.Equal(expected, bundle.Files.Any(f => f.Text.Contains("mesh = \"write\"", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public Task each_release_and_role_gets_its_own_keys()
     {

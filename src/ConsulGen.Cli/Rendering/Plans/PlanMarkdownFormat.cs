@@ -49,7 +49,7 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
         plan.Verdict switch
         {
             Verdict.NoChange => "",
-            Verdict.Safe when !plan.Risks.Any(r => r.Severity == Severity.Warning) => "✅ ",
+            Verdict.Safe when !PlanText.HasWarnings(plan) => "✅ ",
             Verdict.Safe or Verdict.SafeInOrder => "⚠️ ",
             _ => "⛔ ",
         };
@@ -60,19 +60,9 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
             return;
         output.WriteLine();
         foreach (var finding in plan.Findings)
-            output.WriteLine(
-                $"- **{FindingText.Describe(finding.Severity)}** `{finding.Rule}` at {Place(finding.Span)}: "
-                    + Markdown.Code(finding.Message)
-            );
+            WriteItem(finding.Severity, finding.Rule, finding.Span, finding.Message, finding.Help);
         foreach (var risk in plan.Risks)
-        {
-            output.WriteLine(
-                $"- **{FindingText.Describe(risk.Severity)}** `{risk.Rule}` at {Place(risk.Span)}: "
-                    + Markdown.Code(risk.Message)
-            );
-            output.WriteLine($"  - help: {Markdown.Code(risk.Help)}");
-        }
-
+            WriteItem(risk.Severity, risk.Rule, risk.Span, risk.Message, risk.Help);
         foreach (var accepted in plan.Accepted)
         {
             var until = accepted.Until is null ? "" : $" until {Markdown.Code(accepted.Until)}";
@@ -80,6 +70,15 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
                 $"- accepted {FindingText.Describe(accepted.Risk.Severity)} `{accepted.Risk.Rule}`{until}: "
                     + Markdown.Code(accepted.Reason)
             );
+        }
+
+        void WriteItem(Severity severity, string rule, SourceSpan span, string message, string? help)
+        {
+            output.WriteLine(
+                $"- **{FindingText.Describe(severity)}** `{rule}` at {Place(span)}: {Markdown.Code(message)}"
+            );
+            if (help is not null)
+                output.WriteLine($"  - help: {Markdown.Code(help)}");
         }
     }
 

@@ -10,12 +10,12 @@ namespace ConsulGen.Core.Consul.Agents;
 internal static class RequiredFileLimit
 {
     /// <summary>Files that an agent needs in addition to the HTTP connections.</summary>
-    public const long Own = 20;
+    public const long Overhead = 20;
 
     /// <summary>0 if the agent doesn't check its limit.</summary>
     public static long ForAgent(Agent agent) =>
         agent.Version.Has(Feature.FileLimitChecked) && HttpConnectionLimit.ForAgent(agent) is { } connections
-            ? connections + Own
+            ? connections + Overhead
             : 0;
 }
 

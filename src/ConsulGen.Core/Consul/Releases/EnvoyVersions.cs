@@ -32,7 +32,10 @@ public sealed record EnvoyVersions(int Oldest, int Newest, int OldestPatch = 0)
     };
 
     /// <summary>Null for releases that aren't in the table.</summary>
-    /// <remarks>Patches of some lines add Envoy releases: CHANGELOG 1.20.3 and 2.0.0, ENVOY_VERSIONS of 1.21.</remarks>
+    /// <remarks>
+    /// Patches of some lines add Envoy releases: CHANGELOG 1.20.3 and 2.0.0, ENVOY_VERSIONS of 1.21. For 1.21.2 and
+    /// 2.0.0, the limit is unconfirmed, so it is the lower one.
+    /// </remarks>
     public static EnvoyVersions? For(ConsulVersion consul) =>
         (Supported.GetValueOrDefault((consul.Major, consul.Minor)), consul) switch
         {

@@ -127,7 +127,7 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
             .. domains.SelectMany(domain =>
                 (string[])[$"    domain-insecure: \"{domain}\"", $"    private-domain: \"{domain}\""]
             ),
-            // For a stub zone, unbound first asks for `service.consul`, and Consul answers NXDOMAIN (issue 6579).
+            // Users report NXDOMAIN with a stub zone (github.com/hashicorp/consul issue 6579).
             .. domains.SelectMany(domain =>
                 (string[])
                     [

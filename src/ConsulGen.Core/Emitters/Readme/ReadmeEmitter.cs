@@ -347,7 +347,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
         private void WriteEnvoyVersion(Agent agent)
         {
             if (EnvoyVersions.For(agent.Version) is { } envoy)
-                _text.Line($"Use Envoy 1.{envoy.Newest} with Consul {agent.Version}. Other versions may not start.");
+                _text.Line($"Use Envoy 1.{envoy.Newest} with Consul {agent.Version}. This release supports {envoy}.");
         }
 
         private static string? StartGateway(Agent agent, string kind) =>

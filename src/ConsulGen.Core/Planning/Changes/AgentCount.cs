@@ -21,11 +21,13 @@ internal static class AgentCount
     public static string DescribeTargetState(IEnumerable<AgentChange> servers) =>
         Consul.Datacenters.Voters.WordFor([.. servers.Select(s => s.Agent)]);
 
+    /// <summary>For the start of a message: "Both servers", or "2 of the 3 servers".</summary>
+    public static string Share(int count, int all, string noun) =>
+        all == 1 ? $"The only {noun}"
+        : count == all && all == 2 ? $"Both {noun}s"
+        : count == all ? string.Create(CultureInfo.InvariantCulture, $"All {all} {noun}s")
+        : string.Create(CultureInfo.InvariantCulture, $"{count} of the {all} {noun}s");
+
     private static string Part(int count, int all, string noun, DatacenterChange datacenter) =>
-        (
-            all == 1 ? $"The only {noun}"
-            : count == all && all == 2 ? $"Both {noun}s"
-            : count == all ? string.Create(CultureInfo.InvariantCulture, $"All {all} {noun}s")
-            : string.Create(CultureInfo.InvariantCulture, $"{count} of the {all} {noun}s")
-        ) + $" in {datacenter.Name}";
+        $"{Share(count, all, noun)} in {datacenter.Name}";
 }

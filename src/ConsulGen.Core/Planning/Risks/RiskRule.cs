@@ -26,6 +26,12 @@ public abstract class RiskRule(string name, Severity severity, string title)
     /// <summary>True if no steps can work, even if the risk is accepted.</summary>
     public virtual bool HasNoSteps => false;
 
+    /// <summary>True if its warning is about something that users lose, whichever steps you follow.</summary>
+    public virtual bool InterruptsServices => false;
+
+    /// <summary>Whether only another inventory fixes its warning, and no step of the plan.</summary>
+    public virtual bool NeedsOtherInventory(TopologyChange change) => false;
+
     /// <summary>Checks the difference between the inventories.</summary>
     public virtual void Check(TopologyChange change, Report report) { }
 

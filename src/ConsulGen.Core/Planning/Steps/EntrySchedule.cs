@@ -19,7 +19,7 @@ internal sealed record EntryOperation(EntryId Id, ConfigEntry? Old, ConfigEntry?
 internal sealed class EntrySchedule
 {
     /// <summary>Each operation checks all entries, so larger changes keep the order of kinds.</summary>
-    private const int MostChecks = 250_000;
+    private const int MaxChecks = 250_000;
 
     private readonly OrderedDictionary<EntryId, ConfigEntry> _present;
     private readonly OrderedDictionary<EntryId, ConfigEntry> _wanted;
@@ -34,7 +34,7 @@ internal sealed class EntrySchedule
         (_present, _wanted, _server) = (ById(change.Old), ById(change.New), server);
         _bootstrapped = [.. ConfigEntry.FindBootstrapped(change.Old.Datacenters)];
         var pending = ListChanges();
-        if ((long)pending.Count * (_present.Count + _wanted.Count) > MostChecks)
+        if ((long)pending.Count * (_present.Count + _wanted.Count) > MaxChecks)
         {
             Operations = pending;
             return;

@@ -149,7 +149,7 @@ internal sealed class HealthCommands
                     new ExpectedLine("No node found")
                 ) with
                 {
-                    Task = "remove the old name. Repeat the command until it answers \"No node found\"",
+                    Instruction = "remove the old name. Repeat the command until it answers \"No node found\"",
                 },
             ]
             : [];

@@ -26,7 +26,7 @@ internal static class KeyringStage
                 datacenter,
                 "Rotate the gossip key",
                 [
-                    new Step("Add the new gossip key", [health.Name], [Change(health, "-install", NewKey)])
+                    new Step("Add the new gossip key", [health.Name], [KeyringCommand(health, "-install", NewKey)])
                     {
                         Datacenter = health.Datacenter,
                         Notes =
@@ -38,16 +38,16 @@ internal static class KeyringStage
                                 + $"{KeyringOf(change, datacenter)} there.",
                         ],
                         WaitFor = [List(health, "-list", $"the new key has {counts}")],
-                        RollBack = [Change(health, "-remove", NewKey)],
+                        RollBack = [KeyringCommand(health, "-remove", NewKey)],
                     },
-                    new Step("Use the new gossip key", [health.Name], [Change(health, "-use", NewKey)])
+                    new Step("Use the new gossip key", [health.Name], [KeyringCommand(health, "-use", NewKey)])
                     {
                         Datacenter = health.Datacenter,
                         // -list looks the same before and after -use.
                         WaitFor = health.CanListPrimaryKeys
                             ? [List(health, "-list-primary", $"the new key has {counts}")]
                             : [],
-                        RollBack = [Change(health, "-use", OldKey)],
+                        RollBack = [KeyringCommand(health, "-use", OldKey)],
                     },
                 ]
             )
@@ -67,12 +67,12 @@ internal static class KeyringStage
                     new Step(
                         "Remove the old gossip key",
                         [health.Name],
-                        [Change(health, "-remove", OldKey)]
+                        [KeyringCommand(health, "-remove", OldKey)]
                     )
                     {
                         Datacenter = health.Datacenter,
                         WaitFor = [List(health, "-list", "only the new key")],
-                        RollBack = [Change(health, "-install", OldKey)],
+                        RollBack = [KeyringCommand(health, "-install", OldKey)],
                     },
                 ]
             )
@@ -81,10 +81,10 @@ internal static class KeyringStage
             };
     }
 
-    private static StepAction Change(HealthCommands health, string option, string variable) =>
+    private static StepAction KeyringCommand(HealthCommands health, string option, string variable) =>
         health.Consul("keyring", $"{option} \"${variable}\"") with { NeedsInput = true };
 
-    /// <summary>After agents that <see cref="FindCorrected"/> returns got their files.</summary>
+    /// <summary>After agents that <see cref="FindAgentsWithWrongKey"/> returns got their files.</summary>
     public static IEnumerable<Stage> ReplaceStoredKeys(TopologyChange change)
     {
         foreach (var datacenter in change.Datacenters)
@@ -92,7 +92,7 @@ internal static class KeyringStage
             var health = HealthCommands.ForDatacenter(datacenter, before: false);
             ImmutableArray<Step> steps =
             [
-                .. FindCorrected(datacenter)
+                .. FindAgentsWithWrongKey(datacenter)
                     .GroupBy(a => a.Agent.IsServer ? a.Name : "", StringComparer.Ordinal)
                     .SelectMany(agents => HostGroups.Create(agents, DeleteKeyring, _ => []))
                     .Select(g =>
@@ -112,7 +112,7 @@ internal static class KeyringStage
     /// Agents that get the key that a server already has. <c>consul keyring</c> can't reach them if their old key kept
     /// them from joining (github.com/hashicorp/consul issue 719).
     /// </summary>
-    public static List<AgentChange> FindCorrected(DatacenterChange datacenter) =>
+    public static List<AgentChange> FindAgentsWithWrongKey(DatacenterChange datacenter) =>
         datacenter.KeptServers.FirstOrDefault(s => s.Key("encrypt") is null)?.Agent.Config["encrypt"] is { } key
             ? [.. datacenter.Agents.Where(a => HasNewKey(a) && TokensToCreate.IsSame(key, a.Agent.Config["encrypt"]))]
             : [];
@@ -164,7 +164,7 @@ internal static class KeyringStage
     {
         foreach (var datacenter in change.Datacenters)
         {
-            if (!datacenter.KeptServers.Any(HasNewKey) || FindCorrected(datacenter).Count > 0)
+            if (!datacenter.KeptServers.Any(HasNewKey) || FindAgentsWithWrongKey(datacenter).Count > 0)
                 continue;
             if (HealthCommands.ForDatacenter(datacenter, before: false) is not { } health)
                 continue;

@@ -202,7 +202,7 @@ public sealed record WaitCondition(string Expected)
     public ImmutableArray<ExpectedLine> Lines { get; init; } = [];
 
     /// <summary>For people, if the command changes something: an instruction without a period. Else null.</summary>
-    public string? Task { get; init; }
+    public string? Instruction { get; init; }
 
     /// <summary>Seconds to wait first, because the command can report an old state.</summary>
     public int Delay { get; init; }

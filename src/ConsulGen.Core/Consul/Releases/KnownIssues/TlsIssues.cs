@@ -70,7 +70,7 @@ internal static class TlsIssues
             "1.5.2",
             "1.5.3",
             "`auto_encrypt.tls` without a port in `retry_join`",
-            (a, _) => GetsByAutoEncrypt(a) && !JoinsOverCloud(a) && AllJoins(a, address => !HasPort(address)),
+            (a, _) => GetsByAutoEncrypt(a) && AllJoinEntries(a, e => e.Port is null),
             "Clients with `auto_encrypt` get no certificate, because their join addresses have no port.",
             "CHANGELOG 1.5.3 (6205); issue 6098"
         )
@@ -81,7 +81,7 @@ internal static class TlsIssues
             "1.5.3",
             "1.6.0",
             "`auto_encrypt.tls` with ports in `retry_join`",
-            (a, _) => GetsByAutoEncrypt(a) && !JoinsOverCloud(a) && AllJoins(a, HasPort),
+            (a, _) => GetsByAutoEncrypt(a) && AllJoinEntries(a, e => e.Port is not null),
             "Clients with `auto_encrypt` get no certificate, because they ask for it on the port in `retry_join`.",
             "CHANGELOG 1.6.0 (6287); agent/consul/auto_encrypt.go, changed by 6205"
         )
@@ -190,12 +190,10 @@ internal static class TlsIssues
         agent.Config["retry_join"] is ListValue list
         && list.Items.Any(i => i is ScalarValue entry && CloudJoin.IsCloudJoin(entry.Text));
 
-    private static bool AllJoins(Agent agent, Func<string, bool> matches) =>
+    /// <summary>False if the list has an entry that only the host can resolve, such as cloud discovery.</summary>
+    private static bool AllJoinEntries(Agent agent, Func<JoinEntry, bool> matches) =>
         agent.Config["retry_join"] is ListValue { Items: [_, ..] items }
-        && items.All(i => i is ScalarValue { Text: var text } && matches(text));
-
-    private static bool HasPort(string address) =>
-        address.Contains(':', StringComparison.Ordinal) && !Address.IsIPv6(address.Trim('[', ']'));
+        && items.All(i => JoinEntry.Parse(i) is { } entry && matches(entry));
 
     private static bool IsStrictServer(Agent agent) =>
         agent.IsServer

@@ -33,7 +33,7 @@ internal sealed class FileLimitTooLow()
                 report(
                     set.Span.PlaceOr(agent),
                     $"{subject} is {allowed}, but the agent needs {needed} file descriptors "
-                        + $"(`limits.http_max_conns_per_client` plus {RequiredFileLimit.Own}). Consul refuses to "
+                        + $"(`limits.http_max_conns_per_client` plus {RequiredFileLimit.Overhead}). Consul refuses to "
                         + $"start.",
                     $"Set `{Key}: {needed}{fix}`. Or remove the key, and ConsulGen sets a high enough limit."
                 );

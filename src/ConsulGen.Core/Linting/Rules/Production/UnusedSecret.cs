@@ -9,7 +9,16 @@ internal sealed class UnusedSecret()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var secret in topology.Secrets.Values.Where(s => !IsUsed(topology, s.Name)))
+        if (topology.Secrets.IsEmpty)
+            return;
+        var used = topology
+            .DistinctAgents.SelectMany(a =>
+                SecretValue.NamesIn(a.Config).Concat(a.Services.SelectMany(s => SecretValue.NamesIn(s.Definition)))
+            )
+            .ToHashSet(StringComparer.Ordinal);
+        if (topology.LoadBalancers.Any(b => b.Vip is not null))
+            used.Add(VipPassword.Name);
+        foreach (var secret in topology.Secrets.Values.Where(s => !used.Contains(s.Name)))
             report(
                 secret.Span,
                 $"The secret {secret.Name} is defined, but no agent or service uses it.",
@@ -21,10 +30,4 @@ internal sealed class UnusedSecret()
                 }
             );
     }
-
-    private static bool IsUsed(Topology topology, string secret) =>
-        (secret == VipPassword.Name && topology.LoadBalancers.Any(b => b.Vip is not null))
-        || topology.DistinctAgents.Any(a =>
-            SecretValue.IsUsedIn(a.Config, secret) || a.Services.Any(s => SecretValue.IsUsedIn(s.Definition, secret))
-        );
 }

@@ -23,6 +23,8 @@ internal sealed class AclEnforced()
         "Use three changes: enable ACLs with `default_policy: allow`, give every agent a token, then set "
             + "`default_policy: deny`. `consulgen transition acl old.yml new.yml` writes an inventory for each change.";
 
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

@@ -15,6 +15,8 @@ internal sealed class TokensLostAtRestart()
         "Agents that keep ACL tokens only in memory lose them when they restart"
     )
 {
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

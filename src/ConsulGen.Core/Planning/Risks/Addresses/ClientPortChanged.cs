@@ -11,6 +11,8 @@ internal sealed class ClientPortChanged()
 {
     private static readonly ImmutableArray<string> Ports = ["http", "https", "grpc", "grpc_tls", "dns"];
 
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

@@ -12,6 +12,8 @@ internal sealed class LoadBalancerMoved()
         "A load balancer stops answering at an address that programs use"
     )
 {
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         var offered = change.New.LoadBalancers.SelectMany(Endpoints).ToHashSet();

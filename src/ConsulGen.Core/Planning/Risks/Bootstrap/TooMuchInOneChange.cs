@@ -9,6 +9,8 @@ namespace ConsulGen.Core.Planning.Risks.Bootstrap;
 internal sealed class TooMuchInOneChange()
     : RiskRule("too-much-in-one-change", Severity.Warning, "The change combines steps that are safer apart")
 {
+    public override bool NeedsOtherInventory(TopologyChange change) => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         var balanced = change

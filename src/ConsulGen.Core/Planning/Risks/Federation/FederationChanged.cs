@@ -20,6 +20,8 @@ internal sealed class FederationChanged()
         Gateways,
     }
 
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         if (change.Datacenters.Count(d => d is { IsLive: true, New.Servers.IsEmpty: false }) < 2)

@@ -19,7 +19,7 @@ internal sealed class GossipKeyChanged() : RiskRule("gossip-key-changed", Severi
             var changed = datacenter.Agents.Where(a => a.Key("encrypt") is { Old: not null, New: not null }).ToList();
             if (changed is not [var first, ..])
                 continue;
-            if (KeyringStage.FindCorrected(datacenter).Count == changed.Count)
+            if (KeyringStage.FindAgentsWithWrongKey(datacenter).Count == changed.Count)
             {
                 report(
                     Severity.Warning,

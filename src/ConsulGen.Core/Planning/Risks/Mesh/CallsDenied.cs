@@ -10,6 +10,8 @@ namespace ConsulGen.Core.Planning.Risks.Mesh;
 internal sealed class CallsDenied()
     : RiskRule("calls-denied", Severity.Warning, "Services lose access to each other in the mesh")
 {
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

@@ -9,6 +9,8 @@ namespace ConsulGen.Core.Planning.Risks.Mesh;
 internal sealed class ConfigEntryRecreated()
     : RiskRule("config-entry-recreated", Severity.Warning, "A configuration entry must be deleted while others change")
 {
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         if (change.New.Agents.FirstOrDefault(a => a.IsServer) is not { } server)

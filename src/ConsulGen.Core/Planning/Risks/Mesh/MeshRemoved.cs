@@ -10,6 +10,8 @@ namespace ConsulGen.Core.Planning.Risks.Mesh;
 internal sealed class MeshRemoved()
     : RiskRule("mesh-removed", Severity.Warning, "Services still use a mesh or a proxy that is removed")
 {
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

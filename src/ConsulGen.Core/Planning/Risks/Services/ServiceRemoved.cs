@@ -8,6 +8,8 @@ namespace ConsulGen.Core.Planning.Risks.Services;
 internal sealed class ServiceRemoved()
     : RiskRule("service-removed", Severity.Warning, "The last instance of a service is removed")
 {
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

@@ -30,16 +30,12 @@ internal sealed class ServiceRestartsAtOnce()
             if (worst is not [var service, ..])
                 continue;
             var (restarted, total) = (service.Restarted.Count, service.Total);
-            var share =
-                restarted < total ? FormattableString.Invariant($"{restarted} of the {total}")
-                : total == 2 ? "Both"
-                : FormattableString.Invariant($"All {total}");
             report(
                 Severity.Info,
                 service.Restarted[0].Agent.Span,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{share} instances of "
+                    $"{AgentCount.Share(restarted, total, "instance")} of "
                         + $"{service.Name} in {datacenter.Name} would disappear from DNS if you restarted their agents "
                         + $"at the same time."
                 )

@@ -9,6 +9,8 @@ namespace ConsulGen.Core.Planning.Risks.Services;
 internal sealed class ServiceUnreachable()
     : RiskRule("service-unreachable", Severity.Warning, "Other hosts can no longer reach a service")
 {
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

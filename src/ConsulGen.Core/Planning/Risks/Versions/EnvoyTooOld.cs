@@ -13,6 +13,8 @@ internal sealed class EnvoyTooOld()
         "The new Consul release rejects Envoy versions that the old one supports"
     )
 {
+    public override bool InterruptsServices => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

@@ -55,7 +55,7 @@ internal sealed class UpgradeOrder()
     }
 
     /// <summary>Whether servers that must be upgraded first keep their release.</summary>
-    public static bool LeavesServersBehind(TopologyChange change)
+    public override bool NeedsOtherInventory(TopologyChange change)
     {
         var (upgraded, isFound) = (Upgraded(change), false);
         Report note = (_, _, _, _, _) => isFound = true;

@@ -8,6 +8,8 @@ namespace ConsulGen.Core.Planning.Risks.Versions;
 internal sealed class UpgradeUnprepared()
     : RiskRule("upgrade-unprepared", Severity.Error, "The upgrade needs a preparation")
 {
+    public override bool NeedsOtherInventory(TopologyChange change) => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
