@@ -125,6 +125,27 @@ internal sealed class AgentDefinitions
 /// <summary>What the keys of a service or check mean for Consul.</summary>
 internal static class DefinitionKeys
 {
+    /// <summary>Checks that the agent runs itself, in the order in which it chooses one (<c>addCheck</c>).</summary>
+    public static readonly ImmutableArray<string> CheckTypes =
+    [
+        "http",
+        "tcp",
+        "udp",
+        "grpc",
+        "os_service",
+        "args",
+        "h2ping",
+    ];
+
+    /// <summary>The first of <see cref="CheckTypes"/> that the check has. Null for TTL and alias checks.</summary>
+    public static string? FindCheckType(MapValue check, string? except = null)
+    {
+        foreach (var type in CheckTypes)
+            if (type != except && IsSet(check, type))
+                return type;
+        return null;
+    }
+
     /// <summary>The service's id, which is its name by default. Null if only the host knows it.</summary>
     public static ScalarValue? IdOf(MapValue service) =>
         service["id"] is SecretValue ? null : Scalar(service, "id") ?? Scalar(service, "name");

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Consul.Agents;
 
@@ -32,6 +33,12 @@ internal static class AgentExtensions
         /// Whether the agent saves the gossip keys in its data directory. Saved keys override <c>encrypt</c>.
         /// </summary>
         public bool KeepsKeyring => agent.Config.Flag("disable_keyring_file") is not true;
+
+        /// <summary>The setting that turns on the built-in web UI. Null if it is off.</summary>
+        public ScalarValue? UiSetting =>
+            (agent.Config.At("ui_config", "enabled") ?? agent.Config["ui"]) is ScalarValue { Text: "true" } on
+                ? on
+                : null;
 
         public StopBehavior Stop => StopBehavior.FromAgent(agent);
 

@@ -5,6 +5,9 @@ namespace ConsulGen.Core.Consul.Agents;
 /// <summary>An agent's DNS server, as programs on its host reach it.</summary>
 internal sealed record DnsService(string Address, int Port)
 {
+    /// <summary>The port of resolvers.</summary>
+    public const int StandardPort = 53;
+
     /// <summary>The default of <c>dns_config.udp_answer_limit</c>.</summary>
     public const int DefaultUdpAnswers = 3;
 
@@ -25,6 +28,10 @@ internal sealed record DnsService(string Address, int Port)
         Domain(agent, "alt_domain") is { } second && second != DomainOf(agent)
             ? [DomainOf(agent), second]
             : [DomainOf(agent)];
+
+    /// <summary>Whether the agent's own DNS server answers for the name.</summary>
+    public static bool IsConsulName(Agent agent, string name) =>
+        DomainsOf(agent).Any(domain => name.TrimEnd('.').EndsWith("." + domain, StringComparison.OrdinalIgnoreCase));
 
     private static string? Domain(Agent agent, string key) =>
         agent.Config.Text(key)?.Trim('.').ToLowerInvariant() is { Length: > 0 } domain ? domain : null;

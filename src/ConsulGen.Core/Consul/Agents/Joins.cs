@@ -174,9 +174,19 @@ internal static partial class CloudJoin
                 $"Consul {version} doesn't support the provider \"{TruncatedText.Truncate(provider)}\"",
                 $"Use one of {string.Join(", ", known)}."
             );
+        if (provider == "azure" && !HasOnly("tag_name", "tag_value") && !HasOnly("resource_group", "vm_scale_set"))
+            return (
+                "The provider azure needs either a tag or a scale set",
+                "Set `tag_name` and `tag_value`, or `resource_group` and `vm_scale_set`. Remove the other pair."
+            );
         var needs = Needed.FirstOrDefault(n => n.Provider == provider).Needs;
         var missing = needs.IsDefault ? null : needs.FirstOrDefault(n => !words.ContainsKey(n));
         return missing is null ? null : ($"The provider {provider} needs `{missing}`", $"Add `{missing}=…`.");
+
+        bool HasOnly(params string[] pair) =>
+            words.Keys.Where(k => k is "tag_name" or "tag_value" or "resource_group" or "vm_scale_set")
+                .ToHashSet()
+                .SetEquals(pair);
     }
 
     /// <summary>Words separated by spaces. Text in double quotes can contain spaces.</summary>

@@ -18,6 +18,10 @@ internal static partial class GoTemplate
             + "offset sort unique"
     );
 
+    private static readonly ImmutableSortedSet<string> Selectors = Words(
+        "address flag flags name network port rfc rfcs size type"
+    );
+
     /// <summary>Functions, keywords and constants of text/template itself.</summary>
     private static readonly ImmutableSortedSet<string> Own = Words(
         "and block break call continue define else end eq false ge gt html if index js le len lt ne nil not or print "
@@ -40,8 +44,39 @@ internal static partial class GoTemplate
                 return problem;
         }
 
-        return null;
+        return text.Contains("{{", StringComparison.Ordinal) ? PipelineProblem(text) : null;
     }
+
+    /// <summary>Whether the template returns all matching addresses, not only the first one.</summary>
+    public static bool ReturnsList(string text) =>
+        text.Contains("{{", StringComparison.Ordinal) && AddressList().IsMatch(text);
+
+    /// <remarks>go-sockaddr 1.0.2: <c>IncludeIfs</c>, <c>ExcludeIfs</c> and <c>IfAttr</c>. Tried with 1.21.4.</remarks>
+    private static (string Problem, string Help)? PipelineProblem(string text)
+    {
+        foreach (var selector in Selector().Matches(text).Select(m => m.Groups["name"].Value))
+            if (!Selectors.Contains(selector.ToLowerInvariant()))
+                return (
+                    $"selects addresses by `{TruncatedText.Truncate(selector)}`, which isn't supported",
+                    $"Use one of {string.Join(", ", Selectors)}."
+                );
+        return InterfaceList().IsMatch(text)
+            ? ("returns no IP address", "End it with `| attr \"address\"`.")
+            : null;
+    }
+
+    [GeneratedRegex("""\|\s*(?:include|exclude)\s+["`](?<name>[^"`]*)["`]""")]
+    private static partial Regex Selector();
+
+    /// <summary>A pipeline that ends with interfaces, or with an attribute that isn't their address.</summary>
+    [GeneratedRegex(
+        """{{-?\s*Get\w+Interfaces(?:\s*\|\s*(?:include|exclude|sort|limit|offset|unique)"""
+            + """(?:\s+(?:"[^"\\]*"|`[^`]*`|\d+))+)*(?:\s*\|\s*attr\s+["`](?:name|ip|addr)["`])?\s*-?}}"""
+    )]
+    private static partial Regex InterfaceList();
+
+    [GeneratedRegex("""{{-?\s*Get(?:Private|Public|Interface)IPs(?:\s+(?:"[^"]*"|`[^`]*`))?\s*-?}}""")]
+    private static partial Regex AddressList();
 
     /// <summary>
     /// An <c>exclude</c> of several values, such as <c>"network" "10.8.0.0/16|172.17.0.0/16"</c>; null if there is

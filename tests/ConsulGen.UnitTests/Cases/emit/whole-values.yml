@@ -2,6 +2,7 @@
 # host, also where they are made of variables, and in another datacenter. Strings become what Consul takes, at any depth.
 consul: { version: 1.21.4, config_format: json }
 agent: { primary_datacenter: dc1 }
+lint: { ignore: { join-other-datacenter: tests a list in a list } }
 vars:
   port: 80
   net: 10.0.1.

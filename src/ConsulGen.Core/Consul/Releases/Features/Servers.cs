@@ -108,6 +108,12 @@ public sealed partial class Feature
         until: "2.1.0"
     );
 
+    public static readonly Feature MetricsPrefixChecked = new(
+        "1.9.0",
+        "With metrics for Prometheus, an agent doesn't start if metrics_prefix isn't a valid metric name.",
+        "lib/telemetry.go, changed by 9088; tried with 1.8.4, 1.10.11 and 1.21.4"
+    );
+
     public static readonly Feature MetricsOfUsage = new(
         "1.9.0",
         "consul.api.http measures HTTP requests by method and path, where before each had a name of its own below "

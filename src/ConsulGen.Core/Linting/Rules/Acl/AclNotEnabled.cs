@@ -13,7 +13,11 @@ internal sealed class AclNotEnabled()
     public override void Check(Topology topology, Report report)
     {
         foreach (var datacenter in topology.Datacenters)
+        {
             CheckOldKeys(datacenter, report);
+            CheckServers(datacenter, report);
+        }
+
         foreach (var agent in topology.DistinctConfigs)
         {
             // With `enabled: false`, ACLs are off on purpose. Before 1.4.0, the key doesn't exist.
@@ -63,5 +67,21 @@ internal sealed class AclNotEnabled()
                 );
                 return;
             }
+    }
+
+    /// <remarks>A client turns ACLs off if servers answer "ACL support disabled": agent/consul/acl.go.</remarks>
+    private static void CheckServers(Datacenter datacenter, Report report)
+    {
+        if (
+            datacenter.Servers is [{ IsManaged: true }, ..]
+            && !datacenter.Servers.Any(s => s.Acl.IsOn)
+            && datacenter.Clients.FirstOrDefault(c => c.Acl.IsOn) is { } client
+        )
+            report(
+                client.PlaceOf(client.Config.At("acl", "enabled") ?? client.Config["acl_datacenter"]),
+                $"The ACL settings of clients have no effect, because ACLs are off on the servers in "
+                    + $"{datacenter.Name}. Anyone can read and change everything.",
+                "Move these settings to the datacenter's `agent` section, so that servers get them too."
+            );
     }
 }

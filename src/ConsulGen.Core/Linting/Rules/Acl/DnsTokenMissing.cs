@@ -14,24 +14,33 @@ internal sealed class DnsTokenMissing()
     {
         foreach (var datacenter in topology.Datacenters)
         {
-            // Before 1.17.0, most clusters use the anonymous token for DNS, which the inventory doesn't show.
-            if (
-                datacenter.Servers.FirstOrDefault(s => s.Acl is { DeniesByDefault: true, DnsTokenKey: not null })
-                is not { } server
-            )
+            if (datacenter.Servers.FirstOrDefault(s => s.Acl.DeniesByDefault) is not { } server)
                 continue;
             var agents = datacenter.Servers.Concat(datacenter.Clients).ToList();
             if (
-                !agents.Exists(a => a.Ports["dns"] > 0) || agents.Exists(a => a.Acl.HasDnsToken || a.Acl.PersistsTokens)
+                !agents.Exists(a => a.Ports["dns"] > 0 && (server.Acl.DnsTokenKey is not null || IsDnsUsed(a)))
+                || agents.Exists(a => a.Acl.HasDnsToken || a.Acl.PersistsTokens)
             )
                 continue;
             report(
                 server.Acl.DefaultPolicy?.Span.PlaceOr(server) ?? server.Span,
                 $"Agents in {datacenter.Name} have no ACL token for DNS. All DNS lookups return NXDOMAIN, unless the "
                     + $"anonymous token can read nodes and services.",
-                $"Create a token that can read all nodes and services. Set `{server.Acl.DnsTokenKey}: {{ secret: "
-                    + $"dns_token }}`, and add `dns_token: {{ env: DNS_TOKEN }}` to `secrets`."
+                server.Acl.DnsTokenKey is { } key
+                    ? $"Create a token that can read all nodes and services. Set `{key}: {{ secret: dns_token }}`, and "
+                        + $"add `dns_token: {{ env: DNS_TOKEN }}` to `secrets`."
+                    : $"Let the anonymous token read all nodes and services. Or set `{server.Acl.KeyOf("default")}` "
+                        + $"to a token with only these rights."
             );
         }
     }
+
+    /// <summary>
+    /// Before 1.17.0, most clusters use the anonymous token for DNS, which the inventory doesn't show. So these are
+    /// reported only if they surely depend on DNS.
+    /// </summary>
+    private static bool IsDnsUsed(Agent agent) =>
+        agent.DnsForward is not null
+        || agent.Ports["dns"] == DnsService.StandardPort
+        || (agent.Config["recursors"] ?? agent.Config["dns_config"]) is not null;
 }

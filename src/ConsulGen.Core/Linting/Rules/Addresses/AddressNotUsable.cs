@@ -114,6 +114,13 @@ internal sealed class AddressNotUsable()
         foreach (var part in parts)
             if (!(sockets && IsSocket(part)) && OfAddress(part) is { } problem)
                 return problem;
+        // Go listens on all addresses of both IP versions for 0.0.0.0 and for :: (tried with 1.8.4 and 1.21.4).
+        if (parts.Count(Address.IsIP) > 1 && parts.FirstOrDefault(Address.IsAny) is { } any)
+            return (
+                $"contains {any}, which includes the other addresses. Consul opens its ports twice, and refuses to "
+                    + $"start.",
+                $"Write only `{any}`."
+            );
         // Consul opens each one, so the second fails (tried with 1.1.0 to 1.10.11).
         var opened = new HashSet<string>(StringComparer.Ordinal);
         var twice = parts.Select(Address.Canonical).Where(part => !opened.Add(part)).ToHashSet(StringComparer.Ordinal);

@@ -12,6 +12,13 @@ internal sealed class AddressOfAnotherHost()
     {
         foreach (var datacenter in topology.Datacenters)
         {
+            CheckShared(datacenter.Agents, "advertise_addr", "serf_lan", report);
+            CheckShared(
+                datacenter.Servers.Where(s => WanJoins.HasJoinList(s) && s.Ports["serf_wan"] > 0),
+                "advertise_addr_wan",
+                "serf_wan",
+                report
+            );
             // Datacenters can use the same private addresses.
             var owners = new Dictionary<string, Agent>(datacenter.Agents.Length, StringComparer.Ordinal);
             foreach (var agent in datacenter.Agents)
@@ -44,5 +51,26 @@ internal sealed class AddressOfAnotherHost()
                         );
             }
         }
+    }
+
+    /// <summary>Hosts behind one NAT gateway or load balancer often advertise its address.</summary>
+    private static void CheckShared(IEnumerable<Agent> agents, string key, string port, Report report)
+    {
+        var endpoints = agents
+            .Where(a => a.Config.Text(key) is { } address && address != a.Address && Address.IsIP(address))
+            .GroupBy(a => (Address: a.Config.Text(key)!, Port: a.Ports[port]))
+            .Where(e => !Address.IsAny(e.Key.Address) && !Address.IsLoopback(e.Key.Address));
+        foreach (var endpoint in endpoints)
+            if (
+                endpoint.DistinctBy(a => a.MachineId).ToList() is [var first, _, ..] hosts
+                && !agents.Any(a => a.Address == endpoint.Key.Address)
+            )
+                report(
+                    first.PlaceOf(first.Config[key]),
+                    $"{HostNames.Summarize(hosts)} advertise the same address, "
+                        + $"{Address.WithPort(endpoint.Key.Address, endpoint.Key.Port)}. Other agents reach only one "
+                        + $"of them, and mark the rest as failed.",
+                    "Give each host its own address."
+                );
     }
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -10,6 +11,8 @@ internal sealed class AdvertiseAddressGuessed()
 {
     public override void Check(Topology topology, Report report)
     {
+        foreach (var agent in topology.DistinctConfigs)
+            CheckTemplates(agent, report);
         var reported = new HashSet<SourceSpan>();
         // Without `bind_addr`, it is derived from the host's address, so each host has its own finding.
         foreach (var agent in topology.Agents)
@@ -40,5 +43,18 @@ internal sealed class AdvertiseAddressGuessed()
                     help
                 );
         }
+    }
+
+    /// <remarks>agent/config/builder.go, <c>expandFirstIP</c>. Tried with 1.21.4.</remarks>
+    private static void CheckTemplates(Agent agent, Report report)
+    {
+        foreach (var key in (ReadOnlySpan<string>)["bind_addr", "advertise_addr", "advertise_addr_wan"])
+            if (agent.Config.Text(key) is { } template && GoTemplate.ReturnsList(template))
+                report(
+                    agent.PlaceOf(agent.Config[key]),
+                    $"The template in `{key}` returns all matching addresses. Consul refuses to start if the host has "
+                        + $"more than one, for example with Docker.",
+                    "Use the function that ends in `IP`, not `IPs`. Or write `\"${address}\"`."
+                );
     }
 }

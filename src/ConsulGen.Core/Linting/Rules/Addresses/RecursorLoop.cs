@@ -9,8 +9,6 @@ namespace ConsulGen.Core.Linting.Rules.Addresses;
 internal sealed class RecursorLoop()
     : LintRule("recursor-loop", Severity.Error, "An agent forwards DNS queries to itself")
 {
-    private const int DnsPort = 53;
-
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.Agents.Where(a => a.Ports["dns"] > 0))
@@ -34,7 +32,7 @@ internal sealed class RecursorLoop()
 
     private static string? CauseOfLoop(Topology topology, Agent agent, ImmutableArray<string> binds, JoinEntry recursor)
     {
-        var port = recursor.Port ?? DnsPort;
+        var port = recursor.Port ?? DnsService.StandardPort;
         if (port == agent.Ports["dns"] && ListensOn(agent, binds, recursor.Host))
             return "where the agent itself listens for DNS";
         return

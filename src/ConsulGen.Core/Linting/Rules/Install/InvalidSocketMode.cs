@@ -7,10 +7,21 @@ using ConsulGen.Core.Values;
 namespace ConsulGen.Core.Linting.Rules.Install;
 
 internal sealed class InvalidSocketMode()
-    : LintRule("invalid-socket-mode", Severity.Error, "The mode of Unix sockets is not octal")
+    : LintRule("invalid-socket-mode", Severity.Error, "The mode or group of Unix sockets is not a number")
 {
     public override void Check(Topology topology, Report report)
     {
+        // agent/util.go, setFilePermissions. Tried with 1.8.4 and 1.21.4.
+        foreach (var agent in topology.DistinctConfigs.Where(Listening.HasSocket))
+            if (
+                agent.Config.At("unix_sockets", "group") is ScalarValue { HasPlaceholders: false } group
+                && !group.Text.All(char.IsAsciiDigit)
+            )
+                report(
+                    agent.PlaceOf(group),
+                    "`unix_sockets.group` is a name, but must be the number of a group. Consul refuses to start.",
+                    $"Use the number that `getent group {TruncatedText.Truncate(group.Text)}` shows, in quotes."
+                );
         // Consul reads the mode only if it opens a socket (tried with 1.1.0 to 1.10.11).
         foreach (var agent in topology.DistinctConfigs.Where(Listening.HasSocket))
             if (

@@ -24,9 +24,29 @@ internal sealed class RetryJoinPort()
         foreach (var datacenter in topology.Datacenters)
         {
             Check(Lan, datacenter.Agents, datacenter.Addresses, report);
+            CheckCloudJoin(datacenter, report);
             // Clients don't read this list, and servers without a WAN port don't join.
             Check(Wan, datacenter.Servers.Where(s => s.Ports["serf_wan"] > 0), everywhere, report);
         }
+    }
+
+    /// <summary>Cloud discovery returns addresses without ports (agent/retry_join.go).</summary>
+    private static void CheckCloudJoin(Datacenter datacenter, Report report)
+    {
+        var ports = datacenter.Servers.Select(s => s.Ports[Lan.Port]).ToList();
+        foreach (var client in datacenter.Clients.Where(c => ports.Count > 0 && !ports.Contains(c.Ports[Lan.Port])))
+            if (
+                client.Config[Lan.List] is ListValue { Items: [ScalarValue entry] }
+                && CloudJoin.IsCloudJoin(entry.Text)
+                // This provider adds the port of each pod.
+                && !entry.Text.Contains("provider=k8s", StringComparison.Ordinal)
+            )
+                report(
+                    client.PlaceOf(entry),
+                    $"Cloud discovery finds only addresses, so clients try their own port {client.Ports[Lan.Port]}. "
+                        + $"But the servers listen for gossip on {ports[0]}.",
+                    "Use the same `ports.serf_lan` on servers and clients."
+                );
     }
 
     private static void Check(

@@ -12,6 +12,8 @@ internal sealed class RetryJoinUnreachable()
     {
         foreach (var datacenter in topology.Datacenters)
             CheckEmptyLists(datacenter, report);
+        foreach (var agent in topology.DistinctConfigs)
+            CheckConsulNames(agent, report);
         foreach (
             var datacenter in topology.Datacenters.Where(d =>
                 d.Agents.Length > 1 && d.Agents.Any(a => DeclaredJoinList(a) is not null)
@@ -43,6 +45,22 @@ internal sealed class RetryJoinUnreachable()
         static bool HasOnlyEmptyList(Agent agent) =>
             agent.Config["retry_join"] is ListValue { Span.Exists: true, Items.IsEmpty: true }
             && !LanJoins.HasJoinList(agent);
+    }
+
+    /// <summary>Such names work only if the host's resolver asks other agents.</summary>
+    private static void CheckConsulNames(Agent agent, Report report)
+    {
+        if (
+            agent.Resolver is { } resolver
+            && DeclaredJoinList(agent) is { } list
+            && list.Items.All(i => JoinEntry.Parse(i) is { } entry && DnsService.IsConsulName(agent, entry.Host))
+        )
+            report(
+                list.Span,
+                $"This agent never joins {agent.Datacenter}. {resolver} asks the agent itself for the names in "
+                    + $"`retry_join`, and the agent can answer only after it has joined.",
+                "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers."
+            );
     }
 
     /// <summary>The list in the inventory. A derived list contains all servers.</summary>

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
@@ -13,6 +14,14 @@ internal sealed class StartJoinOnce()
     {
         foreach (var agent in topology.DistinctConfigs)
         {
+            // agent/retry_join.go; tried with 1.21.4.
+            if (agent.Config.Number("retry_max_wan") > 0 && agent.IsServer && WanJoins.HasJoinList(agent))
+                report(
+                    agent.PlaceOf(agent.Config["retry_max_wan"]),
+                    $"With `retry_max_wan`, a server exits if the other datacenters are unreachable at its start. "
+                        + $"Their outage can then stop {agent.Datacenter} too.",
+                    "Remove `retry_max_wan`. By default, servers keep running and try again."
+                );
             if (agent.Version.Has(Feature.StartJoinIsRetried))
                 continue;
             foreach (

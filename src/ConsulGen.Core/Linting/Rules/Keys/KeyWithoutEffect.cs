@@ -34,6 +34,7 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
                 CheckKeysOfOtherTypes(defined.Agent, check, report);
         }
 
+        IgnoredAgentKeys.Check(topology, report);
         foreach (var entry in WrittenEntry.In(topology).Where(e => e.Fields.Kind == "exported-services"))
             CheckExports(entry, report);
         IgnoredMeshKeys.Check(topology, report);
@@ -47,6 +48,18 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
                 agent.PlaceOf(check["tls_skip_verify"]),
                 "`tls_skip_verify` has no effect, because this check connects without TLS.",
                 "If the service uses TLS, set `grpc_use_tls: true`. Otherwise, remove `tls_skip_verify`."
+            );
+        if (DefinitionKeys.FindCheckType(check) is { } used && DefinitionKeys.FindCheckType(check, used) is { } ignored)
+            report(
+                agent.PlaceOf(check[ignored]),
+                $"`{ignored}` has no effect, because this check also has `{used}`, and Consul runs only that.",
+                "Write a separate check for each of them, in the list `checks`."
+            );
+        if (check["tcp"] is not null && check["http"] is null && (check["header"] ?? check["method"]) is { } http)
+            report(
+                agent.PlaceOf(http),
+                "This setting has no effect, because a `tcp` check sends no HTTP request.",
+                "Use an `http` check, or remove the setting."
             );
         if (check["ttl"] is null)
             return;

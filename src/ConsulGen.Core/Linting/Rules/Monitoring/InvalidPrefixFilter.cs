@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -10,6 +11,8 @@ internal sealed class InvalidPrefixFilter()
 {
     public override void Check(Topology topology, Report report)
     {
+        foreach (var agent in topology.DistinctConfigs)
+            CheckNames(agent, report);
         foreach (var agent in topology.Agents)
             if (agent.Config.At("telemetry", "prefix_filter") is ListValue filters)
                 foreach (var filter in filters.Items.OfType<ScalarValue>().Where(f => f.Text is not ['+' or '-', ..]))
@@ -22,5 +25,20 @@ internal sealed class InvalidPrefixFilter()
                             : $"Write `+{TruncatedText.Truncate(filter.Text)}` to keep these metrics, or "
                                 + $"`-{TruncatedText.Truncate(filter.Text)}` to drop them."
                     );
+    }
+
+    /// <remarks>go-metrics filters the names with dots, before its sink for Prometheus renames them.</remarks>
+    private static void CheckNames(Agent agent, Report report)
+    {
+        if (agent.Metrics.OtherPrefix is not null || agent.Metrics.Filter is not ListValue filters)
+            return;
+        foreach (var filter in filters.Items.OfType<ScalarValue>())
+            if (filter.Text is ['+' or '-', .. var name] && name.StartsWith("consul_", StringComparison.Ordinal))
+                report(
+                    agent.PlaceOf(filter),
+                    $"The filter `{TruncatedText.Truncate(filter.Text)}` matches no metric, because it has the "
+                        + $"spelling of Prometheus.",
+                    "Use Consul's names with dots, such as `consul.rpc.server.call`."
+                );
     }
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
@@ -18,7 +19,7 @@ internal sealed class MetricsNeedConsulDns()
             foreach (var key in Keys)
                 if (
                     agent.Config.At("telemetry", key) is ScalarValue { Text: { Length: > 0 } address } value
-                    && IsInConsul(address, agent)
+                    && DnsService.IsConsulName(agent, address.Split(':')[0])
                     && !Retries(agent)
                 )
                     report(
@@ -33,12 +34,4 @@ internal sealed class MetricsNeedConsulDns()
     private static bool Retries(Agent agent) =>
         AgentKeys.Instance.Find("telemetry.retry_failed_connection")?.IsKnownTo(agent.Version) is true
         && agent.Config.Map("telemetry").Flag("retry_failed_connection") is not false;
-
-    private static bool IsInConsul(string address, Agent agent)
-    {
-        var host = address.Split(':')[0].TrimEnd('.');
-        return new[] { agent.Config.Text("domain") ?? "consul", agent.Config.Text("alt_domain") ?? "" }.Any(domain =>
-            domain.Length > 0 && host.EndsWith("." + domain.Trim('.'), StringComparison.OrdinalIgnoreCase)
-        );
-    }
 }

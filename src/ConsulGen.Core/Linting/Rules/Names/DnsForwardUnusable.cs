@@ -7,8 +7,6 @@ namespace ConsulGen.Core.Linting.Rules.Names;
 internal sealed class DnsForwardUnusable()
     : LintRule("dns-forward-unusable", Severity.Error, "A resolver can't forward names to its agent")
 {
-    private const int ResolversPort = 53;
-
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctAgents)
@@ -28,10 +26,10 @@ internal sealed class DnsForwardUnusable()
                         + $"is a template.",
                     "Add 127.0.0.1 to `client_addr`, or set `addresses.dns`."
                 );
-            else if (agent.Ports["dns"] == ResolversPort && Clashes(agent, forward.Text))
+            else if (agent.Ports["dns"] == DnsService.StandardPort && Clashes(agent, forward.Text))
                 report(
                     forward.Span,
-                    $"{forward.Text} and Consul both use port {ResolversPort} on {agent.Name}. Only one of them can "
+                    $"{forward.Text} and Consul both use port 53 on {agent.Name}. Only one of them can "
                         + $"start.",
                     $"Remove `ports.dns`. Consul then uses port 8600, and {forward.Text} forwards queries to it."
                 );

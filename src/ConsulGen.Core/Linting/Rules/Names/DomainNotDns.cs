@@ -14,14 +14,16 @@ internal sealed class DomainNotDns()
             foreach (var key in new[] { "domain", "alt_domain" })
                 if (
                     agent.Config.Text(key) is { } domain
-                    && domain.Trim('.') is { Length: > 0 } name
+                    && domain.TrimEnd('.') is { Length: > 0 } name
                     && !Address.IsName(name)
                 )
                     report(
                         agent.PlaceOf(agent.Config[key]),
                         $"`{key}` is `{TruncatedText.Truncate(domain)}`, which is not valid in DNS names and "
                             + $"certificates.",
-                        "Use letters, digits, hyphens and dots, such as `consul.example.com`."
+                        name[0] == '.'
+                            ? "Remove the dot at its beginning."
+                            : "Use letters, digits, hyphens and dots, such as `consul.example.com`."
                     );
     }
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
@@ -9,9 +10,6 @@ namespace ConsulGen.Core.Linting.Rules.Services;
 internal sealed class CheckWithoutInterval()
     : LintRule("check-without-interval", Severity.Error, "A check needs either an interval or a TTL")
 {
-    /// <summary>Checks that the agent runs itself. Older releases have fewer of them.</summary>
-    private static readonly ImmutableArray<string> Run = ["args", "grpc", "h2ping", "http", "os_service", "tcp", "udp"];
-
     public override void Check(Topology topology, Report report)
     {
         foreach (var defined in topology.Definitions)
@@ -33,7 +31,7 @@ internal sealed class CheckWithoutInterval()
         // Another rule reports text that is not a duration. The value of a secret is unknown.
         if (Length(check, "interval") is not { } interval || Length(check, "ttl") is not { } ttl)
             return null;
-        var type = TypeOf(check);
+        var type = DefinitionKeys.FindCheckType(check);
         var isAlias = DefinitionKeys.IsSet(check, "alias_node") || DefinitionKeys.IsSet(check, "alias_service");
         if (interval > 0 && ttl > 0)
             return (
@@ -65,20 +63,12 @@ internal sealed class CheckWithoutInterval()
         : check.Span.Exists ? check.Span
         : check.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists);
 
-    private static string? TypeOf(MapValue check)
-    {
-        foreach (var type in Run)
-            if (DefinitionKeys.IsSet(check, type))
-                return type;
-        return null;
-    }
-
     private static string KnownTypes(Agent agent) =>
         string.Join(
             ", ",
-            Run.Where(type =>
-                Consul.Keys.AgentKeys.Instance.Find("check." + type) is { } key && key.IsKnownTo(agent.Version)
-            )
+            DefinitionKeys
+                .CheckTypes.Where(t => AgentKeys.Instance.Find("check." + t)?.IsKnownTo(agent.Version) is true)
+                .Order(StringComparer.Ordinal)
         );
 
     /// <summary>In seconds; 0 if it is not set, null if it is unknown.</summary>

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Diagnostics;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
 
@@ -44,7 +45,24 @@ internal sealed class CommandNeedsShell()
                 $"This {kind} always fails, because Consul uses the whole command line as the name of a program.",
                 Help
             );
+        else if (definition["args"] is ListValue args && FindProblem(args) is { } problem)
+            report(agent.PlaceOf(args), $"This {kind} doesn't run as intended, because {problem}.", Help);
     }
+
+    private static string? FindProblem(ListValue list) =>
+        list.Items.Select(i => $"{i}").ToArray() switch
+        {
+            // A script can use the other items as $0, $1 and so on.
+            [var shell, "-c", var script, _, ..] when IsShell(shell) && !script.AsSpan().Contains('$') =>
+                "the shell runs only the first item after `-c`, and ignores the rest",
+            [var program, .. var args] when !IsShell(program) && args.FirstOrDefault(IsShellSyntax) is { } syntax =>
+                $"Consul passes `{TruncatedText.Truncate(syntax)}` to the program as an argument",
+            _ => null,
+        };
+
+    private static bool IsShell(string program) => program.Split('/')[^1] is "sh" or "bash" or "dash";
+
+    private static bool IsShellSyntax(string argument) => argument is "|" or "||" or "&&" or "2>&1" or ">/dev/null";
 
     /// <summary>False for a directory with a space in its name, such as <c>/opt/my app/check</c>.</summary>
     private static bool IsCommandLine(string text) =>

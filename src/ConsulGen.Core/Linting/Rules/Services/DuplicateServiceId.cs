@@ -14,6 +14,14 @@ internal sealed class DuplicateServiceId()
         var ids = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var defined in topology.Definitions)
         {
+            // agent/consul/leader.go, handleAliveMember. Tried with 1.21.4.
+            if (defined.Agent.IsServer && defined.Services.FirstOrDefault(IsConsul) is { } own)
+                report(
+                    Place(own, defined.Agent),
+                    "The leader registers each server with the service ID `consul`, and overwrites this service's "
+                        + "port and tags.",
+                    "Use another name, such as `consul-ui`."
+                );
             ids.Clear();
             foreach (var service in defined.Services)
             {
@@ -24,6 +32,8 @@ internal sealed class DuplicateServiceId()
             }
         }
     }
+
+    private static bool IsConsul(MapValue service) => DefinitionKeys.IdOf(service)?.Text == "consul";
 
     private static void Check(AgentDefinitions defined, Report report)
     {

@@ -14,6 +14,8 @@ internal sealed class InvalidCheckTarget()
 {
     private static readonly ImmutableArray<string> Sockets = ["tcp", "udp", "h2ping", "grpc"];
 
+    private static readonly ImmutableArray<string> Targets = ["http", .. Sockets];
+
     public override void Check(Topology topology, Report report)
     {
         foreach (var defined in topology.Definitions)
@@ -32,6 +34,14 @@ internal sealed class InvalidCheckTarget()
                     && method.Text.Any(char.IsAsciiLetterLower)
                 )
                     Say("method", method, "must be in capital letters", $"Write `{method.Text.ToUpperInvariant()}`.");
+                foreach (var key in Targets)
+                    if (FindLiteral(check, key) is { } target && IsUnexpanded(target.Text))
+                        Say(
+                            key,
+                            target,
+                            "contains a template or variable, which Consul doesn't expand in checks",
+                            "Write `${address}`, which ConsulGen replaces with the host's address."
+                        );
                 foreach (var key in Sockets)
                     if (FindLiteral(check, key) is { } target && FindProblem(key, target.Text) is var (problem, help))
                         Say(key, target, problem, help);
@@ -57,8 +67,18 @@ internal sealed class InvalidCheckTarget()
             )
         )
             return null;
+        if (key == "grpc" && !hasScheme && target.EndsWith("/grpc.health.v1.Health/Check", StringComparison.Ordinal))
+            return (
+                "ends with a method, which Consul uses as the name of the service to check",
+                $"Write `{target.Split('/')[0]}`. Consul calls this method anyway."
+            );
         return DialAddress.FindProblem(hasScheme ? target : target.Split('/')[0]);
     }
+
+    /// <summary>Looks only at the host, because paths and passwords can contain any character.</summary>
+    private static bool IsUnexpanded(string target) =>
+        target.AsSpan().ContainsAny('{', '$')
+        && target.Split("://")[^1].Split('/')[0].Split('@')[^1] is ['{', '{', ..] or ['$', ..];
 
     private static ScalarValue? FindLiteral(MapValue check, string key) =>
         check[key] is ScalarValue { Kind: ScalarKind.String, HasPlaceholders: false, Text.Length: > 0 } value

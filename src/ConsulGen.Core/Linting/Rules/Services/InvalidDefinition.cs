@@ -24,7 +24,10 @@ internal sealed class InvalidDefinition()
                         "Set `name`."
                     );
             foreach (var check in defined.Checks)
+            {
                 CheckThresholds(defined.Agent, check, report);
+                CheckOsService(defined.Agent, check, report);
+            }
         }
     }
 
@@ -66,6 +69,17 @@ internal sealed class InvalidDefinition()
                         + $"`tagged_addresses.{entry.Key}` is not an {family} address.",
                     $"Use an {family} address."
                 );
+    }
+
+    /// <remarks>agent/checks/os_service_unix.go; tried with 1.21.4. Unmanaged hosts can run Windows.</remarks>
+    private static void CheckOsService(Agent agent, MapValue check, Report report)
+    {
+        if (agent.IsManaged && DefinitionKeys.IsSet(check, "os_service") && IsKnown("check.os_service", agent))
+            report(
+                agent.PlaceOf(check["os_service"]),
+                "The agent doesn't start, because `os_service` checks work only on Windows.",
+                "Use `args: [systemctl, is-active, NAME]`, and set `enable_local_script_checks: true`."
+            );
     }
 
     /// <summary>The default of failures_before_critical is 0 (agent/structs/check_type.go, 1.11.0).</summary>

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Releases;
+using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -91,12 +92,49 @@ internal sealed class InvalidWatch()
                     : $"Remove `{TruncatedText.Truncate(entry.Key)}`."
             );
         CheckHandler(agent, watch, Tell);
+        CheckTypes(watch, Tell);
+        CheckValues(agent, watch, report);
 
         void Tell(string? key, string problem, string help) =>
             report(
                 ((key is null ? watch.Span : watch.Find(key)?.KeySpan) ?? SourceSpan.None).PlaceOr(agent),
                 $"The agent doesn't start, because this watch {problem}.",
                 help
+            );
+    }
+
+    /// <remarks>api/watch/watch.go converts no types. Tried with 1.7.3 and 1.21.4.</remarks>
+    private static void CheckTypes(MapValue watch, Action<string?, string, string> reportProblem)
+    {
+        const string Http = "http_handler_config";
+        foreach (var key in (ReadOnlySpan<string>)["passingonly", "stale"])
+            if (watch[key] is ScalarValue { Kind: not ScalarKind.Boolean })
+                reportProblem(key, $"has a `{key}` that is not a boolean", "Write `true` or `false`, without quotes.");
+        if (watch.Text("handler_type") != "http")
+            return;
+        if (watch.Map(Http).Map("header").Entries.Any(e => e.Value is not ListValue))
+            reportProblem(Http, "has a header whose value is not a list", "Write `header: { NAME: [VALUE] }`.");
+        if (watch.Map(Http)["timeout"] is ScalarValue timeout && GoDuration.Seconds(timeout.Text) is null)
+            reportProblem(Http, "has a `timeout` that is not a duration", "Write it with a unit, such as `10s`.");
+    }
+
+    /// <summary>Values with which the agent starts, but the watch fails. Tried with 1.21.4.</summary>
+    private static void CheckValues(Agent agent, MapValue watch, Report report)
+    {
+        if (watch.Text("state") is not (null or "" or "any" or "passing" or "warning" or "critical"))
+            report(
+                agent.PlaceOf(watch["state"]),
+                "This watch never runs, because checks have no such state.",
+                "Use `critical`, `warning`, `passing` or `any`."
+            );
+        if (
+            watch.At("http_handler_config", "path") is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } url
+            && !url.Text.Contains("://", StringComparison.Ordinal)
+        )
+            report(
+                agent.PlaceOf(url),
+                "This watch always fails, because `path` must be a whole URL.",
+                "Begin it with `http://` or `https://` and the host."
             );
     }
 

@@ -6,7 +6,7 @@ using ConsulGen.Core.Values;
 namespace ConsulGen.Core.Linting.Rules.Services;
 
 internal sealed class ScriptNeedsRoot()
-    : LintRule("script-needs-root", Severity.Warning, "A check runs a command that systemd blocks")
+    : LintRule("script-needs-root", Severity.Warning, "A check or watch runs a command that systemd blocks")
 {
     private const string NewPrivileges = "NoNewPrivileges";
     private const string Processes = "ProtectProc";
@@ -31,6 +31,15 @@ internal sealed class ScriptNeedsRoot()
 
     public override void Check(Topology topology, Report report)
     {
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Install is { Supervisor: false, User: not "root" }))
+            foreach (var watch in (agent.Config["watches"] as ListValue)?.Items.OfType<MapValue>() ?? [])
+                if (Forbidden(agent, watch) is var (command, directive, why))
+                    report(
+                        agent.PlaceOf(watch["args"]),
+                        $"This watch always fails. systemd runs Consul in a sandbox without root rights, where "
+                            + $"`{command}` {why}.",
+                        $"Run `consul watch` as a service of its own. Or {Override(directive)}."
+                    );
         foreach (var defined in topology.Definitions)
             if (defined.Agent is { Install: { Supervisor: false, User: not "root" } } agent)
                 foreach (var check in defined.Checks)

@@ -37,6 +37,12 @@ internal sealed class ServiceAddressUnusable()
                             + $"`{TruncatedText.Truncate(address.Text)}` has brackets.",
                         "Write the address without brackets, or remove it. The default is the address of the agent."
                     );
+                else if (address.Text.StartsWith("{{", StringComparison.Ordinal))
+                    report(
+                        place,
+                        "Callers get the text of this template, because Consul doesn't expand templates in services.",
+                        "Remove `address`, so that the service gets the agent's address. Or write an IP address."
+                    );
                 else if (IsMalformed(address.Text))
                     report(
                         place,

@@ -10,11 +10,20 @@ internal sealed class AutoEncryptAddress()
     : LintRule(
         "auto-encrypt-address",
         Severity.Warning,
-        "A client with `auto_encrypt` can't get its certificate over IPv6"
+        "A client with `auto_encrypt` can't reach a server for its certificate"
     )
 {
     public override void Check(Topology topology, Report report)
     {
+        // agent/auto-config/auto_encrypt.go, joinHosts. Tried with 1.8.4.
+        foreach (var agent in topology.DistinctConfigs.Where(a => !a.IsServer && a.Automatic.RequestsCertificate))
+            if (agent.IsManaged && !LanJoins.HasJoinList(agent))
+                report(
+                    agent.PlaceOf(agent.Config.At("auto_encrypt", "tls")),
+                    "Clients with `auto_encrypt` don't start without `retry_join`, because they ask the addresses in "
+                        + "that list for their certificate.",
+                    "Remove `retry_join` from the inventory. ConsulGen then sets it to the addresses of the servers."
+                );
         foreach (var agent in topology.DistinctAgents.Where(a => !a.IsServer && a.Automatic.RequestsCertificate))
             if (
                 agent.Version.Has(Feature.AutoEncryptSplitsAddresses)

@@ -12,6 +12,12 @@ internal sealed class CipherSuiteUnusable()
 {
     private const string Key = "tls_cipher_suites";
 
+    private static readonly ImmutableArray<string> Http2Suites =
+    [
+        "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+        "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+    ];
+
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctConfigs)
@@ -46,6 +52,19 @@ internal sealed class CipherSuiteUnusable()
                         : $"Use one or more of these, separated by commas without spaces: "
                             + $"{string.Join(", ", AllowedValues.CipherSuites.KnownTo(agent.Version))}."
                 );
+        // golang.org/x/net/http2, ConfigureServer. Tried with 1.7.3 to 1.21.4.
+        if (
+            agent.Ports["https"] > 0
+            && lists.Find(l => l.Side == TlsSettings.Https).Setting is { Value: ScalarValue https }
+            && Unknown(https.Text, agent) is null
+            && !https.Text.Split(',').Intersect(Http2Suites).Any()
+            && settings.Find(TlsSettings.Https, "tls_min_version")?.Value.ToString() is not ("TLSv1_3" or "tls13")
+        )
+            report(
+                agent.PlaceOf(https),
+                "The agent doesn't start, because this list lacks the cipher suite that HTTP/2 requires.",
+                $"Add `{Http2Suites[0]}` for an ECDSA certificate, or `{Http2Suites[1]}` for RSA."
+            );
         // Consul ignores a list that is inherited from the defaults.
         foreach (var (side, setting) in lists.Where(_ => agent.Version.Has(Feature.TlsVersionWordsChecked)))
             if (

@@ -12,7 +12,7 @@ internal sealed class UiNeedsClientCertificate()
     {
         foreach (var agent in topology.DistinctAgents)
             if (
-                (agent.Config.Map("ui_config").Flag("enabled") ?? agent.Config.Flag("ui")) is true
+                agent.UiSetting is not null
                 && agent.Ports["https"] > 0
                 && !Listening.IsLocalOnly(agent, "https")
                 && agent.Tls.VerifyIncoming(TlsSettings.Https) is { } setting

@@ -1,0 +1,43 @@
+using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Diagnostics;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
+
+namespace ConsulGen.Core.Linting.Rules.Joins;
+
+/// <remarks>Without <c>rejoin_after_leave</c>, an agent that left forgets the members: serf/snapshot.go.</remarks>
+internal sealed class JoinListMissing()
+    : LintRule("join-list-missing", Severity.Info, "Agents don't join the cluster on their own")
+{
+    private const string Help = "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers.";
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+            if (datacenter.Servers is [var first, _, ..] && datacenter.Servers.All(HasRemovedList))
+                report(
+                    PlaceOf(first),
+                    $"No server in {datacenter.Name} has `retry_join`. New servers don't find each other, and elect "
+                        + $"no leader until you run `consul join`.",
+                    Help
+                );
+        foreach (var client in topology.DistinctConfigs.Where(a => !a.IsServer && HasRemovedList(a)))
+            report(
+                PlaceOf(client),
+                "Clients have no `retry_join`. They answer \"No known Consul servers\" until you run `consul join`"
+                    + (client.Stop.Leaves && client.Config.Flag("rejoin_after_leave") is not true
+                        ? ", also after each restart."
+                        : "."),
+                Help
+            );
+    }
+
+    /// <summary><see cref="RetryJoinUnreachable"/> reports empty lists.</summary>
+    private static bool HasRemovedList(Agent agent) =>
+        agent.IsManaged
+        && agent.DeclaredConfig["retry_join"] is ScalarValue { Kind: ScalarKind.Null }
+        && !LanJoins.HasJoinList(agent);
+
+    private static SourceSpan PlaceOf(Agent agent) => agent.PlaceOf(agent.DeclaredConfig["retry_join"]);
+}

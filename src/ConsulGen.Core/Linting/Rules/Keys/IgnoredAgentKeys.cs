@@ -1,0 +1,124 @@
+using ConsulGen.Core.Consul.Values;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
+
+namespace ConsulGen.Core.Linting.Rules.Keys;
+
+/// <summary>The part of <see cref="KeyWithoutEffect"/> about agent keys that need another setting.</summary>
+internal static class IgnoredAgentKeys
+{
+    /// <param name="Keys">Only the first one that is set is reported.</param>
+    /// <param name="Reason">The end of a sentence that begins with "KEY has no effect, because".</param>
+    private sealed record Dependency(string[] Keys, Func<Agent, bool> IsMissing, string Reason, string Help);
+
+    /// <remarks>Sources: agent/config/builder.go, agent/agent.go and lib/telemetry.go of 1.21.4.</remarks>
+    private static readonly ImmutableArray<Dependency> Dependencies =
+    [
+        new(
+            ["log_rotate_bytes", "log_rotate_duration", "log_rotate_max_files"],
+            a => a.Config["log_file"] is null,
+            "Consul rotates only its own `log_file`, which isn't set",
+            "Set `log_file`, or remove the settings for rotation."
+        ),
+        new(
+            ["addresses.https", "tls.https.cert_file"],
+            a => a.Config.At("ports", "https") is null && a.Ports["https"] <= 0,
+            "HTTPS is off until you set its port",
+            "Set `ports.https: 8501`."
+        ),
+        new(
+            ["addresses.grpc"],
+            a => a.Config.At("ports", "grpc") is null && a.Ports["grpc"] <= 0,
+            "gRPC is off until you set its port",
+            "Set `ports.grpc: 8502`."
+        ),
+        new(
+            ["ui_config.enabled", "ui"],
+            a => a.Ports["http"] <= 0 && a.Ports["https"] <= 0,
+            "the agent has no HTTP or HTTPS port",
+            "Set `ports.https: 8501`, or remove `ports.http: -1`."
+        ),
+        new(
+            ["ui_config.metrics_proxy.base_url"],
+            a => a.Config.At("ui_config", "metrics_provider") is null,
+            "the web UI shows metrics only with a `metrics_provider`",
+            "Set `ui_config.metrics_provider: prometheus`."
+        ),
+        new(
+            ["ui_config.metrics_provider"],
+            a =>
+                a.Config.Map("ui_config") is var ui
+                && ui.Text("metrics_provider") == "prometheus"
+                && ui.At("metrics_proxy", "base_url") is null,
+            "the web UI doesn't know the address of Prometheus",
+            "Set `ui_config.metrics_proxy.base_url`, such as `http://prometheus.example.com:9090`."
+        ),
+        new(
+            ["telemetry.dogstatsd_tags"],
+            a => a.Config.At("telemetry", "dogstatsd_addr") is null,
+            "Consul adds these tags only to metrics for DogStatsD",
+            "Set `telemetry.dogstatsd_addr`, or remove the tags."
+        ),
+        new(
+            ["dns_config.max_stale"],
+            a => a.Config.Map("dns_config").Flag("allow_stale") is false,
+            "`allow_stale: false` sends all DNS queries to the leader",
+            "Remove one of the two settings."
+        ),
+    ];
+
+    /// <summary>In seconds.</summary>
+    private const int DefaultQueryTime = 300;
+
+    public static void Check(Topology topology, LintRule.Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+        {
+            foreach (var dependency in Dependencies)
+                if (dependency.Keys.FirstOrDefault(k => IsOn(agent, k)) is { } key && dependency.IsMissing(agent))
+                    report(
+                        agent.PlaceOf(agent.Config.At(key.Split('.'))),
+                        $"`{key}` has no effect, because {dependency.Reason}.",
+                        dependency.Help
+                    );
+            CheckBlockedEndpoints(agent, report);
+            CheckQueryTime(agent, report);
+        }
+    }
+
+    /// <remarks><c>RPCQueryTimeout</c> in agent/consul/rpc.go. Tried with 1.7.3 and 1.21.4.</remarks>
+    private static void CheckQueryTime(Agent agent, LintRule.Report report)
+    {
+        var defaultTime = Seconds(agent, "default_query_time") ?? DefaultQueryTime;
+        if (agent.IsServer && Seconds(agent, "max_query_time") < defaultTime)
+            report(
+                agent.PlaceOf(agent.Config["max_query_time"]),
+                "`max_query_time` has no effect on blocking queries without `wait`. They block for "
+                    + "`default_query_time`, which is longer.",
+                "Set `default_query_time` to the same duration as `max_query_time`, or less."
+            );
+    }
+
+    /// <remarks>agent/denylist.go compares the beginning of API paths. Tried with 1.21.4.</remarks>
+    private static void CheckBlockedEndpoints(Agent agent, LintRule.Report report)
+    {
+        if (agent.Config.At("http_config", "block_endpoints") is not ListValue prefixes)
+            return;
+        foreach (var prefix in prefixes.Items.OfType<ScalarValue>())
+            if (prefix.Text is not (['/', 'v', .., not '*'] or "/v" or "/" or ""))
+                report(
+                    agent.PlaceOf(prefix),
+                    $"`{TruncatedText.Truncate(prefix.Text)}` blocks nothing, because no path of the API begins "
+                        + $"with it.",
+                    "Write the beginning of a path without `*`, such as `/v1/kv`. To turn off the web UI, set "
+                        + "`ui_config.enabled: false`."
+                );
+    }
+
+    private static bool IsOn(Agent agent, string key) =>
+        agent.Config.At(key.Split('.')) is { Span.Exists: true }
+            and not (ScalarValue { Text: "" or "false" or "0" } or ListValue { Items.IsEmpty: true });
+
+    private static double? Seconds(Agent agent, string key) => GoDuration.Seconds(agent.Config.Text(key));
+}
