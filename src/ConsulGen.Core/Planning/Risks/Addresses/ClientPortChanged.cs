@@ -16,6 +16,8 @@ internal sealed class ClientPortChanged()
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
+            ReportLoopbackClosed(datacenter, report);
+        foreach (var datacenter in change.Datacenters)
             foreach (var port in Ports)
             {
                 ReportLocalOnly(datacenter, port, report);
@@ -71,6 +73,31 @@ internal sealed class ClientPortChanged()
             "First let these programs use an agent on their own machine.",
             agents.Select(a => a.Name)
         );
+    }
+
+    /// <summary>Consul's commands and client libraries connect to 127.0.0.1 by default.</summary>
+    private static void ReportLoopbackClosed(DatacenterChange datacenter, Report report)
+    {
+        var agents = datacenter
+            .Agents.Where(a =>
+                a is { IsSame: false, Old: { } old, New: { } next }
+                && old.Ports["http"] > 0
+                && next.Ports["http"] > 0
+                && Listening.LocalAddressOf(old, "http") == "127.0.0.1"
+                && Listening.IsKnown(next, "http")
+                && Listening.LocalAddressOf(next, "http") != "127.0.0.1"
+            )
+            .ToList();
+        if (agents is [var first, ..])
+            report(
+                Severity.Warning,
+                first.PlaceOf("addresses.http", "client_addr"),
+                $"The HTTP API of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will stop listening on "
+                    + "127.0.0.1. Local programs that use this default fail, such as `consul members` and Vault.",
+                "Keep 127.0.0.1 in the list, such as `\"127.0.0.1 ${address}\"`. Or first set `CONSUL_HTTP_ADDR` for "
+                    + "these programs.",
+                agents.Select(a => a.Name)
+            );
     }
 
     /// <summary>False for ports that a newer release opens by default. Nothing used them before.</summary>
