@@ -68,6 +68,12 @@ internal readonly struct AclSettings(Agent agent)
     /// <summary>Whether tokens that were set over the API survive a restart.</summary>
     public bool PersistsTokens => _acl.Flag("enable_token_persistence") is true;
 
+    /// <summary>
+    /// Whether the operator seems to set tokens over the API. If the agent's token is in its files, the others are
+    /// expected there too.
+    /// </summary>
+    public bool GetsTokensFromApi => PersistsTokens && !HasToken;
+
     /// <summary>In the older spelling, the replication token alone turns replication on.</summary>
     public bool ReplicatesTokens =>
         IsSwitchedOn(

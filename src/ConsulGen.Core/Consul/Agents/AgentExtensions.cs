@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
 
@@ -39,6 +40,9 @@ internal static class AgentExtensions
             (agent.Config.At("ui_config", "enabled") ?? agent.Config["ui"]) is ScalarValue { Text: "true" } on
                 ? on
                 : null;
+
+        /// <summary>How long a blocking query without <c>wait</c> blocks, in seconds.</summary>
+        public double DefaultQueryTime => GoDuration.Seconds(agent.Config.Text("default_query_time")) ?? 300;
 
         public StopBehavior Stop => StopBehavior.FromAgent(agent);
 

@@ -4,7 +4,7 @@ agent: { ca_file: /etc/consul.d/tls/ca.pem, verify_outgoing: true }
 secrets: { intro: { env: INTRO_TOKEN } }
 datacenters:
   dc1:
-    servers: { agent: { cert_file: /etc/consul.d/tls/agent.pem, key_file: /etc/consul.d/tls/agent-key.pem }, hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+    servers: { agent: { cert_file: /etc/consul.d/tls/agent.pem, key_file: /etc/consul.d/tls/agent-key.pem, auto_config: { authorization: { enabled: true, static: { jwks_url: "https://idp.example.com" } } } }, hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
     clients:
       agent: { auto_config: { enabled: true, server_addresses: [10.0.0.1], intro_token_file: /etc/consul.d/intro.jwt } }
       hosts:

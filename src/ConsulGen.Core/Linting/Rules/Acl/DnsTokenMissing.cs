@@ -19,7 +19,7 @@ internal sealed class DnsTokenMissing()
             var agents = datacenter.Servers.Concat(datacenter.Clients).ToList();
             if (
                 !agents.Exists(a => a.Ports["dns"] > 0 && (server.Acl.DnsTokenKey is not null || IsDnsUsed(a)))
-                || agents.Exists(a => a.Acl.HasDnsToken || a.Acl.PersistsTokens)
+                || agents.Exists(a => a.Acl.HasDnsToken || a.Acl.GetsTokensFromApi)
             )
                 continue;
             report(

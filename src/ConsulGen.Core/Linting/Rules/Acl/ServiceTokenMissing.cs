@@ -23,7 +23,7 @@ internal sealed class ServiceTokenMissing()
             var bare = datacenter
                 .Servers.Concat(datacenter.Clients)
                 .Where(a =>
-                    a.Acl is { HasServiceToken: false, PersistsTokens: false } acl && (acl.IsOn || acl.HasToken)
+                    a.Acl is { HasServiceToken: false, GetsTokensFromApi: false } acl && (acl.IsOn || acl.HasToken)
                 )
                 .Select(a =>
                     (

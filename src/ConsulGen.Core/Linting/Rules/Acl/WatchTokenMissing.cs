@@ -20,7 +20,7 @@ internal sealed class WatchTokenMissing()
                 continue;
             foreach (var agent in datacenter.Servers.Concat(datacenter.Clients))
                 if (
-                    agent.Acl is { DefaultToken: null, PersistsTokens: false }
+                    agent.Acl is { DefaultToken: null, GetsTokensFromApi: false }
                     && agent.Config["watches"] is ListValue watches
                 )
                     foreach (var watch in watches.Items.OfType<MapValue>())

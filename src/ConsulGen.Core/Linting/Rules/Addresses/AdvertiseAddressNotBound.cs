@@ -21,6 +21,18 @@ internal sealed class AdvertiseAddressNotBound()
         var reported = new HashSet<SourceSpan>();
         foreach (var agent in topology.Agents)
         {
+            if (
+                agent.Config.Text("bind_addr") is { } local
+                && Address.IsLoopback(local)
+                && AdvertisedAddress.FindIn(agent.Config) is not null
+                && reported.Add(agent.PlaceOf(agent.Config["bind_addr"]))
+            )
+                report(
+                    agent.PlaceOf(agent.Config["bind_addr"]),
+                    $"{agent.Name} advertises {agent.AdvertisedAddress}, but listens only on {local}. Other agents "
+                        + $"can't reach it.",
+                    "Remove `bind_addr`. ConsulGen then sets it to the host's address."
+                );
             // Otherwise, the agent uses only one address.
             if (agent.Config["serf_lan"] is null && agent.Config["serf_wan"] is null)
                 continue;

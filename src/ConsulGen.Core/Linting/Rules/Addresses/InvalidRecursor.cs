@@ -26,7 +26,7 @@ internal sealed class InvalidRecursor()
                                 agent.PlaceOf(item),
                                 $"`recursors` contains {TruncatedText.Truncate(part)}, which is {problem}. Consul "
                                     + $"refuses to start.",
-                                "Use the address of a DNS server."
+                                "Write one DNS server per entry, such as `10.0.0.53` or `10.0.0.53:5353`."
                             );
     }
 
@@ -36,6 +36,8 @@ internal sealed class InvalidRecursor()
         {
             "0.0.0.0" or "::" or "[::]" => "not the address of a server",
             _ when text.StartsWith("unix://", StringComparison.Ordinal) => "a Unix socket",
+            // Tried with 1.7.3 and 1.21.4.
+            _ when text.AsSpan().ContainsAny("/,#@") => "not an address with an optional port",
             _ => null,
         };
 }

@@ -23,7 +23,9 @@ internal sealed class RetryJoinPort()
         var everywhere = AgentsByAddress.IndexByWanAddress(topology.Datacenters);
         foreach (var datacenter in topology.Datacenters)
         {
-            Check(Lan, datacenter.Agents, datacenter.Addresses, report);
+            // segment-not-joined checks the ports of network segments.
+            var agents = datacenter.Agents.Where(a => !DefinitionKeys.IsSet(a.Config, "segment"));
+            Check(Lan, agents, datacenter.Addresses, report);
             CheckCloudJoin(datacenter, report);
             // Clients don't read this list, and servers without a WAN port don't join.
             Check(Wan, datacenter.Servers.Where(s => s.Ports["serf_wan"] > 0), everywhere, report);

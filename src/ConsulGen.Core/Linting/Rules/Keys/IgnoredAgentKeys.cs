@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -12,7 +14,7 @@ internal static class IgnoredAgentKeys
     /// <param name="Reason">The end of a sentence that begins with "KEY has no effect, because".</param>
     private sealed record Dependency(string[] Keys, Func<Agent, bool> IsMissing, string Reason, string Help);
 
-    /// <remarks>Sources: agent/config/builder.go, agent/agent.go and lib/telemetry.go of 1.21.4.</remarks>
+    /// <remarks>Sources: agent/config/builder.go, agent/agent.go, lib/telemetry.go, and Enterprise's docs.</remarks>
     private static readonly ImmutableArray<Dependency> Dependencies =
     [
         new(
@@ -61,15 +63,18 @@ internal static class IgnoredAgentKeys
             "Set `telemetry.dogstatsd_addr`, or remove the tags."
         ),
         new(
+            ["autopilot.redundancy_zone_tag"],
+            a => a.IsServer && Autopilot.ZoneTagOf(a) is not null && a.Config["node_meta"] is null,
+            "servers have no `node_meta` with their zone",
+            "Add the tag to `node_meta`, with the value `${zone}`."
+        ),
+        new(
             ["dns_config.max_stale"],
             a => a.Config.Map("dns_config").Flag("allow_stale") is false,
             "`allow_stale: false` sends all DNS queries to the leader",
             "Remove one of the two settings."
         ),
     ];
-
-    /// <summary>In seconds.</summary>
-    private const int DefaultQueryTime = 300;
 
     public static void Check(Topology topology, LintRule.Report report)
     {
@@ -90,8 +95,7 @@ internal static class IgnoredAgentKeys
     /// <remarks><c>RPCQueryTimeout</c> in agent/consul/rpc.go. Tried with 1.7.3 and 1.21.4.</remarks>
     private static void CheckQueryTime(Agent agent, LintRule.Report report)
     {
-        var defaultTime = Seconds(agent, "default_query_time") ?? DefaultQueryTime;
-        if (agent.IsServer && Seconds(agent, "max_query_time") < defaultTime)
+        if (agent.IsServer && GoDuration.Seconds(agent.Config.Text("max_query_time")) < agent.DefaultQueryTime)
             report(
                 agent.PlaceOf(agent.Config["max_query_time"]),
                 "`max_query_time` has no effect on blocking queries without `wait`. They block for "
@@ -119,6 +123,4 @@ internal static class IgnoredAgentKeys
     private static bool IsOn(Agent agent, string key) =>
         agent.Config.At(key.Split('.')) is { Span.Exists: true }
             and not (ScalarValue { Text: "" or "false" or "0" } or ListValue { Items.IsEmpty: true });
-
-    private static double? Seconds(Agent agent, string key) => GoDuration.Seconds(agent.Config.Text(key));
 }

@@ -57,6 +57,7 @@ internal sealed class CommandNeedsShell()
                 "the shell runs only the first item after `-c`, and ignores the rest",
             [var program, .. var args] when !IsShell(program) && args.FirstOrDefault(IsShellSyntax) is { } syntax =>
                 $"Consul passes `{TruncatedText.Truncate(syntax)}` to the program as an argument",
+            [['~' or '$', ..], ..] => "Consul doesn't expand `~` or variables in the path of the program",
             _ => null,
         };
 

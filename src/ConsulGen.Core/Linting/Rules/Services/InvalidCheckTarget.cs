@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
@@ -18,6 +19,9 @@ internal sealed class InvalidCheckTarget()
 
     public override void Check(Topology topology, Report report)
     {
+        foreach (var defined in topology.Definitions)
+            foreach (var service in defined.Services)
+                CheckOwnName(defined.Agent, service, report);
         foreach (var defined in topology.Definitions)
             foreach (var check in defined.Checks)
             {
@@ -55,6 +59,23 @@ internal sealed class InvalidCheckTarget()
             }
     }
 
+    /// <summary>Checks start as critical, and DNS returns only instances without critical checks.</summary>
+    private static void CheckOwnName(Agent agent, MapValue service, Report report)
+    {
+        foreach (var check in AgentDefinitions.ChecksOf(service))
+            if (
+                (FindLiteral(check, "http") ?? FindLiteral(check, "tcp")) is { } target
+                && target.Text.Contains(".service.", StringComparison.Ordinal)
+                && check["status"] is null
+                && HostOf(target.Text).Split(':')[0] == $"{service.Text("name")}.service.{DnsService.DomainOf(agent)}"
+            )
+                report(
+                    agent.PlaceOf(target),
+                    "This check can't start to pass, because DNS finds its service only after a check has passed.",
+                    "Write `${address}` or `localhost` instead of the service's name."
+                );
+    }
+
     private static (string Problem, string Help)? FindProblem(string key, string target)
     {
         var hasScheme = target.Contains("://", StringComparison.Ordinal);
@@ -77,8 +98,10 @@ internal sealed class InvalidCheckTarget()
 
     /// <summary>Looks only at the host, because paths and passwords can contain any character.</summary>
     private static bool IsUnexpanded(string target) =>
-        target.AsSpan().ContainsAny('{', '$')
-        && target.Split("://")[^1].Split('/')[0].Split('@')[^1] is ['{', '{', ..] or ['$', ..];
+        target.AsSpan().ContainsAny('{', '$') && HostOf(target) is ['{', '{', ..] or ['$', ..];
+
+    /// <summary>The host of a URL or an address, with its port.</summary>
+    private static string HostOf(string target) => target.Split("://", 2)[^1].Split('/')[0].Split('@')[^1];
 
     private static ScalarValue? FindLiteral(MapValue check, string key) =>
         check[key] is ScalarValue { Kind: ScalarKind.String, HasPlaceholders: false, Text.Length: > 0 } value

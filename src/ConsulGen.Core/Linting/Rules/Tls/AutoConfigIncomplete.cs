@@ -18,6 +18,8 @@ internal sealed class AutoConfigIncomplete()
 
     public override void Check(Topology topology, Report report)
     {
+        foreach (var datacenter in topology.Datacenters.Where(d => d.Servers is [{ IsManaged: true }, ..]))
+            CheckServers(datacenter, report);
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.AutoConfig)))
         {
             var auto = agent.Config.Map("auto_config");
@@ -37,6 +39,28 @@ internal sealed class AutoConfigIncomplete()
                     fix
                 );
         }
+    }
+
+    /// <remarks>Clients ask the servers' RPC port until one answers: agent/auto-config/auto_config.go.</remarks>
+    private static void CheckServers(Datacenter datacenter, Report report)
+    {
+        if (datacenter.Clients.FirstOrDefault(c => c.Automatic.RequestsConfiguration) is not { } client)
+            return;
+        var auto = client.Config.Map("auto_config");
+        if (!datacenter.Servers.Any(s => s.Automatic.SendsConfiguration))
+            report(
+                client.PlaceOf(auto["enabled"]),
+                $"Clients with `auto_config.enabled` don't start, because no server in {datacenter.Name} sends them "
+                    + $"a configuration.",
+                "Set `auto_config.authorization` on the servers."
+            );
+        foreach (var item in (auto["server_addresses"] as ListValue)?.Items ?? [])
+            if (JoinEntry.Parse(item) is { Port: { } port } && datacenter.Servers[0].Ports["serf_lan"] == port)
+                report(
+                    client.PlaceOf(item),
+                    $"Clients can't get their configuration from this address, because {port} is the gossip port.",
+                    $"Use the servers' RPC port, {datacenter.Servers[0].Ports["server"]}."
+                );
     }
 
     /// <summary>
