@@ -16,10 +16,12 @@ public abstract class LintRule(
     Severity severity,
     string title,
     bool isConfigurable = true,
-    bool isForProduction = false
+    bool isForProduction = false,
+    bool reportsList = false
 )
 {
-    public RuleDescriptor Descriptor { get; } = new(name, severity, title, isConfigurable, isForProduction);
+    public RuleDescriptor Descriptor { get; } =
+        new(name, severity, title, isConfigurable, isForProduction, reportsList);
 
     public abstract void Check(Topology topology, Report report);
 
@@ -33,12 +35,15 @@ public abstract class LintRule(
 /// <param name="IsConfigurable">False if the inventory can't be built with such a finding.</param>
 /// <param name="IsForProduction">Whether the rule is off except in the production profile or with an explicit
 /// severity.</param>
+/// <param name="ReportsList">Whether its findings at one position are different problems. Reports then show all of
+/// them, in the rule's order.</param>
 public sealed record RuleDescriptor(
     string Name,
     Severity Severity,
     string Title,
     bool IsConfigurable = true,
-    bool IsForProduction = false
+    bool IsForProduction = false,
+    bool ReportsList = false
 );
 
 /// <summary>

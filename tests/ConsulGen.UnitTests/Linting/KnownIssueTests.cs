@@ -68,12 +68,28 @@ public sealed class KnownIssueTests
         var messages = Of("1.8.14", keys).Select(f => f.Message).ToList();
         Assert.Contains(messages, m => m.Contains("alias check", StringComparison.Ordinal));
         Assert.DoesNotContain("CVE-", messages[0], StringComparison.Ordinal);
-        Assert.EndsWith("not shown.", messages[^1], StringComparison.Ordinal);
+        Assert.Equal(Affecting("1.8.14", keys).Distinct().Count(), messages.Count);
     }
+
+    [Fact]
+    public void only_security_holes_need_an_attacker() =>
+        Assert.All(KnownIssue.All.Where(f => f.NeedsAttacker), f =>
+            Assert.Contains("CVE-", f.Effect, StringComparison.Ordinal)
+        );
+
+    /// <summary>Gateways and proxies often register themselves, so an inventory has only their entries.</summary>
+    [Theory]
+    [InlineData("1.17.2", "{ kind: terminating-gateway, name: out, services: [{ name: db }] }", "Terminating gateways")]
+    [InlineData(
+        "1.22.5",
+        "{ kind: service-router, name: a, routes: [{ match: { http: { path_prefix: /b } }, destination: {} }] }",
+        "Proxies remove the path prefix"
+    )]
+    public void a_configuration_entry_stands_for_its_proxies(string version, string entry, string text) =>
+        Assert.Contains(Affecting(version, $"config_entries: [{entry}]"), f => IsOf(text, f));
 
     private static bool IsOf(string text, KnownIssue issue) => issue.Effect.StartsWith(text, StringComparison.Ordinal);
 
-    /// <summary>Reports show only the first bugs of a release, so this asks the table.</summary>
     private static List<KnownIssue> Affecting(string version, string keys)
     {
         var topology = Compile(version, keys).Topology ?? throw new InvalidDataException(keys);

@@ -121,6 +121,38 @@ public sealed class UpgradeRiskTests
                 )
         );
 
+    [Theory]
+    [InlineData("1.9.17", "1.10.12", "envoy.api.v2.Listener", "envoy.config.listener.v3.Listener", "version 3")]
+    [InlineData("1.14.11", "1.15.11", "lambda/enabled", "lambda/other", "Lambda")]
+    [InlineData("1.15.11", "1.16.7", "destination_peer", "datacenter", "name the peer")]
+    [InlineData("2.0.4", "2.1.0", "transparent", "direct", "nftables")]
+    public void changes_of_the_mesh_need_a_preparation(string old, string next, string used, string other, string text)
+    {
+        const string keys = """
+            services:
+              web:
+                port: 80
+                connect:
+                  sidecar_service:
+                    proxy:
+                      mode: transparent
+                      config: { envoy_public_listener_json: '{"@type": "type.googleapis.com/envoy.api.v2.Listener"}' }
+                      upstreams: [{ destination_name: db, destination_peer: east, local_bind_port: 9000 }]
+            config_entries:
+              - kind: service-defaults
+                name: web
+                meta: { serverless.consul.hashicorp.com/v1alpha1/lambda/enabled: "true" }
+                upstream_config: { overrides: [{ name: db, connect_timeout_ms: 900 }] }
+            """;
+        Assert.True(IsReported(keys));
+        Assert.False(IsReported(keys.Replace(used, other, StringComparison.Ordinal)));
+
+        bool IsReported(string mesh) =>
+            RiskPage
+                .Plan(Inventory(old) + mesh, Inventory(next) + mesh)
+                .Risks.Any(d => d.Rule == "upgrade-unprepared" && d.Message.Contains(text, StringComparison.Ordinal));
+    }
+
     [Fact]
     public void a_raft_db_stays_whatever_the_key_says() =>
         Assert.Equal(

@@ -95,9 +95,9 @@ public static class Linter
             : Limit(sorted, findings.FirstOmitted);
     }
 
-    /// <summary>The known bugs of a release keep their order, which puts the most urgent first.</summary>
+    /// <summary>The findings of a list count as equal, so that they keep their order.</summary>
     private static int Compare(Finding a, Finding b) =>
-        a.Rule == "known-bad-release" && b.Rule == a.Rule && a.Span == b.Span ? 0 : Finding.Compare(a, b);
+        a.Span == b.Span && a.Rule == b.Rule && RuleCatalog.All[a.Rule].ReportsList ? 0 : Finding.Compare(a, b);
 
     /// <summary>
     /// Limits the number of findings. The dropped ones can be errors, so this is reported as an error.
@@ -126,7 +126,7 @@ public static class Linter
     private static IEnumerable<Finding> LimitPerPosition(IGrouping<(string Rule, SourceSpan Span), Finding> place)
     {
         var findings = place.ToList();
-        if (findings.Count <= MaxPerPlace)
+        if (findings.Count <= MaxPerPlace || RuleCatalog.All[place.Key.Rule].ReportsList)
             return findings;
         var last = findings[MaxPerPlace - 1];
         var more = string.Create(

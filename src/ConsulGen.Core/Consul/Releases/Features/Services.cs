@@ -214,6 +214,24 @@ public sealed partial class Feature
         "run with 1.6.5 and 1.8.0, which refuse it, 1.8.1, 1.8.4 and 1.10.11"
     );
 
+    public static readonly Feature XdsVersionThree = new(
+        "1.10.0",
+        "Consul configures Envoy with version 3 of xDS, also from settings such as envoy_listener_json.",
+        "docs, upgrade to specific versions"
+    );
+
+    public static readonly Feature LambdaAsExtension = new(
+        "1.15.0",
+        "Lambda functions are set in envoy_extensions of service-defaults, and no longer in meta.",
+        "docs, upgrade to specific versions"
+    );
+
+    public static readonly Feature OverridesNamePeer = new(
+        "1.16.0",
+        "upstream_config.overrides apply to the service of a peer only if they name the peer.",
+        "docs, upgrade to specific versions"
+    );
+
     public static readonly Feature TransparentProxyByNftables = new(
         "2.1.0",
         "`consul connect redirect-traffic` uses nftables, and leaves the iptables rules of earlier releases.",

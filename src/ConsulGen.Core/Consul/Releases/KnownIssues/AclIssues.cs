@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Topologies;
+using static ConsulGen.Core.Consul.Releases.KnownIssues.IssueConditions;
 
 namespace ConsulGen.Core.Consul.Releases.KnownIssues;
 
@@ -27,7 +28,10 @@ internal static class AclIssues
             "A token with service:write for one service can get a mesh certificate for other services "
                 + "(CVE-2022-40716).",
             "CHANGELOG 1.13.2 (14579)"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.4.0",
             "1.4.3",
@@ -35,7 +39,10 @@ internal static class AclIssues
             (a, _) => a.IsServer && a.Acl.ReplicatesTokens,
             "Replicated tokens can get the rights of other tokens (CVE-2019-8336).",
             "CHANGELOG 1.4.3"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.4.0",
             "1.4.5, 1.5.1",
@@ -43,7 +50,10 @@ internal static class AclIssues
             (a, _) => a.IsServer && a.Acl.IsOn,
             "A token that can write one KV prefix can delete keys of other prefixes (CVE-2019-12291).",
             "CHANGELOG 1.4.5 and 1.5.1 (5888)"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.4.0",
             "1.6.6, 1.7.4",
@@ -51,7 +61,10 @@ internal static class AclIssues
             (a, _) => a.Acl is { IsOn: true, IsInPrimary: false, ReplicatesTokens: false },
             "Tokens that are valid only in the primary datacenter are accepted here too (CVE-2020-13170).",
             "CHANGELOG 1.7.4 (8068)"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.4.1",
             "1.6.3",
@@ -59,7 +72,10 @@ internal static class AclIssues
             (a, _) => a.Acl.IsOn,
             "Anyone can read the health of an agent's services without an ACL token (CVE-2020-7955).",
             "CHANGELOG 1.6.3 (7160); advisory GHSA-r9w6-rhh9-7v53"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.4.1",
             "1.8.15, 1.9.9, 1.10.2",
@@ -68,6 +84,18 @@ internal static class AclIssues
             "A token with service:write for one service can register a proxy for another service, and receive that "
                 + "service's traffic (CVE-2021-38698).",
             "CHANGELOG 1.10.2; advisory GHSA-6hw5-6gcx-phmw"
+        )
+        {
+            NeedsAttacker = true,
+        },
+        new(
+            "1.4.4",
+            "1.13.0",
+            "`acl.down_policy: allow`",
+            (a, _) =>
+                a.Acl.IsOn && (a.Config.Map("acl").Text("down_policy") ?? a.Config.Text("acl_down_policy")) == "allow",
+            "While agents can't resolve a token, they can answer \"ACL not found\" instead of applying `down_policy`.",
+            "CHANGELOG 1.13.0 (12885); agent/consul/acl.go"
         ),
         new(
             "1.7.0+ent",
@@ -76,7 +104,10 @@ internal static class AclIssues
             (a, _) => a is { IsServer: true, Version.IsEnterprise: true } && !a.Acl.IsInPrimary,
             "A configuration entry can make the servers write to Raft in an endless loop (CVE-2020-25201).",
             "CHANGELOG 1.8.5 (9024)"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.7.0+ent",
             "1.8.17, 1.9.11, 1.10.4",
@@ -84,7 +115,10 @@ internal static class AclIssues
             (a, _) => a is { IsServer: true, Version.IsEnterprise: true, Acl.IsOn: true },
             "A token with operator:write can get more rights by editing a namespace (CVE-2021-41805).",
             "CHANGELOG 1.10.4"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.8.0+ent",
             "1.8.10, 1.9.5",
@@ -92,6 +126,17 @@ internal static class AclIssues
             (a, _) => a.Config.Map("audit").Flag("enabled") is true,
             "Some requests are missing from the audit log (CVE-2021-28156).",
             "CHANGELOG 1.8.10 and 1.9.5"
+        )
+        {
+            NeedsAttacker = true,
+        },
+        new(
+            "1.8.0+ent",
+            "1.13.8, 1.14.6, 1.15.2",
+            "Enterprise with `audit.enabled`",
+            (a, _) => a.Config.Map("audit").Flag("enabled") is true,
+            "With the audit log on, `consul monitor` gets its lines late or fails with \"Streaming not supported\".",
+            "CHANGELOG 1.15.2 (16700), which names no first release"
         ),
         new(
             "1.8.1",
@@ -100,7 +145,10 @@ internal static class AclIssues
             (a, _) => a.IsServer && a.Automatic.SendsConfiguration,
             "A client with a valid JWT can get the configuration of another node (CVE-2021-41803).",
             "CHANGELOG 1.13.2; advisory GHSA-hr3v-8cp3-68rf"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.8.11, 1.9.6, 1.10.0",
             "1.8.15, 1.9.9, 1.10.2",
@@ -119,13 +167,40 @@ internal static class AclIssues
             Workaround = "Set `token` on these services.",
         },
         new(
+            "1.9.0",
+            "1.9.17, 1.10.10, 1.11.5",
+            "servers with ACLs whose primary is another datacenter",
+            (a, _) => a.IsServer && a.Acl is { IsOn: true, IsInPrimary: false },
+            "ACL replication can stop without an error if a server of a secondary datacenter loses the leadership and "
+                + "soon gets it back.",
+            "CHANGELOG 1.11.5 (12565); lib/routine/routine.go"
+        )
+        {
+            Workaround = "Restart the leader of the secondary datacenter.",
+        },
+        new(
+            "1.9.0",
+            "1.10.3",
+            "streaming, with ACLs in several datacenters",
+            (a, _) => a.Acl.IsOn && a.Streaming.UsesStreaming,
+            "Streaming health queries to another datacenter fail with \"ACL not found\" if their token is local.",
+            "CHANGELOG 1.10.3 (11099)"
+        )
+        {
+            AffectsCluster = IsFederated,
+            Workaround = "Use global tokens, or set `use_streaming_backend: false`.",
+        },
+        new(
             "1.13.0",
             "1.14.0",
             "servers with ACLs and `peering.enabled`",
             (a, _) => a.IsServer && a.Acl.IsOn && a.Config.Map("peering").Flag("enabled") is true,
             "Tokens without rights can list the nodes and services of peered clusters (CVE-2022-3920).",
             "CHANGELOG 1.14.0 (15356)"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.15.0",
             "1.15.3",
@@ -143,6 +218,9 @@ internal static class AclIssues
             "A token with service:write for one service can change the proxies of the services that call it "
                 + "(CVE-2023-2816).",
             "CHANGELOG 1.15.3 (17415)"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
     ];
 }

@@ -1,6 +1,7 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
+using static ConsulGen.Core.Consul.Releases.KnownIssues.IssueConditions;
 
 namespace ConsulGen.Core.Consul.Releases.KnownIssues;
 
@@ -29,6 +30,18 @@ internal static class DnsIssues
             Workaround = "Add the port: `\"[2001:db8::1]:53\"`.",
         },
         new(
+            "1.1.0",
+            "1.2.1",
+            "services with a host name as `address`",
+            (a, _) => ServicesOf(a).Any(s => IsHostName(s.Text("address"))),
+            "DNS answers with several CNAME records for one name if several instances have a host name as their "
+                + "address. Strict resolvers reject such answers.",
+            "CHANGELOG 1.2.1 (4328)"
+        )
+        {
+            Workaround = "Use IP addresses in `address`.",
+        },
+        new(
             "1.5.2",
             "1.11.0",
             "`alt_domain`",
@@ -49,7 +62,7 @@ internal static class DnsIssues
             "1.18.0",
             "1.18.3, 1.19.1",
             "services with an `address`, where DNS is the one of 1.19.0",
-            (a, _) => HasNewDns(a) && Services(a).Any(s => DefinitionKeys.IsSet(s, "address")),
+            (a, _) => HasNewDns(a) && ServicesOf(a).Any(s => DefinitionKeys.IsSet(s, "address")),
             "DNS SRV answers use the same host name for all instances that have their own address.",
             "CHANGELOG 1.19.1 and 1.18.3 (21361)"
         )
@@ -60,7 +73,7 @@ internal static class DnsIssues
             "1.18.0",
             "1.18.3, 1.19.1",
             "services with `tags`, where DNS is the one of 1.19.0",
-            (a, _) => HasNewDns(a) && Services(a).Any(s => DefinitionKeys.IsSet(s, "tags")),
+            (a, _) => HasNewDns(a) && ServicesOf(a).Any(s => DefinitionKeys.IsSet(s, "tags")),
             "DNS ignores the tag in lookups such as `TAG.web.service.consul`.",
             "CHANGELOG 1.19.1 and 1.18.3 (21361)"
         )
@@ -98,8 +111,6 @@ internal static class DnsIssues
             ? !experiments.Contains("v1dns")
             : experiments.Contains("v2dns");
     }
-
-    private static ImmutableArray<MapValue> Services(Agent agent) => AgentDefinitions.FromAgent(agent).Services;
 
     private static bool IsTrimmedWrongly(Agent agent)
     {

@@ -6,12 +6,44 @@ internal static class GeneralIssues
     public static readonly ImmutableArray<KnownIssue> Rows =
     [
         new(
+            "1.1.0",
+            "1.4.1",
+            "`disable_host_node_id: false` without `node_id`, for another user than root",
+            (a, _) =>
+                a.Config.Flag("disable_host_node_id") is false && a.NodeId is null && a.Install.User != "root",
+            "Agents that don't run as root can't read the host's ID, so they get another node ID when you reinstall "
+                + "the host.",
+            "CHANGELOG 1.4.1 (4914); pull request 4926"
+        )
+        {
+            Workaround = "Set `node_id`.",
+        },
+        new(
+            "1.2.1",
+            "1.2.3",
+            "`ports.http` and `ports.https` off",
+            (a, _) => a.Ports["http"] <= 0 && a.Ports["https"] <= 0,
+            "Agents don't start if both HTTP and HTTPS are off.",
+            "CHANGELOG 1.2.3 (4655); agent/agent.go of 1.2.0 and 1.2.1"
+        )
+        {
+            Workaround = "Turn on `ports.http` at 127.0.0.1.",
+        },
+        new(
             "1.11.9, 1.12.1",
             "1.11.10, 1.12.2",
             "everywhere",
             (_, _) => true,
             "Blocking queries for a single KV key fail with \"i/o deadline reached\".",
             "CHANGELOG 1.11.10 and 1.12.2 (13344)"
+        ),
+        new(
+            "1.12.0+ent",
+            "1.12.1",
+            "Enterprise, since Nomad may be anywhere",
+            (a, _) => a.Version.IsEnterprise,
+            "Nomad Enterprise can't remove its services from namespaces other than `default`.",
+            Docs
         ),
         new(
             "1.13.8",

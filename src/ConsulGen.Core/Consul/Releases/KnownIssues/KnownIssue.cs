@@ -13,8 +13,12 @@ public sealed class KnownIssue
             .. RpcIssues.Rows,
             .. DnsIssues.Rows,
             .. ServiceIssues.Rows,
+            .. CaIssues.Rows,
             .. MeshIssues.Rows,
             .. ConfigEntryIssues.Rows,
+            .. GatewayIssues.Rows,
+            .. ApiGatewayIssues.Rows,
+            .. PeeringIssues.Rows,
         ]
     );
 
@@ -57,8 +61,7 @@ public sealed class KnownIssue
     public string? Workaround { get; init; }
 
     /// <summary>Whether the bug does harm only if someone exploits it. A crash needs no attacker.</summary>
-    public bool NeedsAttacker =>
-        Effect.Contains("CVE-", StringComparison.Ordinal) && !Effect.Contains("crash", StringComparison.Ordinal);
+    public bool NeedsAttacker { get; init; }
 
     public bool IsIn(ConsulVersion version) => Since.Include(version) && !FixedIn.Include(version);
 
@@ -69,8 +72,8 @@ public sealed class KnownIssue
     public bool AffectsAgent(Agent agent, Datacenter datacenter) => _affects(agent, datacenter);
 
     /// <summary>
-    /// All known bugs of a release. Reports show only a few, so those that need no attacker come first, and among
-    /// them those that a patch of the same line fixes.
+    /// All known bugs of a release. Those that need no attacker come first, and among them those that a patch of the
+    /// same line fixes.
     /// </summary>
     public static ImmutableArray<KnownIssue> In(ConsulVersion version) =>
         [

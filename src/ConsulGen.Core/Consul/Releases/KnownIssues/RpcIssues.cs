@@ -3,6 +3,7 @@ using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
+using static ConsulGen.Core.Consul.Releases.KnownIssues.IssueConditions;
 
 namespace ConsulGen.Core.Consul.Releases.KnownIssues;
 
@@ -131,6 +132,32 @@ internal static class RpcIssues
             "CHANGELOG 1.9.6 (10306)"
         ),
         new(
+            "1.9.0",
+            "1.10.0",
+            "`use_streaming_backend`",
+            (a, _) => a.Streaming.UsesStreaming,
+            "Health queries that use streaming ignore filters for tags and node metadata, and treat service names as "
+                + "case-sensitive.",
+            "CHANGELOG 1.10.0 (9703)"
+        )
+        {
+            Workaround = NoStreaming,
+        },
+        new(
+            "1.9.0",
+            "1.13.8, 1.14.7, 1.15.3",
+            "servers with streaming and another address in `advertise_addr_wan`",
+            (a, _) => a.IsServer && a.Streaming.UsesStreaming && HasOwnWanAddress(a),
+            "Servers can call the servers of their own datacenter at `advertise_addr_wan` for gRPC. If that address is "
+                + "unreachable from inside, they log \"addrConn.createTransport failed\", and blocking health queries "
+                + "fail.",
+            "CHANGELOG 1.15.3 (17270); run with 1.10.11, which always fails, and 1.18.2"
+        )
+        {
+            Workaround = "Let servers reach the WAN addresses of their own datacenter, or set `use_streaming_backend: "
+                + "false` on servers.",
+        },
+        new(
             "1.10.0+ent",
             "1.10.5",
             "Enterprise agents, while servers run 1.11.0 or later",
@@ -151,9 +178,17 @@ internal static class RpcIssues
             "CHANGELOG 1.12.6 (14965); github.com/hashicorp/consul issue 14732"
         )
         {
-            AffectsCluster = t => t.Datacenters.Length > 1 && !t.AreSeparate,
+            AffectsCluster = IsFederated,
             Workaround = "Raise `performance.rpc_hold_timeout` on clients.",
         },
+        new(
+            "1.11.11, 1.12.6, 1.13.3",
+            "1.12.7, 1.13.4, 1.14.2",
+            "clients",
+            (a, _) => !a.IsServer,
+            "Blocking queries with a short wait time can fail on clients with \"i/o deadline reached\".",
+            "CHANGELOG 1.14.2 (15541); agent/pool/pool.go, changed by 14965"
+        ),
         new(
             "1.12.1",
             "1.12.5, 1.13.2",
@@ -176,10 +211,6 @@ internal static class RpcIssues
     ];
 
     private const string NoStreaming = "Set `use_streaming_backend: false`.";
-
-    /// <summary>A template probably returns the host's address.</summary>
-    private static bool AdvertisesIPv6(Agent agent) =>
-        Address.IsIPv6(Address.IsIP(agent.AdvertisedAddress) ? agent.AdvertisedAddress : agent.Address);
 
     private static bool SetsServerName(Agent agent)
     {

@@ -61,12 +61,44 @@ internal static class ServiceIssues
             Workaround = "Restart the agent instead of reloading it.",
         },
         new(
+            "1.1.0",
+            "1.7.0",
+            "a watch of the type `event`",
+            (a, _) =>
+                a.Config["watches"] is ListValue list
+                && list.Items.OfType<MapValue>().Any(w => w.Text("type") == "event"),
+            "Event watches sometimes run their handler again with old events.",
+            "CHANGELOG 1.7.0 (5265); api/watch/watch.go"
+        )
+        {
+            Workaround = "Let the handler skip event IDs that it has seen.",
+        },
+        new(
+            "1.2.2",
+            "1.5.2",
+            "a check with `alias_service`, without `alias_node`",
+            (a, _) =>
+                AgentDefinitions
+                    .FromAgent(a)
+                    .Checks.Any(c => DefinitionKeys.IsSet(c, "alias_service") && c["alias_node"] is null),
+            "After a restart, an alias check can keep an old status and no longer follow its service.",
+            "CHANGELOG 1.5.2 (5876)"
+        ),
+        new(
             "1.2.3",
             "1.5.0",
             "`log_file`",
             (a, _) => a.Config.Text("log_file") is { Length: > 0 },
             "Consul ignores `log_level` for `log_file`, and writes every message to the file.",
             "CHANGELOG 1.5.0 (4778)"
+        ),
+        new(
+            "1.2.3",
+            "1.4.3",
+            "`log_file`",
+            (a, _) => a.Config.Text("log_file") is { Length: > 0 },
+            "Consul creates log files that only root can read.",
+            "CHANGELOG 1.4.3 (5346); logger/logfile.go"
         ),
         new(
             "1.4.3",
@@ -78,6 +110,22 @@ internal static class ServiceIssues
         ),
         ReloadWithCentralConfig,
         Reload,
+        new(
+            "1.4.3",
+            "1.17.0",
+            "`enable_agent_tls_for_checks`, and HTTPS checks of another name than the agent's, without "
+                + "`tls_server_name`",
+            (a, _) =>
+                a.Config.Flag("enable_agent_tls_for_checks") is true
+                && AgentDefinitions.FromAgent(a).Checks.Any(c => VerifiesDefaultName(c) && !CallsOwnName(c, a)),
+            "With `enable_agent_tls_for_checks`, health checks expect the agent's `server_name` or node name in the "
+                + "service's certificate, and ignore the host in the check's address.",
+            "CHANGELOG 1.17.0 (17481); tlsutil/config.go; run with 1.7.3, 1.10.11, 1.12.9 and 1.18.2"
+        )
+        {
+            Workaround = "Set `tls_server_name` in the check, which needs Consul 1.10 or later. Or add the agent's "
+                + "name to the service's certificate.",
+        },
         new(
             "1.5.2",
             "1.7.0",
@@ -176,6 +224,10 @@ internal static class ServiceIssues
         )
         && check.Flag("tls_skip_verify") is not true
         && !DefinitionKeys.IsSet(check, "tls_server_name");
+
+    private static bool CallsOwnName(MapValue check, Agent agent) =>
+        Uri.TryCreate(check.Text("http"), UriKind.Absolute, out var url)
+        && url.Host.Equals(agent.Config.Text("server_name") ?? agent.NodeName, StringComparison.OrdinalIgnoreCase);
 
     private static bool MovesUi(Agent agent) =>
         (agent.Config.Map("ui_config").Text("content_path") ?? agent.Config.Text("ui_content_path"))?.Trim('/')

@@ -30,7 +30,10 @@ internal static class TlsIssues
             "Any client with a certificate can act as a server in Raft, even with `verify_server_hostname` "
                 + "(CVE-2021-37219).",
             "CHANGELOG 1.8.15, 1.9.9 and 1.10.2"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.1.0",
             "1.4.4",
@@ -51,13 +54,31 @@ internal static class TlsIssues
             "CHANGELOG 1.4.3 (5287)"
         ),
         new(
+            "1.3.0",
+            "1.8.4",
+            "`ca_path` without `ca_file`, with gRPC that speaks TLS",
+            (a, _) =>
+                DefinitionKeys.IsSet(a.Config, "ca_path")
+                && !DefinitionKeys.IsSet(a.Config, "ca_file")
+                && GrpcPorts.Find(a).Values.Contains(true),
+            "`consul connect envoy` ignores `-ca-path` and CONSUL_CAPATH, so Envoy gets no CA for the agent's gRPC "
+                + "port.",
+            "CHANGELOG 1.8.4 (8606)"
+        )
+        {
+            Workaround = "Start it with `-ca-file`.",
+        },
+        new(
             "1.4.3",
             "1.4.4",
             "`verify_server_hostname`",
             (a, _) => a.Tls.VerifyServerHostname is not null,
             "Agents ignore `verify_server_hostname`, and don't check the names of servers (CVE-2019-9764).",
             "CHANGELOG 1.4.4 (5519)"
-        ),
+        )
+        {
+            NeedsAttacker = true,
+        },
         new(
             "1.5.2",
             "1.5.3",
@@ -76,6 +97,18 @@ internal static class TlsIssues
         )
         {
             Workaround = "Add the servers' gossip port, by default `:8301`, to each address in `retry_join`.",
+        },
+        new(
+            "1.5.2",
+            "1.8.1",
+            "`auto_encrypt.tls` with ACLs",
+            (a, _) => GetsByAutoEncrypt(a) && a.Acl.IsOn,
+            "Clients with `auto_encrypt` renew their certificate with the agent token that they started with. If you "
+                + "replace that token, the certificate expires.",
+            "CHANGELOG 1.8.1 (8311)"
+        )
+        {
+            Workaround = "Restart the clients before you delete their old token.",
         },
         new(
             "1.5.3",

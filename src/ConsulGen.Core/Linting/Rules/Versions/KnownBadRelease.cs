@@ -7,7 +7,12 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Linting.Rules.Versions;
 
 internal sealed class KnownBadRelease()
-    : LintRule("known-bad-release", Severity.Warning, "A Consul release has a known bug that affects this inventory")
+    : LintRule(
+        "known-bad-release",
+        Severity.Warning,
+        "A Consul release has a known bug that affects this inventory",
+        reportsList: true
+    )
 {
     public override void Check(Topology topology, Report report)
     {
@@ -38,7 +43,7 @@ internal sealed class KnownBadRelease()
             }
         }
 
-        // Reports show only the first bugs at a position, and those of the first host may matter least.
+        // The most urgent bugs come first, and those of the first host may matter least.
         foreach (var (issue, _, place, agent, datacenter) in found.OrderBy(f => f.Rank))
             report(
                 place,

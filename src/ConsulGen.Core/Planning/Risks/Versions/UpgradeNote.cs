@@ -1,15 +1,17 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Consul.Releases;
+using ConsulGen.Core.Consul.Releases.KnownIssues;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Planning.Risks.Versions;
 
 /// <summary>A preparation that an upgrade needs, if the inventory uses what a release changes.</summary>
 /// <param name="Release">The change, with the first release that has it.</param>
 /// <param name="Before">
-/// How bad it is if the preparation is missing while the older release still runs. Null if it belongs to the upgrade.
+/// How bad it is if the preparation is missing while the older release still runs. Null if another risk reports it.
 /// </param>
 /// <param name="Effect">What the release changes, as a sentence.</param>
 /// <param name="Help">What to do, as a sentence.</param>
@@ -38,6 +40,17 @@ internal sealed record UpgradeNote(
             $"Consul Enterprise {Feature.LicenseInFile.Since} and later don't accept a license " + "over the API.",
             "Set `license_path` or `CONSUL_LICENSE`."
         ),
+        new(
+            Feature.XdsVersionThree,
+            Severity.Warning,
+            a => AgentDefinitions.FromAgent(a).Services.Any(HasXdsVersionTwo),
+            $"Consul {Feature.XdsVersionThree.Since} and later use version 3 of Envoy's API, but your own JSON for "
+                + "Envoy names types of version 2.",
+            "Rewrite the `envoy_*_json` settings with the types of version 3."
+        )
+        {
+            AffectsCluster = t => IssueConditions.HasEntry(t, "proxy-defaults", e => HasXdsVersionTwo(e.Map)),
+        },
         new(
             Feature.LicenseOfIbm,
             Severity.Warning,
@@ -68,21 +81,60 @@ internal sealed record UpgradeNote(
             "Set `ports.grpc_tls` to the port that uses TLS today."
         ),
         new(
+            Feature.LambdaAsExtension,
+            Severity.Warning,
+            _ => false,
+            $"Consul {Feature.LambdaAsExtension.Since} and later ignore Lambda functions in `meta`.",
+            "Move Lambda functions from `meta` to `envoy_extensions` of their `service-defaults`."
+        )
+        {
+            AffectsCluster = t => IssueConditions.HasEntry(t, "service-defaults", HasLambdaInMeta),
+            IsPartOfUpgrade = true,
+        },
+        new(
+            Feature.OverridesNamePeer,
+            Severity.Warning,
+            _ => false,
+            $"Consul {Feature.OverridesNamePeer.Since} and later apply `upstream_config.overrides` to the service of a "
+                + "peer only if they name the peer.",
+            "Add an override with `peer` for each such upstream while Consul 1.15 runs."
+        )
+        {
+            AffectsCluster = HasOverrideWithoutPeer,
+        },
+        new(
             Feature.TransparentProxyByNftables,
-            null,
+            Severity.Warning,
             a => AgentDefinitions.FromAgent(a).Services.Any(DefinitionKeys.IsTransparentProxy),
             $"Consul {Feature.TransparentProxyByNftables.Since} and later redirect traffic to transparent proxies with "
                 + "nftables.",
             "Install `nft` on hosts with transparent proxies, and remove Consul's iptables rules there."
-        ),
+        )
+        {
+            IsPartOfUpgrade = true,
+        },
     ];
+
+    /// <summary>Whether the cluster needs the preparation, even if no single agent shows it.</summary>
+    public Func<Topology, bool> AffectsCluster { get; init; } = _ => false;
+
+    /// <summary>Whether the older release can't run with the preparation.</summary>
+    public bool IsPartOfUpgrade { get; init; }
+
+    public bool IsNeeded(UpgradeHop hop, Datacenter old, Topology topology) =>
+        hop.Crosses(Release.Since) && (old.Agents.Any(Affects) || AffectsCluster(topology));
 
     /// <summary>Sentences with the preparations for a hop, and the keys that it renames or removes.</summary>
     /// <param name="old">The datacenter before the first hop.</param>
-    public static IEnumerable<string> For(UpgradeHop hop, Datacenter old, ImmutableArray<AgentKey> keys)
+    public static IEnumerable<string> For(
+        UpgradeHop hop,
+        Datacenter old,
+        Topology topology,
+        ImmutableArray<AgentKey> keys
+    )
     {
         foreach (var note in All)
-            if (hop.Crosses(note.Release.Since) && old.Agents.Any(note.Affects))
+            if (note.IsNeeded(hop, old, topology))
                 yield return note.Help;
         var removed = keys.Where(k => k.Removed is { } release && hop.Crosses(release))
             .ToLookup(k => k.ReplacementFor(hop.To) is null);
@@ -114,4 +166,31 @@ internal sealed record UpgradeNote(
         });
         return [.. keys.Values];
     }
+
+    private static bool HasLambdaInMeta(EntryFields defaults) =>
+        defaults.In("meta").Map["serverless.consul.hashicorp.com/v1alpha1/lambda/enabled"] is not null;
+
+    private static bool HasOverrideWithoutPeer(Topology topology)
+    {
+        var inPeers = topology
+            .DistinctAgents.SelectMany(IssueConditions.UpstreamsOf)
+            .Where(u => DefinitionKeys.IsSet(u, "destination_peer"))
+            .Select(u => u.Text("destination_name"))
+            .ToHashSet(StringComparer.Ordinal);
+        return IssueConditions.HasEntry(topology, "service-defaults", e =>
+            e.In("upstream_config").Items("overrides").ToList() is var overrides
+            && !overrides.Exists(IssueConditions.IsPeer)
+            && overrides.Exists(o => inPeers.Contains(o.Text("name")))
+        );
+    }
+
+    private static bool HasXdsVersionTwo(Value value) =>
+        value switch
+        {
+            MapValue map => map.Entries.Any(e => HasXdsVersionTwo(e.Value)),
+            ListValue list => list.Items.Any(HasXdsVersionTwo),
+            ScalarValue { Text: var text } => text.Contains("type.googleapis.com/envoy.", StringComparison.Ordinal)
+                && text.Contains(".v2.", StringComparison.Ordinal),
+            _ => false,
+        };
 }

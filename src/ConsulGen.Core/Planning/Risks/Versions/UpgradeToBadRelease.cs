@@ -25,7 +25,8 @@ internal sealed class UpgradeToBadRelease()
                 .SelectMany(g =>
                     KnownIssue
                         .In(g.Key)
-                        .Select(f => (Issue: f, Agents: g.Where(a => f.Affects(a.Agent, next, change.New)).ToList()))
+                        .Where(f => f.AffectsCluster(change.New))
+                        .Select(f => (Issue: f, Agents: g.Where(a => f.AffectsAgent(a.Agent, next)).ToList()))
                 )
                 .Where(f => f.Agents.Count > 0);
             foreach (var (issue, agents) in issues)

@@ -19,7 +19,9 @@ internal sealed class UpgradeUnprepared()
                 // Longer upgrades are reported by upgrade-skips-stops, with their preparations.
                 if (hop is not [var only] || datacenter.Old is not { } old)
                     continue;
-                var notes = UpgradeNote.All.Where(n => only.Crosses(n.Release.Since) && old.Agents.Any(n.Affects));
+                var notes = UpgradeNote.All.Where(n =>
+                    n.IsNeeded(only, old, n.IsPartOfUpgrade ? change.New : change.Old)
+                );
                 foreach (var note in notes)
                 {
                     if (note.Before is not { } level)
@@ -29,7 +31,9 @@ internal sealed class UpgradeUnprepared()
                         servers.First().PlaceOf("consul.version"),
                         $"{datacenter.Name} {(level == Severity.Error ? "isn't" : "may not be")} ready for the upgrade "
                             + $"from Consul {servers.Key.Old} to {servers.Key.New}. {note.Effect}",
-                        $"{note.Help} Do this in a separate change before the upgrade.",
+                        note.IsPartOfUpgrade
+                            ? $"{note.Help} Do this together with the upgrade."
+                            : $"{note.Help} Do this in a separate change before the upgrade.",
                         servers.Select(s => s.Name)
                     );
                 }
