@@ -66,6 +66,20 @@ internal static class AclIssues
             NeedsAttacker = true,
         },
         new(
+            "1.4.0",
+            "1.6.6, 1.7.4",
+            "servers of the primary datacenter with ACLs, while other servers are older than 1.4.0",
+            (a, _) => a.IsServer && a.Acl is { IsOn: true, IsInPrimary: true },
+            "Datacenters that still run Consul 1.3 or earlier deny management tokens some operations, such as "
+                + "snapshots.",
+            "CHANGELOG 1.7.4 (7908)"
+        )
+        {
+            AffectsCluster = t =>
+                IsFederated(t) && t.Datacenters.Any(d => d.Servers.Any(s => !s.Version.Has(Feature.AclStanza))),
+            Workaround = "Upgrade these datacenters soon after the primary one.",
+        },
+        new(
             "1.4.1",
             "1.6.3",
             "agents with ACLs",

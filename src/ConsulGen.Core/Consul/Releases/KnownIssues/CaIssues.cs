@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
 using static ConsulGen.Core.Consul.Releases.KnownIssues.IssueConditions;
@@ -93,6 +94,14 @@ internal static class CaIssues
             Workaround = "Set `private_key_type: ec`.",
         },
         new(
+            "1.6.0",
+            "1.6.2",
+            "servers with the mesh whose primary is another datacenter",
+            (a, _) => a.IsServer && a.Mesh.IsOn && !a.Acl.IsInPrimary,
+            "Agents of a secondary datacenter request new mesh certificates about every 20 seconds.",
+            "CHANGELOG 1.6.2 (6513)"
+        ),
+        new(
             "1.6.2",
             "1.18.21+ent, 1.21.11+ent, 1.22.5",
             "`connect.ca_provider` vault in the primary datacenter, and the built-in CA in another one",
@@ -103,6 +112,21 @@ internal static class CaIssues
         )
         {
             AffectsCluster = HasSecondaryWithBuiltInCa,
+        },
+        new(
+            "1.7.0",
+            "1.11.9, 1.12.5, 1.13.2",
+            "`intermediate_cert_ttl` of 30 days or less, with the Vault CA or in a secondary datacenter",
+            (a, _) =>
+                (IsVault(a) || a.IsServer && !a.Acl.IsInPrimary)
+                && GoDuration.Seconds(a.Config.Map("connect").Map("ca_config").Text("intermediate_cert_ttl"))
+                    <= 30 * 24 * 3600,
+            "Consul never removes expired intermediate certificates, so the certificate chains of services keep "
+                + "growing.",
+            "CHANGELOG 1.13.2 (14429)"
+        )
+        {
+            Workaround = "Raise `intermediate_cert_ttl`.",
         },
         new(
             "1.8.1",

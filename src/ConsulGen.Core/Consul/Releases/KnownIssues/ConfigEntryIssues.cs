@@ -49,6 +49,21 @@ internal static class ConfigEntryIssues
             AffectsCluster = t => HasEntry(t, "service-resolver", e => !UsesHttp(t, e)),
         },
         new(
+            "1.7.0",
+            "1.8.11, 1.9.6",
+            "upstreams, where `service-defaults` sets an HTTP protocol",
+            (a, _) =>
+                (a.Config.Flag("enable_central_service_config") ?? !a.Version.Has(Feature.CentralConfigIsOptIn))
+                && UpstreamsOf(a).Any(),
+            "If you add an upstream to a proxy, it can use tcp instead of the protocol in `service-defaults`, because "
+                + "the agent reuses the settings for the old upstreams.",
+            "CHANGELOG 1.9.6 (10240); agent/structs/config_entry.go"
+        )
+        {
+            AffectsCluster = t => HasEntry(t, "service-defaults", e => e.Text("protocol") is not ("" or "tcp")),
+            Workaround = "Set `protocol` in the upstream's `config`, or restart the agent.",
+        },
+        new(
             "1.9.0",
             "1.9.8, 1.10.1",
             "a service-intentions entry whose permissions only deny, with `acl.default_policy: deny`",
@@ -74,6 +89,18 @@ internal static class ConfigEntryIssues
         {
             AffectsCluster = HasPermissionsForRequests,
             NeedsAttacker = true,
+        },
+        new(
+            "1.9.0",
+            "1.10.11, 1.11.6, 1.12.1",
+            "streaming, and a service-resolver entry with `subsets`",
+            (a, d) => a.Streaming.UsesStreaming && RunsProxies(a, d),
+            "An instance stays in a subset after you change its tags or metadata so that the filter no longer matches.",
+            "CHANGELOG 1.12.1 (12640); agent/rpcclient/health/view.go"
+        )
+        {
+            AffectsCluster = t => HasEntry(t, "service-resolver", e => e.Has("subsets")),
+            Workaround = "Set `use_streaming_backend: false`.",
         },
         new(
             "1.10.0",

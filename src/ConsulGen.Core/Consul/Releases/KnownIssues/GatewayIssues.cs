@@ -232,6 +232,19 @@ internal static class GatewayIssues
             AffectsCluster = UsesStrictDns,
         },
         new(
+            "1.8.0",
+            "1.14.9, 1.15.5, 1.16.1",
+            "an ingress-gateway entry with an HTTP listener",
+            (a, d) => RunsGateway(a, d, "ingress-gateway"),
+            "HTTP listeners of gateways and proxies reject WebSocket connections.",
+            "CHANGELOG 1.16.1 (18150)"
+        )
+        {
+            AffectsCluster = t =>
+                HasEntry(t, "ingress-gateway", e => e.Items("listeners").Any(l => l.Text("protocol") == "http")),
+            Workaround = "Use the protocol tcp for services with WebSockets.",
+        },
+        new(
             "1.9.0",
             "1.21.14+ent, 1.22.8+ent, 2.0.0",
             "a service of kind api-gateway or terminating-gateway, and a service-intentions entry with permissions for "
@@ -267,6 +280,18 @@ internal static class GatewayIssues
         )
         {
             AffectsCluster = t => HasGateway(t, "ingress-gateway"),
+        },
+        new(
+            "1.10.0",
+            "1.11.2",
+            "transparent proxies, and a terminating-gateway entry",
+            (a, d) => RunsProxies(a, d),
+            "Transparent proxies can't reach services behind a terminating gateway at their virtual address.",
+            "CHANGELOG 1.11.2 (12049)"
+        )
+        {
+            AffectsCluster = t => HasLinkedService(t, _ => true) && HasTransparentProxies(t),
+            Workaround = "Add these services to `upstreams`.",
         },
         new(
             "1.14.7",

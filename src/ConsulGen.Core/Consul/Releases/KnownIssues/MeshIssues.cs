@@ -152,6 +152,17 @@ internal static class MeshIssues
             "CHANGELOG 1.10.3 (11109)"
         ),
         new(
+            "1.10.0",
+            "1.10.8, 1.11.3",
+            "services with a proxy, at an agent with a gRPC port for Envoy",
+            (a, _) => a.Ports["grpc"] > 0 && ServicesOf(a).Any(DefinitionKeys.HasProxy),
+            "Envoy 1.18 and earlier get no new listeners or clusters after they reconnect to their agent.",
+            "CHANGELOG 1.11.3 (12174)"
+        )
+        {
+            Workaround = "Restart Envoy after the agent.",
+        },
+        new(
             "1.10.1",
             "1.10.2",
             "an upstream with `destination_type: prepared_query`",

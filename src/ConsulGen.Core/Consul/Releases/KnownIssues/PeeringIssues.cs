@@ -27,7 +27,7 @@ internal static class PeeringIssues
             "1.13.8, 1.14.6, 1.15.2",
             "servers with peering",
             (a, _) => a.IsServer,
-            "When a peer removes a service, servers can also change the state of a local service.",
+            "When a peer removes a service, a local service with the same name can lose its links to gateways.",
             "CHANGELOG 1.15.2 (16570)"
         )
         {
@@ -43,6 +43,18 @@ internal static class PeeringIssues
         )
         {
             AffectsCluster = UsesPeering,
+        },
+        new(
+            "1.13.0",
+            "1.22.0",
+            "peering, and servers with IPv6 addresses",
+            (a, _) => a.IsServer && AdvertisesIPv6(a),
+            "Peering tokens contain the IPv6 addresses of servers without brackets, so peers can't connect.",
+            "agent/consul/peering_backend.go of 1.21.4 and 1.22.7"
+        )
+        {
+            AffectsCluster = UsesPeering,
+            Workaround = "Create the token with `-server-external-addresses`, and put the addresses in brackets.",
         },
         new(
             "1.14.0",

@@ -191,6 +191,18 @@ internal static class ServiceIssues
             "CHANGELOG 1.9.2 (9569); issue 9522"
         ),
         new(
+            "1.9.0",
+            "1.10.0",
+            "`telemetry.prometheus_retention_time`",
+            (a, _) => a.Metrics.AreForPrometheus,
+            "Gauges and summaries that should always be there disappear from Prometheus after "
+                + "`prometheus_retention_time`.",
+            "CHANGELOG 1.10.0 (10161); go.mod of 1.9.8 and 1.10.0"
+        )
+        {
+            Workaround = "Raise `telemetry.prometheus_retention_time`.",
+        },
+        new(
             "1.10.0",
             "1.10.1",
             "checks that verify a certificate, without `tls_server_name` and `enable_agent_tls_for_checks`",

@@ -37,7 +37,9 @@ internal sealed class UpgradeSkipsStops()
 
                 var hops = UpgradePath.FindHops(servers.Key.Old, servers.Key.New);
                 var keys = UpgradeNote.KeysOf(change.Old, old);
-                var notes = hops.Select(h => (h.Name, Text: string.Join(" ", UpgradeNote.For(h, old, change.Old, keys))))
+                var notes = hops.Select(h =>
+                        (h.Name, Text: string.Join(" ", UpgradeNote.For(h, old, change.Old, keys)))
+                    )
                     .Where(n => n.Text.Length > 0)
                     .Select(n => $" For the upgrade to {n.Name}: {n.Text}");
                 report(
