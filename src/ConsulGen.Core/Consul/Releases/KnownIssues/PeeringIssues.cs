@@ -50,7 +50,7 @@ internal static class PeeringIssues
             "peering, and servers with IPv6 addresses",
             (a, _) => a.IsServer && AdvertisesIPv6(a),
             "Peering tokens contain the IPv6 addresses of servers without brackets, so peers can't connect.",
-            "agent/consul/peering_backend.go of 1.21.4 and 1.22.7"
+            "agent/consul/peering_backend.go of 1.21.4 and 1.22.7; run with 1.21.4"
         )
         {
             AffectsCluster = UsesPeering,
