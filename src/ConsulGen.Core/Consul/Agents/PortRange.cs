@@ -72,8 +72,8 @@ internal sealed class PortRange
 }
 
 /// <summary>
-/// The ports that an agent's sidecars and gateways open: their own port, and one for each upstream on a loopback
-/// address (agent/xds/listeners.go). Ports that Consul chooses are free, so they aren't included.
+/// The ports that an agent's sidecars and gateways open: their own port, those of exposed paths and metrics, and one
+/// for each upstream (agent/xds/listeners.go). Ports that Consul chooses are free, so they aren't included.
 /// </summary>
 internal static class ProxyPorts
 {
@@ -112,8 +112,27 @@ internal static class ProxyPorts
     )
     {
         var opened = new HashSet<string>(StringComparer.Ordinal);
-        if (Number(proxy["port"]) is { } own)
+        var settings = proxy.Map("proxy");
+        if ((Number(settings.At("config", "bind_port")) ?? Number(proxy["port"])) is { } own)
             yield return (name, own, bind);
+        foreach (var path in new EntryFields(settings.Map("expose")).Items("paths"))
+            if (Number(path["listener_port"]) is { } port && opened.Add(port.Text))
+                yield return ($"an exposed path of {name}", port, bind);
+        foreach (var key in ProxyConfigKeys.MetricsListeners)
+            if (settings.At("config", key) is ScalarValue metrics && metrics.Text.Split(':') is [var host, var number])
+                yield return (
+                    $"the metrics of {name}",
+                    new ScalarValue(ScalarKind.Integer, number) { Origin = metrics.Origin },
+                    host
+                );
+        if (settings["mode"] is ScalarValue { Text: "transparent" } mode && bind == "0.0.0.0")
+            yield return (
+                $"the transparent mode of {name}",
+                Number(settings.At("transparent_proxy", "outbound_listener_port"))
+                    ?? new ScalarValue(ScalarKind.Integer, "15001") { Origin = mode.Origin },
+                "127.0.0.1"
+            );
+        opened.Clear();
         if (proxy.Map("proxy")["upstreams"] is not ListValue upstreams)
             yield break;
         // Another rule reports two upstreams with the same port.

@@ -28,7 +28,9 @@ internal sealed class MeshServices
     private readonly HashSet<string> _names;
     private readonly HashSet<string> _reachable = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _chained;
-    private readonly HashSet<string> _called;
+    private readonly ILookup<string, Agent> _callers;
+    private readonly Dictionary<string, Agent> _gateways = new(StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _linked;
 
     private MeshServices(Topology topology, string datacenter)
     {
@@ -43,9 +45,14 @@ internal sealed class MeshServices
                 .Select(e => e.Name),
             StringComparer.OrdinalIgnoreCase
         );
-        HasTerminatingGateway = topology.Definitions.Any(d =>
-            d.Services.Any(s => s.Text("kind") == "terminating-gateway")
-        );
+        foreach (var defined in definitions)
+            foreach (var gateway in defined.Services.Where(DefinitionKeys.IsGateway))
+                _gateways.TryAdd(NameOf(gateway) ?? "", defined.Agent);
+        HasMeshGateway = definitions.Exists(d => d.Services.Any(s => s.Text("kind") == "mesh-gateway"));
+        _linked = FindLinked(topology, datacenter);
+        var defaults = topology
+            .AllConfigEntries.Where(e => e.Kind is "service-defaults" or "proxy-defaults")
+            .ToLookup(e => e.Kind == "proxy-defaults" ? "*" : e.Name, e => new EntryFields(e.Body));
         var calls = ImmutableArray.CreateBuilder<MeshCall>();
         foreach (var service in definitions.SelectMany(d => d.Services))
         {
@@ -71,19 +78,19 @@ internal sealed class MeshServices
                                 caller ?? "a proxy",
                                 destination,
                                 upstream,
-                                GatewayMode(topology, caller, service, upstream)
+                                GatewayMode(defaults, caller, service, upstream)
                             )
                         );
             }
 
         Calls = calls.ToImmutable();
-        _called = new HashSet<string>(Calls.Select(c => c.Destination), StringComparer.OrdinalIgnoreCase);
+        _callers = Calls.ToLookup(c => c.Destination, c => c.Agent, StringComparer.OrdinalIgnoreCase);
     }
 
     /// <summary>Calls to services of this datacenter, from all datacenters.</summary>
     public ImmutableArray<MeshCall> Calls { get; }
 
-    private bool HasTerminatingGateway { get; }
+    public bool HasMeshGateway { get; }
 
     /// <summary>Reads each datacenter once, because several rules need the result.</summary>
     public static MeshServices Find(Topology topology, string datacenter) =>
@@ -93,37 +100,80 @@ internal sealed class MeshServices
     /// Whether the inventory has the service, but no proxy for it. False if a gateway or a configuration entry can lead
     /// to it.
     /// </summary>
-    public bool IsUnreachable(string service) =>
-        _names.Contains(service)
-        && !_reachable.Contains(service)
-        && !_chained.Contains(service)
-        && !HasTerminatingGateway;
+    public bool IsUnreachable(string service) => IsOutside(service) && !_chained.Contains(service);
+
+    /// <summary>Whether the service has instances, but neither a proxy nor a terminating gateway.</summary>
+    public bool IsOutside(string service) => Has(service) && !IsInside(service) && !_linked.Contains("*");
+
+    /// <summary>Whether the service has a proxy, native mesh support or a terminating gateway.</summary>
+    public bool IsInside(string service) => _reachable.Contains(service) || _linked.Contains(service);
+
+    public bool Has(string service) => _names.Contains(service);
+
+    /// <summary>An agent that has the gateway with this name.</summary>
+    public Agent? FindGateway(string name) => _gateways.GetValueOrDefault(name);
 
     /// <summary>Whether a configuration entry can redirect calls to another service.</summary>
     public bool IsRouted(string service) => _chained.Contains(service);
 
     /// <summary>Whether a proxy in the inventory has the service as an upstream.</summary>
-    public bool IsCalled(string service) => _called.Contains(service);
+    public bool IsCalled(string service) => _callers.Contains(service);
+
+    /// <summary>The agents of these proxies.</summary>
+    public IEnumerable<Agent> FindCallers(string service) => _callers[service];
 
     private static bool IsService(MapValue upstream) =>
         upstream.Text("destination_type") is null or "service" && !Places.Any(p => DefinitionKeys.IsSet(upstream, p));
 
     private static string? NameOf(MapValue service) => service.Text("name") ?? service.Text("id");
 
-    /// <summary>The nearest setting wins (agent/configentry/merge_service_config.go).</summary>
-    private static string? GatewayMode(Topology topology, string? caller, MapValue service, MapValue upstream)
+    /// <summary>
+    /// The services of terminating gateways, unless the gateway runs only in other datacenters. <c>*</c> if a gateway
+    /// has no entry, because something else can write it.
+    /// </summary>
+    private static HashSet<string> FindLinked(Topology topology, string datacenter)
+    {
+        var entries = topology.AllConfigEntries.Where(e => e.Kind == "terminating-gateway").ToList();
+        var gateways = (
+            from defined in topology.Definitions
+            from service in defined.Services
+            where service.Text("kind") == "terminating-gateway"
+            select (Name: NameOf(service), defined.Agent.Datacenter)
+        ).Distinct().ToLookup(g => g.Name, g => g.Datacenter);
+        var linked = entries
+            .Where(e => !gateways.Contains(e.Name) || gateways[e.Name].Contains(datacenter))
+            .SelectMany(e => new EntryFields(e.Body).Items("services"))
+            .Select(s => s.Text("name"))
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+        if (gateways.Any(g => g.Contains(datacenter) && !entries.Exists(e => e.Name == g.Key)))
+            linked.Add("*");
+        return linked;
+    }
+
+    /// <summary>
+    /// The nearest setting wins (agent/configentry/merge_service_config.go and agent/consul/discoverychain/compile.go).
+    /// </summary>
+    /// <param name="defaults">The service-defaults by name, and the proxy-defaults as <c>*</c>.</param>
+    private static string? GatewayMode(
+        ILookup<string, EntryFields> defaults,
+        string? caller,
+        MapValue service,
+        MapValue upstream
+    )
     {
         var proxy = service.At("connect", "sidecar_service", "proxy") as MapValue ?? service.Map("proxy");
-        return upstream.Map("mesh_gateway").Text("mode")
-            ?? proxy.Map("mesh_gateway").Text("mode")
-            ?? DefaultFor("service-defaults", caller)
-            ?? DefaultFor("proxy-defaults", "global");
-
-        string? DefaultFor(string kind, string? name) =>
-            topology
-                .ConfigEntries.Where(e => e.Kind == kind && e.Name == name)
-                .Select(e => new EntryFields(e.Body).In("mesh_gateway").Text("mode"))
-                .FirstOrDefault(m => m.Length > 0);
+        var (own, called) = (defaults[caller ?? ""], upstream.Text("destination_name") ?? "");
+        IEnumerable<EntryFields> places =
+        [
+            new(upstream),
+            new(proxy),
+            .. own.SelectMany(d => d.In("upstream_config").Items("overrides")).Where(o => o.Text("name") == called),
+            .. own.Select(d => d.In("upstream_config").In("defaults")),
+            .. own,
+            .. defaults["*"],
+            .. defaults[called],
+        ];
+        return places.Select(p => p.In("mesh_gateway").Text("mode")).FirstOrDefault(m => m.Length > 0);
     }
 }
 
@@ -176,10 +226,12 @@ internal sealed class Intentions
                     Add(new EntryFields(entry), isWritten: false);
     }
 
-    public Intention For(MeshCall call)
+    public Intention For(MeshCall call) => For(call.Caller, call.Destination);
+
+    public Intention For(string source, string destination)
     {
-        foreach (var called in (ReadOnlySpan<string>)[call.Destination, "*"])
-            foreach (var caller in (ReadOnlySpan<string>)[call.Caller, "*"])
+        foreach (var called in (ReadOnlySpan<string>)[destination, "*"])
+            foreach (var caller in (ReadOnlySpan<string>)[source, "*"])
                 if (_written.TryGetValue((called, caller), out var intention))
                     return intention;
         return _default;

@@ -131,6 +131,10 @@ internal readonly struct EntryFields(MapValue map)
     public IEnumerable<EntryFields> Items(string key) =>
         this[key] is ListValue list ? list.Items.OfType<MapValue>().Select(m => new EntryFields(m)) : [];
 
+    /// <summary>The values of a list, without secrets and values that only a host knows.</summary>
+    public IEnumerable<ScalarValue> Scalars(string key) =>
+        this[key] is ListValue list ? list.Items.OfType<ScalarValue>().Where(v => !v.HasPlaceholders) : [];
+
     /// <summary>The number of these keys that are set.</summary>
     public int Count(params ReadOnlySpan<string> keys)
     {

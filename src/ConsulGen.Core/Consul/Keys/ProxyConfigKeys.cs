@@ -35,6 +35,46 @@ internal static class ProxyConfigKeys
         "passive_health_check",
     ];
 
+    /// <summary>Keys whose JSON replaces one of Envoy's resources, with the type that it needs.</summary>
+    public static readonly ImmutableArray<(string Key, string Type)> Overrides =
+    [
+        ("envoy_cluster_json", "envoy.config.cluster.v3.Cluster"),
+        ("envoy_listener_json", "envoy.config.listener.v3.Listener"),
+        ("envoy_local_cluster_json", "envoy.config.cluster.v3.Cluster"),
+        ("envoy_public_listener_json", "envoy.config.listener.v3.Listener"),
+    ];
+
+    /// <summary>Keys whose JSON Consul copies into Envoy's bootstrap file: objects, with commas between them.</summary>
+    public static readonly ImmutableArray<string> BootstrapJson =
+    [
+        "envoy_extra_static_clusters_json",
+        "envoy_extra_static_listeners_json",
+        "envoy_extra_stats_sinks_json",
+        "envoy_stats_config_json",
+        "envoy_tracing_json",
+    ];
+
+    /// <summary>Keys with a whole number.</summary>
+    public static readonly ImmutableArray<string> Milliseconds =
+    [
+        "connect_timeout_ms",
+        "local_connect_timeout_ms",
+        "local_idle_timeout_ms",
+        "local_request_timeout_ms",
+    ];
+
+    /// <summary>Keys of a proxy or an entry that belong beside <c>config</c>, not in it.</summary>
+    public static readonly ImmutableArray<string> Outside =
+    [
+        "access_logs",
+        "expose",
+        "local_service_port",
+        "mesh_gateway",
+        "proxy",
+        "transparent_proxy",
+        "upstreams",
+    ];
+
     /// <summary>The common keys of both blocks, to recognize misspelled ones.</summary>
     public static readonly ImmutableArray<string> Common =
     [

@@ -6,7 +6,7 @@ config_entries:
   - { kind: service-intentions, name: paymant, sources: [{ name: "*", action: deny }, { name: shopp, action: allow }] }
   - { kind: service-resolver, name: old-shop, redirect: { service: front } }
   - { kind: service-resolver, name: payment, redirect: { service: invoices, peer: other } }
-  - { kind: service-router, name: front, routes: [{ destination: { service: old-shop } }, { destination: { service: fornt } }] }
+  - { kind: service-router, name: front, routes: [{ match: { http: { path_prefix: /old } }, destination: { service: old-shop } }, { destination: { service: fornt } }] }
   - { kind: ingress-gateway, name: ingress, listeners: [{ port: 8080, protocol: http, services: [{ name: "*" }] }] }
 datacenters:
   dc1:

@@ -6,7 +6,7 @@ config_entries:
   - { kind: service-intentions, name: paymant, sources: [{ name: "*", action: deny }, { name: shopp, action: allow }] }
   - { kind: service-resolver, name: old-shop, redirect: { service: front } }
   - { kind: service-resolver, name: payment, redirect: { service: invoices } }
-  - { kind: service-router, name: front, routes: [{ destination: { service: old-shop } }, { destination: { service: fornt } }] }
+  - { kind: service-router, name: front, routes: [{ match: { http: { path_prefix: /old } }, destination: { service: old-shop } }, { destination: { service: fornt } }] }
   - { kind: ingress-gateway, name: ingress, listeners: [{ port: 8080, protocol: http, services: [{ name: "*" }] }] }
 datacenters:
   dc1:
@@ -16,6 +16,6 @@ datacenters:
       services:
         payment: { port: 80, connect: { sidecar_service: {} } }
         shop0: { port: 81, connect: { sidecar_service: {} } }
-        shop: { port: 82, connect: { sidecar_service: { proxy: { upstreams: [{ destination_name: PAYMENT, local_bind_port: 9191 }] } } } }
+        shop: { port: 82, connect: { sidecar_service: { proxy: { upstreams: [{ destination_name: payment, local_bind_port: 9191 }] } } } }
         front: { port: 83, connect: { sidecar_service: {} } }
       hosts: { c1: { address: 10.0.1.1 } }

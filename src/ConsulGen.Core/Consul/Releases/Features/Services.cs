@@ -219,4 +219,40 @@ public sealed partial class Feature
         "`consul connect redirect-traffic` uses nftables, and leaves the iptables rules of earlier releases.",
         "release notes 2.1.0 (23785)"
     );
+
+    public static readonly Feature XdsV3 = new(
+        "1.10.0",
+        "Overrides of Envoy resources need the types of xDS version 3.",
+        "CHANGELOG 1.10.0 (9658); agent/xds/listeners.go"
+    );
+
+    public static readonly Feature NativeServicesNeedPort = new(
+        "1.13.0",
+        "A service with native mesh support needs a port or a socket.",
+        "agent/structs/structs.go (12881); run with 1.12.9, which takes it, and 1.18.2"
+    );
+
+    public static readonly Feature VaultRootOnlyInPrimary = new(
+        "1.13.9, 1.14.8, 1.15.4, 1.16.0",
+        "Only the primary datacenter needs the path of a root in Vault.",
+        "CHANGELOG 1.17.0 (17831), but 1.16.3 has it too; these are the first patches after that commit"
+    );
+
+    public static readonly Feature RootTtlBound = new(
+        "1.11.0",
+        "The root certificate of the mesh has to outlast its intermediate certificates.",
+        "agent/structs/connect_ca.go (11428); run with 1.12.9 and 1.21.4"
+    );
+
+    public static readonly Feature ExportsStayLocal = new(
+        "1.16.0",
+        "A service that is exported to a peer can't redirect to a peer.",
+        "agent/consul/state/config_entry.go, validateChainIsPeerExportSafe; run with 1.18.2 and 1.21.4"
+    );
+
+    public static readonly Feature MeshAcrossDatacenters = new(
+        "1.6.0",
+        "The primary datacenter signs the mesh CA of the others, in the community edition too.",
+        "CHANGELOG 1.6.0"
+    );
 }

@@ -116,7 +116,7 @@ public sealed partial class Feature
 
     public static readonly Feature VaultAuthMethod = new(
         "1.11.0",
-        "The Vault CA takes auth_method in place of a token, and only the primary datacenter needs the path of a root.",
+        "The Vault CA takes auth_method in place of a token.",
         "CHANGELOG 1.11.0; agent/connect/ca/provider_vault.go"
     );
 

@@ -38,7 +38,35 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
                 CheckUnopened(client, report);
         foreach (var agent in topology.DistinctAgents)
             CheckServices(agent, report);
+        CheckGateways(topology, report);
     }
+
+    /// <summary>Envoy opens the listeners of a gateway's entry, and not the port of the gateway's service.</summary>
+    private static void CheckGateways(Topology topology, Report report)
+    {
+        foreach (var entry in topology.AllConfigEntries.Where(e => e.Kind is "ingress-gateway" or "api-gateway"))
+            foreach (var agent in topology.DistinctAgents)
+                if (agent.Services.Any(s => s.Name == entry.Name && s.Definition["address"] is null))
+                    foreach (var listener in new EntryFields(entry.Body).Items("listeners"))
+                        if (listener["port"] is ScalarValue port && FindUser(agent, port.Text) is { } user)
+                            report(
+                                agent.PlaceOf(port),
+                                $"Port {port.Text} is used twice on the same host, by a listener of the gateway "
+                                    + $"{entry.Name} and by {user}. Only one of them can start.",
+                                "Change one of the two ports."
+                            );
+
+        static string? FindUser(Agent agent, string port) =>
+            agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is { } service ? $"the service {service.Id}"
+            : PortName.All.Any(p => agent.Ports[p.Name].ToString(CultureInfo.InvariantCulture) == port) ? "the agent"
+            : null;
+    }
+
+    private static bool IsAt(MapValue service, string port) =>
+        service.Text("kind") is null
+        && service["address"] is null
+        && service["port"] is ScalarValue own
+        && own.Text == port;
 
     /// <summary>A proxy can't use the port of a service, unless the service is on another machine.</summary>
     private static void CheckServices(Agent agent, Report report)
@@ -54,12 +82,6 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
                         + $"one of them can start.",
                     "Change one of the two ports."
                 );
-
-        static bool IsAt(MapValue service, string port) =>
-            service.Text("kind") is null
-            && service["address"] is null
-            && service["port"] is ScalarValue own
-            && own.Text == port;
     }
 
     /// <summary>

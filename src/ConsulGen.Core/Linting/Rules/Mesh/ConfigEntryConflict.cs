@@ -1,6 +1,7 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Keys;
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Linting.Rules.Mesh.Entries;
 using ConsulGen.Core.Text;
@@ -163,6 +164,8 @@ internal sealed class ConfigEntryConflict()
                     : null;
             case "ingress-gateway":
                 return FaultOfIngress(entry, set);
+            case "exported-services":
+                return FindExportProblem(entry, set, agent);
             case "service-intentions":
                 return FaultOfIntentions(entry, set, agent);
             case "proxy-defaults"
@@ -179,6 +182,26 @@ internal sealed class ConfigEntryConflict()
             default:
                 return null;
         }
+    }
+
+    private static (string Problem, string Help)? FindExportProblem(EntryFields entry, EntrySet set, Agent agent)
+    {
+        foreach (var service in entry.Items("services").Where(s => s.Items("consumers").Any(c => c.Has("peer"))))
+            if (
+                !EntrySet.IsElsewhere(service)
+                && set.Find("service-resolver", service.Text("name")) is { } resolver
+                && (
+                    resolver.In("redirect").Has("datacenter")
+                    || (resolver.In("redirect").Has("peer") && agent.Version.Has(Feature.ExportsStayLocal))
+                    || resolver.In("failover").In("*").Has("datacenters")
+                )
+            )
+                return (
+                    $"the exported service {TruncatedText.Truncate(service.Text("name"))} has a service-resolver that "
+                        + $"leads out of its datacenter",
+                    "Move the redirect or failover to a service-resolver with another name, which you don't export."
+                );
+        return null;
     }
 
     private static string? OtherGateway(EntryFields entry) =>

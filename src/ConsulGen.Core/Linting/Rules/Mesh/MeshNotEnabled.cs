@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
@@ -14,10 +15,11 @@ internal sealed class MeshNotEnabled()
 {
     public override void Check(Topology topology, Report report)
     {
+        var reported = new HashSet<string>(StringComparer.Ordinal);
         foreach (var datacenter in topology.Datacenters)
         {
             // The rule server-settings-differ reports differences between servers.
-            if (datacenter.Servers.IsEmpty || datacenter.Servers.Any(s => s.Mesh.IsOn))
+            if (datacenter.Servers.IsEmpty || FindWithoutMesh(topology, datacenter) is not { } off)
                 continue;
             var (agent, services) = topology
                 .Definitions.Where(d =>
@@ -25,15 +27,25 @@ internal sealed class MeshNotEnabled()
                 )
                 .Select(d => (d.Agent, Services: d.Services.Where(DefinitionKeys.IsInMesh).ToList()))
                 .FirstOrDefault(d => d.Services.Count > 0);
-            if (services is null)
+            if (services is null || !reported.Add(off.Name))
                 continue;
             var first = services[0];
             report(
                 first.Span.PlaceOr(agent),
                 $"The proxy of {DefinitionKeys.Describe(first)} gets no certificate, because the service mesh is off "
-                    + $"on the servers of datacenter {datacenter.Name}.",
+                    + $"on the servers of {(off == datacenter ? "" : "the primary ")}datacenter {off.Name}.",
                 "Set `connect.enabled: true` for these servers."
             );
         }
+    }
+
+    /// <summary>The primary datacenter signs the CA of the others (agent/consul/leader_connect_ca.go).</summary>
+    private static Datacenter? FindWithoutMesh(Topology topology, Datacenter datacenter)
+    {
+        var primary = PrimaryDatacenter.NamedIn(datacenter.Servers[0].Config);
+        return topology
+            .Datacenters.Where(d => d.Name == primary && datacenter.Servers[0].Version.Has(Feature.MeshAcrossDatacenters))
+            .Prepend(datacenter)
+            .FirstOrDefault(d => !d.Servers.IsEmpty && !d.Servers.Any(s => s.Mesh.IsOn));
     }
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Diagnostics;
@@ -20,7 +21,25 @@ internal sealed class MisspelledService()
         var references = References(topology).ToList();
         if (references.Count == 0)
             return;
-        var known = new HashSet<string>(Names(topology), StringComparer.OrdinalIgnoreCase);
+        var exact = new HashSet<string>(Names(topology), StringComparer.Ordinal);
+        var known = new HashSet<string>(exact, StringComparer.OrdinalIgnoreCase);
+        var otherNames = FindOtherNames(topology, known);
+        foreach (var reference in references.DistinctBy(r => r.Place.Span))
+            if (otherNames.TryGetValue(reference.Name, out var other))
+                report(
+                    reference.Place.Span,
+                    $"{reference.Subject} refers to `{TruncatedText.Truncate(reference.Name)}`, which is {other.What}. "
+                        + $"The mesh needs the exact name of the service.",
+                    $"Write `{TruncatedText.Truncate(other.Name)}`."
+                );
+            else if (known.TryGetValue(reference.Name, out var name) && !exact.Contains(reference.Name))
+                report(
+                    reference.Place.Span,
+                    $"{reference.Subject} refers to `{TruncatedText.Truncate(reference.Name)}`, but names in mesh "
+                        + $"certificates are case-sensitive.",
+                    $"Write `{TruncatedText.Truncate(name)}`."
+                );
+        references.RemoveAll(r => otherNames.ContainsKey(r.Name));
         var found = new List<(Reference Reference, string Meant)>();
         foreach (var reference in references.Where(r => !known.Contains(r.Name)))
         {
@@ -36,6 +55,34 @@ internal sealed class MisspelledService()
                     + $"exist.",
                 $"Did you mean `{meant}`?"
             );
+    }
+
+    /// <summary>Names that people mistake for the name of a service in the mesh.</summary>
+    private static Dictionary<string, (string Name, string What)> FindOtherNames(
+        Topology topology,
+        HashSet<string> known
+    )
+    {
+        var names = new Dictionary<string, (string, string)>(StringComparer.Ordinal);
+        foreach (var defined in topology.Definitions)
+            foreach (var service in defined.Services)
+            {
+                if (DefinitionKeys.SidecarOf(service) is not var (name, _))
+                    continue;
+                Add(name + "-sidecar-proxy", name, "the name of a sidecar");
+                Add($"{name}.service.{DnsService.DomainOf(defined.Agent)}", name, "a DNS name");
+                Add(service.Text("id") ?? name, name, "the ID of an instance");
+                if (service.Text("kind") == "connect-proxy" && service.Text("name") is { } proxy && proxy != name)
+                    names.TryAdd(proxy, (name, "the name of a sidecar"));
+            }
+
+        return names;
+
+        void Add(string other, string name, string what)
+        {
+            if (other != name && !known.Contains(other))
+                names.TryAdd(other, (name, what));
+        }
     }
 
     private static IEnumerable<string> Names(Topology topology)
@@ -76,6 +123,14 @@ internal sealed class MisspelledService()
                 .Select(d => d["service"]),
             "service-resolver" when !EntrySet.IsElsewhere(entry.In("redirect")) => [entry.In("redirect")["service"]],
             "ingress-gateway" => entry.Items("listeners").SelectMany(l => LocalReferences(l, "services", "name")),
+            "http-route" or "tcp-route" => GatewayLink
+                .ServicesOf(entry)
+                .Where(s => !EntrySet.IsElsewhere(s))
+                .Select(s => s["name"]),
+            "service-defaults" when entry.Text("name").EndsWith("-sidecar-proxy", StringComparison.Ordinal) =>
+            [
+                entry["name"],
+            ],
             _ => [],
         };
 

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Linting.Rules.Mesh.Entries;
@@ -27,7 +29,12 @@ internal sealed class ProxyAddressUnusable()
         {
             foreach (var service in agent.Services)
                 if (DefinitionKeys.SidecarOf(service.Definition) is var (_, proxy))
+                {
                     CheckSidecar(agent, service.Definition, proxy, report);
+                    CheckTarget(topology, agent, service.Definition, report);
+                }
+                else if (DefinitionKeys.IsGateway(service.Definition))
+                    CheckGateway(topology, agent, service.Definition, report);
             if (!defaults.IsEmpty)
                 CheckSharedMetricsPort(agent, defaults, report);
         }
@@ -42,10 +49,89 @@ internal sealed class ProxyAddressUnusable()
                     + $"its address. Envoy needs an IP address.",
                 "Use an IP address, or remove `address`. The default is the address of the agent."
             );
+        if (service.At("connect", "sidecar_service", "address") is ScalarValue any && Address.IsAny(any.Text))
+            report(
+                agent.PlaceOf(any),
+                $"Servers reject this sidecar, because its address is `{any.Text}`.",
+                "Remove `address`. The sidecar then listens on all addresses."
+            );
         CheckLocalAddress(agent, proxy, "local_service_address", report);
         foreach (var upstream in DefinitionKeys.UpstreamsOf(service))
             CheckLocalAddress(agent, upstream, "local_bind_address", report);
         CheckMetricsAddresses(agent, proxy.Map("config"), report);
+    }
+
+    /// <summary>A proxy that only calls other services needs no working inbound side.</summary>
+    private static void CheckTarget(Topology topology, Agent agent, MapValue service, Report report)
+    {
+        var (name, proxy) = DefinitionKeys.SidecarOf(service)!.Value;
+        var sidecar = service.At("connect", "sidecar_service") as MapValue ?? service;
+        var port = proxy["local_service_port"] ?? (sidecar == service ? null : service["port"] ?? service["ports"]);
+        var socket = proxy["local_service_socket_path"] ?? service["socket_path"];
+        var listener = proxy.At("config", "bind_address") ?? sidecar["address"];
+        var callers = MeshServices.Find(topology, agent.Datacenter).FindCallers(name);
+        name = TruncatedText.Truncate(name);
+        if ((port ?? socket ?? proxy.At("config", "envoy_local_cluster_json")) is null && callers.Any())
+            report(
+                agent.PlaceOf(sidecar),
+                $"Calls to {name} fail, because its proxy doesn't know the port of the service.",
+                sidecar == service ? "Set `proxy.local_service_port`." : "Set `port` for the service."
+            );
+        else if (
+            proxy.Number("local_service_port") is { } local
+            && local == sidecar.Number("port")
+            && (proxy["local_service_address"] ?? listener ?? service["address"]) is null
+        )
+            report(
+                agent.PlaceOf(port),
+                $"The proxy of {name} forwards calls to itself, because `local_service_port` is its own port.",
+                "Set `local_service_port` to the port of the service."
+            );
+        else if (sidecar != service && listener is ScalarValue { Text: var text } && Address.IsLoopback(text))
+            if (!Address.IsLoopback(agent.Address) && callers.Any(c => c.Address != agent.Address))
+                report(
+                    agent.PlaceOf(listener),
+                    $"Proxies on other hosts can't reach {name}, because its sidecar listens only on {text}.",
+                    "Remove this address. Use `proxy.local_service_address` for the address of the service."
+                );
+    }
+
+    /// <remarks>agent/xds/listeners.go, and <c>BestAddress</c> in agent/structs/structs.go.</remarks>
+    private static void CheckGateway(Topology topology, Agent agent, MapValue gateway, Report report)
+    {
+        var config = gateway.Map("proxy").Map("config");
+        var bindsAddress = config.Flag("envoy_gateway_no_default_bind") is not true;
+        var bindsTagged = config.Flag("envoy_gateway_bind_tagged_addresses") is true;
+        CheckMetricsAddresses(agent, config, report);
+        if (bindsAddress && FindHostName(gateway["address"]) is { } name)
+            report(
+                agent.PlaceOf(name),
+                "Envoy can't open the gateway's port, because the gateway has a host name as its address.",
+                "Use an IP address, or remove `address`. For other datacenters, put the name in `tagged_addresses.wan`."
+            );
+        if (!bindsAddress && !bindsTagged && config["envoy_gateway_bind_addresses"] is null)
+            report(
+                agent.PlaceOf(config["envoy_gateway_no_default_bind"]),
+                "The gateway opens no port, because `envoy_gateway_no_default_bind` leaves it without an address.",
+                "Add `envoy_gateway_bind_addresses: { default: { address: 0.0.0.0, port: PORT } }`."
+            );
+        if (gateway.Text("kind") != "mesh-gateway" || gateway.At("tagged_addresses", "wan") is not null)
+            return;
+        var servers = topology.Datacenters.First(d => d.Name == agent.Datacenter).Servers;
+        if (
+            topology.Datacenters.Length > 1
+            && (gateway.Text("address") ?? FindWanAddress(agent) ?? agent.AdvertisedAddress) == agent.AdvertisedAddress
+            && (FindWanAddress(agent) is not null || servers.Any(s => FindWanAddress(s) is not null))
+        )
+            report(
+                agent.PlaceOf(gateway["address"] ?? gateway["kind"]),
+                $"Other datacenters call this mesh gateway at its LAN address, although {agent.Datacenter} has "
+                    + $"separate WAN addresses.",
+                "Set `tagged_addresses: { wan: { address: ADDRESS, port: PORT } }` for the gateway."
+            );
+
+        static string? FindWanAddress(Agent agent) =>
+            AdvertisedAddress.FindWanIn(agent.Config) is { } wan && wan != agent.AdvertisedAddress ? wan : null;
     }
 
     private static void CheckLocalAddress(Agent agent, MapValue settings, string key, Report report)
@@ -63,7 +149,7 @@ internal sealed class ProxyAddressUnusable()
         foreach (var key in ProxyConfigKeys.MetricsListeners)
             if (
                 config[key] is ScalarValue { Kind: not ScalarKind.Null, Text: { Length: > 0 } text } value
-                && text.LastIndexOf(':') <= 0
+                && (text.LastIndexOf(':') <= 0 || text.StartsWith("localhost:", StringComparison.Ordinal))
             )
                 report(
                     agent.PlaceOf(value),

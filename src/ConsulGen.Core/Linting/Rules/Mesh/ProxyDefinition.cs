@@ -26,6 +26,12 @@ internal sealed class ProxyDefinition()
     private static void Check(Agent agent, MapValue service, Report report)
     {
         CheckConnect(service.Map("connect"), Tell);
+        if (
+            service.Map("connect").Flag("native") is true
+            && (service["port"] ?? service["ports"] ?? service["socket_path"] ?? service["kind"]) is null
+            && agent.Version.Has(Feature.NativeServicesNeedPort)
+        )
+            Tell(service["connect"], $"{Refuses}, because this service has `native`, but no port.", "Set `port`.");
         switch (service.Text("kind"))
         {
             case "connect-proxy":

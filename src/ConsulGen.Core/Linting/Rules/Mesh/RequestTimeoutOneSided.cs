@@ -31,6 +31,34 @@ internal sealed class RequestTimeoutOneSided()
                 if (DefinitionKeys.SidecarOf(service) is var (name, proxy))
                     CheckSidecar(defined.Agent, name, proxy);
 
+        foreach (var resolver in set.FindAll("service-resolver"))
+            if (resolver["connect_timeout"] is { } timeout && IsLongDuration(timeout))
+                CheckConnectTimeout(resolver.Text("name"), timeout);
+        foreach (var datacenter in topology.Datacenters)
+            foreach (var call in MeshServices.Find(topology, datacenter.Name).Calls)
+                if (
+                    call.Upstream.At("config", "connect_timeout_ms") is ScalarValue { Text: not "0" } timeout
+                    && IsLongMilliseconds(timeout)
+                )
+                    CheckConnectTimeout(call.Destination, timeout);
+
+        // The time to connect counts as a part of the request.
+        void CheckConnectTimeout(string service, Value timeout)
+        {
+            if (
+                DiscoveryChain.IsHttp(set.ProtocolOf(service) ?? "")
+                && !callerTimeouts.Contains(service)
+                && reported.Add(timeout.Span)
+            )
+                report(
+                    timeout.Span,
+                    $"Requests to the service `{TruncatedText.Truncate(service)}` still time out after "
+                        + $"{MeshServices.RequestTimeoutSeconds} seconds. This timeout is only for new connections.",
+                    $"Set `routes[].destination.{CallerKey}` in a service-router entry, and `{SidecarKey}` in "
+                        + $"`proxy.config` of the service's sidecar."
+                );
+        }
+
         void CheckSidecar(Agent agent, string service, MapValue proxy)
         {
             if (set.ProtocolOf(service) is not { } protocol || !DiscoveryChain.IsHttp(protocol))

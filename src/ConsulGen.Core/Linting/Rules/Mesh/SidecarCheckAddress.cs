@@ -17,6 +17,9 @@ internal sealed class SidecarCheckAddress()
         foreach (var defined in topology.Definitions)
         {
             var version = defined.Agent.Version;
+            foreach (var service in defined.Services)
+                if (service.At("connect", "sidecar_service") is MapValue sidecar)
+                    CheckListener(defined.Agent, service, sidecar, report);
             if (!version.Has(Feature.EnvoyConfiguration) || version.Has(Feature.SidecarCheckAtItsAddress))
                 continue;
             foreach (var service in defined.Services)
@@ -36,6 +39,34 @@ internal sealed class SidecarCheckAddress()
                             : "Set `proxy.config.bind_address: 0.0.0.0` for the sidecar."
                     );
         }
+    }
+
+    /// <remarks>agent/sidecar_service.go, <c>sidecarDefaultChecks</c>.</remarks>
+    private static void CheckListener(Agent agent, MapValue service, MapValue sidecar, Report report)
+    {
+        var (proxy, checks) = (sidecar.Map("proxy"), AgentDefinitions.ChecksOf(sidecar));
+        foreach (var check in checks)
+            if (Uri.TryCreate(check.Text("http"), UriKind.Absolute, out var url) && url.Port == sidecar.Number("port"))
+                report(
+                    agent.PlaceOf(check["http"]),
+                    "This check always fails, because the sidecar's port accepts only mesh certificates.",
+                    "Use a `tcp` check for this port, or check the service at its own port."
+                );
+        if (!checks.IsEmpty || (sidecar["address"] ?? service["address"]) is not null)
+            return;
+        var local = proxy.Text("local_service_address") ?? "127.0.0.1";
+        if (
+            proxy.At("config", "bind_address") is ScalarValue { HasPlaceholders: false } bind
+            && Address.IsIPv4(bind.Text)
+            && !Address.IsAny(bind.Text)
+            && bind.Text != local
+        )
+            report(
+                agent.PlaceOf(bind),
+                $"The sidecar's health check always fails. The sidecar listens on {bind.Text}, but Consul checks "
+                    + $"{TruncatedText.Truncate(local)}.",
+                "Remove `bind_address`, or give the sidecar a `tcp` check for this address."
+            );
     }
 
     private static ScalarValue? Find(MapValue definition) =>

@@ -7,36 +7,66 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Linting.Rules.Mesh;
 
 /// <summary>Reports nothing if the inventory has no intentions. Then something else writes them.</summary>
+/// <remarks>The last sidecar of a request checks the intentions of its own service: agent/xds/rbac.go.</remarks>
 internal sealed class UpstreamDenied()
     : LintRule("upstream-denied", Severity.Warning, "No intention allows the calls to an upstream")
 {
     public override void Check(Topology topology, Report report)
     {
-        if (!WrittenEntry.In(topology).Any(e => e.Fields.Kind == "service-intentions"))
+        var set = EntrySet.FromTopology(topology);
+        if (!set.FindAll("service-intentions").Any())
             return;
         foreach (var datacenter in topology.Datacenters)
         {
-            var (intentions, mesh) = (
-                new Intentions(topology, datacenter),
-                MeshServices.Find(topology, datacenter.Name)
-            );
-            foreach (
-                var call in mesh
-                    .Calls.Where(c => !mesh.IsRouted(c.Destination) && intentions.For(c) is { Allows: false })
-                    .DistinctBy(c => c.Upstream.Span)
-            )
+            var intentions = new Intentions(topology, datacenter);
+            var mesh = MeshServices.Find(topology, datacenter.Name);
+            foreach (var call in mesh.Calls.DistinctBy(c => c.Upstream.Span))
             {
-                var (caller, called) = (TruncatedText.Truncate(call.Caller), TruncatedText.Truncate(call.Destination));
-                var reason = intentions.For(call).Source is null
+                var targets = FindTargets(call.Destination);
+                var denied = targets.FindAll(t => intentions.For(call.Caller, t).Allows is false);
+                // A router can have routes that only some callers may use.
+                var isRouted = set.Find("service-router", call.Destination) is not null;
+                if (denied.Count > 0 && (!isRouted || denied.Count == targets.Count))
+                    Deny(
+                        (call.Upstream["destination_name"]?.Span ?? call.Upstream.Span).PlaceOr(call.Agent),
+                        call.Caller,
+                        denied[0],
+                        denied[0] == call.Destination ? " Or remove the upstream." : RouteHint(call.Destination)
+                    );
+            }
+
+            foreach (var link in GatewayLink.In(set))
+                if (
+                    mesh.FindGateway(link.Gateway) is { } agent
+                    && FindTargets(link.Name).Find(t => intentions.For(link.Gateway, t).Allows is false) is { } target
+                )
+                    Deny(
+                        agent.PlaceOf(link.Service["name"]),
+                        link.Gateway,
+                        target,
+                        target == link.Name ? "" : RouteHint(link.Name)
+                    );
+
+            // The name of a router can be a name without instances.
+            List<string> FindTargets(string service) =>
+                [.. DiscoveryChain.FindTargets(set, service).Where(t => !mesh.IsRouted(t) || mesh.IsInside(t))];
+
+            void Deny(SourceSpan place, string source, string destination, string hint)
+            {
+                var (caller, called) = (TruncatedText.Truncate(source), TruncatedText.Truncate(destination));
+                var reason = intentions.For(source, destination).Source is null
                     ? "no intention allows them"
                     : "an intention denies them";
                 report(
-                    (call.Upstream["destination_name"]?.Span ?? call.Upstream.Span).PlaceOr(call.Agent),
+                    place,
                     $"{called} rejects connections from {caller}, because {reason}.",
                     $"Allow them in `config_entries`: `{{ kind: service-intentions, name: {called}, sources: [{{ name: "
-                        + $"{caller}, action: allow }}] }}`. Or remove the upstream."
+                        + $"{caller}, action: allow }}] }}`.{hint}"
                 );
             }
         }
     }
+
+    private static string RouteHint(string service) =>
+        $" Intentions for {TruncatedText.Truncate(service)} don't apply to the services that it forwards to.";
 }

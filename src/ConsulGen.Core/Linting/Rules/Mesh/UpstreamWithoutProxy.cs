@@ -1,5 +1,4 @@
 using ConsulGen.Core.Consul.Datacenters;
-using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Linting.Rules.Mesh.Entries;
 using ConsulGen.Core.Text;
@@ -13,42 +12,50 @@ internal sealed class UpstreamWithoutProxy()
 {
     public override void Check(Topology topology, Report report)
     {
+        var set = EntrySet.FromTopology(topology);
         foreach (var datacenter in topology.Datacenters)
         {
             var mesh = MeshServices.Find(topology, datacenter.Name);
-            foreach (
-                var call in mesh.Calls.Where(c => mesh.IsUnreachable(c.Destination)).DistinctBy(c => c.Upstream.Span)
-            )
-                report(
+            foreach (var call in mesh.Calls.DistinctBy(c => c.Upstream.Span))
+                CheckCall(
                     (call.Upstream["destination_name"]?.Span ?? call.Upstream.Span).PlaceOr(call.Agent),
-                    $"{TruncatedText.Truncate(call.Caller)} can't reach {TruncatedText.Truncate(call.Destination)} "
-                        + $"through the mesh, because {TruncatedText.Truncate(call.Destination)} has no proxy in "
-                        + $"{datacenter.Name}.",
-                    $"Add `connect: {{ sidecar_service: {{}} }}` to {TruncatedText.Truncate(call.Destination)}, or "
-                        + $"use a terminating gateway."
+                    TruncatedText.Truncate(call.Caller),
+                    call.Destination,
+                    call.Upstream["datacenter"] is null
                 );
-            CheckIngressGateways(topology, datacenter, mesh, report);
-        }
-    }
+            foreach (var link in GatewayLink.In(set))
+                if (mesh.FindGateway(link.Gateway) is { } gateway)
+                    CheckCall(gateway.PlaceOf(link.Service["name"]), $"The {link.Kind}", link.Name, isLocal: true);
 
-    private static void CheckIngressGateways(Topology topology, Datacenter datacenter, MeshServices mesh, Report report)
-    {
-        foreach (var entry in topology.ConfigEntries.Where(e => e.Kind == "ingress-gateway"))
-            foreach (var service in new EntryFields(entry.Body).Items("listeners").SelectMany(l => l.Items("services")))
-                if (
-                    !EntrySet.IsElsewhere(service)
-                    && mesh.IsUnreachable(service.Text("name"))
-                    && datacenter.Agents.FirstOrDefault(a => Runs(a, entry.Name)) is { } gateway
-                )
+            void CheckCall(SourceSpan place, string caller, string service, bool isLocal)
+            {
+                foreach (var target in DiscoveryChain.FindTargets(set, service))
                 {
-                    var name = TruncatedText.Truncate(service.Text("name"));
-                    report(
-                        gateway.PlaceOf(service["name"]),
-                        $"The ingress gateway can't reach {name}, because {name} has no proxy in {datacenter.Name}.",
-                        $"Add `connect: {{ sidecar_service: {{}} }}` to {name}, or use a terminating gateway."
-                    );
+                    var name = TruncatedText.Truncate(target);
+                    if (set.Find("service-resolver", target)?.Has("failover") is true)
+                        continue;
+                    if (mesh.IsOutside(target))
+                        report(
+                            place,
+                            $"{caller} can't reach {name} through the mesh, because {name} has no proxy in "
+                                + $"{datacenter.Name}.",
+                            $"Add `connect: {{ sidecar_service: {{}} }}` to {name}, or add it to the `services` of a "
+                                + $"terminating-gateway entry."
+                        );
+                    else if (isLocal && !mesh.Has(target) && !mesh.IsInside(target) && FindHome(target) is { } home)
+                        report(
+                            place,
+                            $"{caller} looks for {name} only in {datacenter.Name}, but {name} runs in {home.Name}.",
+                            $"Add `{{ kind: service-resolver, name: {name}, redirect: {{ datacenter: {home.Name} }} "
+                                + $"}}` to `config_entries`. For an upstream, you can set `datacenter` instead."
+                        );
                 }
+            }
 
-        static bool Runs(Agent agent, string name) => agent.Services.Any(s => s.Definition.Text("name") == name);
+            Datacenter? FindHome(string service) =>
+                topology.AreSeparate || datacenter.External.Any(e => e.Service.Name == service)
+                    ? null
+                    : topology.Datacenters.FirstOrDefault(d => MeshServices.Find(topology, d.Name).IsInside(service));
+        }
     }
 }

@@ -15,6 +15,8 @@ internal sealed class CaConfigRange()
 {
     private const double Hour = 60 * 60;
 
+    private const double Year = 365 * 24 * Hour;
+
     private const double DefaultLeaf = 72 * Hour;
 
     public override void Check(Topology topology, Report report)
@@ -59,22 +61,29 @@ internal sealed class CaConfigRange()
     {
         var (leaf, intermediate) = (Find(config, "leaf_cert_ttl"), Find(config, "intermediate_cert_ttl"));
         var seconds = leaf is null ? DefaultLeaf : GoDuration.Seconds(leaf.Text);
-        if (seconds is < Hour or > 365 * 24 * Hour)
+        var lifetime = intermediate is null ? Year : GoDuration.Seconds(intermediate.Text);
+        if (seconds is < Hour or > Year || (seconds is null && leaf?.Kind is ScalarKind.String))
             report(
                 agent.PlaceOf(leaf),
                 $"The agent doesn't start, because `leaf_cert_ttl` is {TruncatedText.Truncate(leaf?.Text ?? "")}, "
                     + $"which Consul doesn't allow.",
                 "Use a duration between 1h and 8760h (one year)."
             );
+        else if (agent.Version.Has(Feature.IntermediateTtlBound) && lifetime < 3 * seconds)
+            report(
+                agent.PlaceOf(intermediate ?? leaf),
+                $"The agent doesn't start, because `intermediate_cert_ttl` is shorter than 3 times `leaf_cert_ttl`.",
+                string.Create(CultureInfo.InvariantCulture, $"Set it to {3 * seconds / Hour}h or more.")
+            );
         else if (
-            agent.Version.Has(Feature.IntermediateTtlBound)
-            && intermediate is not null
-            && GoDuration.Seconds(intermediate.Text) < 3 * seconds
+            agent.Version.Has(Feature.RootTtlBound)
+            && Find(config, "root_cert_ttl") is { } root
+            && GoDuration.Seconds(root.Text) < lifetime
         )
             report(
-                agent.PlaceOf(intermediate),
-                $"The agent doesn't start, because `intermediate_cert_ttl` is shorter than 3 times `leaf_cert_ttl`.",
-                string.Create(CultureInfo.InvariantCulture, $"Use {3 * seconds / Hour}h or more.")
+                agent.PlaceOf(root),
+                "The agent doesn't start, because `root_cert_ttl` is shorter than `intermediate_cert_ttl`.",
+                "Raise `root_cert_ttl`, or lower `intermediate_cert_ttl`. Its default is 8760h."
             );
     }
 

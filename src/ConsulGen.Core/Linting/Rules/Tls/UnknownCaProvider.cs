@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul.Datacenters;
+using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
@@ -9,13 +11,6 @@ namespace ConsulGen.Core.Linting.Rules.Tls;
 internal sealed class UnknownCaProvider()
     : LintRule("unknown-ca-provider", Severity.Error, "The mesh CA provider is unknown or incomplete")
 {
-    /// <summary>Each key has a second name that Consul accepts. Tested with 1.6.5 and 1.10.11.</summary>
-    private static readonly ImmutableArray<(string Key, string Other)> VaultPaths =
-    [
-        ("root_pki_path", "RootPKIPath"),
-        ("intermediate_pki_path", "IntermediatePKIPath"),
-    ];
-
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctConfigs)
@@ -31,18 +26,34 @@ internal sealed class UnknownCaProvider()
                         + $"`{TruncatedText.Truncate(provider.Text)}`.",
                     $"Use one of {string.Join(", ", known)}."
                 );
-            else if (provider.Text == "vault" && !agent.Version.Has(Feature.VaultAuthMethod))
-                // Later releases also accept auth_method, and need root_pki_path only in the primary datacenter.
-                foreach (var (key, other) in VaultPaths.Add(("token", "Token")))
-                    if (
-                        !DefinitionKeys.IsSet(connect.Map("ca_config"), key)
-                        && !DefinitionKeys.IsSet(connect.Map("ca_config"), other)
-                    )
-                        report(
-                            agent.PlaceOf(provider),
-                            $"The agent doesn't start, because the CA provider `vault` needs `{key}`.",
-                            $"Set `connect.ca_config.{key}`."
-                        );
+            else if (FindProblem(agent, provider.Text, new(connect.Map("ca_config"))) is var (reason, help))
+                report(
+                    agent.PlaceOf(provider),
+                    $"The agent doesn't start, because the CA provider `{provider.Text}` {reason}.",
+                    help
+                );
         }
+    }
+
+    /// <remarks>agent/connect/ca/provider_vault.go, provider_consul_config.go. Tested with 1.8.4 to 1.21.</remarks>
+    private static (string Reason, string Help)? FindProblem(Agent agent, string provider, EntryFields config)
+    {
+        if (provider == "consul" && config.Has("root_cert") && !config.Has("private_key"))
+            return Needs("private_key");
+        if (provider != "vault")
+            return null;
+        var logsIn = config.Has("auth_method") && agent.Version.Has(Feature.VaultAuthMethod);
+        if (logsIn && config.Has("token"))
+            return ("has both `token` and `auth_method`", "Remove one of them.");
+        var needsRoot =
+            !agent.Version.Has(Feature.VaultRootOnlyInPrimary)
+            || PrimaryDatacenter.NamedIn(agent.Config) == agent.Datacenter;
+        if (needsRoot && !config.Has("root_pki_path"))
+            return Needs("root_pki_path");
+        return !config.Has("intermediate_pki_path") ? Needs("intermediate_pki_path")
+            : !logsIn && !config.Has("token") ? Needs("token")
+            : null;
+
+        static (string, string) Needs(string key) => ($"needs `{key}`", $"Set `connect.ca_config.{key}`.");
     }
 }

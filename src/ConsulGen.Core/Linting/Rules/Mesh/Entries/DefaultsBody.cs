@@ -29,6 +29,11 @@ internal static class DefaultsBody
             var destination = entry.In("destination");
             if (!destination.Has("addresses"))
                 reportProblem(place, "has a destination without addresses", "Add an address.");
+            foreach (var address in destination.Scalars("addresses"))
+                if (address.Text.Contains('*', StringComparison.Ordinal))
+                    reportProblem(address, "has a destination with a wildcard", "List each host name or IP address.");
+            if (entry.Has("upstream_config"))
+                reportProblem(place, "has both `destination` and `upstream_config`", "Remove `upstream_config`.");
             if (destination["port"] is not ScalarValue { HasPlaceholders: true } && !IsPort(destination.Text("port")))
                 reportProblem(destination["port"] ?? place, "has a destination without a port", "Set `port`.");
         }

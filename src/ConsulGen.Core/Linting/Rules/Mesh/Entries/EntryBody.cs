@@ -48,7 +48,10 @@ internal static class EntryBody
             case "jwt-provider":
                 JwtBody.Check(entry, reportProblem);
                 break;
-            case "http-route":
+            case "exported-services":
+                CheckExports(entry, reportProblem);
+                break;
+            case "http-route" or "tcp-route":
                 RouteBody.Check(entry, reportProblem);
                 break;
             case "inline-certificate":
@@ -57,6 +60,18 @@ internal static class EntryBody
             case "terminating-gateway":
                 GatewayBody.CheckTerminating(entry, reportProblem);
                 break;
+        }
+    }
+
+    /// <summary>Source: agent/structs/config_entry_exports.go.</summary>
+    private static void CheckExports(EntryFields entry, ReportProblem reportProblem)
+    {
+        foreach (var service in entry.Items("services"))
+        {
+            if (!service.Has("consumers"))
+                reportProblem(service.Map, "has a service without `consumers`", "Add `consumers: [{ peer: NAME }]`.");
+            foreach (var consumer in service.Items("consumers").Where(c => c.Text("peer") == "*"))
+                reportProblem(consumer["peer"], "exports a service to the peer `*`", "List each peer.");
         }
     }
 

@@ -1,6 +1,7 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Linting.Rules.Mesh.Entries;
@@ -19,6 +20,16 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole,
     public SourceSpan Place { get; set; }
 
     /// <summary>
+    /// All entries of the inventory. Without <c>config_entries</c> at the top, something else can set protocols.
+    /// </summary>
+    public static EntrySet FromTopology(Topology topology) =>
+        new(
+            [.. topology.AllConfigEntries.Select(e => new EntryFields(e.Body))],
+            isWhole: false,
+            saysProtocols: !topology.ConfigEntries.IsEmpty
+        );
+
+    /// <summary>
     /// True for entries of other Enterprise namespaces and peers, which the inventory doesn't contain.
     /// </summary>
     public static bool IsElsewhere(EntryFields fields) =>
@@ -33,6 +44,26 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole,
 
     public EntryFields? Find(string kind, string name) =>
         _turns.TryGetValue(KeyOf(kind, name), out var turn) && turn < WrittenCount ? entries[turn] : null;
+
+    public IEnumerable<EntryFields> FindAll(params string[] kinds) =>
+        entries.Where(e => kinds.Contains(e.Kind) && !IsElsewhere(e));
+
+    /// <summary>
+    /// The protocol of a service's sidecar, whose own setting wins (agent/configentry/merge_service_config.go). Unlike
+    /// routes, sidecars use that of proxy-defaults if the service-defaults has none.
+    /// </summary>
+    public string? ProtocolOfSidecar(string service, MapValue proxy) =>
+        FindSidecarProtocol(service, proxy) is { } written
+            ? (written as ScalarValue)?.Text.ToLowerInvariant()
+            : ProtocolOf(service);
+
+    public Value? FindSidecarProtocol(string service, MapValue proxy) =>
+        new[]
+        {
+            new EntryFields(proxy).In("config")["protocol"],
+            Find("service-defaults", service)?["protocol"],
+            Find("proxy-defaults", "global")?.In("config")["protocol"],
+        }.FirstOrDefault(v => v is not (null or ScalarValue { Text: "" }));
 
     /// <summary>False if the running cluster may have it.</summary>
     public bool IsMissing(string kind, string name) => isWhole && Find(kind, name) is null;

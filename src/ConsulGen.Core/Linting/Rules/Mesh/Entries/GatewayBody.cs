@@ -34,6 +34,8 @@ internal static partial class GatewayBody
                     $"Use one of {string.Join(", ", Protocols)}."
                 );
             CheckServices(listener, protocol, version, reportProblem);
+            foreach (var service in listener.Items("services"))
+                CheckRequests(service, protocol, entry.In("tls").Has("enabled"), reportProblem);
         }
     }
 
@@ -42,6 +44,7 @@ internal static partial class GatewayBody
         if (version.Has(Feature.ApiGatewaysNeedListener) && !entry.Has("listeners"))
             reportProblem(entry.Map, "has no listeners", "Add `listeners` with `name`, `port` and `protocol`.");
         var names = new HashSet<string>(StringComparer.Ordinal);
+        var ports = new Dictionary<string, (string, string)>(StringComparer.Ordinal);
         foreach (var listener in entry.Items("listeners"))
         {
             if (!ListenerName().IsMatch(listener.Text("name")))
@@ -62,7 +65,48 @@ internal static partial class GatewayBody
                     "has a listener whose `protocol` is neither `http` nor `tcp`",
                     "Use `http` or `tcp`."
                 );
+            else if (listener.Text("protocol") == "tcp" && listener.Has("hostname"))
+                reportProblem(listener["hostname"], "has a tcp listener with a `hostname`", "Remove `hostname`.");
+            var settings = (listener.Text("protocol").ToLowerInvariant(), listener.Text("hostname"));
+            if (!listener.Has("port"))
+                reportProblem(listener.Map, "has a listener without a port", "Set `port`.");
+            else if (!ports.TryAdd(listener.Text("port"), settings) && ports[listener.Text("port")] != settings)
+                reportProblem(
+                    listener["port"],
+                    "has two listeners on one port with different host names or protocols",
+                    "Use one listener without `hostname`, and set `hostnames` in the routes."
+                );
+            foreach (var certificate in listener.In("tls").Items("certificates"))
+                if (certificate.Text("kind") is not ("" or "inline-certificate" or "file-system-certificate"))
+                    reportProblem(
+                        certificate["kind"],
+                        "refers to a certificate of an unknown kind",
+                        "Use inline-certificate or file-system-certificate."
+                    );
         }
+    }
+
+    private static void CheckRequests(
+        EntryFields service,
+        string protocol,
+        bool usesTls,
+        EntryBody.ReportProblem reportProblem
+    )
+    {
+        foreach (var host in service.Scalars("hosts"))
+            if (host.Text == "*" && usesTls)
+                reportProblem(host, "has the host `*`, which TLS doesn't allow", "List the host names.");
+            else if (host.Text is not ("*" or ['*', '.', ..]) && host.Text.Contains('*', StringComparison.Ordinal))
+                reportProblem(
+                    host,
+                    $"has the host `{TruncatedText.Truncate(host.Text)}`, but `*` must be the first label",
+                    "Write a host such as `*.example.com`. Consul adds the listener's port itself."
+                );
+        foreach (var key in (ReadOnlySpan<string>)["request_headers", "response_headers"])
+            if (protocol == "tcp" && service.In(key).Count("add", "set", "remove") > 0)
+                reportProblem(service[key], $"has a tcp listener with `{key}`", "Remove it, or set `protocol: http`.");
+        if (service.In("tls").In("sds").Has("cert_resource") && !service.Has("hosts"))
+            reportProblem(service["tls"], "has a service with its own certificate, but no `hosts`", "Set `hosts`.");
     }
 
     public static void CheckTerminating(EntryFields entry, EntryBody.ReportProblem reportProblem)

@@ -22,6 +22,14 @@ internal static class HttpMatch
 
     public static bool IsMethod(string text) => Methods.Contains(text, StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>The start of all paths that match. Null if the match has other conditions.</summary>
+    public static string? FindOnlyPrefix(EntryFields http) =>
+        http.Count("path_exact", "path_regex", "header", "query_param", "methods") > 0 ? null
+        : http.Has("path_prefix") ? http.Text("path_prefix")
+        : "/";
+
+    public static bool MatchesAll(EntryFields http) => FindOnlyPrefix(http) == "/";
+
     public static void Check(EntryFields http, ConsulVersion version, EntryBody.ReportProblem reportProblem)
     {
         foreach (var key in (ReadOnlySpan<string>)["path_exact", "path_prefix"])

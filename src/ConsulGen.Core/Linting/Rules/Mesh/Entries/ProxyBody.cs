@@ -31,6 +31,8 @@ internal static class ProxyBody
                 "has a path for its access logs, but doesn't write them to a file",
                 "Set `type: file`."
             );
+        if (logs.Text("type") == "file" && !logs.Has("path"))
+            reportProblem(logs["type"], "writes access logs to a file, but has no `path`", "Set `path`.");
         if (logs.Has("json_format") && logs.Has("text_format"))
             reportProblem(
                 logs["text_format"],
@@ -52,6 +54,13 @@ internal static class ProxyBody
                 "has an Envoy extension without a name",
                 "Set its `name`, such as builtin/lua."
             );
+        foreach (var extension in entry.Items("envoy_extensions"))
+            if (extension.Text("name") is [_, ..] name && !name.StartsWith("builtin/", StringComparison.Ordinal))
+                reportProblem(
+                    extension["name"],
+                    $"has the unknown Envoy extension `{TruncatedText.Truncate(name)}`",
+                    "Write the full name of a built-in extension, such as builtin/lua."
+                );
     }
 
     private static void CheckWord(

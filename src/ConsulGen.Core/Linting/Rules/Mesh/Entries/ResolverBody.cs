@@ -21,10 +21,47 @@ internal static class ResolverBody
     {
         if (version.Has(Feature.SubsetFiltersChecked))
             CheckFilters(entry, reportProblem);
+        foreach (var subset in entry.In("subsets").Map.Entries.Where(s => !IsSubsetName(s.Key)))
+            reportProblem(
+                subset.Value,
+                $"has a subset `{TruncatedText.Truncate(subset.Key)}`, whose name isn't a DNS label in lower case",
+                "Use lower-case letters, digits and hyphens, such as `v1-2`."
+            );
         CheckDefault(entry, reportProblem);
         CheckRedirect(entry, version, reportProblem);
         CheckFailover(entry, reportProblem);
         CheckBalancer(entry.In("load_balancer"), reportProblem);
+    }
+
+    private static bool IsSubsetName(string name) =>
+        KeyPlaceholder.IsIn(name)
+        || (
+            name is [not '-', ..] and [.., not '-']
+            && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-')
+        );
+
+    private static void CheckPeer(EntryFields target, EntryBody.ReportProblem reportProblem)
+    {
+        foreach (var key in (ReadOnlySpan<string>)["datacenter", "service_subset"])
+            if (target.Has("peer") && target.Has(key))
+                reportProblem(target[key], $"has a target with both `peer` and `{key}`", $"Remove `{key}`.");
+    }
+
+    private static void CheckHashPolicy(EntryFields policy, EntryBody.ReportProblem reportProblem)
+    {
+        if (policy.Text("field") is not ("" or "header" or "cookie" or "query_parameter"))
+            reportProblem(
+                policy["field"],
+                "has a hash policy with an unknown `field`",
+                "Use header, cookie or query_parameter. For the caller's address, write `source_ip: true` instead."
+            );
+        else if (policy.Has("source_ip") && policy.Count("field", "field_value") > 0)
+            reportProblem(policy.Map, "has a hash policy with both `source_ip` and a field", "Write two policies.");
+        else if (policy.Count("field", "field_value") == 1)
+            reportProblem(policy.Map, "has a hash policy with only one of `field` and `field_value`", "Set both.");
+        var cookie = policy.In("cookie_config");
+        if (cookie.Has("session") && GoDuration.Seconds(cookie.Text("ttl")) > 0)
+            reportProblem(cookie["ttl"], "has a session cookie with a `ttl`", "Remove `session` or `ttl`.");
     }
 
     private static void CheckFilters(EntryFields entry, EntryBody.ReportProblem reportProblem)
@@ -54,6 +91,7 @@ internal static class ResolverBody
         if (entry["redirect"] is not Values.MapValue)
             return;
         var redirect = entry.In("redirect");
+        CheckPeer(redirect, reportProblem);
         if (entry.Has("failover"))
             reportProblem(entry["redirect"], "has both a redirect and a failover", "Remove one of them.");
         if (version.Has(Feature.ResolverTenancyChecked) && !version.IsEnterprise)
@@ -101,6 +139,8 @@ internal static class ResolverBody
             if (failover.Value is not Values.MapValue map)
                 continue;
             var fields = new EntryFields(map);
+            foreach (var target in fields.Items("targets"))
+                CheckPeer(target, reportProblem);
             if (fields.Count("service", "service_subset", "namespace", "datacenters", "targets", "SamenessGroup") == 0)
                 reportProblem(
                     map,
@@ -134,6 +174,8 @@ internal static class ResolverBody
             return;
         }
 
+        foreach (var hash in balancer.Items("hash_policies"))
+            CheckHashPolicy(hash, reportProblem);
         if (balancer["ring_hash_config"] is Values.MapValue ring && policy != "ring_hash")
             reportProblem(
                 ring,

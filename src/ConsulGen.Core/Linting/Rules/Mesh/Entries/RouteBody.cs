@@ -3,7 +3,7 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Linting.Rules.Mesh.Entries;
 
-/// <summary>Matches of an http-route: <c>validateMatch</c> in agent/structs/config_entry_routes.go.</summary>
+/// <summary>An http-route or tcp-route: <c>Validate</c> in agent/structs/config_entry_routes.go.</summary>
 internal static class RouteBody
 {
     private static readonly ImmutableArray<(string Place, ImmutableArray<string> Kinds)> Places =
@@ -16,6 +16,14 @@ internal static class RouteBody
 
     public static void Check(EntryFields entry, EntryBody.ReportProblem reportProblem)
     {
+        foreach (var host in entry.Scalars("hostnames").Where(h => h.Text.Contains('*', StringComparison.Ordinal)))
+            reportProblem(
+                host,
+                "has a wildcard in `hostnames`",
+                "List the host names. Or remove `hostnames`, and set the wildcard as `hostname` of the listener."
+            );
+        if (entry.Items("services").Skip(1).Any())
+            reportProblem(entry["services"], "has several services", "Use a listener and a route for each service.");
         foreach (var match in entry.Items("rules").SelectMany(r => r.Items("matches")))
         {
             if (match.Text("method") is { Length: > 0 } method && !HttpMatch.IsMethod(method))
@@ -25,6 +33,8 @@ internal static class RouteBody
                     "Use a method such as GET."
                 );
             CheckKind(match.In("path"), "path", PathKinds, reportProblem);
+            if (match.In("path") is var path && path.Text("match") != "regex" && path.Text("value") is [not '/', ..])
+                reportProblem(path["value"], "matches a path that doesn't begin with `/`", "Add the slash.");
             foreach (var (place, kinds) in Places)
                 foreach (var item in match.Items(place))
                 {

@@ -1,10 +1,27 @@
 using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Consul.Releases;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Linting.Rules.Mesh.Entries;
 
 internal static class RouterBody
 {
+    private static readonly ImmutableArray<string> RetryConditions =
+    [
+        "5xx",
+        "cancelled",
+        "connect-failure",
+        "deadline-exceeded",
+        "envoy-ratelimited",
+        "gateway-error",
+        "internal",
+        "refused-stream",
+        "reset",
+        "resource-exhausted",
+        "retriable-4xx",
+        "unavailable",
+    ];
+
     public static void Check(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
     {
         foreach (var route in entry.Items("routes"))
@@ -12,6 +29,12 @@ internal static class RouterBody
             var http = route.In("match").In("http");
             HttpMatch.Check(http, version, reportProblem);
             var destination = route.In("destination");
+            foreach (var condition in destination.Scalars("retry_on").Where(c => !RetryConditions.Contains(c.Text)))
+                reportProblem(
+                    condition,
+                    $"has the unknown condition `{TruncatedText.Truncate(condition.Text)}` in `retry_on`",
+                    $"Use one of {string.Join(", ", RetryConditions)}."
+                );
             if (destination.Has("prefix_rewrite") && http.Count("path_exact", "path_prefix") == 0)
                 reportProblem(
                     destination["prefix_rewrite"],

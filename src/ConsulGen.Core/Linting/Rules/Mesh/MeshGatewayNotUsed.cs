@@ -1,0 +1,31 @@
+using ConsulGen.Core.Consul.Datacenters;
+using ConsulGen.Core.Diagnostics;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Linting.Rules.Mesh;
+
+/// <remarks>Without a mode, proxies call instances directly: agent/xds/endpoints.go.</remarks>
+internal sealed class MeshGatewayNotUsed()
+    : LintRule("mesh-gateway-not-used", Severity.Info, "Calls between datacenters bypass the mesh gateways")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+        {
+            var mesh = MeshServices.Find(topology, datacenter.Name);
+            // One finding for all calls, because one entry fixes all of them.
+            if (
+                mesh.HasMeshGateway
+                && mesh.Calls.FirstOrDefault(c => c.Agent.Datacenter != datacenter.Name && c.GatewayMode is null)
+                    is { } call
+            )
+                report(
+                    call.Agent.PlaceOf(call.Upstream["datacenter"]),
+                    $"{TruncatedText.Truncate(call.Caller)} calls {TruncatedText.Truncate(call.Destination)} in "
+                        + $"{datacenter.Name} directly. Proxies use mesh gateways only if you set a mode.",
+                    "Set `mesh_gateway: { mode: local }` in the proxy-defaults entry, or `none` for direct calls."
+                );
+        }
+    }
+}
