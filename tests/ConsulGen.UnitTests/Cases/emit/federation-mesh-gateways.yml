@@ -25,4 +25,4 @@ datacenters:
             inner:
               address: 198.51.100.14
               services: { mesh-gateway: { meta: null } }
-lint: { ignore: { ip-versions-differ: tried here } }
+lint: { ignore: { ip-versions-differ: tried here, mesh-gateway-not-defined: Nomad runs those of east } }

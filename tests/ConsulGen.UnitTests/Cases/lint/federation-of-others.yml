@@ -1,6 +1,7 @@
 # mesh_gateways: a release that does not know it, a server that says no, and secondaries that no gateway leads to the primary.
 consul: { version: 1.18.2 }
 federation: mesh_gateways
+tls: {}
 agent: { data_dir: /opt/consul, primary_datacenter: east }
 datacenters:
   east:

@@ -255,4 +255,10 @@ public sealed partial class Feature
         "The primary datacenter signs the mesh CA of the others, in the community edition too.",
         "CHANGELOG 1.6.0"
     );
+
+    public static readonly Feature PermissionsFallToDefault = new(
+        "1.9.8, 1.10.1",
+        "Requests that match no permission of an intention get the default policy.",
+        "CHANGELOG 1.10.1 (10619); agent/xds/rbac.go"
+    );
 }

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
@@ -43,6 +44,37 @@ internal sealed class MeshGatewayFederation()
             )
                 report(agent.PlaceOf(gateways), $"`primary_gateways` is set {why}. Consul refuses to start.", fix);
         }
+
+        foreach (var datacenter in topology.Datacenters)
+            if (
+                datacenter.Servers.FirstOrDefault(s => s.Mesh.FederatesThroughGateways) is { } server
+                && server.Version.Has(Feature.MeshGatewayFederation)
+                && FindObstacle(server) is var (place, reason, help)
+            )
+                report(
+                    place is { Span.Exists: true } ? place.Span
+                        : topology.FederationSpan.Exists ? topology.FederationSpan
+                        : server.PlaceOf(server.Config.At("connect", Key)),
+                    $"The servers of {datacenter.Name} can't federate through mesh gateways, because {reason}.",
+                    help
+                );
+    }
+
+    /// <remarks>
+    /// tlsutil/config.go, <c>OutgoingALPNRPCWrapper</c>; agent/consul/gateway_locator.go. Tested with 1.21.4.
+    /// </remarks>
+    private static (Value? Place, string Reason, string Help)? FindObstacle(Agent server)
+    {
+        foreach (var gateway in new EntryFields(server.Config).Scalars("primary_gateways"))
+            if (Address.IsValid(gateway.Text))
+                return (
+                    gateway,
+                    "an address in `primary_gateways` has no port",
+                    "Add the port of the mesh gateway, such as `:8443`."
+                );
+        return server.Tls.HasCa(TlsSettings.Rpc) && server.Tls.HasCertificate(TlsSettings.Rpc)
+            ? null
+            : (null, "they have no TLS certificate and CA", "Add `tls: {}` at the top of the inventory.");
     }
 
     private static (Value? Value, string Message, string Help)? Conflict(Agent agent, MapValue connect)

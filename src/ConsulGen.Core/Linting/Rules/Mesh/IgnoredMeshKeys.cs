@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Consul.Releases;
@@ -39,6 +40,14 @@ internal static class IgnoredMeshKeys
 
         CheckServicesOutside(topology, all, report);
         CheckTracing(topology, all, report);
+        // agent/retry_join.go
+        foreach (var server in topology.DistinctConfigs.Where(a => a.IsServer && !a.Mesh.FederatesThroughGateways))
+            if (DefinitionKeys.IsSet(server.Config, "primary_gateways") && !server.Acl.IsInPrimary)
+                report(
+                    server.PlaceOf(server.Config["primary_gateways"]),
+                    "`primary_gateways` has no effect without `connect.enable_mesh_gateway_wan_federation`.",
+                    "Set `federation: mesh_gateways` at the top of the inventory, or remove `primary_gateways`."
+                );
     }
 
     /// <remarks>agent/xds/endpoints.go uses the weights of the sidecar, which doesn't copy them.</remarks>

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
@@ -21,6 +22,10 @@ internal sealed class MeshGatewayNotDefined()
             .Definitions.Where(d => d.Services.Any(s => s.Text("kind") == "mesh-gateway"))
             .Select(d => d.Agent.Datacenter)
             .ToHashSet(StringComparer.Ordinal);
+        // If the inventory has no gateways at all, something else runs them.
+        if (withGateway.Count > 0)
+            foreach (var datacenter in topology.Datacenters)
+                CheckFederation(datacenter, report);
         foreach (var datacenter in topology.Datacenters)
             foreach (
                 var call in MeshServices
@@ -45,5 +50,23 @@ internal sealed class MeshGatewayNotDefined()
                             + $"outside this inventory, ignore this finding."
                     );
             }
+    }
+
+    /// <remarks>
+    /// agent/consul/gateway_locator.go. The rule primary-gateways-missing reports a primary without such a gateway.
+    /// </remarks>
+    private static void CheckFederation(Datacenter datacenter, Report report)
+    {
+        if (
+            datacenter.Servers.Any(s => s.Mesh.FederatesThroughGateways && s.Config["primary_gateways"] is not null)
+            && !datacenter.Agents.Any(a => a.Services.Any(MeshGateways.LeadsToServers))
+        )
+            report(
+                datacenter.ServersSpan,
+                $"Other datacenters can't reach the servers of {datacenter.Name}, because the inventory defines no "
+                    + $"mesh gateway that leads to them.",
+                $"Give {datacenter.Name} a service with `kind: mesh-gateway` and `meta: {{ "
+                    + $"{MeshGateways.FederationKey}: \"1\" }}`. Or start its gateway with `-register -expose-servers`."
+            );
     }
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
@@ -13,6 +14,7 @@ internal sealed class MeshGatewayNotUsed()
     {
         foreach (var datacenter in topology.Datacenters)
         {
+            CheckPrimary(topology, datacenter, report);
             var mesh = MeshServices.Find(topology, datacenter.Name);
             // One finding for all calls, because one entry fixes all of them.
             if (
@@ -27,5 +29,22 @@ internal sealed class MeshGatewayNotUsed()
                     "Set `mesh_gateway: { mode: local }` in the proxy-defaults entry, or `none` for direct calls."
                 );
         }
+    }
+
+    /// <remarks>Each server chooses how it calls other datacenters: agent/consul/server_serf.go.</remarks>
+    private static void CheckPrimary(Topology topology, Datacenter datacenter, Report report)
+    {
+        if (
+            datacenter.Servers.FirstOrDefault(s => s.Mesh.FederatesThroughGateways) is { } server
+            && topology.Datacenters.FirstOrDefault(d => d.Name == server.Acl.NamedPrimary) is { } primary
+            && !primary.Servers.IsEmpty
+            && !primary.Servers.Any(s => s.Mesh.FederatesThroughGateways)
+        )
+            report(
+                primary.ServersSpan,
+                $"The servers of {primary.Name} call those of {datacenter.Name} directly, although {datacenter.Name} "
+                    + $"federates through mesh gateways.",
+                "Set `connect.enable_mesh_gateway_wan_federation: true` on the servers of all datacenters."
+            );
     }
 }

@@ -1,5 +1,4 @@
 using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
@@ -42,9 +41,10 @@ internal sealed class MeshNotEnabled()
     /// <summary>The primary datacenter signs the CA of the others (agent/consul/leader_connect_ca.go).</summary>
     private static Datacenter? FindWithoutMesh(Topology topology, Datacenter datacenter)
     {
-        var primary = PrimaryDatacenter.NamedIn(datacenter.Servers[0].Config);
+        var server = datacenter.Servers[0];
+        var primary = server.Version.Has(Feature.MeshAcrossDatacenters) ? server.Acl.NamedPrimary : null;
         return topology
-            .Datacenters.Where(d => d.Name == primary && datacenter.Servers[0].Version.Has(Feature.MeshAcrossDatacenters))
+            .Datacenters.Where(d => d.Name == primary)
             .Prepend(datacenter)
             .FirstOrDefault(d => !d.Servers.IsEmpty && !d.Servers.Any(s => s.Mesh.IsOn));
     }

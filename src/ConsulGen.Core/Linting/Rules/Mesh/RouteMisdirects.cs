@@ -1,4 +1,6 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Keys;
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Linting.Rules.Mesh.Entries;
 using ConsulGen.Core.Text;
@@ -26,7 +28,11 @@ internal sealed class RouteMisdirects()
         }
 
         foreach (var source in set.FindAll("service-intentions").SelectMany(e => e.Items("sources")))
+        {
             CheckMatches([.. source.Items("permissions")], p => p.In("http"), "permission", report);
+            CheckOtherRequests(topology, source, report);
+        }
+
         foreach (var listener in set.FindAll("ingress-gateway").SelectMany(e => e.Items("listeners")))
             foreach (var host in listener.Items("services").SelectMany(s => s.Scalars("hosts")))
                 if (host.Text.Contains('/', StringComparison.Ordinal))
@@ -36,6 +42,27 @@ internal sealed class RouteMisdirects()
                             + $"`hosts` only with the Host header.",
                         "Write only the host name. To route by path, add a service-router entry."
                     );
+    }
+
+    /// <remarks>Intentions with wildcards don't apply to them: github.com/hashicorp/consul issue 10699.</remarks>
+    private static void CheckOtherRequests(Topology topology, EntryFields source, Report report)
+    {
+        if (
+            source.Items("permissions").Select(p => p.Text("action")).Distinct().ToList() is not [var action]
+            || source.Items("permissions").Any(p => p.Has("jwt") || HttpMatch.MatchesAll(p.In("http")))
+            || !topology.DistinctConfigs.All(a =>
+                a.Version.Has(Feature.PermissionsFallToDefault)
+                && action == (a.Mesh.AllowsCallsByDefault ? "allow" : "deny")
+            )
+        )
+            return;
+        report(
+            source["permissions"]!.Span,
+            $"These permissions {action} all requests of {TruncatedText.Truncate(source.Text("name"))}. Requests that "
+                + $"match none get the default policy, which is {action}, and not that of an intention for `*`.",
+            $"Add a last permission: `{{ action: {(action == "allow" ? "deny" : "allow")}, http: {{ path_prefix: / }} "
+                + $"}}`."
+        );
     }
 
     private static void CheckMatches(
