@@ -117,7 +117,7 @@ internal sealed class ProxyAddressUnusable()
             );
         if (gateway.Text("kind") != "mesh-gateway" || gateway.At("tagged_addresses", "wan") is not null)
             return;
-        var servers = topology.Datacenters.First(d => d.Name == agent.Datacenter).Servers;
+        var servers = topology.Datacenters.Where(d => d.Name == agent.Datacenter).SelectMany(d => d.Servers);
         if (
             topology.Datacenters.Length > 1
             && (gateway.Text("address") ?? FindWanAddress(agent) ?? agent.AdvertisedAddress) == agent.AdvertisedAddress

@@ -106,7 +106,8 @@ internal sealed class RouteMisdirects()
     {
         var service = destination.Text("service");
         if (
-            service != router.Text("name")
+            service.Length > 0
+            && service != router.Text("name")
             && !EntrySet.IsElsewhere(destination)
             && set.Find("service-router", service) is { } next
             && next.Items("routes").Any(r => r.In("destination").Text("service") is [_, ..] to && to != service)
