@@ -16,6 +16,7 @@ public sealed class Topology
     private readonly Lazy<ImmutableArray<Agent>> _distinctConfigs;
     private readonly Lazy<ImmutableArray<AgentDefinitions>> _definitions;
     private readonly Lazy<ImmutableArray<ConfigEntry>> _allEntries;
+    private readonly Lazy<bool> _usesMesh;
     private readonly Lazy<Topology> _managed;
     private readonly Lazy<OrderedDictionary<string, Machine>> _sharedMachines;
 
@@ -30,6 +31,11 @@ public sealed class Topology
         _distinctConfigs = new(() => Topologies.DistinctAgents.Filter(DistinctAgents, _ => MapValue.Empty));
         _definitions = new(() => AgentDefinitions.FromAgent(DistinctAgents));
         _allEntries = new(() => [.. ConfigEntries, .. ConfigEntry.FindBootstrapped(Datacenters)]);
+        _usesMesh = new(() =>
+            !AllConfigEntries.IsEmpty
+            || Definitions.Any(d => d.Services.Any(DefinitionKeys.IsInMesh))
+            || DistinctConfigs.Any(a => a.Config.At("connect", "enable_mesh_gateway_wan_federation") is not null)
+        );
         _managed = new(OnlyManaged);
         _sharedMachines = new(() => Machine.FindShared(Hosts));
     }
@@ -50,6 +56,9 @@ public sealed class Topology
 
     /// <summary>The services and checks of <see cref="DistinctAgents"/>.</summary>
     internal ImmutableArray<AgentDefinitions> Definitions => _definitions.Value;
+
+    /// <summary>Whether the inventory has configuration entries, services in the mesh, or mesh gateways.</summary>
+    internal bool UsesMesh => _usesMesh.Value;
 
     public FederationChoice Federation { get; init; }
 

@@ -43,6 +43,22 @@ internal static class MeshIssues
         ),
         new(
             "1.3.0",
+            "1.11.9, 1.12.5, 1.13.2",
+            "a service with a sidecar and capital letters in its ID",
+            (a, _) =>
+                ServicesOf(a)
+                    .Any(s =>
+                        DefinitionKeys.SidecarOf(s) is not null
+                        && DefinitionKeys.IdOf(s)?.Text.Any(char.IsAsciiLetterUpper) is true
+                    ),
+            "`consul connect envoy -sidecar-for` finds no sidecar if the service's ID contains capital letters.",
+            "CHANGELOG 1.13.2 (14034); command/connect/proxy/proxy.go"
+        )
+        {
+            Workaround = "Write the ID in lower case in that command.",
+        },
+        new(
+            "1.3.0",
             "1.22.0",
             "a sidecar without `address` and `bind_address`, at an agent with an IPv6 address",
             (a, _) => AdvertisesIPv6(a) && ServicesOf(a).Any(HasSidecarOnAnyAddress),

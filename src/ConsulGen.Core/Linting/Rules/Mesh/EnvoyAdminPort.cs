@@ -6,11 +6,11 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 
 /// <remarks>Default of <c>-admin-bind</c> in command/connect/envoy/envoy.go, 1.3.0 to 1.21.</remarks>
 internal sealed class EnvoyAdminPort()
-    : LintRule("envoy-admin-port", Severity.Warning, "A proxy uses the port of Envoy's admin API")
+    : MeshRule("envoy-admin-port", Severity.Warning, "A proxy uses the port of Envoy's admin API")
 {
     private const string Port = "19000";
 
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctAgents)
             foreach (var (name, port, bind) in ProxyPorts.List(agent))

@@ -8,9 +8,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 
 /// <remarks>agent/proxycfg/terminating_gateway.go; github.com/hashicorp/consul issue 20166.</remarks>
 internal sealed class GatewayBypassesSidecar()
-    : LintRule("gateway-bypasses-sidecar", Severity.Info, "A terminating gateway calls instances that have a sidecar")
+    : MeshRule("gateway-bypasses-sidecar", Severity.Info, "A terminating gateway calls instances that have a sidecar")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         foreach (var entry in topology.ConfigEntries.Where(e => e.Kind == "terminating-gateway"))
         {

@@ -12,9 +12,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// <c>Status</c>. Tested with 1.21.4.
 /// </remarks>
 internal sealed class GatewayRouteUnbound()
-    : LintRule("gateway-route-unbound", Severity.Warning, "An API gateway doesn't use a route")
+    : MeshRule("gateway-route-unbound", Severity.Warning, "An API gateway doesn't use a route")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var set = EntrySet.FromTopology(topology);
         foreach (var route in set.FindAll("http-route", "tcp-route"))

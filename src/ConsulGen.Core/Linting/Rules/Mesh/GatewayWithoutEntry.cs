@@ -9,11 +9,11 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// Reports nothing if the inventory has no configuration entries. Then something else writes them.
 /// </summary>
 internal sealed class GatewayWithoutEntry()
-    : LintRule("gateway-without-entry", Severity.Warning, "A gateway has no configuration entry")
+    : MeshRule("gateway-without-entry", Severity.Warning, "A gateway has no configuration entry")
 {
     private static readonly ImmutableArray<string> Kinds = ["ingress-gateway", "terminating-gateway", "api-gateway"];
 
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var entries = WrittenEntry
             .In(topology)

@@ -15,11 +15,11 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// starts. Tested with <c>consul connect envoy -bootstrap</c> of 1.21.4.
 /// </remarks>
 internal sealed partial class InvalidEnvoyConfig()
-    : LintRule("invalid-envoy-config", Severity.Warning, "A proxy can't use a value in its config")
+    : MeshRule("invalid-envoy-config", Severity.Warning, "A proxy can't use a value in its config")
 {
     private const string Clusters = "envoy_extra_static_clusters_json";
 
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var defaults = MapValue.Empty;
         foreach (var entry in WrittenEntry.In(topology).Where(e => e.Fields.Kind == "proxy-defaults"))

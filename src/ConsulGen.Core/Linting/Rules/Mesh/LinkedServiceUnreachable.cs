@@ -13,9 +13,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// watch destinations: agent/proxycfg/connect_proxy.go.
 /// </remarks>
 internal sealed class LinkedServiceUnreachable()
-    : LintRule("linked-service-unreachable", Severity.Warning, "A terminating gateway can't reach a service")
+    : MeshRule("linked-service-unreachable", Severity.Warning, "A terminating gateway can't reach a service")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var set = EntrySet.FromTopology(topology);
         var links = set.FindAll("terminating-gateway").SelectMany(e => e.Items("services")).ToList();

@@ -8,13 +8,13 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 
 /// <remarks><c>consul connect envoy -gateway=mesh -register</c> can register a gateway without a file.</remarks>
 internal sealed class MeshGatewayNotDefined()
-    : LintRule(
+    : MeshRule(
         "mesh-gateway-not-defined",
         Severity.Info,
         "A call between datacenters needs a gateway that no file defines"
     )
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         if (topology.Datacenters.Length < 2)
             return;

@@ -8,9 +8,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 
 /// <remarks>Without a mode, proxies call instances directly: agent/xds/endpoints.go.</remarks>
 internal sealed class MeshGatewayNotUsed()
-    : LintRule("mesh-gateway-not-used", Severity.Info, "Calls between datacenters bypass the mesh gateways")
+    : MeshRule("mesh-gateway-not-used", Severity.Info, "Calls between datacenters bypass the mesh gateways")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         foreach (var datacenter in topology.Datacenters)
         {

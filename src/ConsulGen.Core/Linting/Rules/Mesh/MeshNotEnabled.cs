@@ -10,9 +10,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// to 1.10.11.
 /// </remarks>
 internal sealed class MeshNotEnabled()
-    : LintRule("mesh-not-enabled", Severity.Warning, "The service mesh is off on the servers")
+    : MeshRule("mesh-not-enabled", Severity.Warning, "The service mesh is off on the servers")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var reported = new HashSet<string>(StringComparer.Ordinal);
         foreach (var datacenter in topology.Datacenters)

@@ -14,9 +14,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// the unknown names isn't similar to a service in the inventory.
 /// </summary>
 internal sealed class MisspelledService()
-    : LintRule("misspelled-service", Severity.Warning, "A mesh setting contains a misspelled service name")
+    : MeshRule("misspelled-service", Severity.Warning, "A mesh setting contains a misspelled service name")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var references = References(topology).ToList();
         if (references.Count == 0)

@@ -15,13 +15,13 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// agent/grpc-external/services/peerstream/subscription_manager.go.
 /// </remarks>
 internal sealed class PeeringNotReady()
-    : LintRule("peering-not-ready", Severity.Warning, "Cluster peering lacks a setting or a mesh gateway")
+    : MeshRule("peering-not-ready", Severity.Warning, "Cluster peering lacks a setting or a mesh gateway")
 {
     private const string AddGateway =
         "Add a service with `kind: mesh-gateway` to a client. If you run one outside this inventory, ignore this "
         + "finding.";
 
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var set = EntrySet.FromTopology(topology);
         var exports = set.FindAll("exported-services")

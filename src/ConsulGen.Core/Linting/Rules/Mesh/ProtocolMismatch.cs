@@ -12,7 +12,7 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// HTTP/2 only with <c>http2</c> or <c>grpc</c>. Servers compare only the protocols of configuration entries.
 /// </remarks>
 internal sealed class ProtocolMismatch()
-    : LintRule("protocol-mismatch", Severity.Warning, "A proxy uses another protocol than its service or its routes")
+    : MeshRule("protocol-mismatch", Severity.Warning, "A proxy uses another protocol than its service or its routes")
 {
     private static readonly ImmutableDictionary<int, string> TcpPorts = new Dictionary<int, string>
     {
@@ -25,7 +25,7 @@ internal sealed class ProtocolMismatch()
         [27017] = "MongoDB",
     }.ToImmutableDictionary();
 
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var set = EntrySet.FromTopology(topology);
         foreach (var defined in topology.Definitions)

@@ -14,9 +14,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// command/connect/envoy/bootstrap_config.go, <c>generateListenerConfig</c>, reads the addresses for metrics.
 /// </remarks>
 internal sealed class ProxyAddressUnusable()
-    : LintRule("proxy-address-unusable", Severity.Warning, "Envoy can't use an address of a proxy")
+    : MeshRule("proxy-address-unusable", Severity.Warning, "Envoy can't use an address of a proxy")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var defaults = MapValue.Empty;
         foreach (var entry in WrittenEntry.In(topology).Where(e => e.Fields.Kind == "proxy-defaults"))

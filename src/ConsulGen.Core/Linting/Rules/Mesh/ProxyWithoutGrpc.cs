@@ -9,9 +9,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// gRPC is off by default, except <c>grpc_tls</c> on servers: Consul's documentation "Envoy proxy configuration".
 /// </remarks>
 internal sealed class ProxyWithoutGrpc()
-    : LintRule("proxy-without-grpc", Severity.Warning, "A mesh proxy can't connect to its agent over gRPC")
+    : MeshRule("proxy-without-grpc", Severity.Warning, "A mesh proxy can't connect to its agent over gRPC")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         foreach (var defined in topology.Definitions)
         {

@@ -12,12 +12,12 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 
 /// <remarks>agent/xds/routes.go and listeners.go; github.com/hashicorp/consul issue 6382.</remarks>
 internal sealed class RequestTimeoutOneSided()
-    : LintRule("request-timeout-one-sided", Severity.Warning, "Only one of two proxies has a longer request timeout")
+    : MeshRule("request-timeout-one-sided", Severity.Warning, "Only one of two proxies has a longer request timeout")
 {
     private const string CallerKey = "request_timeout";
     private const string SidecarKey = "local_request_timeout_ms";
 
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var entries = WrittenEntry.In(topology).Select(e => e.Fields).ToList();
         if (entries.Count == 0)

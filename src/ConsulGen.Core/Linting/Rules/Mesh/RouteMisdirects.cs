@@ -11,9 +11,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 
 /// <remarks>agent/xds/routes.go and rbac.go pass matches to Envoy as they are, and in their order.</remarks>
 internal sealed class RouteMisdirects()
-    : LintRule("route-misdirects", Severity.Warning, "A route or permission doesn't handle the intended requests")
+    : MeshRule("route-misdirects", Severity.Warning, "A route or permission doesn't handle the intended requests")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var set = EntrySet.FromTopology(topology);
         foreach (var router in set.FindAll("service-router"))

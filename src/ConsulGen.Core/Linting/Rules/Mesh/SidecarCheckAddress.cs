@@ -10,9 +10,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// Envoy listens on the sidecar's address, which is the service's by default. Tried with 1.8.4 and 1.10.11.
 /// </remarks>
 internal sealed class SidecarCheckAddress()
-    : LintRule("sidecar-check-address", Severity.Warning, "Consul checks a sidecar at the wrong address")
+    : MeshRule("sidecar-check-address", Severity.Warning, "Consul checks a sidecar at the wrong address")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         foreach (var defined in topology.Definitions)
         {

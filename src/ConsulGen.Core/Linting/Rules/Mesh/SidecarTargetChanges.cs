@@ -10,9 +10,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// When an agent starts, it reads its services before it knows its own address: agent/agent.go of 1.22.7, run with 2.1.
 /// </remarks>
 internal sealed class SidecarTargetChanges()
-    : LintRule("sidecar-target-changes", Severity.Warning, "A reload changes where a sidecar finds its service")
+    : MeshRule("sidecar-target-changes", Severity.Warning, "A reload changes where a sidecar finds its service")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         foreach (var defined in topology.Definitions)
         {

@@ -14,9 +14,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// sidecar copies tags and meta only if it has none (agent/sidecar_service.go). Tested with 1.21.4.
 /// </remarks>
 internal sealed partial class SubsetWithoutInstances()
-    : LintRule("subset-without-instances", Severity.Warning, "The filter of a subset finds no instances")
+    : MeshRule("subset-without-instances", Severity.Warning, "The filter of a subset finds no instances")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var set = EntrySet.FromTopology(topology);
         var resolvers = set.FindAll("service-resolver").Where(r => r.Has("subsets")).ToList();

@@ -7,9 +7,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 
 /// <remarks>agent/sidecar_service.go. Tested with 1.6.5, 1.10.11, 1.18.2 and 1.21.</remarks>
 internal sealed class TooManySidecars()
-    : LintRule("too-many-sidecars", Severity.Error, "An agent has more sidecar proxies than ports for them")
+    : MeshRule("too-many-sidecars", Severity.Error, "An agent has more sidecar proxies than ports for them")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctAgents)
         {

@@ -9,9 +9,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 /// <summary>Reports nothing if the inventory has no intentions. Then something else writes them.</summary>
 /// <remarks>The last sidecar of a request checks the intentions of its own service: agent/xds/rbac.go.</remarks>
 internal sealed class UpstreamDenied()
-    : LintRule("upstream-denied", Severity.Warning, "No intention allows the calls to an upstream")
+    : MeshRule("upstream-denied", Severity.Warning, "No intention allows the calls to an upstream")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var set = EntrySet.FromTopology(topology);
         if (!set.FindAll("service-intentions").Any())

@@ -8,9 +8,9 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 
 /// <summary>See <see cref="MeshServices"/>.</summary>
 internal sealed class UpstreamWithoutProxy()
-    : LintRule("upstream-without-proxy", Severity.Warning, "The target of an upstream has no mesh proxy")
+    : MeshRule("upstream-without-proxy", Severity.Warning, "The target of an upstream has no mesh proxy")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void CheckMesh(Topology topology, Report report)
     {
         var set = EntrySet.FromTopology(topology);
         foreach (var datacenter in topology.Datacenters)

@@ -17,12 +17,13 @@ internal sealed class DuplicateCheckId()
         foreach (var defined in topology.Definitions)
         {
             // Tried with 1.21.4.
-            foreach (var id in defined.OwnChecks.Select(DefinitionKeys.IdOf).Where(id => id?.Text == "serfHealth"))
-                report(
-                    defined.Agent.PlaceOf(id),
-                    "Consul's own check of each node has the ID `serfHealth`. The two checks overwrite each other.",
-                    "Use another `id`."
-                );
+            foreach (var check in defined.OwnChecks)
+                if (DefinitionKeys.IdOf(check) is { Text: "serfHealth" } own)
+                    report(
+                        defined.Agent.PlaceOf(own),
+                        "Consul's own check of each node has the ID `serfHealth`. The two checks overwrite each other.",
+                        "Use another `id`."
+                    );
             if (defined.Checks.Length < 2)
                 continue;
             var places = new Dictionary<string, SourceSpan>(StringComparer.OrdinalIgnoreCase);

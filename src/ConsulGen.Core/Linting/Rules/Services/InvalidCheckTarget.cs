@@ -20,8 +20,9 @@ internal sealed class InvalidCheckTarget()
     public override void Check(Topology topology, Report report)
     {
         foreach (var defined in topology.Definitions)
-            foreach (var service in defined.Services)
-                CheckOwnName(defined.Agent, service, report);
+            if (defined.Checks.Any(c => FindServiceName(c) is not null))
+                foreach (var service in defined.Services)
+                    CheckOwnName(defined.Agent, service, report);
         foreach (var defined in topology.Definitions)
             foreach (var check in defined.Checks)
             {
@@ -59,13 +60,19 @@ internal sealed class InvalidCheckTarget()
             }
     }
 
+    /// <summary>The check's target, if it can be the DNS name of a service.</summary>
+    private static ScalarValue? FindServiceName(MapValue check) =>
+        (FindLiteral(check, "http") ?? FindLiteral(check, "tcp")) is { } target
+        && target.Text.Contains(".service.", StringComparison.Ordinal)
+            ? target
+            : null;
+
     /// <summary>Checks start as critical, and DNS returns only instances without critical checks.</summary>
     private static void CheckOwnName(Agent agent, MapValue service, Report report)
     {
         foreach (var check in AgentDefinitions.ChecksOf(service))
             if (
-                (FindLiteral(check, "http") ?? FindLiteral(check, "tcp")) is { } target
-                && target.Text.Contains(".service.", StringComparison.Ordinal)
+                FindServiceName(check) is { } target
                 && check["status"] is null
                 && HostOf(target.Text).Split(':')[0] == $"{service.Text("name")}.service.{DnsService.DomainOf(agent)}"
             )
