@@ -67,6 +67,15 @@ public static class Address
     /// <summary>Whether it is an IPv6 address that is valid on one network interface only.</summary>
     public static bool IsLinkLocal(string text) => IsIPv6(text) && IPAddress.Parse(text).IsIPv6LinkLocal;
 
+    /// <summary>Whether it is an IPv4 address that the internet doesn't route (RFC 1918 and RFC 6598).</summary>
+    public static bool IsPrivate(string text) =>
+        IsIPv4(text)
+        && IPAddress.Parse(text).GetAddressBytes()
+            is [10, ..] or [172, >= 16 and < 32, ..] or [192, 168, ..] or [100, >= 64 and < 128, ..];
+
+    /// <summary>Whether it is an IPv4 address that is neither private nor a loopback address.</summary>
+    public static bool IsPublic(string text) => IsIPv4(text) && !IsPrivate(text) && !IsLoopback(text) && !IsAny(text);
+
     public static bool IsIP(string text) => IsIPv4(text) || IsIPv6(text);
 
     /// <summary>Whether it is a DNS name. If the last label is a number, it is a mistyped address.</summary>

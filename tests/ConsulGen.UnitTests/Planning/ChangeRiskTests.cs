@@ -30,4 +30,31 @@ public class ChangeRiskTests
 
     [Fact]
     public void every_risk_has_a_change() => Assert.Empty(RiskCatalog.All.Keys.Except(Rows.SelectMany(r => r.Rules)));
+
+    public static TheoryData<string> NearMisses =>
+        [
+            .. File.ReadLines(Repository.PathOf("tests/ConsulGen.UnitTests/Planning/near-misses.tsv"))
+                .Where(l => l[0] != '#'),
+        ];
+
+    [Theory]
+    [MemberData(nameof(NearMisses))]
+    public void only_the_risky_change_is_reported(string row)
+    {
+        var columns = row.Split('\t');
+        var (rule, text, keys, old) = (columns[0], columns[1], columns[2], columns[3]);
+
+        Assert.True(IsReported(columns[4]));
+        Assert.False(IsReported(columns[5]));
+
+        bool IsReported(string value) =>
+            RiskPage
+                .Plan(Inventory(old), Inventory(value))
+                .Risks.Any(r => r.Rule == rule && r.Message.Contains(text, StringComparison.Ordinal));
+
+        string Inventory(string value) =>
+            $"{{ {keys.Replace("%", value, StringComparison.Ordinal)}, datacenters: {{ "
+            + "dc1: { servers: { hosts: { a: { address: 10.0.0.1 } } } }, "
+            + "dc2: { servers: { hosts: { b: { address: 10.1.0.1 } } } } } }";
+    }
 }

@@ -31,6 +31,12 @@ internal readonly struct MetricsSettings(Agent agent)
     public bool HasHostNames =>
         _telemetry["disable_hostname"] is null or ScalarValue { Kind: ScalarKind.Boolean, Text: "false" };
 
+    /// <summary>Whether the agent sends its metrics to StatsD, statsite or DogStatsD.</summary>
+    public bool AreSent =>
+        DefinitionKeys.IsSet(_telemetry, "statsd_address")
+        || DefinitionKeys.IsSet(_telemetry, "statsite_address")
+        || DefinitionKeys.IsSet(_telemetry, "dogstatsd_addr");
+
     /// <summary>The prefix of metric names, if it isn't <c>consul</c>.</summary>
     public ScalarValue? OtherPrefix =>
         _telemetry["metrics_prefix"] is ScalarValue { HasPlaceholders: false, Text: not ("" or "consul") } prefix

@@ -17,4 +17,8 @@ internal readonly struct StreamingSettings(Agent agent)
 
     public bool UsesStreaming =>
         agent.Config.Flag("use_streaming_backend") ?? agent.Version.Has(Feature.StreamingByDefault);
+
+    /// <summary>Whether the server answers the agent's requests for streams with "Key is required".</summary>
+    public bool IsTooNewFor(Agent server) =>
+        Feature.StreamsByNamedSubject.IsAddedBetween(server.Version, agent.Version) && UsesStreaming;
 }

@@ -361,7 +361,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
         /// <summary>What programs that use Consul can't guess, and what their error messages don't say.</summary>
         private void WriteApi()
         {
-            var parts = new[] { ApiEnvironment(), OwnAgent(), ProgramToken() }.OfType<string>().ToList();
+            var parts = new[] { ApiEnvironment(), OwnAgent(), DockerDns(), ProgramToken() }.OfType<string>().ToList();
             if (parts.Count == 0)
                 return;
             _text.Line("## Connect programs").Line();
@@ -406,6 +406,14 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                 ? $"{Rule}`consul.service.{DnsService.DomainOf(resolving)}` leads to any server."
                 : null;
         }
+
+        /// <remarks>github.com/hashicorp/nomad issue 12894.</remarks>
+        private string? DockerDns() =>
+            _managed.Agents.FirstOrDefault(a => a.Resolver is not null)?.Resolver is { } resolver
+                ? $"To resolve Consul's names in Docker containers, let {resolver} also listen on Docker's bridge"
+                    + (resolver == HostTools.Resolved ? "\n(`DNSStubListenerExtra=172.17.0.1`). " : ".\n")
+                    + "Then set `\"dns\": [\"172.17.0.1\"]` in Docker's `daemon.json`."
+                : null;
 
         /// <summary>The bundle has tokens only for agents.</summary>
         private string? ProgramToken() =>

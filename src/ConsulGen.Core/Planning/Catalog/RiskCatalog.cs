@@ -27,6 +27,7 @@ public static class RiskCatalog
         new AddressesSwapped(),
         new AutoEncryptRemoved(),
         new AutopilotSetOnLiveDatacenter(),
+        new BehaviorChanged(),
         new BootstrapEntriesChanged(),
         new BootstrapExpectChanged(),
         new BootstrapOnLiveDatacenter(),

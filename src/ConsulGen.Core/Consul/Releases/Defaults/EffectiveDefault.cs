@@ -17,6 +17,16 @@ internal static class EffectiveDefault
         // Another key can set the same setting.
         && !KeySpellings.FindAlternatives(key).Any(k => agent.Config.At(k.Names.AsSpan()) is not null);
 
+    /// <summary>The value of a key or its default. Durations are in seconds. Null if it isn't a number.</summary>
+    public static double? NumberAt(string path, Agent agent)
+    {
+        var text =
+            agent.Config.At(path.Split('.')) is ScalarValue value ? value.Text
+            : AgentKeys.Instance.Find(path) is { } key ? Find(key, agent)
+            : null;
+        return double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : GoDuration.Seconds(text);
+    }
+
     private static bool IsDefault(AgentKey key, Value value, Agent agent)
     {
         if (value is MapValue { IsEmpty: true })

@@ -102,4 +102,10 @@ public sealed partial class Feature
         "DNS asks with acl.tokens.dns, if there is one.",
         "CHANGELOG 1.17.0"
     );
+
+    public static readonly Feature TokenInUrlDeprecated = new(
+        "1.15.0",
+        "Agents log a warning for each request with a token in its URL.",
+        "docs, upgrade to specific versions, 1.15"
+    );
 }

@@ -135,4 +135,16 @@ public sealed partial class Feature
         "use_streaming_backend and rpc.enable_streaming are on unless they are told otherwise.",
         "CHANGELOG 1.10.0; agent/config/default.go"
     );
+
+    public static readonly Feature StreamsByNamedSubject = new(
+        "1.13.0",
+        "Agents name the service of a stream in a field that older servers don't read.",
+        "agent/rpcclient/health/view.go of 1.12.9 and 1.13.7; run with 1.12.9 and 1.18.2"
+    );
+
+    public static readonly Feature DoubledMetricPrefixGone = new(
+        "1.19.0",
+        "Servers no longer report metrics whose names begin with consul.consul.",
+        "docs, upgrade to specific versions, 1.19"
+    );
 }

@@ -219,4 +219,16 @@ public sealed partial class Feature
         "`consul connect redirect-traffic` uses nftables, and leaves the iptables rules of earlier releases.",
         "release notes 2.1.0 (23785)"
     );
+
+    public static readonly Feature UnknownJsonFieldsRejected = new(
+        "1.7.0",
+        "The HTTP API answers 400 to a request with an unknown field.",
+        "docs, upgrade to specific versions, 1.7"
+    );
+
+    public static readonly Feature AddressesByIpVersion = new(
+        "1.7.0",
+        "A service's address is also its wan_ipv4 or wan_ipv6 address, which has priority over its wan address.",
+        "agent/agent.go, agent/translate_addr.go; run with 1.12.9 and 1.18.2"
+    );
 }

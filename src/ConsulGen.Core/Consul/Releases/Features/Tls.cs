@@ -125,4 +125,16 @@ public sealed partial class Feature
         "The mesh's intermediate certificates have to last three times as long as its leaves.",
         "run with 1.6.5, which takes less, and 1.8.4; agent/structs/connect_ca.go"
     );
+
+    public static readonly Feature CommonNameIgnored = new(
+        "1.9.0",
+        "A certificate's Common Name no longer counts as a host name.",
+        "CHANGELOG 1.9.0 (9036, Go 1.15); release notes of Go 1.15"
+    );
+
+    public static readonly Feature Sha1CertificatesRejected = new(
+        "1.12.0",
+        "Certificates with a SHA-1 signature are rejected, except those of root CAs.",
+        "CHANGELOG 1.12.0 (12808, Go 1.18); release notes of Go 1.18"
+    );
 }

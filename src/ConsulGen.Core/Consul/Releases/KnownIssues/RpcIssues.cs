@@ -60,6 +60,20 @@ internal static class RpcIssues
             GeneralIssues.Docs + " (4944)"
         ),
         new(
+            "1.6.3",
+            "1.7.1",
+            "a service of Vault or Nomad, without `limits.http_max_conns_per_client`",
+            (a, _) =>
+                a.Config.At("limits", "http_max_conns_per_client") is null
+                && a.Services.Any(s => s.Name is "vault" or "nomad" or "nomad-client"),
+            "Agents accept only 100 HTTP connections from one address. Vault needs more and seals itself, and Nomad's "
+                + "templates fail.",
+            GeneralIssues.Docs + "; issues 7284 and 7668"
+        )
+        {
+            Workaround = "Set `limits.http_max_conns_per_client` to 200 or more.",
+        },
+        new(
             "1.7.0",
             "1.7.2",
             "servers, while clients are older than 1.7.0",

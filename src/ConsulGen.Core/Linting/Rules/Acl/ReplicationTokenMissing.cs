@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
 
@@ -35,9 +36,14 @@ internal sealed class ReplicationTokenMissing()
                 $"{HostNames.Summarize(bare)} {(bare.Count == 1 ? "has" : "have")} no token to copy ACLs from "
                     + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check "
                     + $"tokens.",
-                $"Create a token with `acl:write` and `operator:write`. Set `{first.Acl.KeyOf("replication")}: "
-                    + $"{{ secret: replication_token }}`, and add `replication_token: {{ env: REPLICATION_TOKEN }}` "
-                    + $"to `secrets`."
+                $"Create a token with `acl:write` and `operator:write` that can read all services and intentions. "
+                    + $"Set `{first.Acl.KeyOf("replication")}: {{ secret: replication_token }}`, and add "
+                    + $"`replication_token: {{ env: REPLICATION_TOKEN }}` to `secrets`."
+                    + (
+                        first.Acl.ReplicatesTokens || !first.Version.Has(Feature.AclStanza)
+                            ? ""
+                            : " Also set `acl.enable_token_replication: true`."
+                    )
             );
         }
     }

@@ -2,6 +2,7 @@ using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Linting.Rules.Addresses;
 
@@ -21,6 +22,20 @@ internal sealed class AdvertiseAddressNotBound()
         var reported = new HashSet<SourceSpan>();
         foreach (var agent in topology.Agents)
         {
+            if (
+                agent.Config["advertise_addr"] is ScalarValue { Text: var text }
+                && (Address.IsPrivate(text) || Address.IsPublic(text))
+                && agent.Config["serf_lan"] is null
+                && Listening.BindsOf(agent, "serf_lan") is [var local]
+                && Address.IsLoopback(local)
+                && Listening.SpanOf(agent, "serf_lan").PlaceOr(agent) is var span
+                && reported.Add(span)
+            )
+                report(
+                    span,
+                    $"{agent.Name} advertises {text}, but listens only on {local}. Other agents can't reach it.",
+                    "Set `bind_addr` to the advertised address, or to 0.0.0.0."
+                );
             // Otherwise, the agent uses only one address.
             if (agent.Config["serf_lan"] is null && agent.Config["serf_wan"] is null)
                 continue;

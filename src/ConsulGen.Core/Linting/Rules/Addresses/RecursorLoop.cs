@@ -13,6 +13,9 @@ internal sealed class RecursorLoop()
 
     public override void Check(Topology topology, Report report)
     {
+        var forwarders = topology
+            .Agents.Where(a => a.Config["recursors"] is ListValue { Items.Length: > 0 } && Listening.IsOpen(a, "dns"))
+            .ToLookup(a => (a.Address, a.Ports["dns"]));
         foreach (var agent in topology.Agents.Where(a => a.Ports["dns"] > 0))
             if (
                 agent.Config["recursors"] is ListValue { Items.Length: > 0 } list
@@ -21,7 +24,8 @@ internal sealed class RecursorLoop()
                 foreach (var item in list.Items.OfType<ScalarValue>())
                     if (
                         JoinEntry.Parse(item) is { } recursor
-                        && CauseOfLoop(topology, agent, binds, recursor) is { } cause
+                        && (CauseOfLoop(topology, agent, binds, recursor) ?? FindMutual(forwarders, agent, recursor))
+                            is { } cause
                     )
                         report(
                             agent.PlaceOf(item),
@@ -46,6 +50,18 @@ internal sealed class RecursorLoop()
             ? $"where {balancer.Name} forwards queries back to the agent"
             : null;
     }
+
+    /// <remarks>github.com/hashicorp/consul issue 2328.</remarks>
+    private static string? FindMutual(ILookup<(string, int), Agent> forwarders, Agent agent, JoinEntry recursor) =>
+        forwarders[(recursor.Host, recursor.Port ?? DnsPort)].FirstOrDefault() is { } other
+        && other.Datacenter != agent.Datacenter
+        && other.Config["recursors"] is ListValue list
+        && list.Items.Any(i =>
+            JoinEntry.Parse(i) is { } back && back.Host == agent.Address && (back.Port ?? DnsPort) == agent.Ports["dns"]
+        )
+        && Listening.IsOpen(agent, "dns")
+            ? $"where {other.Name} forwards queries back to {agent.Name}"
+            : null;
 
     private static bool ListensOn(Agent agent, ImmutableArray<string> binds, string host) =>
         binds.Any(bind =>

@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
 
@@ -18,6 +19,7 @@ internal sealed class StreamingFromOldDatacenter()
         foreach (var pool in WanPool.Find(topology))
             foreach (var datacenter in pool.Members)
             {
+                CheckNewerStreams(pool, datacenter, report);
                 var old = pool.Members.FirstOrDefault(d => d != datacenter && d.Servers.Any(s => !s.Streaming.Serves));
                 if (old is null)
                     continue;
@@ -33,6 +35,25 @@ internal sealed class StreamingFromOldDatacenter()
                             + $"later."
                     );
             }
+    }
+
+    /// <remarks>github.com/hashicorp/consul issue 16850.</remarks>
+    private static void CheckNewerStreams(WanPool pool, Datacenter datacenter, Report report)
+    {
+        var server = pool
+            .Members.Where(d => d != datacenter)
+            .SelectMany(d => d.Servers)
+            .Where(s => s.Streaming.Serves)
+            .MinBy(s => s.Version);
+        if (server is null || datacenter.Agents.FirstOrDefault(a => a.Streaming.IsTooNewFor(server)) is not { } agent)
+            return;
+        report(
+            PinnedVersion.PlaceOf(agent),
+            $"Agents in {datacenter.Name} can't watch services of {server.Datacenter}, which runs Consul "
+                + $"{server.Version}. Blocking queries fail with \"Key is required\".",
+            $"Set `use_streaming_backend: false` in {datacenter.Name} until {server.Datacenter} runs Consul "
+                + $"{Feature.StreamsByNamedSubject.Since} or later."
+        );
     }
 
     private static bool CachesDns(Agent agent) =>

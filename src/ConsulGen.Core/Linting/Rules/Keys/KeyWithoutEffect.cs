@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Diagnostics;
@@ -37,6 +38,25 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
         foreach (var entry in WrittenEntry.In(topology).Where(e => e.Fields.Kind == "exported-services"))
             CheckExports(entry, report);
         IgnoredMeshKeys.Check(topology, report);
+        foreach (var datacenter in topology.Datacenters)
+            CheckManagementToken(topology, datacenter, report);
+    }
+
+    /// <remarks>agent/consul/leader.go, <c>initializeACLs</c>; github.com/hashicorp/consul issue 6431.</remarks>
+    private static void CheckManagementToken(Topology topology, Datacenter datacenter, Report report)
+    {
+        if (
+            datacenter.Servers.FirstOrDefault(s => s.Acl is { IsOn: true, IsInPrimary: false, FirstToken: not null })
+                is { Acl: { FirstToken: { } token } acl } server
+            && topology.Datacenters.Any(d => PrimaryDatacenter.IsPrimary(d.Name, acl.Primary) && !d.Servers.IsEmpty)
+            && !TokensToCreate.IsSame(token, AclDomain.FirstToken(acl.Primary, topology))
+        )
+            report(
+                server.PlaceOf(token),
+                $"This management token has no effect, because only the primary datacenter {acl.Primary} creates one. "
+                    + $"Requests with it fail with \"ACL not found\".",
+                $"Remove it, and use the management token of {acl.Primary} in {datacenter.Name} too."
+            );
     }
 
     /// <remarks>agent/agent.go, <c>addCheck</c>.</remarks>

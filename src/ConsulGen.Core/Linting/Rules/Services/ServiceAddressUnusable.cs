@@ -14,6 +14,9 @@ namespace ConsulGen.Core.Linting.Rules.Services;
 internal sealed class ServiceAddressUnusable()
     : LintRule("service-address-unusable", Severity.Warning, "Other hosts can't use the address of a service")
 {
+    /// <summary>On this port, programs ask the agent directly. They don't follow a CNAME record themselves.</summary>
+    private const int DnsPort = 53;
+
     public override void Check(Topology topology, Report report)
     {
         foreach (var datacenter in topology.Datacenters)
@@ -97,7 +100,10 @@ internal sealed class ServiceAddressUnusable()
     private static void CheckHostNames(Datacenter datacenter, Report report)
     {
         var callers = datacenter
-            .Agents.Where(a => a.DnsForward?.Text == "dnsmasq" && !DefinitionKeys.IsSet(a.Config, "recursors"))
+            .Agents.Where(a =>
+                (a.DnsForward is { Text: var resolver } ? resolver == "dnsmasq" : a.Ports["dns"] == DnsPort)
+                && !DefinitionKeys.IsSet(a.Config, "recursors")
+            )
             .ToList();
         if (callers is not [var first, ..])
             return;
@@ -116,9 +122,9 @@ internal sealed class ServiceAddressUnusable()
             report(
                 first.PlaceOf(service.Definition["address"]),
                 $"Programs on {HostNames.Summarize(callers)} can't resolve "
-                    + $"{DefinitionKeys.Describe(service.Definition)}. Its address is a host name, which neither "
-                    + $"Consul nor dnsmasq looks up.",
-                "Set `recursors` on the agents that use dnsmasq, or use an IP address."
+                    + $"{DefinitionKeys.Describe(service.Definition)}. Its address is a host name, which "
+                    + $"{(first.DnsForward is null ? "Consul doesn't look" : "neither Consul nor dnsmasq looks")} up.",
+                "Set `recursors` on these agents, or use an IP address."
             );
     }
 }

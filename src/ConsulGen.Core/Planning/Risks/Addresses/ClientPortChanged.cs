@@ -19,6 +19,7 @@ internal sealed class ClientPortChanged()
             foreach (var port in Ports)
             {
                 ReportLocalOnly(datacenter, port, report);
+                ReportLoopbackClosed(datacenter, port, report);
                 var agents = datacenter
                     .Agents.Where(a =>
                         a is { Old: not null, New: not null }
@@ -69,6 +70,33 @@ internal sealed class ClientPortChanged()
                 + $"{Listening.Describe(agent, port)}. Programs on other machines lose access, such as Prometheus or "
                 + "DNS forwarders.",
             "First let these programs use an agent on their own machine.",
+            agents.Select(a => a.Name)
+        );
+    }
+
+    /// <summary>Reports a port that stays, but no longer listens where local programs look for it by default.</summary>
+    private static void ReportLoopbackClosed(DatacenterChange datacenter, string port, Report report)
+    {
+        const string Loopback = "127.0.0.1";
+        var agents = datacenter
+            .Agents.Where(a =>
+                a is { IsSame: false, Old: { } old, New: { } next }
+                && old.Ports[port] > 0
+                && next.Ports[port] == old.Ports[port]
+                && Listening.LocalAddressOf(old, port) == Loopback
+                && Listening.IsKnown(next, port)
+                && Listening.LocalAddressOf(next, port) != Loopback
+            )
+            .ToList();
+        // Servers open grpc_tls by default, for other clusters.
+        if (agents is not [var first, ..] || (port == "grpc_tls" && agents.TrueForAll(a => a.Agent.IsServer)))
+            return;
+        report(
+            Severity.Warning,
+            first.PlaceOf("addresses." + port, "client_addr"),
+            $"The {port} port of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will no longer listen on "
+                + $"{Loopback}. Local programs that use this address get \"connection refused\".",
+            $"Add {Loopback} to the addresses, separated by a space. Or point these programs to the new address.",
             agents.Select(a => a.Name)
         );
     }

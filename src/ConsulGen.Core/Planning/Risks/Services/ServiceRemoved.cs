@@ -1,6 +1,8 @@
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Planning.Changes;
 using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Planning.Risks.Services;
 
@@ -35,6 +37,42 @@ internal sealed class ServiceRemoved()
                         + "moved.",
                     instances.Select(i => i.Agent.Name)
                 );
+            ReportTags(datacenter, next, left, report);
         }
     }
+
+    /// <summary>Reports tags that no instance of a remaining service has anymore.</summary>
+    private static void ReportTags(DatacenterChange datacenter, Datacenter next, HashSet<string> left, Report report)
+    {
+        var lost = (
+            from agent in datacenter.Agents
+            where agent.ChangesUnder("services").Any() && agent.Old!.Datacenter == datacenter.Name
+            from service in agent.Old!.Services
+            where left.Contains(service.Name)
+            from tag in TagsOf(service)
+            select (Agent: agent, Service: service, Tag: tag)
+        ).ToList();
+        if (lost.Count == 0)
+            return;
+        var kept = next
+            .Agents.SelectMany(a => a.Services)
+            .SelectMany(s => TagsOf(s).Select(t => (s.Name, t)))
+            .ToHashSet();
+        var gone = lost.Where(l => !kept.Contains((l.Service.Name, l.Tag)));
+        foreach (var service in gone.GroupBy(l => l.Service.Name, StringComparer.Ordinal))
+        {
+            var (agent, first, tag) = service.First();
+            report(
+                Severity.Info,
+                agent.PlaceOf($"services.{first.Id}.tags", "services"),
+                $"No instance of {first.Name} in {datacenter.Name} will have the tag `{TruncatedText.Truncate(tag)}`. "
+                    + "Lookups with this tag find nothing.",
+                "Check that no DNS name, template or Prometheus job uses the tag.",
+                service.Select(s => s.Agent.Name)
+            );
+        }
+    }
+
+    private static IEnumerable<string> TagsOf(Service service) =>
+        service.Definition["tags"] is ListValue tags ? tags.Items.OfType<ScalarValue>().Select(t => t.Text) : [];
 }

@@ -10,6 +10,7 @@ namespace ConsulGen.Core.Planning.Risks.Versions;
 /// <param name="Release">The change, with the first release that has it.</param>
 /// <param name="Before">
 /// How bad it is if the preparation is missing while the older release still runs. Null if it belongs to the upgrade.
+/// Info if the inventory doesn't show whether the cluster needs it.
 /// </param>
 /// <param name="Effect">What the release changes, as a sentence.</param>
 /// <param name="Help">What to do, as a sentence.</param>
@@ -74,6 +75,61 @@ internal sealed record UpgradeNote(
             $"Consul {Feature.TransparentProxyByNftables.Since} and later redirect traffic to transparent proxies with "
                 + "nftables.",
             "Install `nft` on hosts with transparent proxies, and remove Consul's iptables rules there."
+        ),
+        new(
+            Feature.UnknownJsonFieldsRejected,
+            Severity.Info,
+            _ => true,
+            $"Consul {Feature.UnknownJsonFieldsRejected.Since} and later reject API requests with unknown fields "
+                + "(\"json: unknown field\"). Older client libraries send such fields.",
+            "Update the Consul libraries of programs that register services or checks."
+        ),
+        new(
+            Feature.CommonNameIgnored,
+            Severity.Info,
+            a => a.Tls.VerifyServerHostname is not null,
+            $"Consul {Feature.CommonNameIgnored.Since} and later reject certificates that have the server's name only "
+                + "as their Common Name.",
+            "Check that the servers' certificates have their name as a Subject Alternative Name."
+        ),
+        new(
+            Feature.Sha1CertificatesRejected,
+            Severity.Info,
+            a => a.Tls.IsOn,
+            $"Consul {Feature.Sha1CertificatesRejected.Since} and later reject certificates with a SHA-1 signature.",
+            "Replace certificates that are signed with SHA-1."
+        ),
+        new(
+            Feature.GrpcTlsPort,
+            Severity.Info,
+            a => a.Ports["grpc"] > 0,
+            $"The service mesh of Consul {Feature.GrpcTlsPort.Since} and later doesn't work with early releases "
+                + "of Nomad 1.4, or older ones.",
+            "If Nomad runs your proxies, upgrade it to the newest 1.4 or later."
+        ),
+        new(
+            Feature.TokenInUrlDeprecated,
+            Severity.Info,
+            a => a.Acl.IsOn,
+            $"Consul {Feature.TokenInUrlDeprecated.Since} and later log a warning for each request with `?token=`.",
+            "Let programs send their token in the header `X-Consul-Token`."
+        ),
+        new(
+            Feature.ServerMetadataFile,
+            Severity.Info,
+            a => a.IsServer,
+            $"Servers with Consul {Feature.ServerMetadataFile.Since} and later refuse to start if "
+                + "`server_metadata.json` is older than 7 days. A release that you ran earlier can have left this "
+                + "file.",
+            "If `data_dir` of a server contains `server_metadata.json`, delete this file."
+        ),
+        new(
+            Feature.DoubledMetricPrefixGone,
+            Severity.Info,
+            a => a.IsServer && (a.Metrics.AreForPrometheus || a.Metrics.AreSent),
+            $"Consul {Feature.DoubledMetricPrefixGone.Since} and later have no metrics whose names begin with "
+                + "`consul.consul.state`.",
+            "Change your dashboards and alerts to `consul.state`."
         ),
     ];
 

@@ -1,6 +1,9 @@
+using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Planning.Changes;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Planning.Risks.Versions;
 
@@ -12,6 +15,7 @@ internal sealed class UpgradeUnprepared()
 
     public override void Check(TopologyChange change, Report report)
     {
+        CheckStreams(change, report);
         foreach (var datacenter in change.Datacenters)
             foreach (var servers in ServerUpgrades.OfServers(datacenter))
             {
@@ -29,10 +33,43 @@ internal sealed class UpgradeUnprepared()
                         servers.First().PlaceOf("consul.version"),
                         $"{datacenter.Name} {(level == Severity.Error ? "isn't" : "may not be")} ready for the upgrade "
                             + $"from Consul {servers.Key.Old} to {servers.Key.New}. {note.Effect}",
-                        $"{note.Help} Do this in a separate change before the upgrade.",
+                        $"{note.Help} Do this {(level == Severity.Info ? "" : "in a separate change ")}before the "
+                            + "upgrade.",
                         servers.Select(s => s.Name)
                     );
                 }
             }
+    }
+
+    /// <summary>
+    /// Datacenters are upgraded one after another, so the first ones query older servers for a while
+    /// (github.com/hashicorp/consul issue 16850).
+    /// </summary>
+    private static void CheckStreams(TopologyChange change, Report report)
+    {
+        foreach (var pool in WanPool.Find(change.Old))
+        {
+            var oldest = pool.Members.Select(d => d.Servers.MinBy(s => s.Version)).OfType<Agent>().ToList();
+            var agents = change
+                .Agents.Where(a =>
+                    a is { Old: { } old, New: { } next }
+                    && a.VersionChange() is var (before, after)
+                    && Feature.StreamsByNamedSubject.IsAddedBetween(before, after)
+                    && oldest.Exists(s => s.Datacenter == old.Datacenter)
+                    && oldest.Exists(s => s.Datacenter != old.Datacenter && next.Streaming.IsTooNewFor(s))
+                )
+                .ToList();
+            if (agents is not [var first, ..])
+                continue;
+            report(
+                Severity.Warning,
+                first.PlaceOf("consul.version"),
+                $"Agents with Consul {first.Agent.Version} can't watch services in datacenters that still run a "
+                    + $"release before {Feature.StreamsByNamedSubject.Since}. Blocking queries, such as those of "
+                    + "consul-template, fail with \"Key is required\".",
+                "Set `use_streaming_backend: false` on all agents until all datacenters are upgraded.",
+                agents.Select(a => a.Name)
+            );
+        }
     }
 }

@@ -1,0 +1,84 @@
+using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Datacenters;
+using ConsulGen.Core.Diagnostics;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Linting.Rules.Federation;
+
+/// <remarks>
+/// Consul's documentation "Federate multiple datacenters"; github.com/hashicorp/consul issues 1914 and 7619.
+/// </remarks>
+internal sealed class WanAddressUnreachable()
+    : LintRule("wan-address-unreachable", Severity.Warning, "Other datacenters can't reach a server at its WAN address")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in WanPool.Find(topology).SelectMany(p => p.Members))
+        {
+            var servers = datacenter
+                .Servers.Where(s => s.Ports["serf_wan"] > 0 && !s.Mesh.FederatesThroughGateways)
+                .ToList();
+            CheckShared(servers, report);
+            CheckPrivate(servers, report);
+            CheckUnbound(servers, report);
+        }
+    }
+
+    /// <summary>Servers on one machine are reported by port-collision.</summary>
+    private static void CheckShared(List<Agent> servers, Report report)
+    {
+        foreach (
+            var shared in servers
+                .DistinctBy(s => s.MachineId)
+                .GroupBy(s => (Address: AdvertisedAddress.FindWanIn(s.Config), Port: s.Ports["serf_wan"]))
+                .Where(g => g.Key.Address is not null && g.Count() > 1)
+        )
+            report(
+                PlaceOf(shared.Last()),
+                $"{HostNames.Summarize([.. shared])} have the same WAN address {shared.Key.Address}. Other datacenters "
+                    + $"reach at most one of them, and mark the other servers as failed.",
+                "Give each server its own `wan_address`. If you have only one address, use `federation: mesh_gateways`."
+            );
+    }
+
+    private static void CheckPrivate(List<Agent> servers, Report report)
+    {
+        var hidden = servers.FindAll(s => Address.IsPrivate(AdvertisedAddress.FindWan(s)));
+        if (hidden is [var first, ..] && servers.Find(s => Address.IsPublic(AdvertisedAddress.FindWan(s))) is { } other)
+            report(
+                first.Span,
+                $"{other.Name} has a public WAN address, but {HostNames.Summarize(hidden)} "
+                    + $"{(hidden.Count == 1 ? "has a private one" : "have private ones")}. Other datacenters must "
+                    + $"reach all servers of {first.Datacenter}.",
+                "Set `wan_address` on each server."
+            );
+    }
+
+    /// <summary>A public address usually leads to the server through NAT. A private one rarely does.</summary>
+    private static void CheckUnbound(List<Agent> servers, Report report)
+    {
+        foreach (var server in servers)
+            if (
+                server.Config["serf_wan"] is null
+                && AdvertisedAddress.FindWanIn(server.Config) is { } address
+                && Address.IsPrivate(address)
+                && address != server.AdvertisedAddress
+                && Listening.BindsOf(server, "server") is [var bind]
+                && Address.IsIP(bind)
+                && !Address.IsAny(bind)
+                && bind != address
+            )
+            {
+                report(
+                    PlaceOf(server),
+                    $"{server.Name} advertises {address} to other datacenters, but listens only on {bind}. Without NAT "
+                        + $"between these addresses, other datacenters can't reach it.",
+                    "Set `bind_addr: 0.0.0.0` and `advertise_addr: \"${address}\"` on the servers."
+                );
+                return;
+            }
+    }
+
+    private static SourceSpan PlaceOf(Agent server) => server.PlaceOf(server.Config["advertise_addr_wan"]);
+}
