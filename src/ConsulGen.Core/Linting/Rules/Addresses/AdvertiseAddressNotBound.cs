@@ -2,7 +2,6 @@ using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Linting.Rules.Addresses;
 
@@ -23,18 +22,16 @@ internal sealed class AdvertiseAddressNotBound()
         foreach (var agent in topology.Agents)
         {
             if (
-                agent.Config["advertise_addr"] is ScalarValue { Text: var text }
-                && (Address.IsPrivate(text) || Address.IsPublic(text))
-                && agent.Config["serf_lan"] is null
-                && Listening.BindsOf(agent, "serf_lan") is [var local]
+                agent.Config.Text("bind_addr") is { } local
                 && Address.IsLoopback(local)
-                && Listening.SpanOf(agent, "serf_lan").PlaceOr(agent) is var span
-                && reported.Add(span)
+                && AdvertisedAddress.FindIn(agent.Config) is not null
+                && reported.Add(agent.PlaceOf(agent.Config["bind_addr"]))
             )
                 report(
-                    span,
-                    $"{agent.Name} advertises {text}, but listens only on {local}. Other agents can't reach it.",
-                    "Set `bind_addr` to the advertised address, or to 0.0.0.0."
+                    agent.PlaceOf(agent.Config["bind_addr"]),
+                    $"{agent.Name} advertises {agent.AdvertisedAddress}, but listens only on {local}. Other agents "
+                        + $"can't reach it.",
+                    "Remove `bind_addr`. ConsulGen then sets it to the host's address."
                 );
             // Otherwise, the agent uses only one address.
             if (agent.Config["serf_lan"] is null && agent.Config["serf_wan"] is null)

@@ -9,8 +9,6 @@ namespace ConsulGen.Core.Linting.Rules.Addresses;
 internal sealed class RecursorLoop()
     : LintRule("recursor-loop", Severity.Error, "An agent forwards DNS queries to itself")
 {
-    private const int DnsPort = 53;
-
     public override void Check(Topology topology, Report report)
     {
         var forwarders = topology
@@ -38,7 +36,7 @@ internal sealed class RecursorLoop()
 
     private static string? CauseOfLoop(Topology topology, Agent agent, ImmutableArray<string> binds, JoinEntry recursor)
     {
-        var port = recursor.Port ?? DnsPort;
+        var port = recursor.Port ?? DnsService.StandardPort;
         if (port == agent.Ports["dns"] && ListensOn(agent, binds, recursor.Host))
             return "where the agent itself listens for DNS";
         return
@@ -53,11 +51,13 @@ internal sealed class RecursorLoop()
 
     /// <remarks>github.com/hashicorp/consul issue 2328.</remarks>
     private static string? FindMutual(ILookup<(string, int), Agent> forwarders, Agent agent, JoinEntry recursor) =>
-        forwarders[(recursor.Host, recursor.Port ?? DnsPort)].FirstOrDefault() is { } other
+        forwarders[(recursor.Host, recursor.Port ?? DnsService.StandardPort)].FirstOrDefault() is { } other
         && other.Datacenter != agent.Datacenter
         && other.Config["recursors"] is ListValue list
         && list.Items.Any(i =>
-            JoinEntry.Parse(i) is { } back && back.Host == agent.Address && (back.Port ?? DnsPort) == agent.Ports["dns"]
+            JoinEntry.Parse(i) is { } back
+            && back.Host == agent.Address
+            && (back.Port ?? DnsService.StandardPort) == agent.Ports["dns"]
         )
         && Listening.IsOpen(agent, "dns")
             ? $"where {other.Name} forwards queries back to {agent.Name}"

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
@@ -14,8 +15,13 @@ internal sealed class InvalidCheckTarget()
 {
     private static readonly ImmutableArray<string> Sockets = ["tcp", "udp", "h2ping", "grpc"];
 
+    private static readonly ImmutableArray<string> Targets = ["http", .. Sockets];
+
     public override void Check(Topology topology, Report report)
     {
+        foreach (var defined in topology.Definitions)
+            foreach (var service in defined.Services)
+                CheckOwnName(defined.Agent, service, report);
         foreach (var defined in topology.Definitions)
             foreach (var check in defined.Checks)
             {
@@ -32,6 +38,14 @@ internal sealed class InvalidCheckTarget()
                     && method.Text.Any(char.IsAsciiLetterLower)
                 )
                     Say("method", method, "must be in capital letters", $"Write `{method.Text.ToUpperInvariant()}`.");
+                foreach (var key in Targets)
+                    if (FindLiteral(check, key) is { } target && IsUnexpanded(target.Text))
+                        Say(
+                            key,
+                            target,
+                            "contains a template or variable, which Consul doesn't expand in checks",
+                            "Write `${address}`, which ConsulGen replaces with the host's address."
+                        );
                 foreach (var key in Sockets)
                     if (FindLiteral(check, key) is { } target && FindProblem(key, target.Text) is var (problem, help))
                         Say(key, target, problem, help);
@@ -43,6 +57,23 @@ internal sealed class InvalidCheckTarget()
                         help
                     );
             }
+    }
+
+    /// <summary>Checks start as critical, and DNS returns only instances without critical checks.</summary>
+    private static void CheckOwnName(Agent agent, MapValue service, Report report)
+    {
+        foreach (var check in AgentDefinitions.ChecksOf(service))
+            if (
+                (FindLiteral(check, "http") ?? FindLiteral(check, "tcp")) is { } target
+                && target.Text.Contains(".service.", StringComparison.Ordinal)
+                && check["status"] is null
+                && HostOf(target.Text).Split(':')[0] == $"{service.Text("name")}.service.{DnsService.DomainOf(agent)}"
+            )
+                report(
+                    agent.PlaceOf(target),
+                    "This check can't start to pass, because DNS finds its service only after a check has passed.",
+                    "Write `${address}` or `localhost` instead of the service's name."
+                );
     }
 
     private static (string Problem, string Help)? FindProblem(string key, string target)
@@ -57,8 +88,20 @@ internal sealed class InvalidCheckTarget()
             )
         )
             return null;
+        if (key == "grpc" && !hasScheme && target.EndsWith("/grpc.health.v1.Health/Check", StringComparison.Ordinal))
+            return (
+                "ends with a method, which Consul uses as the name of the service to check",
+                $"Write `{target.Split('/')[0]}`. Consul calls this method anyway."
+            );
         return DialAddress.FindProblem(hasScheme ? target : target.Split('/')[0]);
     }
+
+    /// <summary>Looks only at the host, because paths and passwords can contain any character.</summary>
+    private static bool IsUnexpanded(string target) =>
+        target.AsSpan().ContainsAny('{', '$') && HostOf(target) is ['{', '{', ..] or ['$', ..];
+
+    /// <summary>The host of a URL or an address, with its port.</summary>
+    private static string HostOf(string target) => target.Split("://", 2)[^1].Split('/')[0].Split('@')[^1];
 
     private static ScalarValue? FindLiteral(MapValue check, string key) =>
         check[key] is ScalarValue { Kind: ScalarKind.String, HasPlaceholders: false, Text.Length: > 0 } value

@@ -16,10 +16,11 @@ internal sealed class ClientPortChanged()
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
+            ReportLoopbackClosed(datacenter, report);
+        foreach (var datacenter in change.Datacenters)
             foreach (var port in Ports)
             {
                 ReportLocalOnly(datacenter, port, report);
-                ReportLoopbackClosed(datacenter, port, report);
                 var agents = datacenter
                     .Agents.Where(a =>
                         a is { Old: not null, New: not null }
@@ -74,31 +75,29 @@ internal sealed class ClientPortChanged()
         );
     }
 
-    /// <summary>Reports a port that stays, but no longer listens where local programs look for it by default.</summary>
-    private static void ReportLoopbackClosed(DatacenterChange datacenter, string port, Report report)
+    /// <summary>Consul's commands and client libraries connect to 127.0.0.1 by default.</summary>
+    private static void ReportLoopbackClosed(DatacenterChange datacenter, Report report)
     {
-        const string Loopback = "127.0.0.1";
         var agents = datacenter
             .Agents.Where(a =>
                 a is { IsSame: false, Old: { } old, New: { } next }
-                && old.Ports[port] > 0
-                && next.Ports[port] == old.Ports[port]
-                && Listening.LocalAddressOf(old, port) == Loopback
-                && Listening.IsKnown(next, port)
-                && Listening.LocalAddressOf(next, port) != Loopback
+                && old.Ports["http"] > 0
+                && next.Ports["http"] > 0
+                && Listening.LocalAddressOf(old, "http") == "127.0.0.1"
+                && Listening.IsKnown(next, "http")
+                && Listening.LocalAddressOf(next, "http") != "127.0.0.1"
             )
             .ToList();
-        // Servers open grpc_tls by default, for other clusters.
-        if (agents is not [var first, ..] || (port == "grpc_tls" && agents.TrueForAll(a => a.Agent.IsServer)))
-            return;
-        report(
-            Severity.Warning,
-            first.PlaceOf("addresses." + port, "client_addr"),
-            $"The {port} port of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will no longer listen on "
-                + $"{Loopback}. Local programs that use this address get \"connection refused\".",
-            $"Add {Loopback} to the addresses, separated by a space. Or point these programs to the new address.",
-            agents.Select(a => a.Name)
-        );
+        if (agents is [var first, ..])
+            report(
+                Severity.Warning,
+                first.PlaceOf("addresses.http", "client_addr"),
+                $"The HTTP API of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will stop listening on "
+                    + "127.0.0.1. Local programs that use this default fail, such as `consul members` and Vault.",
+                "Keep 127.0.0.1 in the list, such as `\"127.0.0.1 ${address}\"`. Or first set `CONSUL_HTTP_ADDR` for "
+                    + "these programs.",
+                agents.Select(a => a.Name)
+            );
     }
 
     /// <summary>False for ports that a newer release opens by default. Nothing used them before.</summary>
