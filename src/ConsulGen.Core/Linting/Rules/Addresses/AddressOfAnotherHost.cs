@@ -70,7 +70,9 @@ internal sealed class AddressOfAnotherHost()
                     $"{HostNames.Summarize(hosts)} advertise the same address, "
                         + $"{Address.WithPort(endpoint.Key.Address, endpoint.Key.Port)}. Other agents reach only one "
                         + $"of them, and mark the rest as failed.",
-                    "Give each host its own address."
+                    port == "serf_wan"
+                        ? "Give each server its own address. If you have only one, use `federation: mesh_gateways`."
+                        : "Give each host its own address."
                 );
     }
 }

@@ -19,27 +19,9 @@ internal sealed class WanAddressUnreachable()
             var servers = datacenter
                 .Servers.Where(s => s.Ports["serf_wan"] > 0 && !s.Mesh.FederatesThroughGateways)
                 .ToList();
-            CheckShared(servers, report);
             CheckPrivate(servers, report);
             CheckUnbound(servers, report);
         }
-    }
-
-    /// <summary>Servers on one machine are reported by port-collision.</summary>
-    private static void CheckShared(List<Agent> servers, Report report)
-    {
-        foreach (
-            var shared in servers
-                .DistinctBy(s => s.MachineId)
-                .GroupBy(s => (Address: AdvertisedAddress.FindWanIn(s.Config), Port: s.Ports["serf_wan"]))
-                .Where(g => g.Key.Address is not null && g.Count() > 1)
-        )
-            report(
-                PlaceOf(shared.Last()),
-                $"{HostNames.Summarize([.. shared])} have the same WAN address {shared.Key.Address}. Other datacenters "
-                    + $"reach at most one of them, and mark the other servers as failed.",
-                "Give each server its own `wan_address`. If you have only one address, use `federation: mesh_gateways`."
-            );
     }
 
     private static void CheckPrivate(List<Agent> servers, Report report)
