@@ -98,12 +98,16 @@ internal sealed class ServiceAddressUnusable()
 
     /// <remarks>
     /// Without recursors, Consul returns only a CNAME record, which dnsmasq doesn't follow (tried with dnsmasq 2.90).
+    /// Programs that ask the agent on port 53 don't either.
     /// github.com/hashicorp/consul issue 20954.
     /// </remarks>
     private static void CheckHostNames(Datacenter datacenter, Report report)
     {
         var callers = datacenter
-            .Agents.Where(a => a.DnsForward?.Text == "dnsmasq" && !DefinitionKeys.IsSet(a.Config, "recursors"))
+            .Agents.Where(a =>
+                (a.DnsForward is { } resolver ? resolver.Text == "dnsmasq" : a.Ports["dns"] == DnsService.StandardPort)
+                && !DefinitionKeys.IsSet(a.Config, "recursors")
+            )
             .ToList();
         if (callers is not [var first, ..])
             return;
@@ -122,9 +126,9 @@ internal sealed class ServiceAddressUnusable()
             report(
                 first.PlaceOf(service.Definition["address"]),
                 $"Programs on {HostNames.Summarize(callers)} can't resolve "
-                    + $"{DefinitionKeys.Describe(service.Definition)}. Its address is a host name, which neither "
-                    + $"Consul nor dnsmasq looks up.",
-                "Set `recursors` on the agents that use dnsmasq, or use an IP address."
+                    + $"{DefinitionKeys.Describe(service.Definition)}. Its address is a host name, which "
+                    + $"{(first.DnsForward is null ? "Consul doesn't look" : "neither Consul nor dnsmasq looks")} up.",
+                "Set `recursors` on these agents, or use an IP address."
             );
     }
 }
