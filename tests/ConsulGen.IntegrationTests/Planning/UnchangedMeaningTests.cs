@@ -238,7 +238,7 @@ public sealed class UnchangedMeaningTests
 
     [Theory]
     [InlineData("{}")]
-    [InlineData("{ advertise_addr: 2001:db8::a9 }")]
+    [InlineData("{ advertise_addr: \"2001:db8::a9${index}\" }")]
     public void an_address_in_capitals_is_the_same(string servers)
     {
         var old = Inventory("1.21.4", servers, "{}")

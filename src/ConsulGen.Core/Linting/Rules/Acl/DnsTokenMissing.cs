@@ -42,5 +42,5 @@ internal sealed class DnsTokenMissing()
     private static bool IsDnsUsed(Agent agent) =>
         agent.DnsForward is not null
         || agent.Ports["dns"] == DnsService.StandardPort
-        || (agent.Config["recursors"] ?? agent.Config["dns_config"]) is not null;
+        || DefinitionKeys.IsSet(agent.Config, "recursors");
 }

@@ -58,7 +58,7 @@ internal sealed class AddressOfAnotherHost()
     {
         var endpoints = agents
             .Where(a => a.Config.Text(key) is { } address && address != a.Address && Address.IsIP(address))
-            .GroupBy(a => (Address: a.Config.Text(key)!, Port: a.Ports[port]))
+            .GroupBy(a => (Address: Address.Canonical(a.Config.Text(key)!), Port: a.Ports[port]))
             .Where(e => !Address.IsAny(e.Key.Address) && !Address.IsLoopback(e.Key.Address));
         foreach (var endpoint in endpoints)
             if (

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Releases.Defaults;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
 
@@ -11,7 +12,7 @@ internal sealed class KeyOnServersOnly()
 {
     private static readonly ImmutableArray<string> ApiKeys = ["limits.kv_max_value_size", "limits.txn_max_req_len"];
 
-    private static readonly ImmutableArray<string> DnsKeys = ["alt_domain", "dns_config", "recursors"];
+    private static readonly ImmutableArray<string> DnsKeys = ["alt_domain", "recursors"];
 
     public override void Check(Topology topology, Report report)
     {
@@ -23,7 +24,8 @@ internal sealed class KeyOnServersOnly()
             foreach (var key in ApiKeys)
                 Check(server, clients, key, "API requests", report);
             // Without `dns_forward`, hosts may ask only the servers.
-            foreach (var key in DnsKeys)
+            var dnsConfig = server.Config.Map("dns_config").Entries.Select(e => "dns_config." + e.Key);
+            foreach (var key in DnsKeys.Concat(dnsConfig))
                 Check(server, clients.RemoveAll(c => c.DnsForward is null), key, "DNS queries", report);
         }
     }
@@ -31,7 +33,12 @@ internal sealed class KeyOnServersOnly()
     private static void Check(Agent server, ImmutableArray<Agent> clients, string key, string requests, Report report)
     {
         var path = key.Split('.');
-        if (server.Config.At(path) is { } value && !clients.IsEmpty && clients.All(c => c.Config.At(path) is null))
+        if (
+            server.Config.At(path) is { } value
+            && !EffectiveDefault.IsDefault(key, value, server)
+            && !clients.IsEmpty
+            && clients.All(c => c.Config.At(path) is null)
+        )
             report(
                 server.PlaceOf(value),
                 $"`{key}` doesn't apply to {requests} that programs send to their local client, because only the "
