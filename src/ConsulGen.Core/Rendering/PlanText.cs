@@ -91,8 +91,9 @@ public static class PlanText
         plan.OldErrors.IsEmpty
             ? null
             : $"The old inventory has {Quantity.Format(plan.OldErrors.Length, "error")}, so it may not describe the "
-                + $"running cluster. First run `consulgen lint {Shell.Word(plan.OldErrors[0].Span.Path)}`, fix the "
-                + "file, and plan again.";
+                + "running cluster, and you can't build it for a rollback. First run `consulgen lint "
+                + $"{Shell.Word(plan.OldErrors[0].Span.Path)}`, fix the file, and plan again. If the cluster really "
+                + "runs like that, add `# consulgen:ignore RULE reason` to that line instead.";
 
     public static string Role(string role, int count) =>
         (role, count) switch

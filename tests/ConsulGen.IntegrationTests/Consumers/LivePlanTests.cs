@@ -102,6 +102,22 @@ public sealed class LivePlanTests
         Assert.EndsWith("\nrolled back: 4\n", output, StringComparison.Ordinal);
     }
 
+    /// <summary>A server that has moved must still let in the others, and find them in a rollback.</summary>
+    [NamespaceTheory(Lab.Ssh, Lab.Systemd, "nft", OfRoot = true)]
+    [ConsulSince("1.21.4")]
+    public void all_servers_move_behind_a_firewall_and_back(string version) =>
+        FollowAndRollBack(
+            Inventory(version, "s1, s2, s3") + "\nfirewall: nftables",
+            @"s/10\.0\.0\./10.0.2./g",
+            "server-address-changed"
+        );
+
+    /// <summary>A single server gets no writes from other servers after a rollback.</summary>
+    [NamespaceTheory(Lab.Ssh, Lab.Systemd, OfRoot = true)]
+    [ConsulSince("1.21.4")]
+    public void data_moves_into_a_subdirectory_and_back(string version) =>
+        FollowAndRollBack(Inventory(version, "s1"), "s|/opt/consul|&/data|", "data-directory-moved");
+
     /// <summary>Follows the steps by hand. A client that is off meanwhile needs what their note says.</summary>
     [NamespaceTheory(Lab.Ssh, Lab.Systemd, OfRoot = true)]
     [ConsulSince("1.10.11")]
@@ -146,6 +162,29 @@ public sealed class LivePlanTests
         Assert.Contains("\nmembers without it: 2\n", output, StringComparison.Ordinal);
         // Shows whether all agents use the new key.
         Assert.Contains("installed primary encryption keys", output, StringComparison.Ordinal);
+    }
+
+    /// <param name="edit">A script of sed that writes the new inventory.</param>
+    private static void FollowAndRollBack(string inventory, string edit, string risk)
+    {
+        var output = Lab.Run(
+            "prod",
+            "name: prod\n" + inventory,
+            $$"""
+            . '{{Support.Repository.PathOf("tests/lab/follow.sh")}}'
+            first_start &>~/log || { tail -n 40 ~/log; exit 1; }
+            cd
+            ln -s secrets prod-secrets
+            { sed '{{edit}}' "$INVENTORY"; echo; echo 'risks: [{ accept: {{risk}}, reason: test }]'; } >next.yml
+            consulgen plan "$INVENTORY" next.yml >plan
+            follow plan
+            wait_until w1 'consul kv put kept yes' ''
+            roll_back
+            as_admin s1 consul kv get kept
+            """
+        );
+
+        Assert.EndsWith("\nyes\n", output, StringComparison.Ordinal);
     }
 
     private static void Run(string version, string servers, string newServers, Func<string, string> change)

@@ -25,12 +25,32 @@ public class PlanJsonTests
     }
 
     [Fact]
+    public async Task changed_configuration_entries_are_listed()
+    {
+        const string Old = """
+            consul: { version: 1.21.4 }
+            config_entries: [{ kind: service-defaults, name: web, protocol: http }]
+            datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }
+            """;
+        using var scratch = new ScratchDirectory();
+        scratch.Write("old.yml", Old);
+        scratch.Write("new.yml", Old.Replace("http", "tcp", StringComparison.Ordinal));
+
+        var plan = await Check(scratch.Path);
+
+        Assert.Equal(
+            """[{"kind":"changed","type":"configuration entry","name":"service-defaults web"}]""",
+            JsonNode.Parse(plan)?["cluster_changes"]?.ToJsonString()
+        );
+    }
+
+    [Fact]
     public void every_property_is_explained() =>
         Assert.All(Properties(JsonNode.Parse(SchemaText)), p =>
             Assert.True(p.Value?["description"] is not null, p.Key)
         );
 
-    private static async Task Check(string directory)
+    private static async Task<string> Check(string directory)
     {
         var result = Tool.Run(
             "plan",
@@ -41,6 +61,7 @@ public class PlanJsonTests
         );
         Assert.True(result.ExitCode is 0 or 1, result.Error);
         Assert.Empty((await Schema.Value).Validate(result.Out));
+        return result.Out;
     }
 
     private static IEnumerable<KeyValuePair<string, JsonNode?>> Properties(JsonNode? schema)

@@ -37,6 +37,7 @@ internal sealed class PlanJsonFormat : IPlanFormat
             WriteArray(json, "risks", plan.Risks, d => WriteRisk(json, d));
             WriteArray(json, "accepted", plan.Accepted, a => WriteAccepted(json, a));
             WriteArray(json, "changes", plan.Groups, g => WriteGroup(json, g, text));
+            WriteArray(json, "cluster_changes", plan.ClusterChanges, c => WriteClusterChange(json, c));
             WriteFiles(json, "bundle_files", plan.SharedFiles);
             WriteArray(json, "stages", plan.Stages, s => WriteStage(json, s));
             json.WriteEndObject();
@@ -100,6 +101,13 @@ internal sealed class PlanJsonFormat : IPlanFormat
         WriteStrings(json, "hosts", group.Hosts);
         WriteArray(json, "keys", group.Keys, k => WriteKey(json, k, group.VaryingKeys.Contains(k.Path), text));
         WriteFiles(json, "files", group.Files);
+    }
+
+    private static void WriteClusterChange(Utf8JsonWriter json, ClusterChange change)
+    {
+        json.WriteString("kind", PlanText.Describe(change.Kind));
+        json.WriteString("type", change.Noun);
+        json.WriteString("name", change.Name);
     }
 
     private static void WriteKey(Utf8JsonWriter json, KeyChange key, bool varies, ValueText text)

@@ -53,7 +53,7 @@ internal sealed class ClientStage(DatacenterChange datacenter)
                     b,
                     (g, first) => g.Step(DescribeRestart(g, first)) with { ShowsOldNames = IsRenamed(first) },
                     c => FirewallStage.BeforeRestart(c, _commands.Restart(c), _moving.Leaving),
-                    c => [.. _commands.UndoRestart(c), .. FirewallStage.UndoBeforeRestart(c, _moving.Joining)],
+                    c => FirewallStage.UndoBeforeRestart(c, _commands.UndoRestart(c), _moving.Joining),
                     Alive
                 )
         );

@@ -52,7 +52,7 @@ internal static class FirewallStage
                 : [],
             a =>
                 NeedsNewRules(a) && a.Old is { } old
-                    ? [.. HostCommands.UndoCopy, .. Replace(a.New, old), .. added.For(old)]
+                    ? [HostCommands.InstallOldOnly(a), .. Replace(a.New, old), .. added.For(old)]
                     : []
         );
         return stages.Select(s => s with { Steps = [.. s.Steps.Select(NameCleanup)] });
@@ -81,7 +81,9 @@ internal static class FirewallStage
             [.. datacenter.Agents.Select(a => side(a)?.Address ?? "").Where(Address.IsIP)];
     }
 
-    /// <summary>Loads the rules for new ports before an agent restarts on them.</summary>
+    /// <summary>
+    /// Loads the rules for new ports before an agent restarts on them, and keeps hosts at old addresses connected.
+    /// </summary>
     /// <param name="actions">The last one starts the agent.</param>
     /// <param name="hasFiles">The new rules are in place already.</param>
     /// <param name="leaving">Of <see cref="Moving"/>.</param>
@@ -94,10 +96,10 @@ internal static class FirewallStage
         bool isStopped = false
     )
     {
-        if (!HasNewPorts(change))
-            return actions;
         // install.sh loads the firewall again when it starts a stopped agent, which removes temporary rules.
         var isReloaded = isStopped || actions.Any(a => a is StopAgent);
+        if (!HasNewPorts(change))
+            return isReloaded && NeedsNewRules(change) ? [.. actions, .. leaving.For(change.New)] : actions;
         return
         [
             .. actions[..^1],
@@ -112,8 +114,18 @@ internal static class FirewallStage
     }
 
     /// <summary>Undoes <see cref="BeforeRestart"/>, once the agent runs with its old settings.</summary>
-    public static IEnumerable<StepAction> UndoBeforeRestart(AgentChange change, TemporaryRules joining) =>
-        HasNewPorts(change) && change.Old is { } old ? [.. Replace(change.New, old), .. joining.For(old)] : [];
+    /// <param name="rollBack">The last one starts the agent.</param>
+    /// <param name="isStopped">An earlier step has stopped the agent.</param>
+    public static ImmutableArray<StepAction> UndoBeforeRestart(
+        AgentChange change,
+        ImmutableArray<StepAction> rollBack,
+        TemporaryRules joining,
+        bool isStopped = false
+    ) =>
+        HasNewPorts(change) && change.Old is { } old ? [.. rollBack, .. Replace(change.New, old), .. joining.For(old)]
+        : NeedsNewRules(change) && (isStopped || rollBack.Any(a => a is StopAgent))
+            ? [.. rollBack, .. joining.For(change.Old)]
+        : rollBack;
 
     private static bool HasNewPorts(AgentChange change) =>
         change.Key("firewall") is not null && change.ChangesUnder("ports").Any(k => k.Class > ChangeClass.NoEffect);

@@ -152,16 +152,38 @@ internal sealed class HostCommands(bool hasAcls)
     public static IEnumerable<StepAction> MigrateData(AgentChange change)
     {
         var (old, next) = OldAndNew(change);
-        var data =
-            change.MovesData && old.DataDirectory is { } from && next.DataDirectory is { } to
-                ? $"cp -a -- {Shell.Word(from + "/.")} {Shell.Word(to + "/")}"
-                : null;
+        var data = CopyData(old, next);
         if (ChangesUser(change))
             return ChangeOwner(old, next, BeforeMove(change, InstallOnly), data);
         // Without an earlier installation, the new directory doesn't exist yet.
         return data is null ? []
             : RemovesUnitFile(change) ? [BeforeMove(change, InstallOnly), data]
             : [data];
+    }
+
+    /// <summary>
+    /// Undoes <see cref="MigrateData"/>. The old directory lacks everything that the agent has stored since.
+    /// </summary>
+    public static IEnumerable<StepAction> UndoMigrateData(AgentChange change)
+    {
+        var (old, next) = OldAndNew(change);
+        var data = CopyData(next, old);
+        // The files of two Raft logs must not mix.
+        var aside = data is not null && old.IsServer ? SetAside(old, "raft") : [];
+        if (ChangesUser(change) && (data is not null || SharedDirectories(next, old).Count > 0))
+            return [.. aside, .. ChangeOwner(next, old, InstallOldOnly(change), data)];
+        return data is null ? [] : [.. aside, data];
+    }
+
+    /// <returns>Null if both have the same data directory.</returns>
+    private static string? CopyData(Agent source, Agent target)
+    {
+        if (source.DataDirectory is not { } from || target.DataDirectory is not { } to || from == to)
+            return null;
+        // cp refuses to copy a directory into itself.
+        return to.StartsWith(from + "/", StringComparison.Ordinal)
+            ? $"tar -cC {Shell.Word(from)} --exclude {Shell.Word("." + to[from.Length..])} . | tar -xC {Shell.Word(to)}"
+            : $"cp -a -- {Shell.Word(from + "/.")} {Shell.Word(to + "/")}";
     }
 
     /// <summary>Everything that can be done while the agent still runs with its old settings.</summary>
@@ -206,7 +228,10 @@ internal sealed class HostCommands(bool hasAcls)
         );
 
     public static ImmutableArray<StepAction> UndoPrepare(AgentChange change) =>
-        RemovesUnitFile(change) || ChangesUser(change) ? [] : [BeforeMove(change, OnlyInstallOld)];
+        RemovesUnitFile(change) || ChangesUser(change) ? [] : [InstallOldOnly(change)];
+
+    /// <summary>Installs the old files, although the machine may still have its new address.</summary>
+    public static InstallFiles InstallOldOnly(AgentChange change) => BeforeMove(change, OnlyInstallOld);
 
     /// <summary>
     /// Older releases may not be able to read the data of newer ones, nor the community edition that of Enterprise. So
@@ -219,16 +244,19 @@ internal sealed class HostCommands(bool hasAcls)
     /// <summary>Restores the agent's old settings.</summary>
     public ImmutableArray<StepAction> UndoRestart(AgentChange change)
     {
-        var (old, next) = OldAndNew(change);
+        var (_, next) = OldAndNew(change);
         if (LosesDataInRollBack(change))
             return [.. Leave(next), .. SetAside(next), InstallOld];
         if (!NeedsStop(change))
             return [new InstallFiles(AfterInstall.Restart, FromOldBundle: true)];
-        var own =
-            ChangesUser(change) && SharedDirectories(next, old).Count > 0
-                ? ChangeOwner(next, old, BeforeMove(change, OnlyInstallOld), data: null)
-                : [];
-        return [.. UndoPrepare(change), .. End(change, next), .. own, .. UndoMove(change), InstallOld];
+        return
+        [
+            .. UndoPrepare(change),
+            .. End(change, next),
+            .. UndoMigrateData(change),
+            .. UndoMove(change),
+            InstallOld,
+        ];
     }
 
     /// <summary>

@@ -279,8 +279,10 @@ internal static class JoinSimulator
     /// The servers in the order of their moves, each with some servers that run at that moment. Skips join lists that
     /// can't be resolved.
     /// </summary>
+    /// <param name="inRollBack">Finds those that return to their old settings after they left.</param>
     public static IEnumerable<(AgentChange Server, ImmutableArray<Agent> Present)> FindAlone(
-        DatacenterChange datacenter
+        DatacenterChange datacenter,
+        bool inRollBack = false
     )
     {
         if (datacenter is not { IsLive: true, Old: { } old, New: { Servers.IsEmpty: false } next })
@@ -294,7 +296,12 @@ internal static class JoinSimulator
         foreach (var move in ServerSchedule.Create(datacenter))
         {
             if (move.Kind != ServerMoveKind.Return && datacenter.OldServer(move.Change) is { } was)
+            {
                 servers.Remove(was);
+                if (inRollBack && move.Kind == ServerMoveKind.Depart && servers.Count > 0 && !Reaches(was))
+                    yield return (move.Change, [.. servers.Take(Enough)]);
+            }
+
             if (
                 move.Kind is ServerMoveKind.Leave or ServerMoveKind.Depart
                 || datacenter.NewServer(move.Change) is not { } joiner
@@ -303,7 +310,8 @@ internal static class JoinSimulator
             // A restarted server finds the others by its gossip snapshot. If no voter is left, the first server starts
             // a new cluster.
             if (
-                move.Kind != ServerMoveKind.Restart
+                !inRollBack
+                && move.Kind != ServerMoveKind.Restart
                 && move.Quorum.Before.Voters > 0
                 && servers.Count > 0
                 && (BootstrapExpect.SelfElectionKey(joiner) is not null || !Reaches(joiner))

@@ -46,7 +46,7 @@ internal static class SecretsStage
     }
 
     /// <summary>Whether the primary's servers upgrade from a release before 1.4.0, which has no policies.</summary>
-    private static bool GetsPolicyApi(DatacenterChange datacenter) =>
+    public static bool GetsPolicyApi(DatacenterChange datacenter) =>
         datacenter.KeptServers.Any(s =>
             s is { Old: { Acl.IsOn: true } old, New: { Acl: { IsOn: true, IsInPrimary: true } } next }
             && !old.Version.Has(Feature.AclStanza)

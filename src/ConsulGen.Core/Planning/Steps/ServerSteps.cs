@@ -21,13 +21,10 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
     /// <summary>
     /// Servers whose join list names no running server when they start, with the servers to join instead.
     /// </summary>
-    private readonly Dictionary<AgentChange, ImmutableArray<Agent>> _joins = JoinSimulator
-        .FindAlone(datacenter)
-        .ToDictionary<(AgentChange Server, ImmutableArray<Agent> Present), AgentChange, ImmutableArray<Agent>>(
-            a => a.Server,
-            a => a.Present,
-            ReferenceEqualityComparer.Instance
-        );
+    private readonly Dictionary<AgentChange, ImmutableArray<Agent>> _joins = FindJoins(datacenter, inRollBack: false);
+
+    /// <summary>The same for a rollback, in which the old join list counts.</summary>
+    private readonly Dictionary<AgentChange, ImmutableArray<Agent>> _oldJoins = FindJoins(datacenter, inRollBack: true);
 
     /// <summary>Runs on a server that is up during the step.</summary>
     private HealthCommands _health = health;
@@ -36,6 +33,18 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
 
     /// <summary>Temporary join lists are only right for the order of the moves, so the leader can't wait.</summary>
     public bool HasTemporaryJoins => _joins.Count > 0;
+
+    private static Dictionary<AgentChange, ImmutableArray<Agent>> FindJoins(
+        DatacenterChange datacenter,
+        bool inRollBack
+    ) =>
+        JoinSimulator
+            .FindAlone(datacenter, inRollBack)
+            .ToDictionary<(AgentChange Server, ImmutableArray<Agent> Present), AgentChange, ImmutableArray<Agent>>(
+                a => a.Server,
+                a => a.Present,
+                ReferenceEqualityComparer.Instance
+            );
 
     /// <summary>Must be called in the order of the moves.</summary>
     public Step Create(ServerMove move)
@@ -118,6 +127,12 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
 
     private IEnumerable<StepAction> UndoStart(AgentChange change) =>
         _joins.ContainsKey(change) ? [JoinFile.Remove(change.Agent)] : [];
+
+    /// <summary>Starts a server that has left with its old files. Its old join list can name no running one.</summary>
+    private ImmutableArray<StepAction> StartOld(AgentChange change) =>
+        _oldJoins.TryGetValue(change, out var present) && change.Old is { } old
+            ? [JoinFile.Write(old, present), .. HostCommands.UndoInstall, JoinFile.Remove(old)]
+            : HostCommands.UndoInstall;
 
     /// <summary>Adds a server that this datacenter did not have before.</summary>
     private ImmutableArray<StepAction> Commands(AgentChange change)
@@ -209,7 +224,7 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
         {
             Notes = [.. OpenNewPorts(change)],
             WaitFor = [.. WaitForRemoval(old, quorum), .. IsRenamed(change) ? _health.PruneOldName(old.NodeName) : []],
-            RollBack = HostCommands.UndoInstall,
+            RollBack = FirewallStage.UndoBeforeRestart(change, StartOld(change), _moving.Joining, isStopped: true),
             ShowsOldNames = true,
             Quorum = quorum,
         };
@@ -251,21 +266,25 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
             Notes = [.. ExplainStart(change)],
             ShowsOldNames = true,
             WaitFor = Joined(change, quorum),
-            RollBack =
-            [
-                .. _commands.Leave(change.Agent),
-                .. !GetsId(change) || change.Old is not { } old ? [] : HostCommands.RestoreData(old),
-                .. UndoStart(change),
-                .. HostCommands.UndoMove(change),
-                .. (IsRenamed(change) ? _health.PruneOldName(change.Agent.NodeName) : []).Select(c => new Instruction(
-                    $"on {c.Host}, run `{c.Command}`"
-                )),
-                .. HostCommands.UndoInstall,
-                .. FirewallStage.UndoBeforeRestart(change, _moving.Joining),
-            ],
+            RollBack = FirewallStage.UndoBeforeRestart(change, UndoReturn(change), _moving.Joining),
             Quorum = quorum,
         };
     }
+
+    private ImmutableArray<StepAction> UndoReturn(AgentChange change) =>
+        [
+            .. _commands.Leave(change.Agent),
+            .. GetsId(change) && change.Old is { } old ? HostCommands.RestoreData(old)
+            : HostCommands.LosesDataInRollBack(change) ? HostCommands.SetAside(change.Agent)
+            : SetAside(change).Any() ? []
+            : HostCommands.UndoMigrateData(change),
+            .. UndoStart(change),
+            .. HostCommands.UndoMove(change),
+            .. (IsRenamed(change) ? _health.PruneOldName(change.Agent.NodeName) : []).Select(c => new Instruction(
+                $"on {c.Host}, run `{c.Command}`"
+            )),
+            .. StartOld(change),
+        ];
 
     private Step Restart(AgentChange change, QuorumEffect quorum)
     {
@@ -306,9 +325,9 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
                     .. Joined(change, quorum),
                     .. change.VersionChange() is var (_, next) ? _health.HaveStatus([change.Agent], "alive", next) : [],
                 ],
-            RollBack =
-            [
-                .. aside.Count > 0 && change.Old is { } former
+            RollBack = FirewallStage.UndoBeforeRestart(
+                change,
+                aside.Count > 0 && change.Old is { } former
                     ?
                     [
                         HostCommands.Stop(change.Agent),
@@ -317,8 +336,8 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
                         .. HostCommands.UndoInstall,
                     ]
                     : _commands.UndoRestart(change),
-                .. FirewallStage.UndoBeforeRestart(change, _moving.Joining),
-            ],
+                _moving.Joining
+            ),
             Quorum = quorum,
         };
     }

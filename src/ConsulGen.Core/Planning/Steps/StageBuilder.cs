@@ -256,7 +256,10 @@ public sealed class StageBuilder
             datacenter.Name,
             isInPlace ? "Restart servers, one at a time" : "Add and remove servers, one at a time",
             [.. moves.Select(steps.Create)]
-        );
+        )
+        {
+            Notes = [.. DescribeRestarts(datacenter, moves)],
+        };
         // The leader isn't known in advance, and the conditions for removed servers depend on their order.
         if (
             !isInPlace
@@ -277,6 +280,7 @@ public sealed class StageBuilder
                 [
                     "Keep this order, so that each server finds another one. Writes pause for some seconds when the "
                         + "leader stops.",
+                    .. stage.Notes,
                 ],
             };
         return stage with
@@ -299,23 +303,41 @@ public sealed class StageBuilder
                 .. health.TransferLeader is null
                     ? ["Writes pause for some seconds when the leader restarts."]
                     : ImmutableArray<string>.Empty,
-                .. moves.Any(m => HostCommands.LosesDataInRollBack(m.Change))
-                    ?
-                    [
-                        "A rollback moves the server's data aside, because the old release may not read it. The "
-                            + "server then gets the data from the other servers. If it can't read that either, start "
-                            + "all servers empty, and restore the snapshot.",
-                    ]
-                    : ImmutableArray<string>.Empty,
-                .. moves.Any(m => ServerSteps.StartsInLegacyAclMode(m.Change))
-                    ?
-                    [
-                        "Don't pause between the servers. Until the leader restarts, the others answer every request "
-                            + "with \"ACL not found\".",
-                    ]
-                    : ImmutableArray<string>.Empty,
+                .. stage.Notes,
             ],
         };
+    }
+
+    private static IEnumerable<string> DescribeRestarts(DatacenterChange datacenter, ImmutableArray<ServerMove> moves)
+    {
+        var restarts = moves.Where(m => m.IsInPlace).Select(m => m.Change).ToList();
+        var hasOthers = datacenter.Old is { Servers.Length: > 1 };
+        if (restarts.Exists(HostCommands.LosesDataInRollBack))
+        {
+            yield return "A rollback moves the server's data aside, because the old release may not read it. "
+                + (
+                    hasOthers
+                        ? "The server then gets the data from the other servers. If it can't read that either, stop "
+                            + "all servers, move their data aside, start them, and restore the snapshot."
+                        : "Restore the snapshot afterwards."
+                );
+            // Tried with 1.18.2: empty servers reject the old management token.
+            if (restarts.Exists(c => c.Old is { Acl: { IsOn: true, IsInPrimary: true } }))
+                yield return "Empty servers know no token, so restore with the one from `consul acl bootstrap`.";
+            if (restarts.Exists(c => c.Old?.Config["node_id"] is null))
+                yield return "After a restore, deregister each server's node from the catalog, because it has a new "
+                    + "node ID.";
+        }
+
+        if (hasOthers && restarts.Exists(ServerSteps.StartsInLegacyAclMode))
+            yield return "Don't pause between the servers. Until the leader restarts, the others answer every request "
+                + "with \"ACL not found\".";
+        if (SecretsStage.GetsPolicyApi(datacenter) && restarts.Exists(GetsDefaultToken))
+            yield return "Don't pause: you can only create the servers' default token after the last one is upgraded. "
+                + "Until then, upgraded servers reject DNS queries and requests without a token.";
+
+        static bool GetsDefaultToken(AgentChange change) =>
+            change is { Old.Acl.HasDefaultToken: false, New.Acl.HasDefaultToken: true };
     }
 
     /// <summary>Groups moves that follow each other: servers that are added and removed, or that restart.</summary>
