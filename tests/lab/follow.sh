@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2013,SC2016
 # Commands for a lab that do what the text of `consulgen plan` says, as a person would. They print what they run.
 #
 #   follow PLAN        does all steps, and waits for the expected results
