@@ -33,6 +33,10 @@ internal sealed record DnsService(string Address, int Port)
     public static bool IsConsulName(Agent agent, string name) =>
         DomainsOf(agent).Any(domain => name.TrimEnd('.').EndsWith("." + domain, StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>Whether a label says what a name looks up, as <c>service</c> does (agent/dns.go, dispatch).</summary>
+    public static bool IsKindOfLookup(string label) =>
+        label is "service" or "node" or "query" or "addr" or "connect" or "ingress" or "virtual";
+
     private static string? Domain(Agent agent, string key) =>
         agent.Config.Text(key)?.Trim('.').ToLowerInvariant() is { Length: > 0 } domain ? domain : null;
 }

@@ -148,6 +148,12 @@ public sealed partial class Feature
         "agent/rpcclient/health/view.go of 1.12.9 and 1.13.7; run with 1.12.9 and 1.18.2"
     );
 
+    public static readonly Feature LogFileKeepsName = new(
+        "1.14.10, 1.15.6, 1.16.2",
+        "The current log file has no timestamp in its name.",
+        "CHANGELOG 1.16.2 (18617); logging/logfile.go"
+    );
+
     public static readonly Feature DoubledMetricPrefixGone = new(
         "1.19.0",
         "Servers no longer report metrics whose names begin with consul.consul.",

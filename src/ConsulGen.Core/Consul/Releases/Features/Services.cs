@@ -286,6 +286,12 @@ public sealed partial class Feature
         "docs, upgrade to specific versions, 1.7"
     );
 
+    public static readonly Feature SrvNamesServiceAddress = new(
+        "1.7.0",
+        "SRV records name a service's own address, even if it is the address of the node.",
+        "github.com/hashicorp/consul pull request 6792 and issue 7360; run with 1.7.3 and 1.21.4"
+    );
+
     public static readonly Feature AddressesByIpVersion = new(
         "1.7.0",
         "A service's address is also its wan_ipv4 or wan_ipv6 address, which has priority over its wan address.",

@@ -42,6 +42,14 @@ internal static class DnsIssues
             Workaround = "Use IP addresses in `address`.",
         },
         new(
+            "1.2.0",
+            "1.2.1",
+            "`dns_config.enable_additional_node_meta_txt: false`",
+            (a, _) => a.Config.Map("dns_config").Flag("enable_additional_node_meta_txt") is false,
+            "DNS answers for services contain `node_meta` as TXT records, even though you turned them off.",
+            "CHANGELOG 1.2.1 (4354)"
+        ),
+        new(
             "1.5.2",
             "1.11.0",
             "`alt_domain`",

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Core.Consul.Releases.KnownIssues;
 
 /// <summary>Bugs that affect every cluster, or a way to run the agent.</summary>
@@ -19,6 +22,29 @@ internal static class GeneralIssues
             Workaround = "Set `node_id`.",
         },
         new(
+            "1.1.0",
+            "1.7.2",
+            "`ui` with `http_config.response_headers`",
+            (a, _) =>
+                a.Config.Flag("ui") is true && !a.Config.Map("http_config").Map("response_headers").Entries.IsEmpty,
+            "The pages of the web UI lack the headers in `response_headers`. Only the API sends them.",
+            "CHANGELOG 1.7.2 (7369); issue 5712"
+        )
+        {
+            Workaround = "Add the headers in a proxy in front of the UI.",
+        },
+        new(
+            "1.1.0",
+            "1.12.1",
+            "`telemetry.dogstatsd_addr` with a host name",
+            (a, _) => HasNamedDogStatsd(a),
+            "Agents don't start while DNS can't resolve the name in `dogstatsd_addr`.",
+            "CHANGELOG 1.12.1 (13091)"
+        )
+        {
+            Workaround = "Use an IP address in `dogstatsd_addr`.",
+        },
+        new(
             "1.2.1",
             "1.2.3",
             "`ports.http` and `ports.https` off",
@@ -29,6 +55,23 @@ internal static class GeneralIssues
         {
             Workaround = "Turn on `ports.http` at 127.0.0.1.",
         },
+        new(
+            "1.9.0",
+            "1.9.2",
+            "agents that Prometheus scrapes",
+            (a, _) => a.Metrics.AreForPrometheus,
+            "Agents log errors about the help texts of metrics when Prometheus scrapes them.",
+            "CHANGELOG 1.9.2 (9510); issue 9471"
+        ),
+        new(
+            "1.10.0",
+            "1.10.4",
+            "servers that Prometheus scrapes",
+            (a, _) => a.IsServer && a.Metrics.AreForPrometheus,
+            "Servers report 0 for `consul_autopilot_healthy` while they have no value, as if the cluster were "
+                + "unhealthy.",
+            "CHANGELOG 1.10.4 (11231); issues 10730 and 11152"
+        ),
         new(
             "1.11.9, 1.12.1",
             "1.11.10, 1.12.2",
@@ -95,4 +138,11 @@ internal static class GeneralIssues
 
     /// <summary>The source "Upgrading specific versions" in Consul's documentation.</summary>
     public const string Docs = "docs, upgrade to specific versions";
+
+    /// <summary>Consul's own names never work there, which a rule reports.</summary>
+    private static bool HasNamedDogStatsd(Agent agent) =>
+        agent.Config.Map("telemetry").Text("dogstatsd_addr")?.Split(':') is [var host, _]
+        && host is not ("localhost" or "unix")
+        && IssueConditions.IsHostName(host)
+        && !DnsService.IsConsulName(agent, host);
 }

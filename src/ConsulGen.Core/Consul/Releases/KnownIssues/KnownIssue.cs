@@ -63,6 +63,9 @@ public sealed class KnownIssue
     /// <summary>Whether the bug does harm only if someone exploits it. A crash needs no attacker.</summary>
     public bool NeedsAttacker { get; init; }
 
+    /// <summary>Whether the bug needs older clients, which every upgrade has while it upgrades the servers.</summary>
+    public bool NeedsOlderClients { get; init; }
+
     public bool IsIn(ConsulVersion version) => Since.Include(version) && !FixedIn.Include(version);
 
     public bool Affects(Agent agent, Datacenter datacenter, Topology topology) =>

@@ -81,7 +81,10 @@ internal static class RpcIssues
             (a, d) => a.IsServer && HasClientBefore(d, "1.7.0"),
             "Clients that run Consul 1.6 or earlier can't read or renew sessions.",
             GeneralIssues.Docs + " (7395)"
-        ),
+        )
+        {
+            NeedsOlderClients = true,
+        },
         new(
             "1.8.0",
             "1.21.2",

@@ -30,8 +30,18 @@ internal sealed class OverrideBreaksAgent()
             ("RestrictAddressFamilies", ['A', ..])
                 when !value.Contains("AF_NETLINK", StringComparison.Ordinal) && ListsInterfaces(agent) =>
                 "The agent doesn't start, because it needs `AF_NETLINK` to find its address.",
+            ("PrivateTmp", "false" or "no" or "null") when agent.IsServer && HasReadOnlyTmp(agent) =>
+                "Servers can't save or restore snapshots, because `ProtectSystem=strict` makes the host's /tmp "
+                    + "read-only.",
             _ => null,
         };
+
+    /// <remarks>snapshot/snapshot.go writes a temporary file; github.com/hashicorp/consul issue 3997.</remarks>
+    private static bool HasReadOnlyTmp(Agent agent) =>
+        agent.Systemd.Map("Service") is var service
+        && service["ProtectSystem"] is null or ScalarValue { Text: "strict" }
+        && (service["ReadWritePaths"] ?? service["Environment"] ?? service["EnvironmentFile"]) is null
+        && agent.Config.Text("data_dir")?.StartsWith("/tmp/", StringComparison.Ordinal) is not true;
 
     private static bool ListsInterfaces(Agent agent) =>
         AdvertisedAddress.SettingOf(agent) is null

@@ -63,6 +63,12 @@ internal static class IgnoredAgentKeys
             "Set `telemetry.dogstatsd_addr`, or remove the tags."
         ),
         new(
+            ["telemetry.prefix_filter"],
+            a => a.Config.At("telemetry", "filter_default") is null && OnlyAllows(a),
+            "it blocks no metric, and Consul reports all other metrics too",
+            "To get only these metrics, set `telemetry.filter_default: false`."
+        ),
+        new(
             ["autopilot.redundancy_zone_tag"],
             a => a.IsServer && Autopilot.ZoneTagOf(a) is not null && a.Config["node_meta"] is null,
             "servers have no `node_meta` with their zone",
@@ -89,7 +95,29 @@ internal static class IgnoredAgentKeys
                     );
             CheckBlockedEndpoints(agent, report);
             CheckQueryTime(agent, report);
+            CheckLeave(agent, report);
         }
+    }
+
+    /// <summary>Consul blocks <c>rpc.server.call</c> by default, so a rule that allows it has an effect.</summary>
+    private static bool OnlyAllows(Agent agent) =>
+        agent.Config.At("telemetry", "prefix_filter") is ListValue rules
+        && rules.Items.All(r =>
+            r is ScalarValue { Text: ['+', ..] text } && !text.Contains(".rpc.server.call", StringComparison.Ordinal)
+        );
+
+    /// <remarks>github.com/hashicorp/consul issue 4356.</remarks>
+    private static void CheckLeave(Agent agent, LintRule.Report report)
+    {
+        const string Key = "leave_on_terminate";
+        if (agent.Config.Flag(Key) is not { } leaves || agent.Stop is var stop && stop.Leaves == leaves)
+            return;
+        var skips = leaves ? "false" : "true";
+        var (reason, help) =
+            stop.Setting == "ExecStop"
+                ? ("`ExecStop` runs `consul leave`", "Remove `ExecStop` from `systemd.Service`.")
+                : ("the agent is stopped with SIGINT", $"Remove it, or set `{stop.Setting}: {skips}`.");
+        report(agent.PlaceOf(agent.Config[Key]), $"`{Key}` has no effect, because {reason}.", help);
     }
 
     /// <remarks><c>RPCQueryTimeout</c> in agent/consul/rpc.go. Tried with 1.7.3 and 1.21.4.</remarks>

@@ -81,6 +81,14 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
                 "This setting has no effect, because a `tcp` check sends no HTTP request.",
                 "Use an `http` check, or remove the setting."
             );
+        // agent/checks/check.go sets no deadline; github.com/hashicorp/consul issue 22068. Tried with 1.21.4.
+        if (check["udp"] is not null && check["timeout"] is { } timeout)
+            report(
+                agent.PlaceOf(timeout),
+                "`timeout` has no effect, because a `udp` check waits forever for an answer. After one unanswered "
+                    + "datagram, the check stops and keeps its status.",
+                "Use a `tcp`, `http` or script check."
+            );
         if (check["ttl"] is null)
             return;
         foreach (var key in (ReadOnlySpan<string>)["failures_before_critical", "success_before_passing"])

@@ -58,6 +58,13 @@ internal sealed class ServiceAddressUnusable()
                             + $"{LoopEffect(defined.Agent)}",
                         "Set `address` to the IP address of the service."
                     );
+                else if (IsHiddenByDomain(defined.Agent, address.Text))
+                    report(
+                        place,
+                        $"DNS returns no address for this service, because `{TruncatedText.Truncate(address.Text)}` is "
+                            + $"in Consul's own domain. Consul doesn't ask its recursors for such names.",
+                        "Use an IP address, or give Consul a domain of its own, such as `consul.example.com`."
+                    );
                 // Servers accept other spellings of 0.0.0.0.
                 else if (ServiceAddress.IsLocalOnly(defined.Agent, service))
                     report(
@@ -78,6 +85,12 @@ internal sealed class ServiceAddressUnusable()
             .SelectMany(domain => (string[])[domain, $"{agent.Datacenter}.{domain}"])
             .Select(suffix => $"{service.Text("name")}.service.{suffix}")
             .Contains(address.TrimEnd('.'), StringComparer.OrdinalIgnoreCase);
+
+    /// <remarks>agent/dns.go, <c>resolveCNAME</c>. Tried with 1.7.3 and 1.21.4.</remarks>
+    private static bool IsHiddenByDomain(Agent agent, string address) =>
+        !Address.IsIP(address)
+        && DnsService.IsConsulName(agent, address)
+        && !address.ToLowerInvariant().Split('.').Any(DnsService.IsKindOfLookup);
 
     private static string LoopEffect(Agent agent) =>
         agent.Version.Has(Feature.DnsLoopsEnd) ? "" : $" In Consul {agent.Version}, one query crashes the agent.";

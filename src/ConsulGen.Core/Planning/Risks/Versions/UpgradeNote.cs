@@ -123,6 +123,21 @@ internal sealed record UpgradeNote(
             "Update the Consul libraries of programs that register services or checks."
         ),
         new(
+            Feature.SrvNamesServiceAddress,
+            Severity.Info,
+            a => AgentDefinitions.FromAgent(a).Services.Any(s => s.Text("address") == a.AdvertisedAddress),
+            $"Consul {Feature.SrvNamesServiceAddress.Since} and later answer SRV queries with a name such as "
+                + "`0a000001.addr.dc1.consul` instead of the node's name, if the service has an `address`.",
+            "If programs need the node's name, remove `address` from services that have the address of their node."
+        ),
+        new(
+            Feature.LogFileKeepsName,
+            Severity.Info,
+            a => DefinitionKeys.IsSet(a.Config, "log_file"),
+            "The new release adds a timestamp only to the names of rotated log files, and not to the current one.",
+            "Let programs that collect the logs read the file without a timestamp too, such as `consul.log`."
+        ),
+        new(
             Feature.CommonNameIgnored,
             Severity.Info,
             a => a.Tls.VerifyServerHostname is not null,

@@ -1,6 +1,7 @@
 using ConsulGen.Core.Consul.Releases.KnownIssues;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Planning.Changes;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Planning.Risks.Versions;
 
@@ -26,7 +27,7 @@ internal sealed class UpgradeToBadRelease()
                     KnownIssue
                         .In(g.Key)
                         .Where(f => f.AffectsCluster(change.New))
-                        .Select(f => (Issue: f, Agents: g.Where(a => f.AffectsAgent(a.Agent, next)).ToList()))
+                        .Select(f => (Issue: f, Agents: g.Where(a => Affects(f, a.Agent)).ToList()))
                 )
                 .Where(f => f.Agents.Count > 0);
             foreach (var (issue, agents) in issues)
@@ -38,6 +39,11 @@ internal sealed class UpgradeToBadRelease()
                     issue.Fix(agents[0].Agent, next, change.New),
                     agents.Select(a => a.Name)
                 );
+
+            // Clients keep their old release until all servers have the new one.
+            bool Affects(KnownIssue issue, Agent agent) =>
+                issue.AffectsAgent(agent, next)
+                || (issue.NeedsOlderClients && datacenter.Old is { } old && issue.AffectsAgent(agent, old));
         }
     }
 }
