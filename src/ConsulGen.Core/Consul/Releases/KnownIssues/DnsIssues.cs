@@ -42,6 +42,17 @@ internal static class DnsIssues
             Workaround = "Use IP addresses in `address`.",
         },
         new(
+            "1.1.0",
+            "1.7.0",
+            "services with a host name as `address`",
+            (a, _) => ServicesOf(a).Any(s => IsHostName(s.Text("address")) && s.Text("address") != "localhost"),
+            "DNS SRV answers name the node instead of the host name in the service's `address`.",
+            "github.com/hashicorp/consul issue 6283 and pull request 6792"
+        )
+        {
+            Workaround = "Use IP addresses in `address`.",
+        },
+        new(
             "1.2.0",
             "1.2.1",
             "`dns_config.enable_additional_node_meta_txt: false`",
