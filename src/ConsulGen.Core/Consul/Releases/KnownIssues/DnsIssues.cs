@@ -42,6 +42,25 @@ internal static class DnsIssues
             Workaround = "Use IP addresses in `address`.",
         },
         new(
+            "1.1.0",
+            "1.7.0",
+            "services with a host name as `address`",
+            (a, _) => ServicesOf(a).Any(s => IsHostName(s.Text("address")) && s.Text("address") != "localhost"),
+            "DNS SRV answers name the node instead of the host name in the service's `address`.",
+            "github.com/hashicorp/consul issue 6283 and pull request 6792"
+        )
+        {
+            Workaround = "Use IP addresses in `address`.",
+        },
+        new(
+            "1.2.0",
+            "1.2.1",
+            "`dns_config.enable_additional_node_meta_txt: false`",
+            (a, _) => a.Config.Map("dns_config").Flag("enable_additional_node_meta_txt") is false,
+            "DNS answers for services contain `node_meta` as TXT records, even though you turned them off.",
+            "CHANGELOG 1.2.1 (4354)"
+        ),
+        new(
             "1.5.2",
             "1.11.0",
             "`alt_domain`",
