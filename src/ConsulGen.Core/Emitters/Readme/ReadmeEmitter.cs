@@ -1,6 +1,7 @@
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
+using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Graphs;
@@ -307,6 +308,8 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                 _text.Line("Services can call each other only if an intention allows it.");
             if (agent.Acl.IsOn)
                 _text.Line("With ACLs, add `-token-file` with a token that has `service:write` for the service.");
+            if (agent.Acl.IsOn && whole.Datacenters.Length > 1 && !whole.AreSeparate)
+                _text.Line("For upstreams in other datacenters, that token must be global. A local one finds none.");
             _text.Line();
         }
 
@@ -341,8 +344,52 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                     """
                 );
             WriteEnvoyVersion(commands[0].Agent);
+            WriteIngressHost();
+            WriteGatewayCertificates();
             _text.Line();
         }
+
+        /// <remarks>generateUpstreamIngressDomains in agent/xds/routes.go.</remarks>
+        private void WriteIngressHost()
+        {
+            var service = Listeners("ingress-gateway")
+                .Where(l => l.Text("protocol") is not ("" or "tcp"))
+                .SelectMany(l => l.Items("services"))
+                .Where(s => !s.Has("hosts"))
+                .Select(s => s.Text("name") is "*" ? "SERVICE" : s.Text("name"))
+                .FirstOrDefault();
+            if (service is not null)
+                _text.Line(
+                    $"""
+                    Ingress gateways choose the service by the Host header, and answer 404 to other requests. Send
+                    {Markdown.Code($"Host: {service}.ingress.consul")}, or list your own names in the service's `hosts`.
+                    """
+                );
+        }
+
+        /// <remarks>checkCertificates in agent/consul/gateways/controller_gateways.go. Tried with 1.21.4.</remarks>
+        private void WriteGatewayCertificates()
+        {
+            var missing = Listeners("api-gateway")
+                .SelectMany(l => l.In("tls").Items("certificates"))
+                .Select(c => c.Text("name"))
+                .Except(
+                    whole
+                        .AllConfigEntries.Where(e => e.Kind is "inline-certificate" or "file-system-certificate")
+                        .Select(e => e.Name)
+                )
+                .Select(Markdown.Code)
+                .ToList();
+            if (missing.Count > 0)
+                _text
+                    .Line($"Write these certificate entries with `consul config write`: {string.Join(", ", missing)}.")
+                    .Line("While one is missing, its API gateway uses no route on any listener.");
+        }
+
+        private IEnumerable<EntryFields> Listeners(string kind) =>
+            whole
+                .AllConfigEntries.Where(e => e.Kind == kind)
+                .SelectMany(e => new EntryFields(e.Body).Items("listeners"));
 
         private void WriteEnvoyVersion(Agent agent)
         {
@@ -361,7 +408,9 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
         /// <summary>What programs that use Consul can't guess, and what their error messages don't say.</summary>
         private void WriteApi()
         {
-            var parts = new[] { ApiEnvironment(), OwnAgent(), DockerDns(), ProgramToken() }.OfType<string>().ToList();
+            var parts = new[] { ApiEnvironment(), MeshCa(), OwnAgent(), DockerDns(), ProgramToken() }
+                .OfType<string>()
+                .ToList();
             if (parts.Count == 0)
                 return;
             _text.Line("## Connect programs").Line();
@@ -387,6 +436,17 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                     Their users must be able to read these files.
                     """;
         }
+
+        /// <remarks>github.com/hashicorp/consul issue 8636.</remarks>
+        private string? MeshCa() =>
+            _managed.Agents.Any(a =>
+                !a.IsServer && a.Ports["https"] > 0 && a.Tls.GetsCertificate && !a.Tls.HasCertificate(TlsSettings.Https)
+            )
+                ? """
+                    The service mesh CA signs the HTTPS certificates of clients, so `ca_file` doesn't verify them.
+                    Programs that use HTTPS there need the roots from `/v1/connect/ca/roots` in their CA file.
+                    """
+                : null;
 
         /// <summary>Agents keep the services that were registered with them, and expect their health.</summary>
         private string? OwnAgent()

@@ -127,6 +127,7 @@ public static class RuleCatalog
         new GrpcTlsTooNew(),
         new HttpsWithoutCertificate(),
         new ImplicitPrimaryDatacenter(),
+        new IntentionsNotDefined(),
         new InvalidCheckTarget(),
         new InvalidCidr(),
         new InvalidConfigEntry(),

@@ -80,6 +80,15 @@ internal static class AclIssues
             Workaround = "Upgrade these datacenters soon after the primary one.",
         },
         new(
+            "1.4.0",
+            "1.4.1",
+            "servers with ACLs whose primary is another datacenter",
+            (a, _) => a.IsServer && a.Acl.IsOn && !a.Acl.IsInPrimary,
+            "In a secondary datacenter, requests with a valid token can be denied if they arrive at the same time. DNS "
+                + "lookups then fail now and then.",
+            "CHANGELOG 1.4.1 (5219)"
+        ),
+        new(
             "1.4.1",
             "1.6.3",
             "agents with ACLs",

@@ -54,6 +54,15 @@ internal static class CaIssues
             Workaround = "Make sure that the servers can use the CA before you restart one.",
         },
         new(
+            "1.2.3",
+            "1.4.1",
+            "servers with `connect.enabled`",
+            (a, _) => a.IsServer && a.Mesh.IsOn,
+            "Servers get no leader if their data or a restored snapshot is from a time without the mesh: \"unknown CA "
+                + "provider\".",
+            "CHANGELOG 1.4.1 (4954); agent/consul/fsm/snapshot_oss.go, changed by 4535"
+        ),
+        new(
             "1.4.1",
             "1.7.13, 1.8.9, 1.9.4",
             "servers of the primary datacenter with `connect.ca_provider` vault",
@@ -143,10 +152,18 @@ internal static class CaIssues
             "1.8.1",
             "1.9.14, 1.10.7, 1.11.0",
             "services with `connect.native`",
-            (a, _) => ServicesOf(a).Any(s => s.Map("connect").Flag("native") is true),
+            (a, _) => ServicesOf(a).Any(IsNative),
             "Services that ask their agent for a mesh certificate without a blocking query keep getting the same one, "
                 + "even after it expires.",
             "CHANGELOG 1.11.0 (11693); agent/cache-types/connect_ca_leaf.go, changed by 8311"
+        ),
+        new(
+            "1.8.5",
+            "1.9.17, 1.10.10, 1.11.5",
+            "servers with `connect.ca_provider` vault",
+            (a, _) => IsVault(a),
+            "If Vault refuses to renew Consul's token, the leader floods Vault with retries.",
+            "CHANGELOG 1.11.5 (12607); github.com/hashicorp/consul issue 10862"
         ),
         new(
             "1.9.1",
@@ -160,6 +177,15 @@ internal static class CaIssues
         {
             Workaround = "Restart the leader of the secondary datacenter when the primary datacenter is reachable.",
         },
+        new(
+            "1.9.14, 1.10.7, 1.11.0",
+            "1.10.11, 1.11.6, 1.12.1",
+            "services with `connect.native`, or with a proxy at an agent without a gRPC port for Envoy",
+            (a, _) => ServicesOf(a).Any(s => IsNative(s) || a.Ports["grpc"] <= 0 && DefinitionKeys.HasProxy(s)),
+            "After a restart, the built-in proxy and services with native mesh support wait up to 10 minutes for their "
+                + "certificate.",
+            "CHANGELOG 1.12.1 (12820); github.com/hashicorp/consul issues 12319 and 13302"
+        ),
         new(
             "1.11.0",
             "1.18.21+ent, 1.21.11+ent, 1.22.5",
@@ -215,6 +241,15 @@ internal static class CaIssues
             "CHANGELOG 1.16.1 (17846); agent/consul/leader_connect_ca.go"
         ),
         new(
+            "1.12.0",
+            "1.13.8, 1.14.6, 1.15.2",
+            "servers of the primary datacenter with `connect.ca_provider` vault",
+            (a, _) => IsVault(a) && a.Acl.IsInPrimary,
+            "After `consul connect ca set-config` with the same root, new certificates lack their intermediate "
+                + "certificate, and TLS connections fail.",
+            "CHANGELOG 1.15.2 (16592); github.com/hashicorp/consul issue 14564, which names 1.12"
+        ),
+        new(
             "1.14.10, 1.15.6, 1.16.2",
             "1.14.11, 1.15.7, 1.16.3",
             "servers with `connect.ca_provider` vault and a namespace",
@@ -230,6 +265,8 @@ internal static class CaIssues
 
     private static bool IsVault(Agent agent) =>
         agent.IsServer && agent.Config.Map("connect").Text("ca_provider") == "vault";
+
+    private static bool IsNative(MapValue service) => service.Map("connect").Flag("native") is true;
 
     private static bool IsInNamespace(MapValue ca) =>
         DefinitionKeys.IsSet(ca, "namespace")

@@ -164,6 +164,17 @@ internal static class ConfigEntryIssues
             AffectsCluster = t => HasDefaults(t, e => e.In("transparent_proxy").Text("dialed_directly") == "true"),
         },
         new(
+            "1.10.0",
+            "1.12.7, 1.13.4, 1.14.0",
+            "a service-resolver entry with `subsets`",
+            RunsProxies,
+            "When a route or split gets a new target, proxies can answer 503 for up to 15 seconds.",
+            "CHANGELOG 1.14.0 (15083); agent/xds/delta.go"
+        )
+        {
+            AffectsCluster = t => HasEntry(t, "service-resolver", e => e.Has("subsets")),
+        },
+        new(
             "1.13.0",
             "1.13.2",
             "a service-defaults entry with `max_inbound_connections`",
@@ -187,6 +198,18 @@ internal static class ConfigEntryIssues
                 HasEntry(t, "proxy-defaults", e => e.In("config").Text("protocol") is not ("" or "tcp"))
                 && (HasEntry(t, "service-router", _ => true) || HasEntry(t, "service-splitter", _ => true)),
             Workaround = "Set the protocol in `service-defaults` instead.",
+        },
+        new(
+            "1.16.0",
+            "1.16.1",
+            "a jwt-provider entry with remote keys",
+            RunsProxies,
+            "Envoy can't fetch the keys of a JWT provider, because Consul gives it no cluster for their host.",
+            "github.com/hashicorp/consul issue 17886 and pull request 17944"
+        )
+        {
+            AffectsCluster = t => HasEntry(t, "jwt-provider", e => e.In("json_web_key_set").Has("remote")),
+            Workaround = "Use local keys.",
         },
         new(
             "1.16.1",

@@ -209,14 +209,14 @@ internal static class GatewayIssues
         new(
             "1.8.0",
             "1.9.5",
-            "a terminating-gateway entry for an HTTP service with `sni`",
+            "a terminating-gateway entry for an HTTP service with `sni` or a host name",
             (a, d) => RunsGateway(a, d, "terminating-gateway"),
             "Terminating gateways pass on the caller's Host header, which external services that share an address "
                 + "reject.",
             "CHANGELOG 1.9.5 (9042)"
         )
         {
-            AffectsCluster = t => HasLinkedService(t, s => s.Has("sni") && UsesHttp(t, s)),
+            AffectsCluster = t => HasLinkedService(t, s => UsesHttp(t, s) && (s.Has("sni") || HasHostName(t, s))),
             Workaround = "Let callers send the external service's name in the Host header.",
         },
         new(

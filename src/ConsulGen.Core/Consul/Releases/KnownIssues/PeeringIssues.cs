@@ -149,6 +149,31 @@ internal static class PeeringIssues
         {
             AffectsCluster = t => HasEntry(t, "service-resolver", LeadsToPeer),
         },
+        new(
+            "1.14.0",
+            "1.14.5",
+            "an ingress gateway, and a service-resolver entry that leads to a peer, with `mesh_gateway.mode: local`",
+            (a, d) => RunsGateway(a, d, "ingress-gateway"),
+            "Agents crash if their ingress gateway calls a service of a peer through the local mesh gateway.",
+            "github.com/hashicorp/consul pull requests 16277 and 16280"
+        )
+        {
+            AffectsCluster = t =>
+                HasGateway(t, "ingress-gateway")
+                && HasEntry(t, "service-resolver", LeadsToPeer)
+                && HasGatewayMode(t, "local"),
+        },
+        new(
+            "1.14.0",
+            "1.14.5",
+            "peering with `mesh_gateway.mode: local`, in a datacenter with the default name dc1",
+            (a, d) => d.Name == "dc1" && RunsGateway(a, d, "mesh-gateway"),
+            "If a peer's datacenter has the same name, mesh gateways call its gateways at their LAN address.",
+            "CHANGELOG 1.14.5 (16257)"
+        )
+        {
+            AffectsCluster = t => UsesPeering(t) && HasGatewayMode(t, "local"),
+        },
     ];
 
     private static bool IsExportedToPeer(Topology topology, EntryFields service) =>

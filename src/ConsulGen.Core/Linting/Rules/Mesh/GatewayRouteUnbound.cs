@@ -25,6 +25,31 @@ internal sealed class GatewayRouteUnbound()
                         + $"{reason}.",
                     help
                 );
+        CheckCertificates(set, report);
+    }
+
+    /// <summary>If the inventory has no certificates, something else writes them.</summary>
+    private static void CheckCertificates(EntrySet set, Report report)
+    {
+        var written = set.FindAll("inline-certificate", "file-system-certificate").ToList();
+        if (written.Count == 0)
+            return;
+        foreach (var gateway in set.FindAll("api-gateway"))
+            foreach (var used in gateway.Items("listeners").SelectMany(l => l.In("tls").Items("certificates")))
+            {
+                var kind = used.Text("kind") is "" ? "inline-certificate" : used.Text("kind");
+                var name = used.Text("name");
+                if (EntrySet.IsElsewhere(used) || set.Find(kind, name) is not null)
+                    continue;
+                report(
+                    used.Map.Span,
+                    $"The API gateway `{TruncatedText.Truncate(gateway.Text("name"))}` uses no route on any listener, "
+                        + $"because there is no {TruncatedText.Truncate(kind)} `{TruncatedText.Truncate(name)}`.",
+                    written.Where(c => c.Text("name") == name).Select(c => c.Kind).FirstOrDefault() is { } other
+                        ? $"Set `kind: {other}`."
+                        : "Add this entry to `config_entries`, or use the name of an existing one."
+                );
+            }
     }
 
     private static (Value? Place, string Reason, string Help)? FindProblem(EntryFields route, EntrySet set)

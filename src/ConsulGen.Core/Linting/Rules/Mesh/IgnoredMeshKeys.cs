@@ -317,7 +317,12 @@ internal static class IgnoredMeshKeys
                 report(entry.KeySpan.PlaceOr(agent), $"`{entry.Key}` has no effect here.", $"Move it to {rightPlace}.");
             else if (
                 !ProxyConfigKeys.Common.Contains(entry.Key, StringComparer.OrdinalIgnoreCase)
-                && Suggestion.ForTypo(entry.Key, ProxyConfigKeys.Common) is { } meant
+                && (
+                    ProxyConfigKeys.Common.Contains($"envoy_{entry.Key}")
+                        ? $"envoy_{entry.Key}"
+                        : Suggestion.ForTypo(entry.Key, ProxyConfigKeys.Common)
+                )
+                    is { } meant
             )
                 report(
                     entry.KeySpan.PlaceOr(agent),

@@ -72,6 +72,8 @@ internal sealed partial class InvalidEnvoyConfig()
                 $"Envoy doesn't start, because `{key}` needs a UDP URL with an IP address and a port.",
                 "Write a URL such as `udp://127.0.0.1:8125`. Envoy doesn't look up host names there."
             );
+        if (key == "envoy_stats_flush_interval" && text is not null && !Seconds().IsMatch(text))
+            return ($"Envoy doesn't start, because `{key}` isn't in seconds.", "Write seconds, such as `60s`.");
         var type = ProxyConfigKeys.Overrides.FirstOrDefault(o => o.Key == key).Type;
         if (type is null && !ProxyConfigKeys.BootstrapJson.Contains(key))
             return null;
@@ -80,12 +82,34 @@ internal sealed partial class InvalidEnvoyConfig()
                 $"Envoy can't use `{key}`, because it must be a string that contains a JSON object.",
                 "Write the JSON as a string, without a list around it and without a comma at its end."
             );
+        if (version.Has(Feature.XdsV3) && FindV2Field(key, text) is var (field, replacement))
+            return (
+                $"Envoy doesn't start, because `{key}` has the field `{field}`, which Envoy's v3 API doesn't have.",
+                $"Use `{replacement}` instead."
+            );
         return type is not null && version.Has(Feature.XdsV3) && !text.Contains(type, StringComparison.Ordinal)
             ? (
                 $"Consul {Feature.XdsV3.Since} and later can't read `{key}` without the `@type` of Envoy's v3 API.",
                 $"Set `\"@type\": \"type.googleapis.com/{type}\"` in the JSON, and use the fields of v3."
             )
             : null;
+    }
+
+    /// <remarks>envoy/config/cluster/v3/cluster.proto and envoy/config/trace/v3/http_tracer.proto.</remarks>
+    private static (string Field, string Replacement)? FindV2Field(string key, string text)
+    {
+        using var document = JsonDocument.Parse($"[{text}]");
+        foreach (var item in document.RootElement.EnumerateArray())
+            if (key == Clusters && Has(item, "hosts"))
+                return ("hosts", "load_assignment");
+            else if (key == Clusters && Has(item, "tls_context"))
+                return ("tls_context", "transport_socket");
+            else if (key == "envoy_tracing_json" && item.TryGetProperty("http", out var http) && Has(http, "config"))
+                return ("http.config", "http.typed_config");
+        return null;
+
+        static bool Has(JsonElement element, string name) =>
+            element.ValueKind == JsonValueKind.Object && element.TryGetProperty(name, out _);
     }
 
     /// <summary>Envoy reads its bootstrap file before Consul sends it any cluster.</summary>
@@ -126,6 +150,10 @@ internal sealed partial class InvalidEnvoyConfig()
             return false;
         }
     }
+
+    /// <summary>Consul copies the text into Envoy's JSON, whose durations have no other unit.</summary>
+    [GeneratedRegex(@"^\d+(\.\d+)?s$")]
+    private static partial Regex Seconds();
 
     /// <summary>Names with dots can be those of upstreams.</summary>
     [GeneratedRegex(@"""collector_?[cC]luster""\s*:\s*""([\w-]+)""")]

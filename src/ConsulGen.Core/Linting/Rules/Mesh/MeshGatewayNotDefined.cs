@@ -1,6 +1,7 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Diagnostics;
+using ConsulGen.Core.Linting.Rules.Mesh.Entries;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -26,30 +27,49 @@ internal sealed class MeshGatewayNotDefined()
         if (withGateway.Count > 0)
             foreach (var datacenter in topology.Datacenters)
                 CheckFederation(datacenter, report);
+        var set = EntrySet.FromTopology(topology);
         foreach (var datacenter in topology.Datacenters)
             foreach (
                 var call in MeshServices
                     .Find(topology, datacenter.Name)
-                    .Calls.Where(c => c.Agent.Datacenter != datacenter.Name)
-                    .DistinctBy(c => c.Upstream.Span)
+                    .Calls.Where(c => c.GatewayMode is "local" or "remote")
+                    .DistinctBy(c => (c.Upstream.Span, c.Agent.Datacenter))
             )
-            {
-                var missing = call.GatewayMode switch
+                foreach (var target in FindTargets(set, call.Destination, datacenter.Name))
                 {
-                    "local" when !withGateway.Contains(call.Agent.Datacenter) => call.Agent.Datacenter,
-                    "local" or "remote" when !withGateway.Contains(datacenter.Name) => datacenter.Name,
-                    _ => null,
-                };
-                if (missing is not null)
+                    if (target == call.Agent.Datacenter || !topology.Datacenters.Any(d => d.Name == target))
+                        continue;
+                    var missing =
+                        call.GatewayMode == "local" && !withGateway.Contains(call.Agent.Datacenter)
+                            ? call.Agent.Datacenter
+                        : withGateway.Contains(target) ? null
+                        : target;
+                    if (missing is null)
+                        continue;
                     report(
                         (call.Upstream["destination_name"]?.Span ?? call.Upstream.Span).PlaceOr(call.Agent),
                         $"{TruncatedText.Truncate(call.Caller)} calls {TruncatedText.Truncate(call.Destination)} in "
-                            + $"{datacenter.Name} through a mesh gateway in {missing}, but the inventory defines no "
-                            + $"such gateway. Without one, the calls fail.",
+                            + $"{target} through a mesh gateway in {missing}, but the inventory defines no such "
+                            + $"gateway. Without one, the calls fail.",
                         $"Add a service with `kind: mesh-gateway` to a client in {missing}. If you already run one "
                             + $"outside this inventory, ignore this finding."
                     );
-            }
+                    break;
+                }
+    }
+
+    /// <summary>The datacenters that can get the calls for a service, after a redirect or failover.</summary>
+    private static IEnumerable<string> FindTargets(EntrySet set, string service, string datacenter)
+    {
+        if (set.Find("service-resolver", service) is not { } resolver)
+            return [datacenter];
+        var failovers = resolver.In("failover").Map.Entries.Select(f => resolver.In("failover").In(f.Key)).ToList();
+        return
+        [
+            resolver.In("redirect").Text("datacenter") is { Length: > 0 } redirected ? redirected : datacenter,
+            .. failovers.SelectMany(f => f.Scalars("datacenters")).Select(d => d.Text),
+            .. failovers.SelectMany(f => f.Items("targets")).Select(t => t.Text("datacenter")),
+        ];
     }
 
     /// <remarks>

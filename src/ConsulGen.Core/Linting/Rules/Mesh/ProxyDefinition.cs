@@ -25,7 +25,7 @@ internal sealed class ProxyDefinition()
 
     private static void Check(Agent agent, MapValue service, Report report)
     {
-        CheckConnect(service.Map("connect"), Tell);
+        CheckConnect(agent, service.Map("connect"), Tell);
         if (
             service.Map("connect").Flag("native") is true
             && (service["port"] ?? service["ports"] ?? service["socket_path"] ?? service["kind"]) is null
@@ -58,7 +58,7 @@ internal sealed class ProxyDefinition()
 
     private delegate void ReportProblem(Value? value, string message, string help);
 
-    private static void CheckConnect(MapValue connect, ReportProblem reportProblem)
+    private static void CheckConnect(Agent agent, MapValue connect, ReportProblem reportProblem)
     {
         if (connect.Flag("native") == true && connect["proxy"] is MapValue managed)
             reportProblem(
@@ -81,7 +81,9 @@ internal sealed class ProxyDefinition()
                 "Remove it."
             );
         // The agent accepts these, but servers reject the sidecar. Tested with 1.6.5 and 1.10.11.
-        CheckUpstreams(sidecar.Map("proxy"), "Servers reject this sidecar proxy", reportProblem);
+        const string Rejected = "Servers reject this sidecar proxy";
+        CheckUpstreams(sidecar.Map("proxy"), Rejected, reportProblem);
+        CheckPaths(agent, sidecar.Map("proxy"), Rejected, reportProblem);
     }
 
     private static void CheckProxy(Agent agent, MapValue service, ReportProblem reportProblem)
@@ -108,7 +110,7 @@ internal sealed class ProxyDefinition()
                 "Remove `connect.native`."
             );
         CheckUpstreams(proxy, Refuses, reportProblem);
-        CheckPaths(agent, proxy, reportProblem);
+        CheckPaths(agent, proxy, Refuses, reportProblem);
     }
 
     private static void CheckUpstreams(MapValue proxy, string refusal, ReportProblem reportProblem)
@@ -192,7 +194,7 @@ internal sealed class ProxyDefinition()
     /// 1.10.11 accepts a path twice with two listeners. 1.6.5 and 1.8.4 don't. The rule setting-out-of-range checks
     /// ports.
     /// </summary>
-    private static void CheckPaths(Agent agent, MapValue proxy, ReportProblem reportProblem)
+    private static void CheckPaths(Agent agent, MapValue proxy, string result, ReportProblem reportProblem)
     {
         if (proxy.At("expose", "paths") is not ListValue exposed || !agent.Version.Has(Feature.ExposedPaths))
             return;
@@ -204,19 +206,19 @@ internal sealed class ProxyDefinition()
             if (path.Length == 0)
                 reportProblem(
                     exposure,
-                    $"{Refuses}, because an item of `proxy.expose.paths` has no path.",
+                    $"{result}, because an item of `proxy.expose.paths` has no path.",
                     "Set `path`."
                 );
             else if (!paths.Add(path) && !agent.Version.Has(Feature.ExposedPathTwice))
                 reportProblem(
                     exposure["path"],
-                    $"{Refuses}, because `proxy.expose.paths` has the path `{TruncatedText.Truncate(path)}` twice.",
+                    $"{result}, because `proxy.expose.paths` has the path `{TruncatedText.Truncate(path)}` twice.",
                     "Remove one of them."
                 );
             else if (exposure["listener_port"] is null)
                 reportProblem(
                     exposure,
-                    $"{Refuses}, because an item of `proxy.expose.paths` has no port.",
+                    $"{result}, because an item of `proxy.expose.paths` has no port.",
                     "Set `listener_port`."
                 );
             else if (exposure.Number("listener_port") is > 0 and var listener && !listeners.Add(listener))
@@ -224,7 +226,7 @@ internal sealed class ProxyDefinition()
                     exposure["listener_port"],
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{Refuses}, because two items of `proxy.expose.paths` use port {listener}."
+                        $"{result}, because two items of `proxy.expose.paths` use port {listener}."
                     ),
                     "Use another `listener_port` for one of them."
                 );

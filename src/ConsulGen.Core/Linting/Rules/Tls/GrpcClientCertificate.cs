@@ -14,12 +14,10 @@ internal sealed class GrpcClientCertificate()
         foreach (var defined in topology.Definitions)
         {
             var agent = defined.Agent;
-            if (!agent.Version.Has(Feature.TlsStanza) || !defined.Services.Any(DefinitionKeys.HasProxy))
+            if (!agent.Version.Has(Feature.TlsStanza) || !GrpcPorts.ServesProxiesOverTls(topology, defined))
                 continue;
             var tls = agent.Tls;
             if (tls.VerifyIncoming(TlsSettings.Grpc) is not { } setting || !tls.HasCertificate(TlsSettings.Grpc))
-                continue;
-            if (!GrpcPorts.Find(agent).Values.Contains(true))
                 continue;
             report(
                 agent.PlaceOf(setting.Value),

@@ -18,7 +18,7 @@ internal sealed class GrpcTlsTooNew()
         foreach (var defined in topology.Definitions)
         {
             var agent = defined.Agent;
-            if (!defined.Services.Any(DefinitionKeys.HasProxy) || !GrpcPorts.Find(agent).Values.Contains(true))
+            if (!GrpcPorts.ServesProxiesOverTls(topology, defined))
                 continue;
             if (
                 agent.Tls.Find(TlsSettings.Grpc, "tls_min_version")

@@ -15,6 +15,12 @@ internal sealed class MeshCaSetOnLiveDatacenter()
         "A running service mesh ignores changed CA settings in files"
     )
 {
+    /// <remarks>Consul's documentation "Vault as a service mesh certificate authority".</remarks>
+    private const string CrossSigning =
+        " Vault must cross-sign the new root, so Consul's token needs `sudo` and `update` on `root/sign-self-issued` "
+        + "of the old root path. If Vault can't sign it, set `ForceWithoutCrossSigning`. Connections then fail until "
+        + "all proxies have new certificates.";
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
@@ -33,11 +39,16 @@ internal sealed class MeshCaSetOnLiveDatacenter()
                 $"{datacenter.Name} ignores the new {string.Join(", ", keys.Select(k => $"`{k.Path}`"))}. A running "
                     + "service mesh reads its CA settings from Raft, not from the configuration files.",
                 "Run `consul connect ca get-config >ca.json`, edit the file, and run `consul connect ca set-config "
-                    + "-config-file ca.json`.",
+                    + "-config-file ca.json`."
+                    + (ReplacesVaultRoot(first, keys) ? CrossSigning : ""),
                 servers.Select(s => s.Name)
             );
         }
     }
+
+    private static bool ReplacesVaultRoot(AgentChange server, List<KeyChange> keys) =>
+        server.Old?.Config.Map("connect").Text("ca_provider") == "vault"
+        && keys.Exists(k => k.Path is "connect.ca_provider" or "connect.ca_config.root_pki_path");
 
     private static IEnumerable<KeyChange> Settings(AgentChange agent) =>
         agent
