@@ -50,7 +50,7 @@ public class ChangeRiskTests
         bool IsReported(string value) =>
             RiskPage
                 .Plan(Inventory(old), Inventory(value))
-                .Risks.Any(r => r.Rule == rule && r.Message.Contains(text, StringComparison.Ordinal));
+                .Risks.Any(r => r.Rule == rule && (r.Message + r.Help).Contains(text, StringComparison.Ordinal));
 
         string Inventory(string value) =>
             $"{{ {keys.Replace("%", value, StringComparison.Ordinal)}, datacenters: {{ "

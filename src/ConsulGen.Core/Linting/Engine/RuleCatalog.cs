@@ -233,6 +233,7 @@ public static class RuleCatalog
         new SettingOutOfRange(),
         new ShortProxyTimeout(),
         new SidecarCheckAddress(),
+        new SidecarCopiesRouteTag(),
         new SidecarTargetChanges(),
         new SingleJoinAddress(),
         new SingleServer(),

@@ -78,6 +78,7 @@ public static class RiskCatalog
         new ServiceRemoved(),
         new ServiceRestartsAtOnce(),
         new ServiceUnreachable(),
+        new SidecarPortsMove(),
         new TlsChanged(),
         new TokenReplicationEnabled(),
         new TokensLostAtRestart(),

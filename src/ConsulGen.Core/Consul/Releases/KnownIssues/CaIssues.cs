@@ -54,6 +54,18 @@ internal static class CaIssues
             Workaround = "Make sure that the servers can use the CA before you restart one.",
         },
         new(
+            "1.2.0",
+            "1.11.0",
+            "servers of the primary datacenter with `connect.ca_provider` vault",
+            (a, _) => IsVault(a) && a.Acl.IsInPrimary,
+            "A root certificate that Consul creates in Vault expires after a year at most, and Consul doesn't renew "
+                + "it.",
+            "CHANGELOG 1.11.0 (11428); agent/connect/ca/provider_vault.go; github.com/hashicorp/consul issue 10762"
+        )
+        {
+            Workaround = "Create the root in Vault yourself. An upgrade doesn't extend an existing root.",
+        },
+        new(
             "1.2.3",
             "1.4.1",
             "servers with `connect.enabled`",

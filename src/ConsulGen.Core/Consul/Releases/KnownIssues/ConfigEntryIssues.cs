@@ -26,6 +26,20 @@ internal static class ConfigEntryIssues
             Workaround = "Set `protocol` in the `service-defaults` of each upstream.",
         },
         new(
+            "1.5.0",
+            "1.14.0",
+            "a service-defaults entry with the protocol grpc, and services with `connect.native`",
+            RunsProxies,
+            "Sidecars don't offer HTTP/2 in the TLS handshake, so gRPC callers without a proxy can fail with \"Failed "
+                + "ALPN negotiation\".",
+            "CHANGELOG 1.14.0 (14356); github.com/hashicorp/consul issues 11907 and 12106"
+        )
+        {
+            AffectsCluster = t =>
+                HasEntry(t, "service-defaults", e => e.Text("protocol") == "grpc")
+                && t.DistinctAgents.Any(a => ServicesOf(a).Any(s => s.Map("connect").Flag("native") is true)),
+        },
+        new(
             "1.6.0",
             "1.7.1",
             "a route with `retry_on_connect_failure` and `retry_on_status_codes`",

@@ -120,6 +120,24 @@ internal static class IgnoredMeshKeys
                 "Set `mode: transparent` and redirect the host's traffic, or let callers use the service's own port."
             );
         CheckExposed(agent, service, proxy, report);
+        if (defaults.Has("upstream_config"))
+            CheckQueries(agent, proxy, defaults.In("upstream_config").In("defaults"), report);
+    }
+
+    /// <remarks>agent/configentry/merge_service_config.go; github.com/hashicorp/consul issue 11613.</remarks>
+    private static void CheckQueries(Agent agent, MapValue proxy, EntryFields defaults, Report report)
+    {
+        foreach (var upstream in new EntryFields(proxy).Items("upstreams"))
+            if (
+                upstream.Text("destination_type") == "prepared_query"
+                && defaults.Has("limits")
+                && !upstream.In("config").Has("limits")
+            )
+                report(
+                    agent.PlaceOf(upstream["destination_type"]),
+                    "This upstream ignores the `limits` in service-defaults, because it is a prepared query.",
+                    "Set `config.limits` in the upstream."
+                );
     }
 
     /// <remarks>agent/xds/listeners.go; <c>rerouteExposedChecks</c> in agent/agent.go.</remarks>
