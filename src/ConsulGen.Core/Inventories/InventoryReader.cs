@@ -56,7 +56,7 @@ public sealed class InventoryReader
                 [
                     .. entries
                         .Items.OfType<YamlMapping>()
-                        .Select(e => (MapValue)_values.Read(e, "inventory", ValueRules.Lines | ValueRules.Secrets)),
+                        .Select(e => _values.ReadMap(e, "inventory", ValueRules.Lines | ValueRules.Secrets)),
                 ]
                 : [],
             Risks = RiskAcceptance.Read(root, _findings),

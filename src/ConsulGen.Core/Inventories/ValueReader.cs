@@ -86,7 +86,8 @@ public sealed class ValueReader(FindingBag findings)
     public ScalarValue? Scalar(YamlMapping? parent, string key, string level) =>
         parent?[key] is YamlScalar scalar ? (ScalarValue)Read(scalar, level, ValueRules.Plain) : null;
 
-    private MapValue ReadMap(YamlMapping mapping, string level, ValueRules rules)
+    /// <summary>Never reads the mapping itself as a secret.</summary>
+    public MapValue ReadMap(YamlMapping mapping, string level, ValueRules rules)
     {
         foreach (var entry in mapping.Entries)
             CheckCharacters(entry.Key.Text, entry.Key.Span, ValueRules.Plain);

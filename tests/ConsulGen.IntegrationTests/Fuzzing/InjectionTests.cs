@@ -84,7 +84,7 @@ public sealed partial class InjectionTests
     private static IEnumerable<string>? Values(BundleFile file) =>
         Path.GetExtension(file.Path) switch
         {
-            ".json" => OfJson(JsonDocument.Parse(file.Text).RootElement),
+            ".json" => OfJson(JsonDocument.Parse(file.Text).RootElement).Where(v => !OwnerMark().IsMatch(v)),
             ".hcl" => OfValue(
                 file.Path.StartsWith("acl/", StringComparison.Ordinal) ? Policy(file) : HclReader.Read(file.Text)
             ),
@@ -141,6 +141,10 @@ public sealed partial class InjectionTests
     /// <summary>The service in the README's DNS query.</summary>
     [GeneratedRegex("[^ ]+(?=[.]service[.]consul)")]
     private static partial Regex Asked();
+
+    /// <summary>The mark of a configuration entry or external service contains the hash of its content.</summary>
+    [GeneratedRegex("^inventory [0-9a-f]{8}$")]
+    private static partial Regex OwnerMark();
 
     [GeneratedRegex("[0-9a-f]{64}")]
     private static partial Regex Checksum();

@@ -28,6 +28,10 @@ public sealed class NearMissTests
     }
 
     [Fact]
+    public void a_secret_is_not_a_configuration_entry() =>
+        Assert.Contains(Lint("config_entries: [%]", "{ secret: a }"), f => f.Severity == Severity.Error);
+
+    [Fact]
     public void an_upgrade_to_consul_1_9_does_not_suggest_envoy_1_13_0() =>
         Assert.Equal(
             "1.13.1 to 1.14",

@@ -217,7 +217,7 @@ public sealed partial class Feature
     public static readonly Feature XdsVersionThree = new(
         "1.10.0",
         "Consul configures Envoy with version 3 of xDS, also from settings such as envoy_listener_json.",
-        "docs, upgrade to specific versions"
+        "CHANGELOG 1.10.0 (9658); agent/xds/listeners.go"
     );
 
     public static readonly Feature LambdaAsExtension = new(
@@ -236,12 +236,6 @@ public sealed partial class Feature
         "2.1.0",
         "`consul connect redirect-traffic` uses nftables, and leaves the iptables rules of earlier releases.",
         "release notes 2.1.0 (23785)"
-    );
-
-    public static readonly Feature XdsV3 = new(
-        "1.10.0",
-        "Overrides of Envoy resources need the types of xDS version 3.",
-        "CHANGELOG 1.10.0 (9658); agent/xds/listeners.go"
     );
 
     public static readonly Feature NativeServicesNeedPort = new(

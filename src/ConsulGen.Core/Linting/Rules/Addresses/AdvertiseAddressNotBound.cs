@@ -24,6 +24,8 @@ internal sealed class AdvertiseAddressNotBound()
             if (
                 agent.Config.Text("bind_addr") is { } local
                 && Address.IsLoopback(local)
+                // Clients listen only for gossip, and `serf_lan` overrides its address.
+                && (agent.IsServer || agent.Config["serf_lan"] is null)
                 && AdvertisedAddress.FindIn(agent.Config) is not null
                 && reported.Add(agent.PlaceOf(agent.Config["bind_addr"]))
             )

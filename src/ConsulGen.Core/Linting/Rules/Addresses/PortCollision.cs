@@ -46,7 +46,7 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
     {
         foreach (var entry in topology.AllConfigEntries.Where(e => e.Kind is "ingress-gateway" or "api-gateway"))
             foreach (var agent in topology.DistinctAgents)
-                if (agent.Services.Any(s => s.Name == entry.Name && s.Definition["address"] is null))
+                if (agent.Services.Any(s => s.Name == entry.Name && ListensEverywhere(s.Definition)))
                     foreach (var listener in new EntryFields(entry.Body).Items("listeners"))
                         if (listener["port"] is ScalarValue port && FindUser(agent, port.Text) is { } user)
                             report(
@@ -55,6 +55,11 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
                                     + $"{entry.Name} and by {user}. Only one of them can start.",
                                 "Change one of the two ports."
                             );
+
+        static bool ListensEverywhere(MapValue service) =>
+            DefinitionKeys.IsGateway(service)
+            && service["address"] is null
+            && service.Map("proxy").Map("config").Flag("envoy_gateway_no_default_bind") is not true;
 
         static string? FindUser(Agent agent, string port) =>
             agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is { } service ? $"the service {service.Id}"

@@ -72,7 +72,7 @@ internal sealed class MeshGatewayFederation()
                     "an address in `primary_gateways` has no port",
                     "Add the port of the mesh gateway, such as `:8443`."
                 );
-        return server.Tls.HasCa(TlsSettings.Rpc) && server.Tls.HasCertificate(TlsSettings.Rpc)
+        return !server.IsManaged || (server.Tls.HasCa(TlsSettings.Rpc) && server.Tls.HasCertificate(TlsSettings.Rpc))
             ? null
             : (null, "they have no TLS certificate and CA", "Add `tls: {}` at the top of the inventory.");
     }

@@ -52,14 +52,17 @@ internal sealed class WanAddressNotTranslated()
         if (
             topology.Datacenters is [{ Servers.IsEmpty: false } only]
             && only.Servers.All(s => s.IsManaged && !WanJoins.IsJoined(s))
+            // Datacenters of other inventories can join a primary one that has no join list.
+            && only.Servers.All(s => s.Acl.NamedPrimary is null)
             && only.Agents.FirstOrDefault(Translates) is { } agent
             && only.Agents.Any(HasWanAddress)
         )
             report(
                 agent.PlaceOf(agent.Config["translate_wan_addrs"]),
                 $"Lookups return LAN addresses, even to callers outside {only.Name}. `translate_wan_addrs` applies "
-                    + $"only to services of other datacenters, and there are none.",
-                "To return a public address, set it as `address` of the service. Remove `translate_wan_addrs`."
+                    + $"only to services of other datacenters, and this inventory has none.",
+                "To return a public address, set it as `address` of the service, and remove `translate_wan_addrs`. If "
+                    + "other datacenters join this one, set `primary_datacenter` instead."
             );
     }
 

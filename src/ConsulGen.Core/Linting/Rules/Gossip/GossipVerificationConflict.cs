@@ -14,6 +14,7 @@ internal sealed class GossipVerificationConflict()
             if (
                 agents.FirstOrDefault(a => !a.Gossip.VerifiesOutgoing) is { } sender
                 && agents.Any(a => a.Gossip.VerifiesIncoming)
+                && topology.Datacenters.Any(d => d.Name == agents.Key && d.Agents.Length > 1)
             )
                 report(
                     sender.PlaceOf(sender.Config["encrypt_verify_outgoing"]),

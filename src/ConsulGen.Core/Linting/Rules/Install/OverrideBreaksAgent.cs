@@ -24,9 +24,10 @@ internal sealed class OverrideBreaksAgent()
         {
             ("Type", "forking") when agent.Systemd.At("Service", "ExecStart") is null =>
                 "systemd stops the agent after a timeout, because it waits for Consul to fork.",
-            ("WatchdogSec", not ("0" or "infinity" or "" or "null")) =>
+            ("WatchdogSec", _) when value.AsSpan().ContainsAnyInRange('1', '9') =>
                 "systemd kills the agent again and again, because Consul doesn't answer its watchdog.",
-            ("PrivateNetwork", "true" or "yes") => "With `PrivateNetwork`, the agent can't reach other hosts.",
+            ("PrivateNetwork", "true" or "yes") when agent.Systemd.At("Unit", "JoinsNamespaceOf") is null =>
+                "With `PrivateNetwork`, the agent can't reach other hosts.",
             ("RestrictAddressFamilies", ['A', ..])
                 when !value.Contains("AF_NETLINK", StringComparison.Ordinal) && ListsInterfaces(agent) =>
                 "The agent doesn't start, because it needs `AF_NETLINK` to find its address.",

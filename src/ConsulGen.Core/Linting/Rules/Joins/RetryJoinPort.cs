@@ -39,6 +39,7 @@ internal sealed class RetryJoinPort()
         foreach (var client in datacenter.Clients.Where(c => ports.Count > 0 && !ports.Contains(c.Ports[Lan.Port])))
             if (
                 client.Config[Lan.List] is ListValue { Items: [ScalarValue entry] }
+                && !DefinitionKeys.IsSet(client.Config, "segment")
                 && CloudJoin.IsCloudJoin(entry.Text)
                 // This provider adds the port of each pod.
                 && !entry.Text.Contains("provider=k8s", StringComparison.Ordinal)

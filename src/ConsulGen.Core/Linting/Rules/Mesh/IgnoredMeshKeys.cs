@@ -159,7 +159,7 @@ internal static class IgnoredMeshKeys
             return;
         var entries = set.FindAll("service-intentions", "service-resolver", "service-router", "service-splitter");
         foreach (var entry in entries)
-            if (topology.Datacenters.Any(d => MeshServices.Find(topology, d.Name).Has(entry.Text("name"))))
+            if (topology.Datacenters.Any(d => MeshServices.Find(topology, d.Name).IsOutside(entry.Text("name"))))
                 report(
                     entry.Map.Span,
                     $"This {entry.Kind} entry has no effect, because no service has a proxy. It applies neither to DNS "

@@ -80,9 +80,10 @@ internal sealed partial class InvalidEnvoyConfig()
                 $"Envoy can't use `{key}`, because it must be a string that contains a JSON object.",
                 "Write the JSON as a string, without a list around it and without a comma at its end."
             );
-        return type is not null && version.Has(Feature.XdsV3) && !text.Contains(type, StringComparison.Ordinal)
+        var needsType = Feature.XdsVersionThree;
+        return type is not null && version.Has(needsType) && !text.Contains(type, StringComparison.Ordinal)
             ? (
-                $"Consul {Feature.XdsV3.Since} and later can't read `{key}` without the `@type` of Envoy's v3 API.",
+                $"Consul {needsType.Since} and later can't read `{key}` without the `@type` of Envoy's v3 API.",
                 $"Set `\"@type\": \"type.googleapis.com/{type}\"` in the JSON, and use the fields of v3."
             )
             : null;

@@ -37,7 +37,7 @@ internal sealed class MeshGatewayNotUsed()
         if (
             datacenter.Servers.FirstOrDefault(s => s.Mesh.FederatesThroughGateways) is { } server
             && topology.Datacenters.FirstOrDefault(d => d.Name == server.Acl.NamedPrimary) is { } primary
-            && !primary.Servers.IsEmpty
+            && primary.Servers is [{ IsManaged: true }, ..]
             && !primary.Servers.Any(s => s.Mesh.FederatesThroughGateways)
         )
             report(

@@ -44,7 +44,7 @@ internal sealed class MeshNotEnabled()
         var server = datacenter.Servers[0];
         var primary = server.Version.Has(Feature.MeshAcrossDatacenters) ? server.Acl.NamedPrimary : null;
         return topology
-            .Datacenters.Where(d => d.Name == primary)
+            .Datacenters.Where(d => d.Name == primary && d.Servers.All(s => s.IsManaged))
             .Prepend(datacenter)
             .FirstOrDefault(d => !d.Servers.IsEmpty && !d.Servers.Any(s => s.Mesh.IsOn));
     }

@@ -42,10 +42,14 @@ internal sealed class PeeringNotReady()
             var isPrimary = primaries.Contains(datacenter);
             var own = upstreams[datacenter.Name];
             var use = own.FirstOrDefault()?["destination_peer"] ?? (isPrimary ? exports.FirstOrDefault().Map : null);
-            if (use is not null && FindServerProblem(server) is var (reason, help))
+            if (use is not null && server.IsManaged && FindServerProblem(server) is var (reason, help))
                 report(server.PlaceOf(use), $"The servers of {datacenter.Name} {reason}.", help);
             else if (!mesh.HasMeshGateway && FindGatewayUse(isPrimary, mesh, own) is var (place, effect))
-                report(server.PlaceOf(place), $"{effect}, because {datacenter.Name} has no mesh gateway.", AddGateway);
+                report(
+                    server.PlaceOf(place),
+                    $"{effect}, because the inventory has no mesh gateway in {datacenter.Name}.",
+                    AddGateway
+                );
             else if (isPrimary && !datacenter.Agents.Any(a => a.Mesh.AllowsCallsByDefault))
                 foreach (var export in exports.Where(e => mesh.IsInside(e.Text("name"))))
                     CheckIntentions(server, export, set, report);

@@ -120,6 +120,7 @@ internal sealed class ProxyAddressUnusable()
         var servers = topology.Datacenters.Where(d => d.Name == agent.Datacenter).SelectMany(d => d.Servers);
         if (
             topology.Datacenters.Length > 1
+            && !Address.IsPublic(agent.AdvertisedAddress)
             && (gateway.Text("address") ?? FindWanAddress(agent) ?? agent.AdvertisedAddress) == agent.AdvertisedAddress
             && (FindWanAddress(agent) is not null || servers.Any(s => FindWanAddress(s) is not null))
         )

@@ -55,13 +55,18 @@ internal sealed class CommandNeedsShell()
             // A script can use the other items as $0, $1 and so on.
             [var shell, "-c", var script, _, ..] when IsShell(shell) && !script.AsSpan().Contains('$') =>
                 "the shell runs only the first item after `-c`, and ignores the rest",
-            [var program, .. var args] when !IsShell(program) && args.FirstOrDefault(IsShellSyntax) is { } syntax =>
+            [var program, .. var args] when !StartsShell(program) && args.FirstOrDefault(IsShellSyntax) is { } syntax =>
                 $"Consul passes `{TruncatedText.Truncate(syntax)}` to the program as an argument",
             [['~' or '$', ..], ..] => "Consul doesn't expand `~` or variables in the path of the program",
             _ => null,
         };
 
     private static bool IsShell(string program) => program.Split('/')[^1] is "sh" or "bash" or "dash";
+
+    /// <summary>These programs join their arguments, and pass them to a shell.</summary>
+    private static bool StartsShell(string program) =>
+        IsShell(program)
+        || program.Split('/', '\\')[^1].Split('.')[0].ToLowerInvariant() is "ssh" or "cmd" or "powershell" or "pwsh";
 
     private static bool IsShellSyntax(string argument) => argument is "|" or "||" or "&&" or "2>&1" or ">/dev/null";
 

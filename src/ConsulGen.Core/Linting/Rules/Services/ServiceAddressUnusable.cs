@@ -125,8 +125,8 @@ internal sealed class ServiceAddressUnusable()
         if (service is not null)
             report(
                 first.PlaceOf(service.Definition["address"]),
-                $"Programs on {HostNames.Summarize(callers)} can't resolve "
-                    + $"{DefinitionKeys.Describe(service.Definition)}. Its address is a host name, which "
+                $"Programs {(first.DnsForward is null ? "that ask" : "on")} {HostNames.Summarize(callers)} can't "
+                    + $"resolve {DefinitionKeys.Describe(service.Definition)}. Its address is a host name, which "
                     + $"{(first.DnsForward is null ? "Consul doesn't look" : "neither Consul nor dnsmasq looks")} up.",
                 "Set `recursors` on these agents, or use an IP address."
             );

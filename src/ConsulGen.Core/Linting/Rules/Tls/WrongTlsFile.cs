@@ -25,7 +25,7 @@ internal sealed partial class WrongTlsFile()
             foreach (var side in TlsSettings.Interfaces)
                 CheckFormats(agent, side, report);
             if (agent.IsServer)
-                CheckServer(agent, report);
+                CheckServer(topology, agent, report);
         }
     }
 
@@ -50,7 +50,7 @@ internal sealed partial class WrongTlsFile()
         }
     }
 
-    private static void CheckServer(Agent server, Report report)
+    private static void CheckServer(Topology topology, Agent server, Report report)
     {
         var tls = server.Tls;
         var expected = $"{server.Datacenter}-server-{DnsService.DomainOf(server)}";
@@ -58,6 +58,10 @@ internal sealed partial class WrongTlsFile()
             tls.VerifyServerHostname is not null
             && tls.Find(TlsSettings.Rpc, "cert_file")?.Value is ScalarValue certificate
             && CertificateName().Match(certificate.Text) is { Success: true } name
+            // Other names, such as web-server-eu-1.pem, don't come from Consul.
+            && name.Groups["dc"].Value is var datacenter
+            && (datacenter == "dc1" || topology.Datacenters.Any(d => d.Name == datacenter))
+            && (name.Groups["domain"].Value == "consul" || name.Groups["domain"].Value == DnsService.DomainOf(server))
             && !name.Groups["owner"].Value.Equals(expected, StringComparison.OrdinalIgnoreCase)
         )
             report(
@@ -82,6 +86,6 @@ internal sealed partial class WrongTlsFile()
     [GeneratedRegex(@"(?:-\d+-key\.pem|-agent-ca-key\.pem|/privkey\.pem|\.key)\z")]
     private static partial Regex PrivateKeyName();
 
-    [GeneratedRegex(@"/(?<owner>[^/]+-(?:server|client|cli)-[^/]+)-\d+\.pem\z")]
+    [GeneratedRegex(@"/(?<owner>(?<dc>[^/]{1,64})-(?:server|client|cli)-(?<domain>[^/]+))-\d+\.pem\z")]
     private static partial Regex CertificateName();
 }

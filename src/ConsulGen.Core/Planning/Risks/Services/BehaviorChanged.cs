@@ -124,8 +124,9 @@ internal sealed class BehaviorChanged()
                 old.Acl is { DeniesByDefault: true, HasDefaultToken: true }
                 && next.Acl is { DeniesByDefault: true, HasDefaultToken: false, HasToken: true }
                 && !next.Acl.HasServicesWithoutToken,
-            "use the anonymous token for requests without a token. Such requests are denied or get empty results.",
-            "First give each program its own token, or keep `acl.tokens.default`."
+            "lose their default token. API requests without a token, such as those of `consul members`, are then "
+                + "denied or get empty results.",
+            "First give each program its own token. Or set `acl.tokens.default` to your own token with the same rights."
         ),
         new(
             ["acl.tokens.dns", "acl.tokens.default", "acl_token"],
