@@ -29,7 +29,7 @@ internal static class DialAddress
 
     private static string HostAndPort(string afterScheme)
     {
-        var host = afterScheme.Split('/')[0].TrimEnd(':');
+        var host = afterScheme.Split('/')[0].Split('@')[^1].TrimEnd(':');
         return host.Length == 0 ? "HOST:PORT"
             : host.Contains(':', StringComparison.Ordinal) && !host.EndsWith(']') ? host
             : host + ":PORT";

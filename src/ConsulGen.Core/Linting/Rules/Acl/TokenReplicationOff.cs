@@ -21,8 +21,8 @@ internal sealed class TokenReplicationOff()
                     server.PlaceOf(
                         server.Config.At("acl", "enable_token_replication") ?? server.Acl.TokenFor("replication")
                     ),
-                    $"{datacenter.Name} copies policies from {server.Acl.Primary}, but no tokens. If "
-                        + $"{server.Acl.Primary} is unreachable, only cached tokens work. `consul login` and local "
+                    $"{datacenter.Name} copies policies from the primary datacenter, but no tokens. If the "
+                        + $"primary is unreachable, only cached tokens work. `consul login` and local "
                         + $"tokens don't work at all.",
                     "Set `acl.enable_token_replication: true` on these servers."
                 );
