@@ -82,14 +82,15 @@ internal sealed partial class InvalidEnvoyConfig()
                 $"Envoy can't use `{key}`, because it must be a string that contains a JSON object.",
                 "Write the JSON as a string, without a list around it and without a comma at its end."
             );
-        if (version.Has(Feature.XdsV3) && FindV2Field(key, text) is var (field, replacement))
+        var v3 = Feature.XdsVersionThree;
+        if (version.Has(v3) && FindV2Field(key, text) is var (field, replacement))
             return (
                 $"Envoy doesn't start, because `{key}` has the field `{field}`, which Envoy's v3 API doesn't have.",
                 $"Use `{replacement}` instead."
             );
-        return type is not null && version.Has(Feature.XdsV3) && !text.Contains(type, StringComparison.Ordinal)
+        return type is not null && version.Has(v3) && !text.Contains(type, StringComparison.Ordinal)
             ? (
-                $"Consul {Feature.XdsV3.Since} and later can't read `{key}` without the `@type` of Envoy's v3 API.",
+                $"Consul {v3.Since} and later can't read `{key}` without the `@type` of Envoy's v3 API.",
                 $"Set `\"@type\": \"type.googleapis.com/{type}\"` in the JSON, and use the fields of v3."
             )
             : null;
