@@ -405,6 +405,10 @@ public static partial class SecretNames
     )]
     private static partial Regex Header();
 
-    [GeneratedRegex("""://[^/\s:@]+:(?!\$)[^/\s@]+@""", RegexOptions.CultureInvariant)]
+    // Without a scheme, only a port tells an address from a tag such as owner:ops@example.com.
+    [GeneratedRegex(
+        """://[^/\s:@]+:(?!\$)[^/\s@]+@|^[^/\s:@]+:(?!\$)[^/\s@]+@[\w.-]+:\d+(?:/|\z)""",
+        RegexOptions.CultureInvariant
+    )]
     private static partial Regex UserInfo();
 }

@@ -28,30 +28,32 @@ internal sealed class InvalidCheckTarget()
             {
                 if (FindLiteral(check, "http") is { } url && !url.Text.Contains("://", StringComparison.Ordinal))
                     Say(
-                        "http",
                         url,
                         "doesn't begin with `http://` or `https://`",
-                        $"Write `http://{url.Text}`, or use `https://`."
+                        $"Write `http://{TruncatedText.Truncate(url.Text)}`, or use `https://`."
                     );
                 if (
                     FindLiteral(check, "http") is not null
                     && FindLiteral(check, "method") is { } method
                     && method.Text.Any(char.IsAsciiLetterLower)
                 )
-                    Say("method", method, "must be in capital letters", $"Write `{method.Text.ToUpperInvariant()}`.");
+                    Say(
+                        method,
+                        "must be in capital letters",
+                        $"Write `{TruncatedText.Truncate(method.Text).ToUpperInvariant()}`."
+                    );
                 foreach (var key in Targets)
                     if (FindLiteral(check, key) is { } target && IsUnexpanded(target.Text))
                         Say(
-                            key,
                             target,
                             "contains a template or variable, which Consul doesn't expand in checks",
                             "Write `${address}`, which ConsulGen replaces with the host's address."
                         );
                 foreach (var key in Sockets)
                     if (FindLiteral(check, key) is { } target && FindProblem(key, target.Text) is var (problem, help))
-                        Say(key, target, problem, help);
+                        Say(target, problem, help);
 
-                void Say(string key, ScalarValue value, string problem, string help) =>
+                void Say(ScalarValue value, string problem, string help) =>
                     report(
                         value.Span.PlaceOr(defined.Agent),
                         $"This check always fails, because `{TruncatedText.Truncate(value.Text)}` {problem}.",
