@@ -2,7 +2,7 @@
 # Commands for a lab that do what the text of `consulgen plan` says, as a person would. They print what they run.
 #
 #   follow PLAN        does all steps, and waits for the expected results
-#   roll_back          does the rollbacks of these steps, the last one first
+#   roll_back HOST     does the rollbacks of these steps, the last one first, and checks the health on HOST
 #   as_admin HOST CMD  runs a command with the management token
 
 as_admin() {
@@ -25,7 +25,7 @@ do_step() { # NUMBER
     finished+=("$1")
 }
 
-roll_back() {
+roll_back() { # HOST
     local step host
     for step in $(printf '%s\n' "${finished[@]}" | tac); do
         for host in $(hosts_of "$step"); do
@@ -34,7 +34,7 @@ roll_back() {
         done
         # "After each server, wait until the cluster is healthy."
         ! grep -q 'Failure Tolerance: [1-9]' ~/steps/"$step" ||
-            wait_until "$host" 'sleep 5; consul operator autopilot state' 'Healthy: true, Failure Tolerance: 1' ||
+            wait_until "$1" 'sleep 5; consul operator autopilot state' 'Healthy: true, Failure Tolerance: 1' ||
             return
     done
 }

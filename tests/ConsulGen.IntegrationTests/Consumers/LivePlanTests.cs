@@ -118,6 +118,17 @@ public sealed class LivePlanTests
     public void data_moves_into_a_subdirectory_and_back(string version) =>
         FollowAndRollBack(Inventory(version, "s1"), "s|/opt/consul|&/data|", "data-directory-moved");
 
+    /// <summary>The old server's join list names no server that still runs.</summary>
+    [NamespaceTheory(Lab.Ssh, Lab.Systemd, OfRoot = true)]
+    [ConsulSince("1.21.4")]
+    public void all_servers_are_replaced_and_return(string version) =>
+        FollowAndRollBack(
+            Inventory(version, "s1, s2, s3"),
+            "s/s1:/s4:/; s/s2:/s5:/; s/s3:/s6:/; s/10.0.0./10.0.2./g",
+            "too-many-servers-removed",
+            setup: "for i in 1 2 3; do add_host s$((i + 3)) 10.0.2.$i; done"
+        );
+
     /// <summary>Follows the steps by hand. A client that is off meanwhile needs what their note says.</summary>
     [NamespaceTheory(Lab.Ssh, Lab.Systemd, OfRoot = true)]
     [ConsulSince("1.10.11")]
@@ -165,7 +176,7 @@ public sealed class LivePlanTests
     }
 
     /// <param name="edit">A script of sed that writes the new inventory.</param>
-    private static void FollowAndRollBack(string inventory, string edit, string risk)
+    private static void FollowAndRollBack(string inventory, string edit, string risk, string setup = "")
     {
         var output = Lab.Run(
             "prod",
@@ -173,13 +184,14 @@ public sealed class LivePlanTests
             $$"""
             . '{{Support.Repository.PathOf("tests/lab/follow.sh")}}'
             first_start &>~/log || { tail -n 40 ~/log; exit 1; }
+            {{setup}}
             cd
             ln -s secrets prod-secrets
             { sed '{{edit}}' "$INVENTORY"; echo; echo 'risks: [{ accept: {{risk}}, reason: test }]'; } >next.yml
             consulgen plan "$INVENTORY" next.yml >plan
             follow plan
             wait_until w1 'consul kv put kept yes' ''
-            roll_back
+            roll_back w1
             as_admin s1 consul kv get kept
             """
         );

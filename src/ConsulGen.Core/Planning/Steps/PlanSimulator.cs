@@ -298,7 +298,8 @@ internal static class JoinSimulator
             if (move.Kind != ServerMoveKind.Return && datacenter.OldServer(move.Change) is { } was)
             {
                 servers.Remove(was);
-                if (inRollBack && move.Kind == ServerMoveKind.Depart && servers.Count > 0 && !Reaches(was))
+                var hasLeft = move.Kind is ServerMoveKind.Depart or ServerMoveKind.Leave;
+                if (inRollBack && hasLeft && servers.Count > 0 && !Reaches(was))
                     yield return (move.Change, [.. servers.Take(Enough)]);
             }
 

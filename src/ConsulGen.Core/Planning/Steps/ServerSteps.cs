@@ -207,10 +207,16 @@ internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands he
         )
         {
             WaitFor = isLast ? [] : WaitForRemoval(old, quorum),
-            RollBack = [.. HostCommands.Enable(old), .. change.New is null ? HostCommands.EnableHelpers(old) : []],
+            RollBack = [.. EnableOld(change, old), .. change.New is null ? HostCommands.EnableHelpers(old) : []],
             Quorum = quorum,
         };
     }
+
+    /// <summary>Like <see cref="StartOld"/>, but it must wait until the agent has read its files.</summary>
+    private ImmutableArray<StepAction> EnableOld(AgentChange change, Agent old) =>
+        _oldJoins.TryGetValue(change, out var present)
+            ? [JoinFile.Write(old, present), .. HostCommands.Enable(old), "sleep 5", JoinFile.Remove(old)]
+            : [.. HostCommands.Enable(old)];
 
     private Step LeaveBeforeRejoin(AgentChange change, QuorumEffect quorum)
     {
