@@ -557,6 +557,11 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
             }
 
             _text.Line("```").Line();
+            if (_managed.Agents.Skip(1).Any() && _managed.Agents.All(a => a.Firewall is null))
+                _text
+                    .Line("If members are missing, check the hosts' firewalls. Red Hat runs firewalld by default.")
+                    .Line("With `firewall` in the inventory, the bundle opens Consul's ports.")
+                    .Line();
         }
     }
 }

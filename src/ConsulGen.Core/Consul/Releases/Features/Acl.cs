@@ -35,6 +35,13 @@ public sealed partial class Feature
         "CHANGELOG 1.8.1"
     );
 
+    public static readonly Feature ClientAclsNeedServerAcls = new(
+        "1.4.0",
+        "A client with ACLs answers \"ACL not found\" while its servers have none.",
+        "github.com/hashicorp/consul issue 10593; run with 1.7.3 to 1.12.9; not in 1.18.2, and not tried in between",
+        until: "1.13.0"
+    );
+
     public static readonly Feature LegacyAclsGone = new(
         "1.11.0",
         "Tokens of the ACL system before 1.4.0 are not known any more.",

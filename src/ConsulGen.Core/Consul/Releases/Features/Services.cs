@@ -9,6 +9,12 @@ public sealed partial class Feature
         "CHANGELOG 1.4.1 (4907)"
     );
 
+    public static readonly Feature AliasOfMissingServiceFails = new(
+        "1.8.0",
+        "An alias check fails if its service doesn't exist; before, it passes.",
+        "github.com/hashicorp/consul pull request 7384; run with 1.7.3 and 1.8.4"
+    );
+
     public static readonly Feature CentralConfigIsOptIn = new(
         "1.5.0",
         "Proxies get the settings of proxy-defaults and service-defaults only with enable_central_service_config.",

@@ -59,7 +59,10 @@ internal static class RpcIssues
             (a, d) => a.IsServer && HasClientBefore(d, "1.3.0"),
             "Servers ignore the tag filter in catalog queries from clients that run Consul 1.2.3 or earlier.",
             GeneralIssues.Docs + " (4944)"
-        ),
+        )
+        {
+            NeedsOlderClients = true,
+        },
         new(
             "1.6.3",
             "1.7.1",

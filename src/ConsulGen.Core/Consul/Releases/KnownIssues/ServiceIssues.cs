@@ -74,6 +74,17 @@ internal static class ServiceIssues
             Workaround = "Let the handler skip event IDs that it has seen.",
         },
         new(
+            "1.1.0",
+            "1.6.0",
+            "an HTTP check whose `timeout` is longer than `interval`, or the same and above 10s",
+            (a, _) => AgentDefinitions.FromAgent(a).Checks.Any(HasLongTimeout),
+            "HTTP checks ignore a `timeout` that isn't shorter than `interval`, and time out after at most 10 seconds.",
+            "CHANGELOG 1.6.0 (6094); agent/checks/check.go"
+        )
+        {
+            Workaround = "Make `timeout` shorter than `interval`.",
+        },
+        new(
             "1.2.2",
             "1.5.2",
             "a check with `alias_service`, without `alias_node`",
@@ -166,6 +177,20 @@ internal static class ServiceIssues
         ),
         new(
             "1.8.0",
+            "1.8.1",
+            "a watch with only one item in `args`",
+            (a, _) =>
+                a.Config["watches"] is ListValue list
+                && list.Items.OfType<MapValue>().Any(w => w["args"] is ListValue { Items.Length: 1 }),
+            "Agents don't start if `args` of a watch has only one item. They log \"Watch args must be a list of "
+                + "strings\".",
+            "github.com/hashicorp/consul issue 8332 and pull request 8290; lib/decode/decode.go"
+        )
+        {
+            Workaround = "Add a second item to `args`.",
+        },
+        new(
+            "1.8.0",
             "1.15.13+ent, 1.17.6+ent, 1.18.3+ent, 1.19.1",
             "a check with `alias_node`",
             (a, _) => AgentDefinitions.FromAgent(a).Checks.Any(c => DefinitionKeys.IsSet(c, "alias_node")),
@@ -228,6 +253,13 @@ internal static class ServiceIssues
     /// <summary>Whether a reload makes the checks of services critical until they run again.</summary>
     public static bool ResetsChecksAtReload(Agent agent) =>
         (HasCentralConfig(agent) ? ReloadWithCentralConfig : Reload).IsIn(agent.Version);
+
+    /// <summary>Instead of such a timeout, Consul uses the interval or 10 seconds, whichever is shorter.</summary>
+    private static bool HasLongTimeout(MapValue check) =>
+        DefinitionKeys.IsSet(check, "http")
+        && GoDuration.Seconds(check.Text("interval")) is > 0 and var interval
+        && GoDuration.Seconds(check.Text("timeout")) is { } timeout
+        && (timeout > interval || (timeout >= interval && timeout > 10));
 
     private static bool VerifiesDefaultName(MapValue check) =>
         (

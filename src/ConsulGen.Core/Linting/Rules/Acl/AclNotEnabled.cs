@@ -79,8 +79,11 @@ internal sealed class AclNotEnabled()
         )
             report(
                 client.PlaceOf(client.Config.At("acl", "enabled") ?? client.Config["acl_datacenter"]),
-                $"The ACL settings of clients have no effect, because ACLs are off on the servers in "
-                    + $"{datacenter.Name}. Anyone can read and change everything.",
+                (client.Version.Has(Feature.ClientAclsNeedServerAcls)
+                    ? "Clients with ACLs reject service registrations with \"ACL not found\""
+                    : "The ACL settings of clients have no effect")
+                    + $", because ACLs are off on the servers in {datacenter.Name}. Anyone can read and change "
+                    + $"everything.",
                 "Move these settings to the datacenter's `agent` section, so that servers get them too."
             );
     }

@@ -22,7 +22,13 @@ internal sealed class JoinListMissing()
                         + $"no leader until you run `consul join`.",
                     Help
                 );
-        foreach (var client in topology.DistinctConfigs.Where(a => !a.IsServer && HasRemovedList(a)))
+        // retry-join-unreachable reports datacenters in which all lists are empty.
+        var allEmpty = topology.Datacenters.Where(d => d.Agents.All(HasEmptyList)).Select(d => d.Name).ToHashSet();
+        foreach (
+            var client in topology.DistinctConfigs.Where(a =>
+                !a.IsServer && (HasRemovedList(a) || (HasEmptyList(a) && !allEmpty.Contains(a.Datacenter)))
+            )
+        )
             report(
                 PlaceOf(client),
                 "Clients have no `retry_join`. They answer \"No known Consul servers\" until you run `consul join`"
@@ -33,7 +39,11 @@ internal sealed class JoinListMissing()
             );
     }
 
-    /// <summary><see cref="RetryJoinUnreachable"/> reports empty lists.</summary>
+    private static bool HasEmptyList(Agent agent) =>
+        agent.IsManaged
+        && agent.DeclaredConfig["retry_join"] is ListValue { Items.IsEmpty: true }
+        && !LanJoins.HasJoinList(agent);
+
     private static bool HasRemovedList(Agent agent) =>
         agent.IsManaged
         && agent.DeclaredConfig["retry_join"] is ScalarValue { Kind: ScalarKind.Null }

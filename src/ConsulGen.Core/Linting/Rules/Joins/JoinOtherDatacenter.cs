@@ -20,7 +20,7 @@ internal sealed class JoinOtherDatacenter()
                 if (agent.Config[key] is ListValue { Span.Exists: true } list)
                     foreach (var item in list.Items)
                         if (FindTargets(topology, item) is [var other, ..] targets
-                            && !targets.Exists(t => t.Datacenter == agent.Datacenter))
+                            && !targets.Exists(t => t.Datacenter == agent.Datacenter || HaveSameName(t, agent)))
                             report(
                                 list.Span,
                                 $"`{key}` in {agent.Datacenter} lists agents of {other.Datacenter}. They reject the "
@@ -29,6 +29,10 @@ internal sealed class JoinOtherDatacenter()
                                     + $"the datacenters with `retry_join_wan`."
                             );
     }
+
+    /// <summary>Such agents accept the join. The rule datacenter-conflict reports them.</summary>
+    private static bool HaveSameName(Agent one, Agent other) =>
+        one.Config.Text("datacenter") is { } name && name == other.Config.Text("datacenter");
 
     /// <summary>Datacenters can use the same private addresses, so an entry can have several targets.</summary>
     private static List<Agent> FindTargets(Topology topology, Value item) =>

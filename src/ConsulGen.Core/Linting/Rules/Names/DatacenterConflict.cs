@@ -19,8 +19,18 @@ internal sealed class DatacenterConflict()
                 report(
                     agent.PlaceOf(agent.Config["datacenter"]),
                     $"This host is listed under {agent.Datacenter}, but its `datacenter` is "
-                        + $"`{TruncatedText.Truncate(name)}`. The agents in {agent.Datacenter} reject it.",
+                        + $"`{TruncatedText.Truncate(name)}`. "
+                        + (IsSecondCluster(topology, agent, name)
+                            ? "Two clusters with the same name can merge and lose data if one agent joins both."
+                            : $"The agents in {agent.Datacenter} reject it."),
                     "Remove `datacenter`. ConsulGen sets it."
                 );
     }
+
+    /// <remarks>github.com/hashicorp/consul issue 4074; agent/consul/merge.go tells clusters apart by name.</remarks>
+    private static bool IsSecondCluster(Topology topology, Agent agent, string name) =>
+        topology.Datacenters.Any(d => d.Name == name && !d.Servers.IsEmpty)
+        && topology.Datacenters.Any(d =>
+            d.Name == agent.Datacenter && !d.Servers.IsEmpty && d.Servers.All(s => s.Config.Text("datacenter") == name)
+        );
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -26,7 +27,11 @@ internal sealed class AliasCheckTarget()
                 )
                     report(
                         target.Span.PlaceOr(defined.Agent),
-                        $"This alias check fails, because the agent has no service with the ID "
+                        "This alias check "
+                            + (defined.Agent.Version.Has(Feature.AliasOfMissingServiceFails)
+                                ? "fails"
+                                : "always passes")
+                            + ", because the agent has no service with the ID "
                             + $"`{TruncatedText.Truncate(target.Text)}`.",
                         $"Did you mean `{close}`?"
                     );

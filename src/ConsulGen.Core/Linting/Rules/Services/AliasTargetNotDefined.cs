@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -23,8 +24,10 @@ internal sealed class AliasTargetNotDefined()
                     report(
                         target.Span.PlaceOr(defined.Agent),
                         $"This alias check copies the status of the service `{TruncatedText.Truncate(target.Text)}`, "
-                            + $"which the inventory doesn't define. The check fails, unless another program registers "
-                            + $"that service.",
+                            + $"which the inventory doesn't define. "
+                            + (defined.Agent.Version.Has(Feature.AliasOfMissingServiceFails)
+                                ? "The check fails, unless another program registers that service."
+                                : "Before Consul 1.8, the check passes while that service is missing."),
                         "If no program registers it, set `alias_service` to the ID of a service on the same agent."
                     );
     }
