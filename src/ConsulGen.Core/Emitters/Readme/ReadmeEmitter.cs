@@ -560,7 +560,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
             if (_managed.Agents.Skip(1).Any() && _managed.Agents.All(a => a.Firewall is null))
                 _text
                     .Line("If members are missing, check the hosts' firewalls. Red Hat runs firewalld by default.")
-                    .Line("With `firewall` in the inventory, the bundle opens Consul's ports.")
+                    .Line("With `firewall: firewalld` in the inventory, the bundle opens Consul's ports.")
                     .Line();
         }
     }

@@ -39,7 +39,7 @@ internal static class IgnoredAgentKeys
             ["ui_config.enabled", "ui"],
             a => a.Ports["http"] <= 0 && a.Ports["https"] <= 0,
             "the agent has no HTTP or HTTPS port",
-            "Set `ports.https: 8501`, or remove `ports.http: -1`."
+            "Remove `ports.http: -1`, or turn on HTTPS with `tls: { https: true }`."
         ),
         new(
             ["ui_config.metrics_proxy.base_url"],
