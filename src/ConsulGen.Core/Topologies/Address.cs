@@ -73,8 +73,11 @@ public static class Address
         && IPAddress.Parse(text).GetAddressBytes()
             is [10, ..] or [172, >= 16 and < 32, ..] or [192, 168, ..] or [100, >= 64 and < 128, ..];
 
-    /// <summary>Whether it is an IPv4 address that is neither private nor a loopback address.</summary>
-    public static bool IsPublic(string text) => IsIPv4(text) && !IsPrivate(text) && !IsLoopback(text) && !IsAny(text);
+    /// <summary>Whether it is an IPv4 address that is not private, link-local or a loopback address.</summary>
+    public static bool IsPublic(string text) =>
+        IsIPv4(text)
+        && !(IsPrivate(text) || IsLoopback(text) || IsAny(text))
+        && !text.StartsWith("169.254.", StringComparison.Ordinal);
 
     public static bool IsIP(string text) => IsIPv4(text) || IsIPv6(text);
 

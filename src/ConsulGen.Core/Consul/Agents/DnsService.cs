@@ -1,4 +1,5 @@
 using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Consul.Agents;
 
@@ -36,6 +37,14 @@ internal sealed record DnsService(string Address, int Port)
     /// <summary>Whether a label says what a name looks up, as <c>service</c> does (agent/dns.go, dispatch).</summary>
     public static bool IsKindOfLookup(string label) =>
         label is "service" or "node" or "query" or "addr" or "connect" or "ingress" or "virtual";
+
+    /// <summary>Whether the name finds all instances of the service in the agent's datacenter, without a tag.</summary>
+    public static bool IsNameOf(MapValue service, Agent agent, string name) =>
+        name.Contains(".service.", StringComparison.OrdinalIgnoreCase)
+        && DomainsOf(agent)
+            .SelectMany(domain => (string[])[domain, $"{agent.Datacenter}.{domain}"])
+            .Select(suffix => $"{service.Text("name")}.service.{suffix}")
+            .Contains(name.TrimEnd('.'), StringComparer.OrdinalIgnoreCase);
 
     private static string? Domain(Agent agent, string key) =>
         agent.Config.Text(key)?.Trim('.').ToLowerInvariant() is { Length: > 0 } domain ? domain : null;

@@ -81,6 +81,10 @@ internal sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> addre
 
 internal static class LanJoins
 {
+    /// <summary>Whether the inventory gives the agent <c>retry_join: []</c>, and no other join list.</summary>
+    public static bool HasOnlyEmptyList(Agent agent) =>
+        agent.Config["retry_join"] is ListValue { Span.Exists: true, Items.IsEmpty: true } && !HasJoinList(agent);
+
     /// <summary>
     /// Whether the agent knows which servers to join in its datacenter. With <c>auto_config</c>, a client joins the
     /// servers of that block.

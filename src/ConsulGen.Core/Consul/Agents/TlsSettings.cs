@@ -113,6 +113,10 @@ internal readonly struct TlsSettings(Agent agent)
     /// </summary>
     public TlsSetting? VerifyServerHostname => On(Find(Rpc, "verify_server_hostname"));
 
+    /// <summary>The setting that makes the interface accept only TLS 1.3. Null if none does.</summary>
+    public TlsSetting? RequiresTls13(string side) =>
+        Find(side, "tls_min_version") is { Value: ScalarValue { Text: "TLSv1_3" or "tls13" } } least ? least : null;
+
     /// <summary>The setting that applies to an interface. Null if there is none.</summary>
     public TlsSetting? Find(string side, string key)
     {

@@ -196,12 +196,6 @@ public sealed partial class Feature
         "run with 1.6.5, which takes any, 1.8.4 and 1.10.11"
     );
 
-    public static readonly Feature ChecksReadAtLoad = new(
-        "1.11.0",
-        "Checks in files are looked at when the configuration is loaded, and so by validate.",
-        "agent/config/builder.go of 1.10.11 and 1.11.0"
-    );
-
     public static readonly Feature AgentServiceWatch = new(
         "1.3.0",
         "A watch can be of the type agent_service.",

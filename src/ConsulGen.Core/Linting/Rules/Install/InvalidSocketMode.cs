@@ -20,7 +20,7 @@ internal sealed class InvalidSocketMode()
                 report(
                     agent.PlaceOf(group),
                     "`unix_sockets.group` is a name, but must be the number of a group. Consul refuses to start.",
-                    $"Use the number that `getent group {TruncatedText.Truncate(group.Text)}` shows, in quotes."
+                    "Use the number that `getent group NAME` shows, in quotes."
                 );
         // Consul reads the mode only if it opens a socket (tried with 1.1.0 to 1.10.11).
         foreach (var agent in topology.DistinctConfigs.Where(Listening.HasSocket))

@@ -39,10 +39,7 @@ internal sealed class JoinListMissing()
             );
     }
 
-    private static bool HasEmptyList(Agent agent) =>
-        agent.IsManaged
-        && agent.DeclaredConfig["retry_join"] is ListValue { Items.IsEmpty: true }
-        && !LanJoins.HasJoinList(agent);
+    private static bool HasEmptyList(Agent agent) => agent.IsManaged && LanJoins.HasOnlyEmptyList(agent);
 
     private static bool HasRemovedList(Agent agent) =>
         agent.IsManaged

@@ -33,7 +33,7 @@ internal sealed class RetryJoinUnreachable()
     /// <remarks>github.com/ansible-collections/ansible-consul issue 363.</remarks>
     private static void CheckEmptyLists(Datacenter datacenter, Report report)
     {
-        if (datacenter.Agents is [var first, _, ..] && datacenter.Agents.All(HasOnlyEmptyList))
+        if (datacenter.Agents is [var first, _, ..] && datacenter.Agents.All(LanJoins.HasOnlyEmptyList))
             report(
                 first.PlaceOf(first.Config["retry_join"]),
                 $"The agents in the datacenter {datacenter.Name} don't form a cluster, because `retry_join` is empty "
@@ -41,10 +41,6 @@ internal sealed class RetryJoinUnreachable()
                 "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers. If you want to run "
                     + "`consul join` yourself instead, write `retry_join: null`."
             );
-
-        static bool HasOnlyEmptyList(Agent agent) =>
-            agent.Config["retry_join"] is ListValue { Span.Exists: true, Items.IsEmpty: true }
-            && !LanJoins.HasJoinList(agent);
     }
 
     /// <summary>Such names work only if the host's resolver asks other agents.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
@@ -17,10 +18,7 @@ internal sealed class InvalidUiSetting()
         {
             var ui = agent.Config.Map("ui_config");
             var directory = ui["dir"] ?? agent.Config["ui_dir"];
-            if (
-                (ui.Flag("enabled") ?? agent.Config.Flag("ui")) == true
-                && directory is ScalarValue { Text.Length: > 0 }
-            )
+            if (agent.UiSetting is not null && directory is ScalarValue { Text.Length: > 0 })
                 report(
                     agent.PlaceOf(directory),
                     "Consul refuses to start, because the built-in UI is enabled, and a directory with a custom UI is "

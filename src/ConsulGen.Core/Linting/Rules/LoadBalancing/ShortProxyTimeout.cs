@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
@@ -31,7 +32,7 @@ internal sealed class ShortProxyTimeout()
                     string.Create(
                         CultureInfo.InvariantCulture,
                         $"nginx interrupts blocking queries after {seconds} seconds, but they can take up to "
-                            + $"{Math.Ceiling(longest)} seconds (Consul's `max_query_time` plus a random delay)."
+                            + $"{Math.Ceiling(longest)} seconds (Consul's query time plus a random delay)."
                     ),
                     $"Set `proxy_timeout` to more than {(int)Math.Ceiling(longest)} seconds. Or remove the key, and "
                         + $"ConsulGen sets 11m (660 seconds)."
@@ -44,7 +45,8 @@ internal sealed class ShortProxyTimeout()
         agent.Config["max_query_time"] switch
         {
             null => Standard,
-            ScalarValue { Kind: ScalarKind.String } time => GoDuration.Seconds(time.Text) ?? 0,
+            // It doesn't limit queries without `wait`.
+            ScalarValue time when GoDuration.Seconds(time.Text) is { } limit => Math.Max(limit, agent.DefaultQueryTime),
             _ => 0,
         };
 

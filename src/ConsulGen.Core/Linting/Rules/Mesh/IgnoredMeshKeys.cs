@@ -268,16 +268,11 @@ internal static class IgnoredMeshKeys
     /// <summary>Later releases reject the entry.</summary>
     private static void CheckProtocol(Agent agent, EntryFields entry, Report report)
     {
-        var protocol = entry.Text("protocol").ToLowerInvariant();
         if (
-            protocol is not ("" or "tcp" or "http" or "http2" or "grpc")
-            && !agent.Version.Has(Feature.ServiceProtocolsChecked)
+            !agent.Version.Has(Feature.ServiceProtocolsChecked)
+            && DiscoveryChain.FindProtocolProblem(entry.Text("protocol")) is var (message, help)
         )
-            report(
-                agent.PlaceOf(entry["protocol"]),
-                $"Proxies use tcp, because they don't support the protocol `{TruncatedText.Truncate(protocol)}`.",
-                "Use tcp, http, http2 or grpc. A service that expects TLS needs tcp."
-            );
+            report(agent.PlaceOf(entry["protocol"]), message, help);
     }
 
     /// <summary>Envoy chooses a random instance for a request without a hash.</summary>

@@ -35,8 +35,8 @@ internal sealed class IntentionsNotDefined()
                 place,
                 $"{called} rejects connections from {caller} until an intention allows them. The mesh denies calls by "
                     + $"default, and the inventory defines no intentions.",
-                $"Allow each call, for example with `consul intention create {caller} {called}`. If you already write "
-                    + $"intentions outside this inventory, ignore this finding."
+                $"Allow each call in `config_entries`: `{{ kind: service-intentions, name: {called}, sources: [{{ "
+                    + $"name: {caller}, action: allow }}] }}`. If you write intentions elsewhere, ignore this finding."
             );
             return;
         }

@@ -60,11 +60,8 @@ internal sealed partial class InvalidEnvoyConfig()
     private static (string Message, string Help)? FindProblem(string key, Value value, ConsulVersion version)
     {
         var text = (value as ScalarValue)?.Text;
-        if (key == "protocol" && text?.ToLowerInvariant() is not (null or "tcp" or "http" or "http2" or "grpc"))
-            return (
-                $"Proxies use tcp, because they don't support the protocol `{TruncatedText.Truncate(text)}`.",
-                "Use tcp, http, http2 or grpc. A service that expects TLS needs tcp."
-            );
+        if (key == "protocol")
+            return DiscoveryChain.FindProtocolProblem(text ?? "");
         if (ProxyConfigKeys.Milliseconds.Contains(key) && !double.TryParse(text, CultureInfo.InvariantCulture, out _))
             return ($"Proxies ignore `{key}`, because it isn't a number.", "Write milliseconds, such as 60000.");
         if (key is "envoy_statsd_url" or "envoy_dogstatsd_url" && text is not null && !IsStatsUrl(text))

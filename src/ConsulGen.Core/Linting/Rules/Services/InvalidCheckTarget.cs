@@ -20,7 +20,7 @@ internal sealed class InvalidCheckTarget()
     public override void Check(Topology topology, Report report)
     {
         foreach (var defined in topology.Definitions)
-            if (defined.Checks.Any(c => FindServiceName(c) is not null))
+            if (defined.Checks.Any(c => FindServiceTarget(c) is not null))
                 foreach (var service in defined.Services)
                     CheckOwnName(defined.Agent, service, report);
         foreach (var defined in topology.Definitions)
@@ -63,7 +63,7 @@ internal sealed class InvalidCheckTarget()
     }
 
     /// <summary>The check's target, if it can be the DNS name of a service.</summary>
-    private static ScalarValue? FindServiceName(MapValue check) =>
+    private static ScalarValue? FindServiceTarget(MapValue check) =>
         (FindLiteral(check, "http") ?? FindLiteral(check, "tcp")) is { } target
         && target.Text.Contains(".service.", StringComparison.Ordinal)
             ? target
@@ -74,13 +74,13 @@ internal sealed class InvalidCheckTarget()
     {
         foreach (var check in AgentDefinitions.ChecksOf(service))
             if (
-                FindServiceName(check) is { } target
+                FindServiceTarget(check) is { } target
                 && check["status"] is null
-                && HostOf(target.Text).Split(':')[0] == $"{service.Text("name")}.service.{DnsService.DomainOf(agent)}"
+                && DnsService.IsNameOf(service, agent, HostOf(target.Text).Split(':')[0])
             )
                 report(
                     agent.PlaceOf(target),
-                    "This check can't start to pass, because DNS finds its service only after a check has passed.",
+                    "This check never passes. It calls its own service by name, but DNS finds only healthy instances.",
                     "Write `${address}` or `localhost` instead of the service's name."
                 );
     }

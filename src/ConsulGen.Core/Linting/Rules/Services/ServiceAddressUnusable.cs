@@ -50,7 +50,7 @@ internal sealed class ServiceAddressUnusable()
                             + $"neither an IP address nor a DNS name.",
                         "Write only the IP address or the name, without a protocol, port or network mask."
                     );
-                else if (IsOwnName(defined.Agent, service, address.Text))
+                else if (DnsService.IsNameOf(service, defined.Agent, address.Text))
                     report(
                         place,
                         $"DNS can't resolve this service, because its address "
@@ -76,15 +76,6 @@ internal sealed class ServiceAddressUnusable()
                     );
             }
     }
-
-    /// <summary>A name with another tag or datacenter leads to other instances, so it makes no loop.</summary>
-    private static bool IsOwnName(Agent agent, MapValue service, string address) =>
-        address.Contains(".service.", StringComparison.OrdinalIgnoreCase)
-        && DnsService
-            .DomainsOf(agent)
-            .SelectMany(domain => (string[])[domain, $"{agent.Datacenter}.{domain}"])
-            .Select(suffix => $"{service.Text("name")}.service.{suffix}")
-            .Contains(address.TrimEnd('.'), StringComparer.OrdinalIgnoreCase);
 
     /// <remarks>agent/dns.go, <c>resolveCNAME</c>. Tried with 1.7.3 and 1.21.4.</remarks>
     private static bool IsHiddenByDomain(Agent agent, string address) =>

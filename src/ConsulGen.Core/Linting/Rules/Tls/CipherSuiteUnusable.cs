@@ -58,7 +58,7 @@ internal sealed class CipherSuiteUnusable()
             && lists.Find(l => l.Side == TlsSettings.Https).Setting is { Value: ScalarValue https }
             && Unknown(https.Text, agent) is null
             && !https.Text.Split(',').Intersect(Http2Suites).Any()
-            && settings.Find(TlsSettings.Https, "tls_min_version")?.Value.ToString() is not ("TLSv1_3" or "tls13")
+            && settings.RequiresTls13(TlsSettings.Https) is null
         )
             report(
                 agent.PlaceOf(https),
@@ -67,11 +67,7 @@ internal sealed class CipherSuiteUnusable()
             );
         // Consul ignores a list that is inherited from the defaults.
         foreach (var (side, setting) in lists.Where(_ => agent.Version.Has(Feature.TlsVersionWordsChecked)))
-            if (
-                setting is { } own
-                && settings.Find(side, "tls_min_version") is { Value: ScalarValue { Text: "TLSv1_3" or "tls13" } } least
-                && IsSamePlace(own.Key, least.Key)
-            )
+            if (setting is { } own && settings.RequiresTls13(side) is { } least && IsSamePlace(own.Key, least.Key))
                 report(
                     agent.PlaceOf(own.Value),
                     $"The agent doesn't start, because the cipher suites of TLS 1.3 can't be changed.",

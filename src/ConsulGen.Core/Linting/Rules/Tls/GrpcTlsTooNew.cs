@@ -2,7 +2,6 @@ using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Linting.Rules.Tls;
 
@@ -20,10 +19,7 @@ internal sealed class GrpcTlsTooNew()
             var agent = defined.Agent;
             if (!GrpcPorts.ServesProxiesOverTls(topology, defined))
                 continue;
-            if (
-                agent.Tls.Find(TlsSettings.Grpc, "tls_min_version")
-                is not { Value: ScalarValue { Text: "TLSv1_3" or "tls13" } } setting
-            )
+            if (agent.Tls.RequiresTls13(TlsSettings.Grpc) is not { } setting)
                 continue;
             report(
                 agent.PlaceOf(setting.Value),

@@ -184,8 +184,7 @@ internal sealed class BehaviorChanged()
         && EffectiveDefault.NumberAt(path, old) is { } before
         && (after < before || before == 0);
 
-    private static bool RequiresTls13(Agent agent) =>
-        agent.Tls.Find(TlsSettings.Https, "tls_min_version")?.Value is ScalarValue { Text: "TLSv1_3" or "tls13" };
+    private static bool RequiresTls13(Agent agent) => agent.Tls.RequiresTls13(TlsSettings.Https) is not null;
 
     private static bool ChecksKeyLists(Agent agent) =>
         (agent.Config.Map("acl").Flag("enable_key_list_policy") ?? agent.Config.Flag("acl_enable_key_list_policy"))
