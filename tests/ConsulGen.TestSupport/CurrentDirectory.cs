@@ -10,7 +10,6 @@ public static class CurrentDirectory
 
     internal static ProgramResult Run(string directory, params string[] args)
     {
-        // A process of another test would inherit the directory, which may be deleted while it runs.
         if (Tool.Native is { } native)
             return Support.Run.Program(native, args, directory: directory);
 

@@ -23,7 +23,7 @@ internal static class Run
         string program,
         IEnumerable<string> arguments,
         string input = "",
-        string directory = "",
+        string? directory = null,
         int minutes = 3,
         IEnumerable<(string Name, string Value)>? environment = null
     )
@@ -31,7 +31,7 @@ internal static class Run
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(minutes));
         var command = new Command(program)
             .WithArguments(arguments)
-            .WithWorkingDirectory(directory)
+            .WithWorkingDirectory(directory ?? DefaultDirectory)
             .WithEnvironmentVariables(variables =>
             {
                 foreach (var (name, value) in environment ?? [])
@@ -50,13 +50,13 @@ internal static class Run
     public static Process Start(
         string program,
         IEnumerable<string> arguments,
-        string directory = "",
+        string? directory = null,
         IEnumerable<(string Name, string Value)>? environment = null
     )
     {
         var start = new ProcessStartInfo(program, arguments)
         {
-            WorkingDirectory = directory,
+            WorkingDirectory = directory ?? DefaultDirectory,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -68,6 +68,9 @@ internal static class Run
             start.Environment[name] = value;
         return Started(() => Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start"));
     }
+
+    /// <summary>Not the current directory: another test may change it, and then delete it.</summary>
+    private static string DefaultDirectory => AppContext.BaseDirectory;
 
     private static UTF8Encoding Utf8 { get; } = new(encoderShouldEmitUTF8Identifier: false);
 

@@ -36,13 +36,7 @@ internal class NamespaceTheoryAttribute : TheoryAttribute
 
     /// <summary>Runs a bash script in its own namespaces. All its processes end with it.</summary>
     public static ProgramResult Bash(string script, params string[] arguments) =>
-        // Another test can delete this process's current directory.
-        Run.Program(
-            Programs.Path("unshare"),
-            [.. Namespaces, "bash", "-c", script, "bash", .. arguments],
-            directory: Repository.Root,
-            minutes: 6
-        );
+        Run.Program(Programs.Path("unshare"), [.. Namespaces, "bash", "-c", script, "bash", .. arguments], minutes: 6);
 
     /// <summary>
     /// A bash in its own namespaces that reads commands from its input. All its processes end with it.

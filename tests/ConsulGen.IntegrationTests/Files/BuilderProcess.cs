@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using ConsulGen.Cli.Files;
 using ConsulGen.Core.Bundles;
+using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Files;
 
@@ -21,20 +22,23 @@ internal static class BuilderProcess
     /// <summary>Builds <see cref="First"/> and <see cref="Second"/> in turn until it is killed.</summary>
     public static Process StartBuilding(string output)
     {
-        var process = Start("dotnet", ["exec", typeof(BuilderProcess).Assembly.Location], "forever " + output);
+        var process = Run.Start(
+            "dotnet",
+            ["exec", typeof(BuilderProcess).Assembly.Location],
+            environment: [(Variable, "forever " + output)]
+        );
         Assert.Equal("ready", process.StandardOutput.ReadLine());
         return process;
     }
 
     public static void BuildOnce(string output, string umask)
     {
-        using var process = Start(
+        var ran = Run.Program(
             "sh",
             ["-c", "umask \"$1\" && exec dotnet exec \"$2\"", "sh", umask, typeof(BuilderProcess).Assembly.Location],
-            "once " + output
+            environment: [(Variable, "once " + output)]
         );
-        process.WaitForExit();
-        Assert.Equal(0, process.ExitCode);
+        Assert.True(ran.ExitCode == 0, ran.Error);
     }
 
     [ModuleInitializer]
@@ -52,16 +56,6 @@ internal static class BuilderProcess
         }
 
         Environment.Exit(0);
-    }
-
-    private static Process Start(string program, string[] arguments, string order)
-    {
-        var start = new ProcessStartInfo(program, arguments)
-        {
-            RedirectStandardOutput = true,
-            Environment = { [Variable] = order },
-        };
-        return Process.Start(start) ?? throw new InvalidOperationException($"{program} does not start");
     }
 
     private static Bundle BundleOf(int turn) =>

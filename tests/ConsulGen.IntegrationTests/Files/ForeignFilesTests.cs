@@ -170,8 +170,7 @@ public sealed class ForeignFilesTests : IDisposable
     {
         _output.Build(_first);
         File.Delete(_output["hosts/a"]);
-        using (var mkfifo = System.Diagnostics.Process.Start("mkfifo", [_output["hosts/a"], _output["hosts/pipe"]]))
-            mkfifo.WaitForExit();
+        Run.Program("mkfifo", [_output["hosts/a"], _output["hosts/pipe"]]);
         var inode = _output.Inode("hosts/pipe");
         Assert.Equal("Edited hosts/a", _output.Check(_first));
         Assert.Equal("Edited hosts/a, Added hosts/b, Changed manifest.json", _output.Build(_second));

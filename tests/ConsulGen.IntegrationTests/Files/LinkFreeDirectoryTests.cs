@@ -84,7 +84,7 @@ public sealed class LinkFreeDirectoryTests : IDisposable
     public void does_not_wait_for_a_pipe(bool inOneCall)
     {
         File.Delete(_output["empty"]);
-        System.Diagnostics.Process.Start("mkfifo", _output["empty"]).WaitForExit();
+        Run.Program("mkfifo", [_output["empty"]]);
         using var directory = new LinkFreeDirectory(_output[""], inOneCall);
         Assert.False(directory.Holds(new BundleFile("empty", "1\n")));
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.Versioning;
 using ConsulGen.Cli.Files;
 using ConsulGen.Core.Bundles;
@@ -51,9 +50,9 @@ internal sealed class OutputDirectory : IDisposable
 
     /// <summary>Type, inode, time, mode and path of everything in the output directory.</summary>
     public string Inodes(string under = "") =>
-        Run("find", System.IO.Path.Join(Path, under), "-printf", "%y %i %T@ %m %p\\n");
+        Run.Program("find", [System.IO.Path.Join(Path, under), "-printf", "%y %i %T@ %m %p\\n"]).Out;
 
-    public string Inode(string path) => Run("stat", "-c", "%i", this[path]);
+    public string Inode(string path) => Run.Program("stat", ["-c", "%i", this[path]]).Out;
 
     /// <summary>
     /// Checks that the directory contains exactly the bundle, with content and modes, and that nothing is next to it.
@@ -99,11 +98,4 @@ internal sealed class OutputDirectory : IDisposable
 
     private static string Show(BundleChanges changes) =>
         string.Join(", ", changes.Changes.Select(c => $"{c.Kind} {c.Path}"));
-
-    private static string Run(string program, params string[] arguments)
-    {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true });
-        Assert.NotNull(process);
-        return process.StandardOutput.ReadToEnd();
-    }
 }

@@ -37,11 +37,12 @@ public sealed class ReadBackTests
         var tried = Run.Program(Programs.Path("nginx"), ["-t", "-q", .. arguments]);
         Assert.Equal("", tried.Error);
         File.Delete(directory["s"]);
+        File.Delete(directory["pid"]);
 
         using var nginx = Run.Start(Programs.Path("nginx"), arguments);
         try
         {
-            Assert.Equal(words, await Served(directory["s"], nginx, words.Count));
+            Assert.Equal(words, await Served(directory, nginx, words.Count));
         }
         finally
         {
@@ -201,11 +202,12 @@ public sealed class ReadBackTests
         }
     }
 
-    private static async Task<List<string>> Served(string path, Process nginx, int count)
+    private static async Task<List<string>> Served(ScratchDirectory directory, Process nginx, int count)
     {
-        for (var tries = 0; tries < 3000 && !File.Exists(path) && !nginx.HasExited; tries++)
+        // The socket exists before it listens. nginx writes its process ID afterwards.
+        for (var tries = 0; tries < 3000 && !File.Exists(directory["pid"]) && !nginx.HasExited; tries++)
             await Task.Delay(10);
-        using var client = SocketClient.Of(path);
+        using var client = SocketClient.Of(directory["s"]);
         var served = new List<string>();
         for (var i = 0; i < count; i++)
             served.Add(await client.GetStringAsync(new Uri($"http://nginx/{i}")));
