@@ -170,6 +170,15 @@ public static class DefaultChanges
             "To support these clients, set `tls.defaults.tls_ecdh_curves: X25519`.",
             "docs of 2.1, tls configuration reference"
         ),
+        new(
+            "limits.http_max_request_body_size",
+            NoLimit,
+            [(From("2.1.0+ent"), "524288")],
+            _ => true,
+            "The HTTP API rejects larger requests with status 413, such as a large configuration entry.",
+            "Set `limits.http_max_request_body_size` to the size of your largest request, in bytes.",
+            "release notes 2.1.0"
+        ),
     ];
 
     private static FirstReleases From(string releases) => FirstReleases.Parse(releases);
