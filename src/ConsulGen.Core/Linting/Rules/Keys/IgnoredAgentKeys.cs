@@ -96,7 +96,22 @@ internal static class IgnoredAgentKeys
             CheckBlockedEndpoints(agent, report);
             CheckQueryTime(agent, report);
             CheckLeave(agent, report);
+            CheckPrimaryGateways(agent, report);
         }
+    }
+
+    /// <remarks>agent/retry_join.go.</remarks>
+    private static void CheckPrimaryGateways(Agent agent, LintRule.Report report)
+    {
+        if (
+            agent is { IsServer: true, Mesh.FederatesThroughGateways: false, Acl.IsInPrimary: false }
+            && DefinitionKeys.IsSet(agent.Config, "primary_gateways")
+        )
+            report(
+                agent.PlaceOf(agent.Config["primary_gateways"]),
+                "`primary_gateways` has no effect without `connect.enable_mesh_gateway_wan_federation`.",
+                "Set `federation: mesh_gateways` at the top of the inventory, or remove `primary_gateways`."
+            );
     }
 
     /// <summary>Consul blocks <c>rpc.server.call</c> by default, so a rule that allows it has an effect.</summary>

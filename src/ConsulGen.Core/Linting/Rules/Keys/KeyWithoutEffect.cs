@@ -3,7 +3,6 @@ using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Rules.Mesh;
 using ConsulGen.Core.Linting.Rules.Mesh.Entries;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -36,9 +35,11 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
         }
 
         IgnoredAgentKeys.Check(topology, report);
-        foreach (var entry in WrittenEntry.In(topology).Where(e => e.Fields.Kind == "exported-services"))
-            CheckExports(entry, report);
-        IgnoredMeshKeys.Check(topology, report);
+        var entries = WrittenEntry.In(topology).ToList();
+        var written = new EntrySet([.. entries.Select(e => e.Fields)], isWhole: false, saysProtocols: false);
+        IgnoredEntryKeys.Check(topology, entries, written, report);
+        IgnoredProxyConfigKeys.Check(topology, entries, written, report);
+        IgnoredProxyKeys.Check(topology, report);
         foreach (var datacenter in topology.Datacenters)
             CheckManagementToken(topology, datacenter, report);
     }
@@ -157,18 +158,6 @@ internal sealed class KeyWithoutEffect() : LintRule("key-without-effect", Severi
                     defined.Agent.PlaceOf(check["shell"]),
                     "`shell` has no effect, because Consul runs this check without a shell.",
                     "Remove it. If the command needs a shell, write `args: [sh, -c, \"COMMAND\"]`."
-                );
-    }
-
-    /// <remarks>agent/consul/state/peering.go; github.com/hashicorp/consul issue 21624.</remarks>
-    private static void CheckExports(WrittenEntry entry, Report report)
-    {
-        foreach (var service in entry.Fields.Items("services"))
-            if (service.Text("name") == "consul" && service.Items("consumers").Any(c => c.Has("peer")))
-                report(
-                    entry.Agent.PlaceOf(service["name"]),
-                    "This export has no effect, because Consul never exports the service `consul` to peers.",
-                    "Register a service with another name on the servers, and export that service."
                 );
     }
 
