@@ -44,6 +44,13 @@ internal static class AgentExtensions
         /// <summary>How long a blocking query without <c>wait</c> blocks, in seconds.</summary>
         public double DefaultQueryTime => GoDuration.Seconds(agent.Config.Text("default_query_time")) ?? 300;
 
+        /// <summary>The list <c>watches</c>. Null if it is missing or empty.</summary>
+        public ListValue? WatchesSetting =>
+            agent.Config["watches"] is ListValue { Items.IsEmpty: false } watches ? watches : null;
+
+        public IEnumerable<Watch> Watches =>
+            agent.WatchesSetting?.Items.OfType<MapValue>().Select(w => new Watch(w)) ?? [];
+
         public StopBehavior Stop => StopBehavior.FromAgent(agent);
 
         public bool HasLicense => License.IsConfigured(agent);

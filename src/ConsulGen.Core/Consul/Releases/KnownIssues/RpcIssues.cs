@@ -16,7 +16,7 @@ internal static class RpcIssues
             "1.1.0",
             "1.2.1",
             "`watches` with `ports.http` off",
-            (a, _) => a.Config["watches"] is ListValue { Items.IsEmpty: false } && a.Ports["http"] <= 0,
+            (a, _) => a.Watches.Any() && a.Ports["http"] <= 0,
             "Watches don't run on agents that have only HTTPS.",
             "CHANGELOG 1.2.0 and 1.2.1 (4076, 4358)"
         ),
@@ -44,8 +44,7 @@ internal static class RpcIssues
             "1.2.0",
             "1.3.0",
             "`watches` with `ports.https`, and CONSUL_TLS_SERVER_NAME in the agent's environment",
-            (a, _) =>
-                a.Config["watches"] is ListValue { Items.IsEmpty: false } && a.Ports["https"] > 0 && SetsServerName(a),
+            (a, _) => a.Watches.Any() && a.Ports["https"] > 0 && SetsServerName(a),
             "Watches ignore CONSUL_TLS_SERVER_NAME, and fail unless the agent's certificate contains its IP address.",
             "CHANGELOG 1.3.0 (4727); issue 4718; agent/config/runtime.go of 1.2.2 and 1.3.0"
         )

@@ -53,7 +53,7 @@ internal static class ServiceIssues
             "1.1.0",
             "1.2.0",
             "`watches`",
-            (a, _) => DefinitionKeys.IsSet(a.Config, "watches"),
+            (a, _) => a.Watches.Any(),
             "Each reload starts all watches again, so their handlers run several times.",
             "CHANGELOG 1.2.0 (4179)"
         )
@@ -64,9 +64,7 @@ internal static class ServiceIssues
             "1.1.0",
             "1.7.0",
             "a watch of the type `event`",
-            (a, _) =>
-                a.Config["watches"] is ListValue list
-                && list.Items.OfType<MapValue>().Any(w => w.Text("type") == "event"),
+            (a, _) => a.Watches.Any(w => w.Type == "event"),
             "Event watches sometimes run their handler again with old events.",
             "CHANGELOG 1.7.0 (5265); api/watch/watch.go"
         )
@@ -179,9 +177,7 @@ internal static class ServiceIssues
             "1.8.0",
             "1.8.1",
             "a watch with only one item in `args`",
-            (a, _) =>
-                a.Config["watches"] is ListValue list
-                && list.Items.OfType<MapValue>().Any(w => w["args"] is ListValue { Items.Length: 1 }),
+            (a, _) => a.Watches.Any(w => w.Args is ListValue { Items.Length: 1 }),
             "Agents don't start if `args` of a watch has only one item. They log \"Watch args must be a list of "
                 + "strings\".",
             "github.com/hashicorp/consul issue 8332 and pull request 8290; lib/decode/decode.go"

@@ -2,7 +2,6 @@ using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Linting.Rules.Acl;
 
@@ -19,15 +18,12 @@ internal sealed class WatchTokenMissing()
             if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
                 continue;
             foreach (var agent in datacenter.Servers.Concat(datacenter.Clients))
-                if (
-                    agent.Acl is { DefaultToken: null, GetsTokensFromApi: false }
-                    && agent.Config["watches"] is ListValue watches
-                )
-                    foreach (var watch in watches.Items.OfType<MapValue>())
-                        if (!DefinitionKeys.IsSet(watch, "token") && !DefinitionKeys.IsSet(watch, "token_file"))
+                if (agent.Acl is { DefaultToken: null, GetsTokensFromApi: false })
+                    foreach (var watch in agent.Watches)
+                        if (!watch.HasToken)
                             report(
-                                watch.Span.PlaceOr(agent),
-                                $"This `{TruncatedText.Truncate(watch.Text("type") ?? "")}` watch has no ACL token. "
+                                watch.Definition.Span.PlaceOr(agent),
+                                $"This `{TruncatedText.Truncate(watch.Type ?? "")}` watch has no ACL token. "
                                     + $"Its handler never runs, unless the anonymous token can read the data.",
                                 "Create a token that can read the watched data. Add `token: { secret: watch_token }` "
                                     + "to the watch, and `watch_token: { env: WATCH_TOKEN }` to `secrets`."

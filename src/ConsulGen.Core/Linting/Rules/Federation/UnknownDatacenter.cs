@@ -49,9 +49,8 @@ internal sealed class UnknownDatacenter()
                 if (!DefinitionKeys.IsSet(upstream, "destination_peer"))
                     yield return upstream["datacenter"];
         foreach (var agent in topology.DistinctAgents)
-            if (agent.Config["watches"] is ListValue watches)
-                foreach (var watch in watches.Items.OfType<MapValue>())
-                    yield return watch["datacenter"];
+            foreach (var watch in agent.Watches)
+                yield return watch.Datacenter;
         foreach (var entry in WrittenEntry.In(topology).Select(e => e.Fields).Where(e => e.Kind == "service-resolver"))
         {
             yield return entry.In("redirect")["datacenter"];

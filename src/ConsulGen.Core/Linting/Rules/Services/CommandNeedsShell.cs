@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -20,14 +21,12 @@ internal sealed class CommandNeedsShell()
             var agent = defined.Agent;
             foreach (var check in defined.Checks)
                 CheckArgs(agent, check, "check", report);
-            if (agent.Config["watches"] is not ListValue watches)
-                continue;
-            foreach (var watch in watches.Items.OfType<MapValue>())
+            foreach (var watch in agent.Watches)
             {
-                CheckArgs(agent, watch, "watch", report);
-                if (DefinitionKeys.IsSet(watch, "handler") && watch["args"] is null && !MayHaveShell(agent))
+                CheckArgs(agent, watch.Definition, "watch", report);
+                if (watch.ShellCommand is { } command && !MayHaveShell(agent))
                     report(
-                        agent.PlaceOf(watch["handler"]),
+                        agent.PlaceOf(command),
                         $"Consul runs `handler` in the login shell of the user `{agent.Install.User}`. This user has "
                             + $"no login shell, so the watch fails.",
                         Help

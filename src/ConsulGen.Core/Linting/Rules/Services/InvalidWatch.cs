@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Consul.Values;
 using ConsulGen.Core.Diagnostics;
@@ -41,7 +42,7 @@ internal sealed class InvalidWatch()
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctAgents)
-            if (agent.Config["watches"] is ListValue { Items.IsEmpty: false } watches)
+            if (agent.WatchesSetting is { } watches)
             {
                 if (agent.Ports["http"] <= 0 && agent.Ports["https"] <= 0)
                     report(
@@ -49,8 +50,8 @@ internal sealed class InvalidWatch()
                         "The agent doesn't start, because it has watches, but its HTTP API is disabled.",
                         "Set `ports.http` or `ports.https`, or remove the watches."
                     );
-                foreach (var watch in watches.Items.OfType<MapValue>())
-                    Check(agent, watch, report);
+                foreach (var watch in agent.Watches)
+                    Check(agent, watch.Definition, report);
             }
     }
 

@@ -32,10 +32,10 @@ internal sealed class ScriptNeedsRoot()
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Install is { Supervisor: false, User: not "root" }))
-            foreach (var watch in (agent.Config["watches"] as ListValue)?.Items.OfType<MapValue>() ?? [])
-                if (Forbidden(agent, watch) is var (command, directive, why))
+            foreach (var watch in agent.Watches)
+                if (Forbidden(agent, watch.Definition) is var (command, directive, why))
                     report(
-                        agent.PlaceOf(watch["args"]),
+                        agent.PlaceOf(watch.Args),
                         $"This watch always fails. systemd runs Consul in a sandbox without root rights, where "
                             + $"`{command}` {why}.",
                         $"Run `consul watch` as a service of its own. Or {Override(directive)}."

@@ -1,7 +1,6 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Linting.Rules.Tls;
 
@@ -49,7 +48,7 @@ internal sealed class AutoEncryptWithoutHttp()
         foreach (var agent in topology.DistinctAgents)
             if (
                 !agent.IsServer
-                && agent.Config["watches"] is ListValue { Items.IsEmpty: false } watches
+                && agent.WatchesSetting is { } watches
                 && agent.Ports["https"] > 0
                 && agent.Tls.GetsCertificate
                 && !agent.Tls.HasCertificate(TlsSettings.Https)

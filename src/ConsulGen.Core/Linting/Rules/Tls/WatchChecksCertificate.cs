@@ -13,7 +13,7 @@ internal sealed class WatchChecksCertificate()
     {
         foreach (var agent in topology.DistinctAgents)
             if (
-                agent.Config["watches"] is ListValue { Items.IsEmpty: false }
+                agent.Watches.Any()
                 && agent.Ports["https"] > 0
                 && agent.Tls.Find("https", "verify_outgoing") is { Value: ScalarValue { Text: "true" } }
                 && agent.Tls.Find("https", "cert_file") is { } certificate

@@ -1,0 +1,24 @@
+using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
+
+namespace ConsulGen.Core.Consul.Agents;
+
+/// <summary>An item of an agent's <c>watches</c>. Source: api/watch/watch.go.</summary>
+internal readonly record struct Watch(MapValue Definition)
+{
+    /// <summary>What it watches, such as <c>key</c> or <c>event</c>. Null if it isn't set.</summary>
+    public string? Type => Definition.Text("type");
+
+    /// <summary>The handler's program and arguments: a list, or only the program.</summary>
+    public Value? Args => Definition["args"];
+
+    /// <summary>The deprecated <c>handler</c>, which runs in a shell. Null if the watch has <c>args</c>.</summary>
+    public Value? ShellCommand =>
+        Args is null && DefinitionKeys.IsSet(Definition, "handler") ? Definition["handler"] : null;
+
+    /// <summary>Null for the agent's own datacenter.</summary>
+    public Value? Datacenter => Definition["datacenter"];
+
+    /// <summary>False if the watch uses the agent's default token.</summary>
+    public bool HasToken => DefinitionKeys.IsSet(Definition, "token") || DefinitionKeys.IsSet(Definition, "token_file");
+}
