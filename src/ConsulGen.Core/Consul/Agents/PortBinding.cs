@@ -89,24 +89,20 @@ internal static class GrpcPorts
     }
 
     /// <summary>
-    /// Whether proxies use a gRPC port with TLS. Schedulers such as Nomad register their own proxies. An agent shows
-    /// them if it turns the mesh on, and has gRPC only with TLS. Servers also need that port for peering and
-    /// dataplanes, so only a server that is alone in its datacenter counts.
+    /// Whether proxies use a gRPC port with TLS. Schedulers such as Nomad register their own proxies. A client
+    /// expects them if it turns the mesh on, and has gRPC only with TLS. Servers have that port by default.
     /// </summary>
-    public static bool ServesProxiesOverTls(Topology topology, AgentDefinitions defined)
+    public static bool ServesProxiesOverTls(AgentDefinitions defined)
     {
         var agent = defined.Agent;
         foreach (var service in defined.Services)
             if (DefinitionKeys.HasProxy(service))
                 return Find(agent).Values.Contains(true);
         return agent.Config.Map("connect").Flag("enabled") is true
-            && (!agent.IsServer || IsAlone(topology, agent))
+            && !agent.IsServer
             && Find(agent) is { Count: > 0 } ports
             && !ports.Values.Contains(false);
     }
-
-    private static bool IsAlone(Topology topology, Agent server) =>
-        topology.Datacenters.Any(d => d.Name == server.Datacenter && d.Servers.Length + d.Clients.Length == 1);
 
     /// <summary>
     /// The options with which <c>consul connect envoy</c> finds the port. Without them, it assumes localhost, guesses

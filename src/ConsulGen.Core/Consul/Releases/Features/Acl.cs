@@ -38,8 +38,8 @@ public sealed partial class Feature
     public static readonly Feature ClientAclsNeedServerAcls = new(
         "1.4.0",
         "A client with ACLs answers \"ACL not found\" while its servers have none.",
-        "github.com/hashicorp/consul issue 10593; run with 1.7.3 to 1.12.9; not in 1.18.2, and not tried in between",
-        until: "1.13.0"
+        "github.com/hashicorp/consul issue 10593; run with 1.7.3 to 1.10.11; not in 1.12.9, without legacy ACLs",
+        until: "1.11.0"
     );
 
     public static readonly Feature LegacyAclsGone = new(

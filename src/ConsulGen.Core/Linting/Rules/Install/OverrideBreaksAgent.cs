@@ -9,6 +9,17 @@ namespace ConsulGen.Core.Linting.Rules.Install;
 internal sealed class OverrideBreaksAgent()
     : LintRule("override-breaks-agent", Severity.Warning, "An override of the systemd unit breaks the agent")
 {
+    /// <summary>These can make /tmp writable, or set <c>TMPDIR</c>.</summary>
+    private static readonly ImmutableArray<string> TmpOverrides =
+    [
+        "BindPaths",
+        "Environment",
+        "EnvironmentFile",
+        "ReadWriteDirectories",
+        "ReadWritePaths",
+        "TemporaryFileSystem",
+    ];
+
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctConfigs.Where(a => !a.Install.Supervisor))
@@ -41,8 +52,8 @@ internal sealed class OverrideBreaksAgent()
     private static bool HasReadOnlyTmp(Agent agent) =>
         agent.Systemd.Map("Service") is var service
         && service["ProtectSystem"] is null or ScalarValue { Text: "strict" }
-        && (service["ReadWritePaths"] ?? service["Environment"] ?? service["EnvironmentFile"]) is null
-        && agent.Config.Text("data_dir")?.StartsWith("/tmp/", StringComparison.Ordinal) is not true;
+        && TmpOverrides.All(directive => service[directive] is null)
+        && !WritableDirectory.UsedBy(agent).Any(d => StandardDirectories.IsBelow(d.Path, "/tmp"));
 
     private static bool ListsInterfaces(Agent agent) =>
         AdvertisedAddress.SettingOf(agent) is null

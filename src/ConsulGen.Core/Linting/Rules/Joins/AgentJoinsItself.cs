@@ -12,7 +12,9 @@ internal sealed class AgentJoinsItself()
     public override void Check(Topology topology, Report report)
     {
         Check("retry_join", "serf_lan", topology.Agents, report);
-        Check("start_join", "serf_lan", topology.Agents, report);
+        // retry_join keeps trying, even after start_join succeeds.
+        var withoutRetry = topology.Agents.Where(a => !DefinitionKeys.IsSet(a.Config, "retry_join"));
+        Check("start_join", "serf_lan", withoutRetry, report);
         Check("retry_join_wan", "serf_wan", topology.Agents.Where(a => a.IsServer), report);
     }
 

@@ -39,12 +39,18 @@ internal sealed class JoinListMissing()
             );
     }
 
-    private static bool HasEmptyList(Agent agent) => agent.IsManaged && LanJoins.HasOnlyEmptyList(agent);
+    private static bool HasEmptyList(Agent agent) => HasKnownCommand(agent) && LanJoins.HasOnlyEmptyList(agent);
 
     private static bool HasRemovedList(Agent agent) =>
-        agent.IsManaged
+        HasKnownCommand(agent)
         && agent.DeclaredConfig["retry_join"] is ScalarValue { Kind: ScalarKind.Null }
         && !LanJoins.HasJoinList(agent);
+
+    /// <summary>False if the agent may start with <c>-join</c> or <c>-retry-join</c>.</summary>
+    private static bool HasKnownCommand(Agent agent) =>
+        agent.IsManaged
+        && agent.Systemd.At("Service", "ExecStart") is var command and not ListValue
+        && (command as ScalarValue)?.Text.Contains("-join", StringComparison.Ordinal) is not true;
 
     private static SourceSpan PlaceOf(Agent agent) => agent.PlaceOf(agent.DeclaredConfig["retry_join"]);
 }

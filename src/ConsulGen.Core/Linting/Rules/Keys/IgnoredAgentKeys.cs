@@ -121,18 +121,20 @@ internal static class IgnoredAgentKeys
             r is ScalarValue { Text: ['+', ..] text } && !text.Contains(".rpc.server.call", StringComparison.Ordinal)
         );
 
+    /// <summary>The rule leave-on-terminate-server reports servers that leave.</summary>
     /// <remarks>github.com/hashicorp/consul issue 4356.</remarks>
     private static void CheckLeave(Agent agent, LintRule.Report report)
     {
         const string Key = "leave_on_terminate";
-        if (agent.Config.Flag(Key) is not { } leaves || agent.Stop is var stop && stop.Leaves == leaves)
+        if (agent.IsServer || agent.Config.Flag(Key) is not false || !agent.Stop.Leaves)
             return;
-        var skips = leaves ? "false" : "true";
-        var (reason, help) =
-            stop.Setting == "ExecStop"
-                ? ("`ExecStop` runs `consul leave`", "Remove `ExecStop` from `systemd.Service`.")
-                : ("the agent is stopped with SIGINT", $"Remove it, or set `{stop.Setting}: {skips}`.");
-        report(agent.PlaceOf(agent.Config[Key]), $"`{Key}` has no effect, because {reason}.", help);
+        if (agent.Stop.Setting == "ExecStop")
+            Report("`ExecStop` runs `consul leave`", "Remove `ExecStop` from `systemd.Service`.");
+        else if (agent.Config["skip_leave_on_interrupt"] is null)
+            Report("the agent is stopped with SIGINT", "Remove it, or set `skip_leave_on_interrupt: true`.");
+
+        void Report(string reason, string help) =>
+            report(agent.PlaceOf(agent.Config[Key]), $"`{Key}` has no effect, because {reason}.", help);
     }
 
     /// <remarks><c>RPCQueryTimeout</c> in agent/consul/rpc.go. Tried with 1.7.3 and 1.21.4.</remarks>

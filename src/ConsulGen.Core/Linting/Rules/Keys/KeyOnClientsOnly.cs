@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Keys;
+using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -45,6 +46,7 @@ internal sealed class KeyOnClientsOnly()
                 || AgentKeys.Instance.Find(prefix, entry.Key) is not { } key
                 || !key.IsKnownTo(agent.Version)
                 || Others.Contains(key.Path)
+                || (key.Path == "auto_encrypt.allow_tls" && agent.Version.Has(Feature.AutoEncryptRoleChecked))
             )
                 continue;
             if (

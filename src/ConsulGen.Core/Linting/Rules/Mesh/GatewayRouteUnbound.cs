@@ -28,12 +28,10 @@ internal sealed class GatewayRouteUnbound()
         CheckCertificates(set, report);
     }
 
-    /// <summary>If the inventory has no certificates, something else writes them.</summary>
+    /// <summary>If the inventory has no certificates of a kind, something else writes them.</summary>
     private static void CheckCertificates(EntrySet set, Report report)
     {
         var written = set.FindAll("inline-certificate", "file-system-certificate").ToList();
-        if (written.Count == 0)
-            return;
         foreach (var gateway in set.FindAll("api-gateway"))
             foreach (var used in gateway.Items("listeners").SelectMany(l => l.In("tls").Items("certificates")))
             {
@@ -41,11 +39,14 @@ internal sealed class GatewayRouteUnbound()
                 var name = used.Text("name");
                 if (EntrySet.IsElsewhere(used) || set.Find(kind, name) is not null)
                     continue;
+                var other = written.Where(c => c.Text("name") == name).Select(c => c.Kind).FirstOrDefault();
+                if (other is null && !written.Exists(c => c.Kind == kind))
+                    continue;
                 report(
                     used.Map.Span,
                     $"The API gateway `{TruncatedText.Truncate(gateway.Text("name"))}` uses no route on any listener, "
                         + $"because there is no {TruncatedText.Truncate(kind)} `{TruncatedText.Truncate(name)}`.",
-                    written.Where(c => c.Text("name") == name).Select(c => c.Kind).FirstOrDefault() is { } other
+                    other is not null
                         ? $"Set `kind: {other}`."
                         : "Add this entry to `config_entries`, or use the name of an existing one."
                 );

@@ -24,9 +24,10 @@ internal sealed class MeshGatewayNotDefined()
             .Select(d => d.Agent.Datacenter)
             .ToHashSet(StringComparer.Ordinal);
         // If the inventory has no gateways at all, something else runs them.
-        if (withGateway.Count > 0)
-            foreach (var datacenter in topology.Datacenters)
-                CheckFederation(datacenter, report);
+        if (withGateway.Count == 0)
+            return;
+        foreach (var datacenter in topology.Datacenters)
+            CheckFederation(datacenter, report);
         var set = EntrySet.FromTopology(topology);
         foreach (var datacenter in topology.Datacenters)
             foreach (

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -12,15 +13,21 @@ namespace ConsulGen.Core.Linting.Rules.Mesh;
 internal sealed class SidecarCopiesRouteTag()
     : MeshRule("sidecar-copies-route-tag", Severity.Warning, "A sidecar copies a tag for Fabio or Traefik")
 {
+    private const string ConnectTag = "traefik.consulcatalog.connect=true";
+
     protected override void CheckMesh(Topology topology, Report report)
     {
+        // With its option connectByDefault, Traefik needs no tag for this.
+        var traefikUsesMesh = topology
+            .AllConfigEntries.Where(e => e.Kind == "service-intentions")
+            .Any(e => new EntryFields(e.Body).Items("sources").Any(s => s.Text("name") == "traefik"));
         foreach (var defined in topology.Definitions)
             foreach (var service in defined.Services)
                 if (
                     service["tags"] is ListValue tags
                     && service.Map("connect")["sidecar_service"] is MapValue sidecar
                     && sidecar["tags"] is null or ListValue { Items.Length: 0 }
-                    && RouteTag(tags) is var (tag, router)
+                    && FindRouteTag(tags, traefikUsesMesh) is var (tag, router)
                 )
                     report(
                         defined.Agent.PlaceOf(tag),
@@ -28,26 +35,20 @@ internal sealed class SidecarCopiesRouteTag()
                             + $"the tag `{TruncatedText.Truncate(tag.Text)}`.",
                         $"Set `connect.sidecar_service.tags` to the tags that aren't for {router}, or to `[sidecar]`. "
                             + $"An empty list has no effect."
+                            + (router == "Traefik" ? $" If Traefik uses the mesh, add the tag `{ConnectTag}`." : "")
                     );
     }
 
-    private static (ScalarValue Tag, string Router)? RouteTag(ListValue tags)
+    private static (ScalarValue Tag, string Router)? FindRouteTag(ListValue list, bool traefikUsesMesh)
     {
-        (ScalarValue, string)? traefik = null;
-        var usesMesh = false;
-        foreach (var item in tags.Items)
-            switch (item)
-            {
-                case ScalarValue tag when tag.Text.StartsWith("urlprefix-", StringComparison.Ordinal):
-                    return (tag, "Fabio");
-                case ScalarValue { Text: "traefik.enable=true" } tag:
-                    traefik = (tag, "Traefik");
-                    break;
-                case ScalarValue { Text: "traefik.consulcatalog.connect=true" }:
-                    usesMesh = true;
-                    break;
-            }
-
-        return usesMesh ? null : traefik;
+        var tags = list.Items.OfType<ScalarValue>().ToList();
+        if (tags.Find(t => t.Text.StartsWith("urlprefix-", StringComparison.Ordinal)) is { } prefix)
+            return (prefix, "Fabio");
+        // Traefik ignores the case of its keys.
+        return tags.Find(t => t.Text == "traefik.enable=true") is { } enable
+            && !traefikUsesMesh
+            && !tags.Exists(t => t.Text.Equals(ConnectTag, StringComparison.OrdinalIgnoreCase))
+            ? (enable, "Traefik")
+            : null;
     }
 }

@@ -77,10 +77,18 @@ internal sealed class ServiceAddressUnusable()
             }
     }
 
-    /// <remarks>agent/dns.go, <c>resolveCNAME</c>. Tried with 1.7.3 and 1.21.4.</remarks>
+    /// <remarks>
+    /// agent/dns.go, <c>resolveCNAME</c>. Tried with 1.7.3 and 1.21.4. A DNS server outside the inventory can forward
+    /// only a part of a shared domain to Consul, and resolve the other names itself.
+    /// </remarks>
     private static bool IsHiddenByDomain(Agent agent, string address) =>
         !Address.IsIP(address)
         && DnsService.IsConsulName(agent, address)
+        && (
+            address.TrimEnd('.').EndsWith(".consul", StringComparison.OrdinalIgnoreCase)
+            || agent.Resolver is not null
+            || DefinitionKeys.IsSet(agent.Config, "recursors")
+        )
         && !address.ToLowerInvariant().Split('.').Any(DnsService.IsKindOfLookup);
 
     private static string LoopEffect(Agent agent) =>

@@ -14,7 +14,7 @@ internal sealed class GrpcClientCertificate()
         foreach (var defined in topology.Definitions)
         {
             var agent = defined.Agent;
-            if (!agent.Version.Has(Feature.TlsStanza) || !GrpcPorts.ServesProxiesOverTls(topology, defined))
+            if (!agent.Version.Has(Feature.TlsStanza) || !GrpcPorts.ServesProxiesOverTls(defined))
                 continue;
             var tls = agent.Tls;
             if (tls.VerifyIncoming(TlsSettings.Grpc) is not { } setting || !tls.HasCertificate(TlsSettings.Grpc))

@@ -17,7 +17,7 @@ internal sealed class GrpcTlsTooNew()
         foreach (var defined in topology.Definitions)
         {
             var agent = defined.Agent;
-            if (!GrpcPorts.ServesProxiesOverTls(topology, defined))
+            if (!GrpcPorts.ServesProxiesOverTls(defined))
                 continue;
             if (agent.Tls.RequiresTls13(TlsSettings.Grpc) is not { } setting)
                 continue;
