@@ -96,7 +96,22 @@ internal static class IgnoredAgentKeys
             CheckBlockedEndpoints(agent, report);
             CheckQueryTime(agent, report);
             CheckLeave(agent, report);
+            CheckPrimaryGateways(agent, report);
         }
+    }
+
+    /// <remarks>agent/retry_join.go.</remarks>
+    private static void CheckPrimaryGateways(Agent agent, LintRule.Report report)
+    {
+        if (
+            agent is { IsServer: true, Mesh.FederatesThroughGateways: false, Acl.IsInPrimary: false }
+            && DefinitionKeys.IsSet(agent.Config, "primary_gateways")
+        )
+            report(
+                agent.PlaceOf(agent.Config["primary_gateways"]),
+                "`primary_gateways` has no effect without `connect.enable_mesh_gateway_wan_federation`.",
+                "Set `federation: mesh_gateways` at the top of the inventory, or remove `primary_gateways`."
+            );
     }
 
     /// <summary>Consul blocks <c>rpc.server.call</c> by default, so a rule that allows it has an effect.</summary>
@@ -106,18 +121,20 @@ internal static class IgnoredAgentKeys
             r is ScalarValue { Text: ['+', ..] text } && !text.Contains(".rpc.server.call", StringComparison.Ordinal)
         );
 
+    /// <summary>The rule leave-on-terminate-server reports servers that leave.</summary>
     /// <remarks>github.com/hashicorp/consul issue 4356.</remarks>
     private static void CheckLeave(Agent agent, LintRule.Report report)
     {
         const string Key = "leave_on_terminate";
-        if (agent.Config.Flag(Key) is not { } leaves || agent.Stop is var stop && stop.Leaves == leaves)
+        if (agent.IsServer || agent.Config.Flag(Key) is not false || !agent.Stop.Leaves)
             return;
-        var skips = leaves ? "false" : "true";
-        var (reason, help) =
-            stop.Setting == "ExecStop"
-                ? ("`ExecStop` runs `consul leave`", "Remove `ExecStop` from `systemd.Service`.")
-                : ("the agent is stopped with SIGINT", $"Remove it, or set `{stop.Setting}: {skips}`.");
-        report(agent.PlaceOf(agent.Config[Key]), $"`{Key}` has no effect, because {reason}.", help);
+        if (agent.Stop.Setting == "ExecStop")
+            Report("`ExecStop` runs `consul leave`", "Remove `ExecStop` from `systemd.Service`.");
+        else if (agent.Config["skip_leave_on_interrupt"] is null)
+            Report("the agent is stopped with SIGINT", "Remove it, or set `skip_leave_on_interrupt: true`.");
+
+        void Report(string reason, string help) =>
+            report(agent.PlaceOf(agent.Config[Key]), $"`{Key}` has no effect, because {reason}.", help);
     }
 
     /// <remarks><c>RPCQueryTimeout</c> in agent/consul/rpc.go. Tried with 1.7.3 and 1.21.4.</remarks>
