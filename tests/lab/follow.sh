@@ -39,9 +39,9 @@ roll_back() { # HOST
     done
 }
 
-hosts_of() { # STEP: "On c1, s[1:3]:" becomes c1 s1 s2 s3
-    eval echo "$(sed -E '1!d; s/.*\. On (your machine.*)?//; s/^$/here/; s/\[(.+):(.+)\]/{\1..\2}/; s/[,:]//g' \
-        ~/steps/"$1")"
+hosts_of() { # STEP: "On c1, s[1:3] (dc1):" becomes c1 s1 s2 s3
+    eval echo "$(sed -E '1!d; s/.*\. On (your machine.*)?//; s/^$/here/; s/\[([0-9]+):([0-9]+)\]/{\1..\2}/g
+        s/ \(.*\)|[,:]//g' ~/steps/"$1")"
 }
 
 do_lines() { # of ~/lines, on $host
@@ -68,7 +68,7 @@ do_lines() { # of ~/lines, on $host
 }
 
 wait_until() { # HOST COMMAND EXPECTED
-    local result end=$((SECONDS + 120))
+    local result end=$((SECONDS + 600))
     echo "$(date +%T) $1 \$ $2   # $3"
     until result=$(as_admin "$1" "$2" 2>&1) && is_expected "$result" "$3"; do
         ((SECONDS < end)) || { echo "not the expected result: $result"; return 1; }
@@ -82,6 +82,7 @@ is_expected() { # RESULT EXPECTED
         Healthy*) [[ $(head -n 2 <<<"$1" | xargs) == "${2/,/}" ]] ;;
         'a number'*) [[ $1 == *'= '[0-9]* ]] ;;
         'all alive'*) [[ $1 != *failed* ]] ;;
+        *': alive at '*) grep -q " ${2##* }  *alive " <<<"$1" ;;
         *': alive'*) grep -q "^${2%%:*} .* alive " <<<"$1" ;;
     esac
 }

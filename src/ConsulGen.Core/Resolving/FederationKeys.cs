@@ -67,25 +67,6 @@ internal sealed class FederationKeys(
         IsFederated(member)
         && federation == Federation.MeshGateways
         && member.Version.Has(Feature.MeshGatewayFederation);
-
-    /// <summary>
-    /// A host's mesh gateways that servers of other datacenters can use. Consul checks this key in their <c>meta</c>
-    /// (agent/consul/gateway_locator.go).
-    /// </summary>
-    public static IEnumerable<string> GatewaysOf(ImmutableArray<Service> services, DerivedKeys.Member member)
-    {
-        foreach (var service in services)
-        {
-            if (!MeshGateways.LeadsToServers(service))
-                continue;
-            var wan = service.Definition.Map("tagged_addresses").Map("wan");
-            var address = wan.Text("address")
-                ?? member.WanAddress
-                ?? (service.Definition.Text("address") is { Length: > 0 } own ? own : member.Address);
-            if ((wan.Number("port") ?? service.Definition.Number("port")) is { } port && address.Length > 0)
-                yield return Address.WithPort(address, port);
-        }
-    }
 }
 
 /// <summary>

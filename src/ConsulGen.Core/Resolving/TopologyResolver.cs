@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
@@ -56,7 +57,9 @@ public sealed class TopologyResolver
                 [
                     .. drafts.SelectMany(d =>
                         d.Member is { } member
-                            ? FederationKeys.GatewaysOf(d.Services, member).Select(g => (d.Datacenter.Name, g))
+                            ? MeshGateways
+                                .FindWanAddresses(d.Services, member.Address, member.WanAddress)
+                                .Select(g => (d.Datacenter.Name, g))
                             : []
                     ),
                 ]

@@ -105,11 +105,35 @@ public sealed class LivePlanTests
     /// <summary>A server that has moved must still let in the others, and find them in a rollback.</summary>
     [NamespaceTheory(Lab.Ssh, Lab.Systemd, "nft", OfRoot = true)]
     [ConsulSince("1.21.4")]
-    public void all_servers_move_behind_a_firewall_and_back(string version) =>
+    public void all_servers_move_behind_a_firewall_and_back(string version) => MoveAllServers(version, "nftables");
+
+    [NamespaceTheory(Lab.Ssh, Lab.Systemd, "firewall-cmd", OfRoot = true)]
+    [ConsulSince("1.21.4")]
+    public void all_servers_move_behind_firewalld_and_back(string version) => MoveAllServers(version, "firewalld");
+
+    [NamespaceTheory(Lab.Ssh, Lab.Systemd, "ufw", OfRoot = true)]
+    [ConsulSince("1.21.4")]
+    public void all_servers_move_behind_ufw_and_back(string version) =>
+        MoveAllServers(version, "ufw", "for host in s1 s2 s3 w1; do on $host 'ufw allow 22; ufw --force enable'; done");
+
+    /// <summary>s1 has its new rules while t1 still has its old address.</summary>
+    [NamespaceTheory(Lab.Ssh, Lab.Systemd, "nft", OfRoot = true)]
+    [ConsulSince("1.21.4")]
+    public void the_servers_of_two_datacenters_move_behind_a_firewall_and_back(string version) =>
         FollowAndRollBack(
-            Inventory(version, "s1, s2, s3") + "\nfirewall: nftables",
-            @"s/10\.0\.0\./10.0.2./g",
+            Inventory(version, "s1")
+                + "\n  dc2: { servers: { hosts: { t1: { address: 10.1.0.1 } } } }\nfirewall: nftables",
+            @"s/\.0\.1 /.2.1 /",
             "server-address-changed"
+        );
+
+    [NamespaceTheory(Lab.Ssh, Lab.Systemd, "supervisord", OfRoot = true)]
+    [ConsulSince("1.21.4")]
+    public void hosts_with_supervisor_upgrade_and_roll_back(string version) =>
+        FollowAndRollBack(
+            Inventory("1.18.2, service_manager: supervisor", "s1, s2, s3"),
+            $"s/1.18.2/{version}/",
+            "upgrade-skips-stops"
         );
 
     /// <summary>A single server gets no writes from other servers after a rollback.</summary>
@@ -175,6 +199,14 @@ public sealed class LivePlanTests
         Assert.Contains("installed primary encryption keys", output, StringComparison.Ordinal);
     }
 
+    private static void MoveAllServers(string version, string firewall, string setup = "") =>
+        FollowAndRollBack(
+            Inventory(version, "s1, s2, s3") + "\nfirewall: " + firewall,
+            @"s/10\.0\.0\./10.0.2./g",
+            "server-address-changed",
+            setup
+        );
+
     /// <param name="edit">A script of sed that writes the new inventory.</param>
     private static void FollowAndRollBack(string inventory, string edit, string risk, string setup = "")
     {
@@ -183,8 +215,8 @@ public sealed class LivePlanTests
             "name: prod\n" + inventory,
             $$"""
             . '{{Support.Repository.PathOf("tests/lab/follow.sh")}}'
-            first_start &>~/log || { tail -n 40 ~/log; exit 1; }
             {{setup}}
+            first_start &>~/log || { tail -n 40 ~/log; exit 1; }
             cd
             ln -s secrets prod-secrets
             { sed '{{edit}}' "$INVENTORY"; echo; echo 'risks: [{ accept: {{risk}}, reason: test }]'; } >next.yml

@@ -128,6 +128,24 @@ internal sealed class Connections
         return others.SelectMany(OpenPortsOf).Where(o => own.Exists(p => p.Port <= o.LastPort && o.Port <= p.LastPort));
     }
 
+    /// <summary>
+    /// The addresses of hosts that connect to a datacenter's servers, or to its clients. An address appears once for
+    /// each group that it is in, because each group may use other ports.
+    /// </summary>
+    public IEnumerable<(string Group, string Address)> FindCallers(string datacenter, bool ofServers)
+    {
+        if (!_sides.TryGetValue(datacenter, out var side))
+            return [];
+        IEnumerable<Callers> groups =
+        [
+            side.Agents,
+            side.Callers,
+            .. ofServers ? side.ServersElsewhere(_sides).Prepend(side.WanServers) : [],
+            .. side.Balancers.Where(b => b.Key.IsServer == ofServers).Select(b => b.Value with { Id = b.Key.Port }),
+        ];
+        return groups.SelectMany(g => g.Sources, (g, address) => (g.Id, address));
+    }
+
     /// <summary>Whether Prometheus connects to the port.</summary>
     public bool IsScraped(Host host, string port)
     {
@@ -310,7 +328,8 @@ internal sealed class Connections
         [.. ServiceDiscovery.FindEndpoints(datacenter).Select(d => (d.Host.Name, d.Scheme))];
 
         public IEnumerable<Callers> ServersElsewhere(Dictionary<string, Side> sides) =>
-            pool.Where(d => d.Name != datacenter.Name).Select(d => sides[d.Name].WanServers);
+            pool.Where(d => d.Name != datacenter.Name && !datacenter.Servers.All(s => s.Mesh.FederatesThroughGateways))
+                .Select(d => sides[d.Name].WanServers);
     }
 }
 

@@ -195,6 +195,20 @@ internal static class MeshGateways
 
     public static bool LeadsToServers(Service service) =>
         service.Definition.Text("kind") == "mesh-gateway" && service.Definition.Map("meta").Text(FederationKey) == "1";
+
+    /// <summary>The addresses and ports at which other datacenters reach such gateways of a host.</summary>
+    public static IEnumerable<string> FindWanAddresses(IEnumerable<Service> services, string host, string? wanHost)
+    {
+        foreach (var definition in services.Where(LeadsToServers).Select(s => s.Definition))
+        {
+            var wan = definition.Map("tagged_addresses").Map("wan");
+            var address = wan.Text("address")
+                ?? wanHost
+                ?? (definition.Text("address") is { Length: > 0 } own ? own : host);
+            if ((wan.Number("port") ?? definition.Number("port")) is { } port && address.Length > 0)
+                yield return Address.WithPort(address, port);
+        }
+    }
 }
 
 /// <summary>

@@ -6,7 +6,7 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Planning.Steps;
 
 /// <summary>The steps for a datacenter's clients.</summary>
-internal sealed class ClientStage(DatacenterChange datacenter)
+internal sealed class ClientStage(TopologyChange change, DatacenterChange datacenter)
 {
     /// <summary>The status of a running member in gossip.</summary>
     private const string Alive = "alive";
@@ -14,7 +14,7 @@ internal sealed class ClientStage(DatacenterChange datacenter)
     private readonly HostCommands _commands = HostCommands.In(datacenter);
     private readonly HealthCommands? _health = HealthCommands.ForDatacenter(datacenter, before: false);
     private readonly AddressHandovers _turns = new(datacenter);
-    private readonly (TemporaryRules Leaving, TemporaryRules Joining) _moving = FirewallStage.Moving(datacenter);
+    private readonly (TemporaryRules Leaving, TemporaryRules Joining) _moving = FirewallStage.Moving(change);
 
     /// <param name="takesOverAddress">True for clients that take over an address, false for all others.</param>
     public IEnumerable<Stage> Add(bool takesOverAddress)

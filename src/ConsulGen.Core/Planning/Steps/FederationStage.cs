@@ -1,10 +1,11 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Planning.Changes;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Planning.Steps;
 
-/// <summary>Steps for running datacenters that change between WAN joins and mesh gateways.</summary>
+/// <summary>Steps for running datacenters that change how they reach each other.</summary>
 internal static class FederationStage
 {
     /// <summary>
@@ -26,6 +27,49 @@ internal static class FederationStage
         {
             IsOrdered = true,
         };
+    }
+
+    /// <summary>
+    /// A datacenter's only server can't leave before it moves. WAN gossip accepts its new address only after the old
+    /// one has been failed for 30 s (<c>DeadNodeReclaimTime</c>; tried with 1.21.4).
+    /// </summary>
+    /// <param name="done">The datacenters whose servers have their new settings.</param>
+    public static IEnumerable<Stage> WaitForOnlyServer(
+        TopologyChange change,
+        DatacenterChange datacenter,
+        IReadOnlySet<string> done
+    )
+    {
+        if (datacenter.Old is not { Servers: [_] } before)
+            yield break;
+        if (datacenter.KeptServers.FirstOrDefault() is not { Old: { } old, New: { } next })
+            yield break;
+        if (WanAddressOf(next) is not { } address || address == WanAddressOf(old) || change.New.AreSeparate)
+            yield break;
+        var other = WanPool
+            .Find(change.Old)
+            .Where(p => p.Members.Contains(before))
+            .SelectMany(p => p.Members, (_, d) => change.Datacenter(d.Name))
+            .FirstOrDefault(d => d?.Name != datacenter.Name && d?.KeptServers.Any() is true);
+        if (other is null || HealthCommands.ForDatacenter(other, !done.Contains(other.Name)) is not { } health)
+            yield break;
+        var step = new Step($"Wait until {other.Name} accepts the new address of {next.Name}", [health.Name], [])
+        {
+            Notes =
+            [
+                "This takes some minutes, also after a rollback. Until then, other datacenters can't reach "
+                    + $"{datacenter.Name}.",
+            ],
+            WaitFor = [health.SeesAtWanAddress(next, address)],
+        };
+        yield return new Stage(other.Name, step.Title, [step]);
+
+        static string? WanAddressOf(Agent server) =>
+            (server.Config.Text("advertise_addr_wan") ?? server.AdvertisedAddress) is var host
+            && Address.IsIP(host)
+            && server.Ports["serf_wan"] is > 0 and var port
+                ? Address.WithPort(Address.Canonical(host), port)
+                : null;
     }
 
     /// <summary>All other checks of a plan also pass if the datacenters have lost each other.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Planning.Changes;
 using ConsulGen.Core.Topologies;
@@ -15,7 +16,7 @@ internal static class FirewallStage
 {
     public static IEnumerable<Stage> AllowNewHosts(TopologyChange change)
     {
-        var added = new TemporaryRules(AddedAddresses(change));
+        var joining = Moving(change).Joining;
         return Stage(
                 change,
                 "Let new hosts through the firewall",
@@ -23,7 +24,7 @@ internal static class FirewallStage
                     a is { Old.Firewall: { } tool, New: { } next }
                     && (tool.Tool != FirewallTool.Nftables || next.Firewall?.Tool == tool.Tool)
                     && a.Key("firewall") is not null
-                        ? added.For(a.Old)
+                        ? joining.For(a.Old)
                         : [],
                 a => a.Old is { } old ? Load(old) : []
             )
@@ -38,26 +39,22 @@ internal static class FirewallStage
 
     public static IEnumerable<Stage> ApplyFinalRules(TopologyChange change)
     {
-        var shrinking = change
-            .Datacenters.Where(d => !Moving(d).Leaving.IsEmpty)
-            .Select(d => d.Name)
-            .ToHashSet(StringComparer.Ordinal);
-        var added = new TemporaryRules(AddedAddresses(change));
+        var (leaving, joining) = Moving(change);
         var stages = Stage(
             change,
             "Load the new firewall rules",
             a =>
                 NeedsNewRules(a) ? Replace(a.Old, a.Agent)
-                : !IsRunningAlready(a) && shrinking.Contains(a.Agent.Datacenter) ? Load(a.Agent)
+                : (!IsRunningAlready(a) || HasNewPorts(a)) && !leaving.For(a.New).IsEmpty ? Load(a.Agent)
                 : [],
             a =>
                 NeedsNewRules(a) && a.Old is { } old
-                    ? [HostCommands.InstallOldOnly(a), .. Replace(a.New, old), .. added.For(old)]
+                    ? [HostCommands.InstallOldOnly(a), .. Replace(a.New, old), .. joining.For(old)]
                     : []
         );
         return stages.Select(s => s with { Steps = [.. s.Steps.Select(NameCleanup)] });
 
-        // New hosts loaded their final rules when they started, so they have nothing to roll back.
+        // These hosts loaded their final rules when they started, so they have nothing to roll back.
         static Step NameCleanup(Step step) =>
             step.RollBack.IsEmpty ? step with { Title = "Remove the temporary firewall rules" } : step;
     }
@@ -68,18 +65,9 @@ internal static class FirewallStage
     private static bool IsRunningAlready(AgentChange change) =>
         change.Old is { } old && old.IsServer == change.Agent.IsServer && old.Datacenter == change.Agent.Datacenter;
 
-    /// <summary>For agents of a datacenter that only exist before or only after the change.</summary>
-    /// <returns>
-    /// Leaving: the rules of a new agent don't know hosts that are still to leave. Joining: for the way back.
-    /// </returns>
-    public static (TemporaryRules Leaving, TemporaryRules Joining) Moving(DatacenterChange datacenter)
-    {
-        var (before, after) = (Addresses(a => a.Old), Addresses(a => a.New));
-        return (new TemporaryRules(before.Except(after)), new TemporaryRules(after.Except(before)));
-
-        List<string> Addresses(Func<AgentChange, Agent?> side) =>
-            [.. datacenter.Agents.Select(a => side(a)?.Address ?? "").Where(Address.IsIP)];
-    }
+    /// <returns>Leaving: for hosts that the new rules block. Joining: for hosts that the old rules block.</returns>
+    public static (TemporaryRules Leaving, TemporaryRules Joining) Moving(TopologyChange change) =>
+        (new(change.Old, change.New), new(change.New, change.Old.Deployed));
 
     /// <summary>
     /// Loads the rules for new ports before an agent restarts on them, and keeps hosts at old addresses connected.
@@ -168,26 +156,6 @@ internal static class FirewallStage
             yield return new Instruction($"delete the rules with the comment `{mark}` from ufw");
     }
 
-    /// <summary>Addresses that the old firewalls block, or let in only for some ports.</summary>
-    private static List<string> AddedAddresses(TopologyChange change)
-    {
-        var known = change.Old.Deployed.Hosts.Select(h => h.Address).ToHashSet(StringComparer.Ordinal);
-        return
-        [
-            .. change
-                .New.Hosts.Select(h => h.Address)
-                .Where(a => !known.Contains(a))
-                // An agent on the same machine needs fewer ports.
-                .Concat(
-                    change
-                        .LoadBalancers.Where(b => b.New is not null && (b.Old is null || b.AddsListener))
-                        .Select(b => b.Balancer.Address)
-                )
-                .Where(Address.IsIP)
-                .Distinct(StringComparer.Ordinal),
-        ];
-    }
-
     private static IEnumerable<Stage> Stage(
         TopologyChange change,
         string title,
@@ -210,26 +178,31 @@ internal static class FirewallStage
 }
 
 /// <summary>
-/// Firewall rules that let the same addresses in on many hosts. They last until the firewall loads its files again.
+/// Firewall rules for the hosts that connect to an agent in one topology, but not in the other. They last until the
+/// firewall loads its files again.
 /// </summary>
-/// <param name="addresses">Anything that is not an IP address is skipped.</param>
-internal sealed class TemporaryRules(IEnumerable<string> addresses)
+/// <param name="loaded">The topology whose rules the firewall has.</param>
+internal sealed class TemporaryRules(Topology needed, Topology loaded)
 {
-    // Hundreds of new hosts often have consecutive addresses, which need only a few rules.
-    private readonly ImmutableArray<string> _networks = [.. Network.Aggregate(addresses)];
+    /// <summary>Thousands of agents share their callers, and the name that their firewall has for the rules.</summary>
+    private readonly ConcurrentDictionary<(string, bool, FirewallTool, string), ImmutableArray<StepAction>> _rules = [];
 
-    /// <summary>By the name that the host's firewall has for Consul's rules. Thousands of hosts share one.</summary>
-    private readonly ConcurrentDictionary<(FirewallTool, string), ImmutableArray<StepAction>> _commands = [];
-
-    public bool IsEmpty => _networks.IsEmpty;
-
-    /// <returns>Nothing for a host without a firewall.</returns>
-    public ImmutableArray<StepAction> For(Host? host) =>
-        host?.Firewall is not { Tool: var tool }
+    /// <returns>Nothing for an agent without a firewall.</returns>
+    public ImmutableArray<StepAction> For(Agent? agent) =>
+        agent?.Firewall is not { Tool: var tool }
             ? []
-            : _commands.GetOrAdd((tool, new FirewallUnit(host).Name), _ =>
-                [.. _networks.Select(n => Accept(tool, new FirewallUnit(host), n))]
+            : _rules.GetOrAdd((agent.Datacenter, agent.IsServer, tool, new FirewallUnit(agent).Name), _ =>
+                [.. FindBlocked(agent).Select(n => Accept(tool, new FirewallUnit(agent), n))]
             );
+
+    /// <summary>Hundreds of new hosts often have consecutive addresses, which need only a few networks.</summary>
+    private IEnumerable<string> FindBlocked(Agent agent)
+    {
+        return Network.Aggregate(CallersIn(needed).Except(CallersIn(loaded)).Select(c => c.Address));
+
+        IEnumerable<(string Group, string Address)> CallersIn(Topology topology) =>
+            Connections.ForTopology(topology).FindCallers(agent.Datacenter, agent.IsServer);
+    }
 
     private static AllowNetwork Accept(FirewallTool tool, FirewallUnit host, string network)
     {

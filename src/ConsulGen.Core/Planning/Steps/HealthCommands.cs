@@ -165,6 +165,15 @@ internal sealed class HealthCommands
             [.. datacenters.Select(d => new ExpectedLine($"^[^ ]+[.]{ExpectedLine.Escape(d)} +[^ ]+ +alive "))]
         );
 
+    /// <param name="address">With the port.</param>
+    public WaitCondition SeesAtWanAddress(Agent server, string address) =>
+        WaitCondition.Create(
+            Name,
+            Consul("members -wan"),
+            $"{server.NodeName}.{server.Datacenter}: alive at {address}",
+            new ExpectedLine($" {ExpectedLine.Escape(address)} +alive ")
+        );
+
     /// <summary>These checks have run on the agents, and are not critical.</summary>
     public IEnumerable<WaitCondition> NoneCritical(IEnumerable<Agent> agents, IReadOnlyCollection<string> checks) =>
         InEachPartition(agents, (partition, some) =>

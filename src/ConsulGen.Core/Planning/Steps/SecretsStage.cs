@@ -14,6 +14,7 @@ namespace ConsulGen.Core.Planning.Steps;
 internal static class SecretsStage
 {
     private const string GossipKey = "gossip key";
+    private const string ManagementToken = "management token";
 
     public static IEnumerable<Stage> Build(TopologyChange change, ImmutableArray<FileChange> files)
     {
@@ -21,14 +22,14 @@ internal static class SecretsStage
         [
             .. Create(change),
             .. CopyExternalTlsFiles(change),
-            .. HasAcls(change.Old) && !change.Datacenters.Any(GetsPolicyApi) ? Tokens(files, change.Paths) : [],
+            .. HasAcls(change.Old) && !change.Datacenters.Any(GetsTokenApi) ? Tokens(files, change.Paths) : [],
         ];
         return steps.IsEmpty ? [] : [new Stage("", "Secrets", steps) { IsOrdered = true }];
     }
 
     /// <summary>
-    /// The first policies and tokens of a running datacenter. Its leader accepts them once all servers have ACLs and
-    /// the API for policies.
+    /// The first policies and tokens of a running datacenter. You can create them once all servers have ACLs and
+    /// accept the tokens of <c>consulgen secrets</c>.
     /// </summary>
     public static IEnumerable<Stage> AfterServers(
         DatacenterChange datacenter,
@@ -39,18 +40,17 @@ internal static class SecretsStage
         var getsAcls = datacenter.KeptServers.Any(s =>
             s is { Old.Acl.IsOn: false, New.Acl: { IsOn: true, IsInPrimary: true } }
         );
-        if (!getsAcls && !GetsPolicyApi(datacenter))
+        if (!getsAcls && !GetsTokenApi(datacenter))
             return [];
         ImmutableArray<Step> steps = [.. Tokens(files, paths)];
         return steps.IsEmpty ? [] : [new Stage("", "ACL tokens", steps)];
     }
 
-    /// <summary>Whether the primary's servers upgrade from a release before 1.4.0, which has no policies.</summary>
-    public static bool GetsPolicyApi(DatacenterChange datacenter) =>
+    /// <summary>Whether the primary's servers upgrade from a release that can't create a given token.</summary>
+    public static bool GetsTokenApi(DatacenterChange datacenter) =>
         datacenter.KeptServers.Any(s =>
             s is { Old: { Acl.IsOn: true } old, New: { Acl: { IsOn: true, IsInPrimary: true } } next }
-            && !old.Version.Has(Feature.AclStanza)
-            && next.Version.Has(Feature.AclStanza)
+            && Feature.ChosenTokenSecrets.IsAddedBetween(old.Version, next.Version)
         );
 
     private static bool HasAcls(Topology topology) => !AclDomain.In(topology).IsEmpty;
@@ -64,6 +64,9 @@ internal static class SecretsStage
         if (hosts.IsEmpty)
             yield break;
         var (before, after) = (SharedSecrets(change.Old), SharedSecrets(change.New));
+        // Before Consul 1.5.0, the cluster has a management token, but the directory of secrets doesn't.
+        var lacksToken = HasAcls(change.Old) && !before.Contains(ManagementToken);
+        before = lacksToken ? before.Add(ManagementToken) : before;
         var first = string.Join(" and ", after.Except(before));
         yield return new Step(
             $"Create the missing secrets of {HostNames.Short(hosts)}",
@@ -71,9 +74,19 @@ internal static class SecretsStage
             [new CreateSecrets(change.Paths, AreFirst: before.IsEmpty && first.Length > 0)]
         )
         {
-            Notes = [.. DescribeSharedSecrets(change, before, first)],
+            Notes =
+            [
+                .. lacksToken ? AskForManagementToken(change) : [],
+                .. DescribeSharedSecrets(change, before, first),
+            ],
         };
     }
+
+    private static IEnumerable<string> AskForManagementToken(TopologyChange change) =>
+        RequiredSecrets
+            .ForTopology(change.New)
+            .Values.Where(v => v is { Kind: SecretKind.ManagementToken, Variable: null, Literal: null })
+            .Select(v => $"First save your management token as `{change.Paths.Secrets}/{v.Files[0].Path}`.");
 
     /// <param name="first">Shared secrets that the cluster doesn't have yet.</param>
     private static IEnumerable<string> DescribeSharedSecrets(
@@ -109,7 +122,7 @@ internal static class SecretsStage
             v.Kind switch
             {
                 SecretKind.GossipKey => GossipKey,
-                SecretKind.ManagementToken => "management token",
+                SecretKind.ManagementToken => ManagementToken,
                 SecretKind.Password => "keepalived password",
                 _ => null,
             }

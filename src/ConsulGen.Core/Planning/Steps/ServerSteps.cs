@@ -9,14 +9,14 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Planning.Steps;
 
 /// <summary>The steps for a datacenter's servers, with wait conditions and rollbacks.</summary>
-internal sealed class ServerSteps(DatacenterChange datacenter, HealthCommands health)
+internal sealed class ServerSteps(TopologyChange change, DatacenterChange datacenter, HealthCommands health)
 {
     private static readonly ImmutableArray<string> ClusterPorts = ["server", "serf_lan", "serf_wan"];
 
     private readonly HashSet<AgentChange> _moved = new(ReferenceEqualityComparer.Instance);
     private readonly HostCommands _commands = HostCommands.In(datacenter);
 
-    private readonly (TemporaryRules Leaving, TemporaryRules Joining) _moving = FirewallStage.Moving(datacenter);
+    private readonly (TemporaryRules Leaving, TemporaryRules Joining) _moving = FirewallStage.Moving(change);
 
     /// <summary>
     /// Servers whose join list names no running server when they start, with the servers to join instead.

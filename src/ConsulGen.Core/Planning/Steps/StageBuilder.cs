@@ -137,7 +137,7 @@ public sealed class StageBuilder
 
     private List<Stage> Stages(DatacenterChange datacenter)
     {
-        var clients = new ClientStage(datacenter);
+        var clients = new ClientStage(_change, datacenter);
         var stages = clients.Remove(givesAddressAway: true).ToList();
         // If a whole datacenter is removed, its clients leave first, while it still has servers.
         if (datacenter.New is null)
@@ -185,7 +185,7 @@ public sealed class StageBuilder
                 stages.AddRange(Servers(former));
         if (HealthCommands.ForDatacenter(datacenter, before: false) is not { } health)
             return stages;
-        var steps = new ServerSteps(datacenter, health);
+        var steps = new ServerSteps(_change, datacenter, health);
         if (datacenter.IsLive)
         {
             var moves = ServerSchedule.Create(datacenter);
@@ -197,6 +197,7 @@ public sealed class StageBuilder
                         Live(datacenter, c, steps, HealthCommands.ForDatacenter(datacenter, before: true) ?? health)
                     )
             );
+            stages.AddRange(FederationStage.WaitForOnlyServer(_change, datacenter, _served));
         }
         else
         {
@@ -332,12 +333,12 @@ public sealed class StageBuilder
         if (hasOthers && restarts.Exists(ServerSteps.StartsInLegacyAclMode))
             yield return "Don't pause between the servers. Until the leader restarts, the others answer every request "
                 + "with \"ACL not found\".";
-        if (SecretsStage.GetsPolicyApi(datacenter) && restarts.Exists(GetsDefaultToken))
-            yield return "Don't pause: you can only create the servers' default token after the last one is upgraded. "
-                + "Until then, upgraded servers reject DNS queries and requests without a token.";
+        if (SecretsStage.GetsTokenApi(datacenter) && restarts.Exists(HasTokenToCreate))
+            yield return "Don't pause: you can only create the new ACL tokens after the last server is upgraded. "
+                + "Until then, Consul rejects them.";
 
-        static bool GetsDefaultToken(AgentChange change) =>
-            change is { Old.Acl.HasDefaultToken: false, New.Acl.HasDefaultToken: true };
+        static bool HasTokenToCreate(AgentChange change) =>
+            TokensToCreate.FindFirst(change.Agent, change.Agent.Acl.FirstToken) is not null;
     }
 
     /// <summary>Groups moves that follow each other: servers that are added and removed, or that restart.</summary>

@@ -1,4 +1,6 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Datacenters;
+using ConsulGen.Core.Consul.Keys;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Planning.Changes;
 using ConsulGen.Core.Topologies;
@@ -11,10 +13,12 @@ internal sealed class WanLinkChanged()
     : RiskRule(
         "wan-link-changed",
         Severity.Warning,
-        "Servers change their WAN address, or stop joining other datacenters"
+        "Servers or mesh gateways change their WAN address, or servers stop joining other datacenters"
     )
 {
     private static readonly ImmutableArray<string> Addresses = ["advertise_addr_wan", "serf_wan"];
+
+    public override bool NeedsOtherInventory(TopologyChange change) => FindLostPrimary(change) is not null;
 
     public override void Check(TopologyChange change, Report report)
     {
@@ -24,6 +28,8 @@ internal sealed class WanLinkChanged()
         // Datacenters that are separated on purpose are reported by federation-changed.
         foreach (var datacenter in live)
             ReportAddresses(datacenter, report);
+        if (FindLostPrimary(change) is { } primary)
+            ReportGateways(primary, report);
         if (
             change.New.AreSeparate
             || change.New.Agents.Any(a => a is { IsServer: true, Mesh.FederatesThroughGateways: true })
@@ -66,6 +72,49 @@ internal sealed class WanLinkChanged()
             "Open routes and firewalls for the new addresses first. Restart one server at a time, and check `consul "
                 + "members -wan` in the other datacenters.",
             servers.Select(s => s.Name)
+        );
+    }
+
+    /// <summary>
+    /// The primary datacenter, if it keeps no gateway that running servers of a secondary one know. They learn new
+    /// addresses through the old ones. If that fails, the leader also tries <c>primary_gateways</c>, which it read at
+    /// its start (agent/consul/gateway_locator.go and agent/retry_join.go; tried with 1.21.4).
+    /// </summary>
+    private static DatacenterChange? FindLostPrimary(TopologyChange change)
+    {
+        var name = PrimaryDatacenter.NameIn(change.New);
+        if (change.Datacenters.FirstOrDefault(d => PrimaryDatacenter.IsPrimary(d.Name, name)) is not { } primary)
+            return null;
+        var (before, after) = (GatewaysOf(primary.Old), GatewaysOf(primary.New));
+        if (before.Count == 0 || after.Count == 0 || before.Overlaps(after))
+            return null;
+        var servers = change.Datacenters.Where(d => d.Name != primary.Name).SelectMany(d => d.KeptServers);
+        // Any other entry, such as a DNS name, can lead to the new gateways.
+        return servers.Any(s =>
+            s is { Old: { Mesh.FederatesThroughGateways: true } old, New.Mesh.FederatesThroughGateways: true }
+            && new EntryFields(old.Config).Scalars("primary_gateways").All(g => before.Contains(g.Text))
+        )
+            ? primary
+            : null;
+
+        static HashSet<string> GatewaysOf(Datacenter? datacenter) =>
+            [.. (datacenter?.Agents ?? []).SelectMany(FindGateways)];
+    }
+
+    private static IEnumerable<string> FindGateways(Agent agent) =>
+        MeshGateways.FindWanAddresses(agent.Services, agent.Address, agent.WanAddress);
+
+    private static void ReportGateways(DatacenterChange primary, Report report)
+    {
+        var hosts = primary.Agents.Where(a => a.New is { } next && FindGateways(next).Any()).ToList();
+        report(
+            Severity.Warning,
+            hosts[0].Agent.Span,
+            $"Secondary datacenters will lose their connection to {primary.Name}, because none of its mesh gateways "
+                + "keeps its address and port. Running servers learn new addresses only through the old ones.",
+            "Keep one gateway at its old address and port, and move or remove it in a second change. Otherwise, "
+                + "restart the servers of the secondary datacenters after the last step, one at a time.",
+            hosts.Select(a => a.Name)
         );
     }
 

@@ -3,7 +3,9 @@ using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Planning.Changes;
+using ConsulGen.Core.Planning.Steps;
 using ConsulGen.Core.Topologies;
+using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Planning.Risks.Versions;
 
@@ -16,6 +18,7 @@ internal sealed class UpgradeUnprepared()
     public override void Check(TopologyChange change, Report report)
     {
         CheckStreams(change, report);
+        CheckDefaultToken(change, report);
         foreach (var datacenter in change.Datacenters)
             foreach (var servers in ServerUpgrades.OfServers(datacenter))
             {
@@ -42,6 +45,32 @@ internal sealed class UpgradeUnprepared()
                     );
                 }
             }
+    }
+
+    /// <summary>Consul rejects an unknown token even if the default policy is <c>allow</c>.</summary>
+    private static void CheckDefaultToken(TopologyChange change, Report report)
+    {
+        if (!change.Datacenters.Any(SecretsStage.GetsTokenApi))
+            return;
+        // The primary's clients restart after the step that creates the tokens.
+        var agents = change
+            .Agents.Where(a =>
+                a is { Old.Acl.HasDefaultToken: false, New: { } next }
+                && (next.IsServer || !next.Acl.IsInPrimary)
+                && next.Acl.TokenFor("default") is SecretValue
+            )
+            .ToList();
+        if (agents is not [var first, ..])
+            return;
+        report(
+            Severity.Error,
+            first.PlaceOf("consul.version"),
+            $"{AgentCount.Describe(agents, "agents")} will reject DNS queries and requests without a token during the "
+                + "upgrade. You can only create the new default token after all servers run Consul "
+                + $"{Feature.ChosenTokenSecrets.Since} or later.",
+            "Upgrade with `acl: { tokens: { default: null } }`. Remove that setting in a second change.",
+            agents.Select(a => a.Name)
+        );
     }
 
     /// <summary>
