@@ -1,7 +1,6 @@
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Topologies;
 using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Resolving;

@@ -30,6 +30,25 @@ public sealed class PlanVerboseTests : IDisposable
         Assert.DoesNotContain("more commands", plan, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void the_playbook_waits_minutes_for_a_new_wan_address()
+    {
+        const string Old = """
+            datacenters:
+              dc1: { servers: { hosts: { a: { address: 10.0.0.1 } } } }
+              dc2: { servers: { hosts: { b: { address: 10.1.0.1, wan_address: 192.0.2.1 } } } }
+            """;
+        var next = _scratch.Write("new.yml", Old.Replace("192.0.2.1", "192.0.2.2", StringComparison.Ordinal));
+
+        var playbook = Tool.Run("plan", _scratch.Write("old.yml", Old), next, "--format", "ansible").Out;
+
+        Assert.Contains(
+            "b.dc2: alive at 192.0.2.2:8302\n      retries: \"{{ patience | default(600) // 2 }}",
+            playbook,
+            StringComparison.Ordinal
+        );
+    }
+
     /// <summary>Adds 20 hosts whose addresses are not consecutive.</summary>
     private string Plan(params string[] options)
     {

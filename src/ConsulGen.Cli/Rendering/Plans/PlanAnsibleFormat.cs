@@ -232,7 +232,8 @@ internal sealed class AnsiblePlay(int number, Step step, PlanAnsibleFormat.HostN
         if (until is null)
             return;
         output.WriteLine($"      until: {PlanAnsibleFormat.Quote(until)} # {SafeText.Sanitize(condition.Expected)}");
-        output.WriteLine("      retries: \"{{ patience | default(120) // 2 }}\"");
+        var seconds = FormattableString.Invariant($"patience | default({condition.Timeout})");
+        output.WriteLine("      retries: \"{{ " + seconds + " // 2 }}\"");
         output.WriteLine("      delay: 2");
     }
 

@@ -60,7 +60,7 @@ internal static class FederationStage
                 "This takes some minutes, also after a rollback. Until then, other datacenters can't reach "
                     + $"{datacenter.Name}.",
             ],
-            WaitFor = [health.SeesAtWanAddress(next, address)],
+            WaitFor = [health.SeesAtWanAddress(next, address) with { Timeout = 600 }],
         };
         yield return new Stage(other.Name, step.Title, [step]);
 

@@ -246,7 +246,7 @@ internal sealed class HostCommands(bool hasAcls)
     {
         var (_, next) = OldAndNew(change);
         if (LosesDataInRollBack(change))
-            return [.. Leave(next), .. SetAside(next), InstallOld];
+            return [.. Leave(next), .. SetAside(next), .. UndoMove(change), InstallOld];
         if (!NeedsStop(change))
             return [new InstallFiles(AfterInstall.Restart, FromOldBundle: true)];
         return

@@ -207,6 +207,9 @@ public sealed record WaitCondition(string Expected)
     /// <summary>Seconds to wait first, because the command can report an old state.</summary>
     public int Delay { get; init; }
 
+    /// <summary>Seconds after which a playbook gives up.</summary>
+    public int Timeout { get; init; } = 120;
+
     /// <summary>For people, if the output is too long to read: a command that reduces it, and its result.</summary>
     public (StepAction Command, string Expected)? Summary { get; init; }
 
