@@ -83,7 +83,7 @@ internal static class ReloadSteps
                 "If an agent rejects its new TLS files, its services are missing until you reload it with valid ones."
             );
         // github.com/hashicorp/consul issues 571 and 4609.
-        if (agents.Exists(c => c.New?.Config["watches"] is ListValue { Items.IsEmpty: false }))
+        if (agents.Exists(c => c.New?.WatchesSetting is not null))
             notes.Add("Each reload runs the handlers of all watches, even if nothing has changed for them.");
         return notes.ToImmutable();
     }
