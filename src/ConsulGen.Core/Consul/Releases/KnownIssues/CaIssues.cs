@@ -9,6 +9,20 @@ namespace ConsulGen.Core.Consul.Releases.KnownIssues;
 /// <summary>Bugs of the certificate authorities of the service mesh.</summary>
 internal static class CaIssues
 {
+    /// <summary>Plans warn about it too, because they advise this command.</summary>
+    public static readonly KnownIssue SetConfigLosesIntermediate = new(
+        "1.9.16, 1.10.9, 1.11.4",
+        "1.13.8, 1.14.6, 1.15.2",
+        "servers of the primary datacenter with `connect.ca_provider` vault",
+        (a, _) => IsVault(a) && a.Acl.IsInPrimary,
+        "After `consul connect ca set-config` with the same root, new certificates lack their intermediate "
+            + "certificate, and TLS connections fail.",
+        "CHANGELOG 1.15.2 (16592); agent/connect/ca/provider_vault.go, changed by 11910; run with 1.10.11 and 1.12.9"
+    )
+    {
+        Workaround = "Restart the leader right after this command.",
+    };
+
     public static readonly ImmutableArray<KnownIssue> Rows =
     [
         new(
@@ -58,9 +72,9 @@ internal static class CaIssues
             "1.11.0",
             "servers of the primary datacenter with `connect.ca_provider` vault",
             (a, _) => IsVault(a) && a.Acl.IsInPrimary,
-            "A root certificate that Consul creates in Vault expires after a year at most, and Consul doesn't renew "
-                + "it.",
-            "CHANGELOG 1.11.0 (11428); agent/connect/ca/provider_vault.go; github.com/hashicorp/consul issue 10762"
+            "A root certificate that Consul creates in Vault expires after 32 days by default, and Consul doesn't "
+                + "renew it.",
+            "CHANGELOG 1.11.0 (11428); github.com/hashicorp/consul issue 10762; run with 1.7.3, 1.8.4 and 1.10.11"
         )
         {
             Workaround = "Create the root in Vault yourself. An upgrade doesn't extend an existing root.",
@@ -97,12 +111,10 @@ internal static class CaIssues
             "1.7.4",
             "servers with `connect.ca_provider` vault whose primary is another datacenter",
             (a, _) => IsVault(a) && !a.Acl.IsInPrimary,
-            "Secondary datacenters can't issue mesh certificates if `intermediate_pki_path` doesn't exist in Vault.",
-            "CHANGELOG 1.7.4 (8001)"
-        )
-        {
-            Workaround = "Create `intermediate_pki_path` in Vault yourself.",
-        },
+            "Secondary datacenters can't issue mesh certificates if `intermediate_pki_path` is missing or empty in "
+                + "Vault.",
+            "CHANGELOG 1.7.4 (8001); run with 1.7.3"
+        ),
         new(
             "1.6.0",
             "1.7.0",
@@ -127,12 +139,13 @@ internal static class CaIssues
             "1.18.21+ent, 1.21.11+ent, 1.22.5",
             "`connect.ca_provider` vault in the primary datacenter, and the built-in CA in another one",
             (a, _) => IsVault(a) && a.Acl.IsInPrimary,
-            "Vault 1.21.2 refuses to sign the CA certificate of a secondary datacenter that uses the built-in CA: "
-                + "\"refusing to accept CSR with Basic Constraints extension\".",
-            "CHANGELOG 1.22.5; github.com/hashicorp/consul pull request 23202"
+            "Vault 1.21.2 and 1.21.3 refuse to sign the CA certificate of a secondary datacenter that uses the "
+                + "built-in CA: \"refusing to accept CSR with Basic Constraints extension\".",
+            "CHANGELOG 1.22.5; github.com/hashicorp/consul pull request 23202; run with Vault 1.21.2 to 1.21.4"
         )
         {
             AffectsCluster = HasSecondaryWithBuiltInCa,
+            Workaround = "Use Vault as the CA of the secondary datacenter too.",
         },
         new(
             "1.7.0",
@@ -198,6 +211,7 @@ internal static class CaIssues
                 + "certificate.",
             "CHANGELOG 1.12.1 (12820); github.com/hashicorp/consul issues 12319 and 13302"
         ),
+        SetConfigLosesIntermediate,
         new(
             "1.11.0",
             "1.18.21+ent, 1.21.11+ent, 1.22.5",
@@ -251,15 +265,6 @@ internal static class CaIssues
             (a, _) => IsVault(a) && !a.Acl.IsInPrimary,
             "Secondary datacenters don't store changes to the settings of their mesh CA, such as a new Vault token.",
             "CHANGELOG 1.16.1 (17846); agent/consul/leader_connect_ca.go"
-        ),
-        new(
-            "1.12.0",
-            "1.13.8, 1.14.6, 1.15.2",
-            "servers of the primary datacenter with `connect.ca_provider` vault",
-            (a, _) => IsVault(a) && a.Acl.IsInPrimary,
-            "After `consul connect ca set-config` with the same root, new certificates lack their intermediate "
-                + "certificate, and TLS connections fail.",
-            "CHANGELOG 1.15.2 (16592); github.com/hashicorp/consul issue 14564, which names 1.12"
         ),
         new(
             "1.14.10, 1.15.6, 1.16.2",

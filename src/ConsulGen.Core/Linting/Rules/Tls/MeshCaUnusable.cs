@@ -9,6 +9,7 @@ namespace ConsulGen.Core.Linting.Rules.Tls;
 
 /// <remarks>
 /// agent/connect/ca/provider_vault.go and provider_consul.go read these settings only after the election of a leader.
+/// Run with 1.12.9 and Vault 2.0.1.
 /// </remarks>
 internal sealed class MeshCaUnusable()
     : LintRule("mesh-ca-unusable", Severity.Warning, "Servers start, but can't use the settings of the mesh CA")

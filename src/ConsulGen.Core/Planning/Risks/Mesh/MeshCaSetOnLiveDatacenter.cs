@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
+using ConsulGen.Core.Consul.Releases.KnownIssues;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Planning.Changes;
 
@@ -15,11 +16,14 @@ internal sealed class MeshCaSetOnLiveDatacenter()
         "A running service mesh ignores changed CA settings in files"
     )
 {
-    /// <remarks>Consul's documentation "Vault as a service mesh certificate authority".</remarks>
+    /// <remarks>
+    /// Run with 1.10.11 and Vault 2.0.1. The command ignores <c>ForceWithoutCrossSigning</c> in the file
+    /// (command/connect/ca/set/connect_ca_set.go).
+    /// </remarks>
     private const string CrossSigning =
         " Vault must cross-sign the new root, so Consul's token needs `sudo` and `update` on `root/sign-self-issued` "
-        + "of the old root path. If Vault can't sign it, set `ForceWithoutCrossSigning`. Connections then fail until "
-        + "all proxies have new certificates.";
+        + "of the old root path. If Vault can't sign it, add `-force-without-cross-signing`. Connections then fail "
+        + "until all proxies have new certificates.";
 
     public override void Check(TopologyChange change, Report report)
     {
@@ -40,11 +44,19 @@ internal sealed class MeshCaSetOnLiveDatacenter()
                     + "service mesh reads its CA settings from Raft, not from the configuration files.",
                 "Run `consul connect ca get-config >ca.json`, edit the file, and run `consul connect ca set-config "
                     + "-config-file ca.json`."
-                    + (ReplacesVaultRoot(first, keys) ? CrossSigning : ""),
+                    + (ReplacesVaultRoot(first, keys) ? CrossSigning : AdviseRestart(first, datacenter)),
                 servers.Select(s => s.Name)
             );
         }
     }
+
+    private static string AdviseRestart(AgentChange server, DatacenterChange datacenter) =>
+        CaIssues.SetConfigLosesIntermediate is var issue
+        && (server.New, datacenter.New) is ({ } agent, { } next)
+        && issue.IsIn(agent.Version)
+        && issue.AffectsAgent(agent, next)
+            ? $" Then restart the leader. Until you do, Consul {agent.Version} issues certificates that proxies reject."
+            : "";
 
     private static bool ReplacesVaultRoot(AgentChange server, List<KeyChange> keys) =>
         server.Old?.Config.Map("connect").Text("ca_provider") == "vault"
