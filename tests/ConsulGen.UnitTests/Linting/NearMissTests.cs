@@ -39,10 +39,12 @@ public sealed class NearMissTests
         );
 
     [Theory]
-    [InlineData(2, "1.28 to 1.31")]
-    [InlineData(3, "1.28 to 1.33")]
-    public void a_patch_of_consul_1_20_adds_envoy_releases(int patch, string expected) =>
-        Assert.Equal(expected, EnvoyVersions.For(new(1, 20, patch))?.ToString());
+    [InlineData(20, 2, "1.28 to 1.31")]
+    [InlineData(20, 3, "1.28 to 1.33")]
+    [InlineData(21, 1, "1.28 to 1.33")]
+    [InlineData(21, 2, "1.31 to 1.33")]
+    public void a_patch_of_consul_changes_the_envoy_releases(int minor, int patch, string expected) =>
+        Assert.Equal(expected, EnvoyVersions.For(new(1, minor, patch))?.ToString());
 
     private static ImmutableArray<Finding> Lint(string keys, string value)
     {

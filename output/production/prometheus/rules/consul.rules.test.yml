@@ -143,7 +143,7 @@ tests:
               severity: "warning"
             exp_annotations:
               summary: "The root certificate of the service mesh in dc1 expires within a month"
-              description: "Rotate it with `consul connect ca set-config`. Proxies trust both certificates until the old one expires."
+              description: "Rotate it with `consul connect ca set-config`. Proxies trust the old root for twice `leaf_cert_ttl`."
               runbook_url: "prometheus/rules/README.md#consulmeshrootexpires"
   - name: "ConsulSlowLeaderContact"
     interval: "15s"

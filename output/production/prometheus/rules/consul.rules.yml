@@ -73,7 +73,7 @@ groups:
           severity: "warning"
         annotations:
           summary: "The root certificate of the service mesh in {{ $labels.datacenter }} expires within a month"
-          description: "Rotate it with `consul connect ca set-config`. Proxies trust both certificates until the old one expires."
+          description: "Rotate it with `consul connect ca set-config`. Proxies trust the old root for twice `leaf_cert_ttl`."
           runbook_url: "prometheus/rules/README.md#consulmeshrootexpires"
       - alert: "ConsulSlowLeaderContact"
         expr: "max by (datacenter) (consul_raft_leader_lastContact{job=\"consul\", quantile=\"0.99\"}) > 200"

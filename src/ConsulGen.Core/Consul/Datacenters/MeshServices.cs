@@ -14,6 +14,7 @@ namespace ConsulGen.Core.Consul.Datacenters;
 internal sealed class MeshServices
 {
     /// <summary>Envoy's default timeout of an HTTP route, which applies in each of the two proxies of a call.</summary>
+    /// <remarks>Consul's documentation of <c>local_request_timeout_ms</c>.</remarks>
     public const int RequestTimeoutSeconds = 15;
 
     private static readonly ImmutableArray<string> Places =

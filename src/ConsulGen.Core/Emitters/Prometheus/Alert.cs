@@ -327,7 +327,7 @@ internal static class ExpiryAlerts
             "5m",
             "warning",
             "The root certificate of the service mesh in {{ $labels.datacenter }} expires within a month",
-            "Rotate it with `consul connect ca set-config`. Proxies trust both certificates until the old one expires."
+            "Rotate it with `consul connect ca set-config`. Proxies trust the old root for twice `leaf_cert_ttl`."
         )
         {
             Series =

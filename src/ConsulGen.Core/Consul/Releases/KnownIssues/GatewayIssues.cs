@@ -359,7 +359,8 @@ internal static class GatewayIssues
 
     private static bool IsHttp2(EntryFields defaults) => defaults.Text("protocol") is "http2" or "grpc";
 
-    private static bool UsesStrictDns(Topology topology) =>
+    /// <summary>Whether a gateway is configured to resolve all host names of a service.</summary>
+    public static bool UsesStrictDns(Topology topology) =>
         HasEntry(topology, "proxy-defaults", e => IsStrictDns(e.In("config").Map))
             && HasGateway(topology, "mesh-gateway", "terminating-gateway")
         || topology.DistinctAgents.SelectMany(a => ServicesOf(a)).Any(s => IsStrictDns(s.Map("proxy").Map("config")));

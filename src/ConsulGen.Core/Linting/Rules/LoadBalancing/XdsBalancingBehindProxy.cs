@@ -5,6 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Linting.Rules.LoadBalancing;
 
+/// <remarks>agent/consul/xdscapacity/capacity.go limits the sessions of each server.</remarks>
 internal sealed class XdsBalancingBehindProxy()
     : LintRule(
         "xds-balancing-behind-proxy",

@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Keys;
+using ConsulGen.Core.Consul.Releases.KnownIssues;
 using ConsulGen.Core.Diagnostics;
 using ConsulGen.Core.Linting.Rules.Mesh.Entries;
 using ConsulGen.Core.Text;
@@ -9,8 +10,8 @@ using ConsulGen.Core.Values;
 namespace ConsulGen.Core.Linting.Rules.Mesh;
 
 /// <remarks>
-/// agent/xds/clusters.go, <c>makeGatewayCluster</c> and <c>injectGatewayServiceAddons</c>. Only transparent proxies
-/// watch destinations: agent/proxycfg/connect_proxy.go.
+/// agent/xds/clusters.go, <c>configureClusterWithHostnames</c> and <c>injectGatewayServiceAddons</c>. Only transparent
+/// proxies watch destinations: agent/proxycfg/connect_proxy.go.
 /// </remarks>
 internal sealed class LinkedServiceUnreachable()
     : MeshRule("linked-service-unreachable", Severity.Warning, "A terminating gateway can't reach a service")
@@ -27,21 +28,28 @@ internal sealed class LinkedServiceUnreachable()
             .Definitions.SelectMany(d => d.Services.Select(s => (d.Agent, Service: s)))
             .Where(i => !DefinitionKeys.IsInMesh(i.Service))
             .ToLookup(i => i.Service.Text("name") ?? "", StringComparer.Ordinal);
+        var usesStrictDns = GatewayIssues.UsesStrictDns(topology);
         foreach (var link in links.Where(l => !EntrySet.IsElsewhere(l)))
             foreach (var local in instances[link.Text("name")].GroupBy(i => i.Agent.Datacenter))
-                if (FindProblem(link, [.. local.Select(i => i.Service)], set) is var (message, help))
+                if (FindProblem(link, [.. local.Select(i => i.Service)], set, usesStrictDns) is var (message, help))
                     report(local.First().Agent.PlaceOf(link["name"]), message, help);
     }
 
-    private static (string Message, string Help)? FindProblem(EntryFields link, List<MapValue> instances, EntrySet set)
+    private static (string Message, string Help)? FindProblem(
+        EntryFields link,
+        List<MapValue> instances,
+        EntrySet set,
+        bool usesStrictDns
+    )
     {
         var (service, name) = (link.Text("name"), TruncatedText.Truncate(link.Text("name")));
         var addresses = instances.Select(i => i.Text("address") ?? "").Distinct(StringComparer.Ordinal).ToList();
-        var host = addresses.Find(a => !Address.IsIP(a) && Address.IsName(a));
+        var host = addresses.Find(IsHostName);
         if (instances.TrueForAll(i => i["port"] is null && i["ports"] is null))
             return ($"The gateway can't connect to {name}, because {name} has no port.", $"Set `port` for {name}.");
         var hasSubsets = set.Find("service-resolver", service)?.Has("subsets") is true;
-        if (host is not null && addresses.Count > 1 && !hasSubsets)
+        var resolvesAll = usesStrictDns && addresses.Count(IsHostName) > 1;
+        if (host is not null && addresses.Count > 1 && !hasSubsets && !resolvesAll)
             return (
                 $"The gateway uses only one instance of {name}, because Envoy resolves only one host name for a "
                     + $"service and then ignores other addresses.",
@@ -64,6 +72,8 @@ internal sealed class LinkedServiceUnreachable()
             )
             : null;
     }
+
+    private static bool IsHostName(string address) => !Address.IsIP(address) && Address.IsName(address);
 
     private static void CheckDestinations(Topology topology, EntrySet set, List<EntryFields> links, Report report)
     {

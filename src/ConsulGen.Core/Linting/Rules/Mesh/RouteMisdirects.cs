@@ -9,7 +9,10 @@ using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Linting.Rules.Mesh;
 
-/// <remarks>agent/xds/routes.go and rbac.go pass matches to Envoy as they are, and in their order.</remarks>
+/// <remarks>
+/// agent/xds/routes.go and rbac.go pass matches to Envoy as they are, and in their order. Terminating gateways use
+/// Envoy's <c>auto_host_rewrite</c>, which needs a host name.
+/// </remarks>
 internal sealed class RouteMisdirects()
     : MeshRule("route-misdirects", Severity.Warning, "A route or permission doesn't handle the intended requests")
 {
@@ -145,7 +148,8 @@ internal sealed class RouteMisdirects()
                     header.KeySpan,
                     $"Envoy rejects these routes, because `request_headers` can't change "
                         + $"`{TruncatedText.Truncate(header.Key)}`.",
-                    "Remove the header. Terminating gateways set the Host header to the address of an HTTP service."
+                    "Remove the header. Terminating gateways set the Host header if an HTTP service's address is a "
+                        + "host name."
                 );
     }
 }
