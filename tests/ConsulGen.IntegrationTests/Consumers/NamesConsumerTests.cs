@@ -80,6 +80,39 @@ public class NamesConsumerTests
         Assert.InRange(int.Parse(ran.Out, System.Globalization.CultureInfo.InvariantCulture), 0, 150);
     }
 
+    /// <summary>Follows the README. Docker's bridge appears after unbound has started.</summary>
+    [NamespaceTheory("unbound", "unbound-checkconf", "dig")]
+    [InlineData("127.0.0.1")]
+    [InlineData("172.17.0.1")]
+    public void unbound_answers_the_host_and_its_containers(string address)
+    {
+        var bundle = Inputs.Build(
+            "dns_forward: unbound\ndatacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }"
+        );
+        using var directory = new ScratchDirectory();
+
+        var ran = NamespaceTheoryAttribute.Bash(
+            """
+            ip link set lo up
+            sed -n '/^server:/,/access-control/p' "$2" >"$1"
+            (
+            """
+                + Unbound
+                + """
+                ) >&2 &
+                for _ in {1..100}; do ss -Hlun | grep -q :53 && break; sleep 0.1; done
+                ip link add docker0 up type bridge
+                ip address add 172.17.0.1/16 dev docker0
+                dig +short -b "$3" "@$3" localhost
+                """,
+            directory["docker.conf"],
+            directory.Write("README.md", bundle.Text("README.md")),
+            address
+        );
+
+        Assert.Equal("127.0.0.1\n", ran.Out);
+    }
+
     private static void Asks(string resolver, string file, string domains)
     {
         var bundle = Inputs.Build(Cases.Inventory("emit", "names"));

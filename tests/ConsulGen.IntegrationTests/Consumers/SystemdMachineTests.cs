@@ -119,6 +119,7 @@ public class SystemdMachineTests
         "unshare",
         "pivot_root",
         "dnsmasq",
+        "dig",
         "resolvectl",
         "dbus-daemon",
         SystemdMachine.Systemd,
@@ -142,14 +143,33 @@ public class SystemdMachineTests
             done
             systemctl start dbus systemd-resolved
             resolvectl dns net0 10.80.0.1
-            bundle/install.sh hosts/dc1/server1 | tail -n 1
+            bundle/install.sh bundle/hosts/dc1/server1 | tail -n 1
             until consul kv put ready yes >/dev/null 2>&1; do sleep 0.2; done
             look() { resolvectl query --legend=no "$1" | sed 's/ *-- .*//'; }
             look consul.service.consul
             for i in {1..20}; do look "name$i.example.com"; done | sed 's/.*: //' | sort | uniq -c | tr -s ' '
-            systemctl restart systemd-resolved
-            until resolvectl domain consul-dns 2>/dev/null | grep -q consul && systemctl is-active -q consul-dns; do sleep 0.2; done
+            ready() {
+                for _ in {1..100}; do
+                    resolvectl domain consul-dns 2>/dev/null | grep -q '~consul' &&
+                        systemctl is-active -q consul-dns && break
+                    sleep 0.2
+                done
+            }
+            systemctl stop systemd-resolved
+            systemctl start systemd-resolved
+            ready
             look consul.service.consul
+            # The README's advice for Docker, whose bridge appears after systemd-resolved has started.
+            sed -n '/^\[Resolve]/,/^DNSStub/p' bundle/README.md >>/etc/systemd/resolved.conf
+            systemctl restart systemd-resolved
+            ready
+            ip netns add container
+            ip link add docker0 up type bridge
+            ip address add 172.17.0.1/16 dev docker0
+            ip link add veth0 up master docker0 type veth peer name eth0 netns container
+            ip -n container address add 172.17.0.2/16 dev eth0
+            ip -n container link set eth0 up
+            ip netns exec container dig +short @172.17.0.1 consul.service.consul | tail -n 1
             systemctl disable --now --quiet consul-dns
             ip -brief link | grep -c consul || :
             """,
@@ -170,6 +190,7 @@ public class SystemdMachineTests
             consul.service.consul: 10.79.0.1
              20 10.9.9.1
             consul.service.consul: 10.79.0.1
+            10.79.0.1
             0
 
             """,

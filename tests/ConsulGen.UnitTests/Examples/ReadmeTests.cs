@@ -200,7 +200,9 @@ public class ReadmeTests
             CONSUL_CACERT=/etc/ca.pem
             CONSUL_CLIENT_CERT=/etc/a.pem
             CONSUL_CLIENT_KEY=/etc/a.key
+            ```
 
+            These variables aren't enough for Vault and Nomad.
             """,
             Readme($"dc1: {{ {Tls}, {Servers} }}"),
             StringComparison.Ordinal

@@ -50,7 +50,8 @@ public sealed record HttpApi
     }
 
     /// <summary>
-    /// The variables with which Consul's Go library finds the agent. Vault, Nomad and consul-template use it too.
+    /// The variables with which the <c>consul</c> command finds the agent. They aren't enough for Vault 2.0.1 and Nomad
+    /// 1.11.3, which use the address but not the files.
     /// </summary>
     public IEnumerable<(string Name, string Value)> Environment()
     {

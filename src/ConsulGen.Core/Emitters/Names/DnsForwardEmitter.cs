@@ -98,7 +98,8 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
             .Set("MemoryDenyWriteExecute", "yes")
             .Set("SystemCallArchitectures", "native")
             .Set("SystemCallFilter", "@system-service");
-        file.Section("Install").Set("WantedBy", "multi-user.target");
+        // PartOf stops this unit with systemd-resolved, but doesn't start it again.
+        file.Section("Install").Add("WantedBy", "multi-user.target").Add("WantedBy", "systemd-resolved.service");
         return file.Write(GeneratedComment.Text);
     }
 

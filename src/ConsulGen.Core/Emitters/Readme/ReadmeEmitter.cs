@@ -427,13 +427,14 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
             return api is null
                 ? null
                 : $"""
-                    On {MemberTable.Plain(agent.Name)}, programs such as Vault reach Consul only over TLS. They need:
+                    On {MemberTable.Plain(agent.Name)}, the API requires TLS. The `consul` command needs:
 
                     ```sh
                     {string.Join('\n', api.Environment().Select(v => $"{v.Name}={Shell.Word(v.Value)}"))}
                     ```
 
-                    Their users must be able to read these files.
+                    These variables aren't enough for Vault and Nomad. Set the address and the files in their own
+                    configuration. Each program's user must be able to read the files.
                     """;
         }
 
@@ -467,13 +468,45 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                 : null;
         }
 
-        /// <remarks>github.com/hashicorp/nomad issue 12894.</remarks>
-        private string? DockerDns() =>
-            _managed.Agents.FirstOrDefault(a => a.Resolver is not null)?.Resolver is { } resolver
-                ? $"To resolve Consul's names in Docker containers, let {resolver} also listen on Docker's bridge"
-                    + (resolver == HostTools.Resolved ? "\n(`DNSStubListenerExtra=172.17.0.1`). " : ".\n")
-                    + "Then set `\"dns\": [\"172.17.0.1\"]` in Docker's `daemon.json`."
-                : null;
+        /// <remarks>
+        /// Run with systemd 252, unbound 1.17 and dnsmasq 2.90. At boot, the resolver starts before the bridge exists.
+        /// </remarks>
+        private string? DockerDns()
+        {
+            const string Docker =
+                "To resolve Consul's names in Docker containers, set `\"dns\": [\"172.17.0.1\"]` in Docker's "
+                + "`daemon.json`.";
+            return _managed.Agents.FirstOrDefault(a => a.Resolver is not null)?.Resolver switch
+            {
+                null => null,
+                HostTools.Resolved => $"""
+                    {Docker}
+                    Add this to `/etc/systemd/resolved.conf`, and restart systemd-resolved and Docker:
+
+                    ```text
+                    [Resolve]
+                    DNSStubListenerExtra=172.17.0.1
+                    ```
+                    """,
+                "unbound" => $"""
+                    {Docker}
+                    Add this to `/etc/unbound/unbound.conf`, and restart unbound and Docker:
+
+                    ```text
+                    server:
+                        interface: 127.0.0.1
+                        interface: 172.17.0.1
+                        ip-freebind: yes
+                        access-control: 172.17.0.0/16 allow
+                    ```
+                    """,
+                _ => $"""
+                    {Docker}
+                    Restart Docker, and then dnsmasq. Don't name Docker's bridge in `listen-address` or `interface`,
+                    because dnsmasq then fails if it starts before Docker.
+                    """,
+            };
+        }
 
         /// <summary>The bundle has tokens only for agents.</summary>
         private string? ProgramToken() =>
