@@ -49,8 +49,14 @@ internal sealed class JoinListMissing()
     /// <summary>False if the agent may start with <c>-join</c> or <c>-retry-join</c>.</summary>
     private static bool HasKnownCommand(Agent agent) =>
         agent.IsManaged
-        && agent.Systemd.At("Service", "ExecStart") is var command and not ListValue
-        && (command as ScalarValue)?.Text.Contains("-join", StringComparison.Ordinal) is not true;
+        && !HasJoinFlag(
+            agent.Install.Supervisor ? agent.Supervisor["command"] : agent.Systemd.At("Service", "ExecStart")
+        );
+
+    private static bool HasJoinFlag(Value? command) =>
+        command is ListValue list
+            ? list.Items.Any(HasJoinFlag)
+            : command is ScalarValue text && text.Text.Contains("-join", StringComparison.Ordinal);
 
     private static SourceSpan PlaceOf(Agent agent) => agent.PlaceOf(agent.DeclaredConfig["retry_join"]);
 }
