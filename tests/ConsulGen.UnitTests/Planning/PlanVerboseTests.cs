@@ -49,6 +49,28 @@ public sealed class PlanVerboseTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData("b: { address: 10.1.9.1 }", true)]
+    [InlineData("b: { address: 10.1.9.1, agent: { node_name: x } }", false)]
+    [InlineData("b: { address: 10.1.9.1 }, c: { address: 10.1.9.2 }, d: { address: 10.1.9.3 }", false)]
+    public void other_datacenters_wait_only_for_a_server_that_keeps_its_name_and_cannot_leave(string hosts, bool waits)
+    {
+        var plan = Tool.Run("plan", Write("old.yml", "b: { address: 10.1.0.1 }"), Write("new.yml", hosts)).Out;
+
+        Assert.Contains("\nSteps\n", plan, StringComparison.Ordinal);
+        Assert.Equal(waits, plan.Contains("accepts the new address", StringComparison.Ordinal));
+
+        string Write(string name, string servers) =>
+            _scratch.Write(
+                name,
+                $$"""
+                datacenters:
+                  dc1: { servers: { hosts: { a: { address: 10.0.0.1 } } } }
+                  dc2: { servers: { hosts: { {{servers}} } } }
+                """
+            );
+    }
+
     /// <summary>Adds 20 hosts whose addresses are not consecutive.</summary>
     private string Plan(params string[] options)
     {

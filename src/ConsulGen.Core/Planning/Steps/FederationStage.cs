@@ -30,8 +30,8 @@ internal static class FederationStage
     }
 
     /// <summary>
-    /// A datacenter's only server can't leave before it moves. WAN gossip accepts its new address only after the old
-    /// one has been failed for 30 s (<c>DeadNodeReclaimTime</c>; tried with 1.21.4).
+    /// A datacenter's only server can't leave before it moves. WAN gossip accepts a new address for its name only 30 s
+    /// after the old one has failed (<c>DeadNodeReclaimTime</c>; tried with 1.21.4).
     /// </summary>
     /// <param name="done">The datacenters whose servers have their new settings.</param>
     public static IEnumerable<Stage> WaitForOnlyServer(
@@ -40,11 +40,11 @@ internal static class FederationStage
         IReadOnlySet<string> done
     )
     {
-        if (datacenter.Old is not { Servers: [_] } before)
+        if (datacenter is not { Old: { Servers: [_] } before, New.Servers: [_] } || change.New.AreSeparate)
             yield break;
         if (datacenter.KeptServers.FirstOrDefault() is not { Old: { } old, New: { } next })
             yield break;
-        if (WanAddressOf(next) is not { } address || address == WanAddressOf(old) || change.New.AreSeparate)
+        if (WanAddressOf(next) is not { } address || address == WanAddressOf(old) || old.NodeName != next.NodeName)
             yield break;
         var other = WanPool
             .Find(change.Old)

@@ -111,9 +111,9 @@ internal sealed class WanLinkChanged()
             Severity.Warning,
             hosts[0].Agent.Span,
             $"Secondary datacenters will lose their connection to {primary.Name}, because none of its mesh gateways "
-                + "keeps its address and port. Running servers learn new addresses only through the old ones.",
-            "Keep one gateway at its old address and port, and move or remove it in a second change. Otherwise, "
-                + "restart the servers of the secondary datacenters after the last step, one at a time.",
+                + "keeps its address and port. It returns when their servers restart with the new `primary_gateways`.",
+            "Keep one gateway at its old address and port, and add new ones if you need them. Move or remove the old "
+                + "one in a second change.",
             hosts.Select(a => a.Name)
         );
     }

@@ -2,6 +2,7 @@ using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Consul.Datacenters;
 using ConsulGen.Core.Consul.Releases;
 using ConsulGen.Core.Diagnostics;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Planning.Changes;
 using ConsulGen.Core.Planning.Steps;
 using ConsulGen.Core.Topologies;
@@ -50,14 +51,14 @@ internal sealed class UpgradeUnprepared()
     /// <summary>Consul rejects an unknown token even if the default policy is <c>allow</c>.</summary>
     private static void CheckDefaultToken(TopologyChange change, Report report)
     {
-        if (!change.Datacenters.Any(SecretsStage.GetsTokenApi))
-            return;
+        var primaries = change.Datacenters.Where(SecretsStage.GetsTokenApi).Select(d => d.Name).ToList();
         // The primary's clients restart after the step that creates the tokens.
         var agents = change
             .Agents.Where(a =>
                 a is { Old.Acl.HasDefaultToken: false, New: { } next }
                 && (next.IsServer || !next.Acl.IsInPrimary)
-                && next.Acl.TokenFor("default") is SecretValue
+                && primaries.Exists(p => PrimaryDatacenter.IsPrimary(p, next.Acl.Primary))
+                && GetsGeneratedToken(next)
             )
             .ToList();
         if (agents is not [var first, ..])
@@ -68,10 +69,17 @@ internal sealed class UpgradeUnprepared()
             $"{AgentCount.Describe(agents, "agents")} will reject DNS queries and requests without a token during the "
                 + "upgrade. You can only create the new default token after all servers run Consul "
                 + $"{Feature.ChosenTokenSecrets.Since} or later.",
-            "Upgrade with `acl: { tokens: { default: null } }`. Remove that setting in a second change.",
+            "Add the default token in a second change. If it comes from the `acl` preset, upgrade with "
+                + "`acl: { tokens: { default: null } }`.",
             agents.Select(a => a.Name)
         );
     }
+
+    /// <summary>A value from the inventory or the environment can be a token that the cluster already has.</summary>
+    private static bool GetsGeneratedToken(Agent agent) =>
+        agent.Acl.DefaultToken is SecretValue token
+        && agent.Secrets.GetValueOrDefault(token.Name)
+            is not ({ Source: SecretSource.Literal } or { Source: SecretSource.Environment, Text.Length: > 0 });
 
     /// <summary>
     /// Datacenters are upgraded one after another, so the first ones query older servers for a while
