@@ -142,12 +142,12 @@ public sealed class LivePlanTests
     public void data_moves_into_a_subdirectory_and_back(string version) =>
         FollowAndRollBack(Inventory(version, "s1"), "s|/opt/consul|&/data|", "data-directory-moved");
 
-    /// <summary>The old server's join list names no server that still runs.</summary>
-    [NamespaceTheory(Lab.Ssh, Lab.Systemd, OfRoot = true)]
+    /// <summary>The old server's join list names no server that still runs, and its firewall blocks them.</summary>
+    [NamespaceTheory(Lab.Ssh, Lab.Systemd, "nft", OfRoot = true)]
     [ConsulSince("1.21.4")]
     public void all_servers_are_replaced_and_return(string version) =>
         FollowAndRollBack(
-            Inventory(version, "s1, s2, s3"),
+            Inventory(version, "s1, s2, s3") + "\nfirewall: nftables",
             "s/s1:/s4:/; s/s2:/s5:/; s/s3:/s6:/; s/10.0.0./10.0.2./g",
             "too-many-servers-removed",
             setup: "for i in 1 2 3; do add_host s$((i + 3)) 10.0.2.$i; done"

@@ -166,10 +166,6 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
 
     /// <inheritdoc cref="AgentChange.MovesToOtherMachine"/>
     public bool MovesToOtherMachine { get; init; }
-
-    /// <summary>Whether it has a new listener.</summary>
-    public bool AddsListener =>
-        Keys.Any(k => k.Old is null && k.Path.StartsWith("listeners.", StringComparison.Ordinal));
 }
 
 /// <summary>A changed value of one host.</summary>

@@ -141,8 +141,8 @@ internal sealed class ClientStage(TopologyChange change, DatacenterChange datace
                 Steps(
                     leaving,
                     (g, _) => g.Step($"Remove {Describe(g.Hosts)}"),
-                    c => [.. _commands.Leave(c.Agent), .. HostCommands.DisableHelpers(c.Agent)],
-                    c => [.. HostCommands.Enable(c.Agent), .. HostCommands.EnableHelpers(c.Agent)],
+                    c => [.. _commands.Leave(c.Agent), .. HostCommands.DisableHelpers(c.Agent, _moving.Joining)],
+                    c => [.. HostCommands.Enable(c.Agent), .. HostCommands.EnableHelpers(c.Agent, _moving.Joining)],
                     "left"
                 )
             )

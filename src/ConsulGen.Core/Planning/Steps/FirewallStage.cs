@@ -20,13 +20,8 @@ internal static class FirewallStage
         return Stage(
                 change,
                 "Let new hosts through the firewall",
-                a =>
-                    a is { Old.Firewall: { } tool, New: { } next }
-                    && (tool.Tool != FirewallTool.Nftables || next.Firewall?.Tool == tool.Tool)
-                    && a.Key("firewall") is not null
-                        ? joining.For(a.Old)
-                        : [],
-                a => a.Old is { } old ? Load(old) : []
+                a => a.New is null || a.Key("firewall") is not null ? joining.For(a.Old) : [],
+                LoadOld
             )
             .Select(s =>
                 s with
@@ -37,26 +32,44 @@ internal static class FirewallStage
             );
     }
 
+    /// <summary>install.sh disables the unit for nftables if the new files don't have it.</summary>
+    private static IEnumerable<StepAction> LoadOld(AgentChange change) =>
+        change switch
+        {
+            { Old: { } old, New: { } next } when UsesNftables(old) && !UsesNftables(next) =>
+                Load(old, isNew: true).Union(Load(old)),
+            { Old: { } old } => Load(old),
+            _ => [],
+        };
+
+    /// <summary>For an agent that is removed. Its host keeps the rules, unless a unit for nftables stops.</summary>
+    public static IEnumerable<StepAction> RemoveTemporaryRules(Agent old, TemporaryRules joining) =>
+        joining.For(old).IsEmpty || (UsesNftables(old) && new FirewallUnit(old).Service is not null) ? [] : Load(old);
+
+    private static bool UsesNftables(Host host) => host.Firewall is { Tool: FirewallTool.Nftables };
+
     public static IEnumerable<Stage> ApplyFinalRules(TopologyChange change)
     {
         var (leaving, joining) = Moving(change);
-        var stages = Stage(
-            change,
-            "Load the new firewall rules",
-            a =>
-                NeedsNewRules(a) ? Replace(a.Old, a.Agent)
-                : (!IsRunningAlready(a) || HasNewPorts(a)) && !leaving.For(a.New).IsEmpty ? Load(a.Agent)
-                : [],
-            a =>
-                NeedsNewRules(a) && a.Old is { } old
-                    ? [HostCommands.InstallOldOnly(a), .. Replace(a.New, old), .. joining.For(old)]
-                    : []
-        );
-        return stages.Select(s => s with { Steps = [.. s.Steps.Select(NameCleanup)] });
-
-        // These hosts loaded their final rules when they started, so they have nothing to roll back.
-        static Step NameCleanup(Step step) =>
-            step.RollBack.IsEmpty ? step with { Title = "Remove the temporary firewall rules" } : step;
+        return
+        [
+            .. Stage(
+                change,
+                "Load the new firewall rules",
+                a => NeedsNewRules(a) ? Replace(a.Old, a.Agent) : [],
+                a =>
+                    a.Old is { } old
+                        ? [HostCommands.InstallOldOnly(a), .. Replace(a.New, old), .. joining.For(old)]
+                        : []
+            ),
+            // These hosts loaded their final rules when they started.
+            .. Stage(
+                change,
+                "Remove the temporary firewall rules",
+                a => (!IsRunningAlready(a) || HasNewPorts(a)) && !leaving.For(a.New).IsEmpty ? Load(a.Agent) : [],
+                a => leaving.For(a.New)
+            ),
+        ];
     }
 
     private static bool NeedsNewRules(AgentChange change) =>
@@ -128,16 +141,11 @@ internal static class FirewallStage
             )
             .SelectMany(a => Load(a.Agent));
 
-    private static IEnumerable<StepAction> Load(Host host) =>
-        HostTools.LoadFirewall(host, isNew: false).Select(c => new LoadFirewall(c));
+    private static IEnumerable<StepAction> Load(Host host, bool isNew = false) =>
+        HostTools.LoadFirewall(host, isNew).Select(c => new LoadFirewall(c));
 
     private static IEnumerable<StepAction> Replace(Host? old, Host next) =>
-        [
-            .. HostTools
-                .LoadFirewall(next, isNew: old?.Firewall?.Tool != next.Firewall?.Tool)
-                .Select(c => new LoadFirewall(c)),
-            .. RemoveRules(old, next),
-        ];
+        [.. Load(next, isNew: old?.Firewall?.Tool != next.Firewall?.Tool), .. RemoveRules(old, next)];
 
     /// <summary>ufw and firewalld keep Consul's rules when the host no longer uses them.</summary>
     public static IEnumerable<StepAction> RemoveRules(Host? old, Host next)
@@ -166,11 +174,7 @@ internal static class FirewallStage
         ImmutableArray<Step> steps =
         [
             .. HostGroups
-                .Create(
-                    change.Agents.Where(a => a.New is not null && actions(a).Any()),
-                    a => [.. actions(a)],
-                    a => [.. rollBack(a)]
-                )
+                .Create(change.Agents.Where(a => actions(a).Any()), a => [.. actions(a)], a => [.. rollBack(a)])
                 .Select(g => g.Step(title)),
         ];
         return steps.IsEmpty ? [] : [new Stage("", title, steps)];

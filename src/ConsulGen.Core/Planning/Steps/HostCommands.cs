@@ -92,12 +92,19 @@ internal sealed class HostCommands(bool hasAcls)
     /// <summary>
     /// The units beside an agent that leaves its host for good. install.sh stops them only if the agent stays.
     /// </summary>
-    public static ImmutableArray<StepAction> DisableHelpers(Agent agent) =>
-        [.. HelpersOf(agent).Select(u => new RunCommand("systemctl disable --now " + Shell.Word(u)))];
+    /// <param name="joining">Of <see cref="FirewallStage.Moving"/>.</param>
+    public static ImmutableArray<StepAction> DisableHelpers(Agent agent, TemporaryRules joining) =>
+        [
+            .. HelpersOf(agent).Select(u => new RunCommand("systemctl disable --now " + Shell.Word(u))),
+            .. FirewallStage.RemoveTemporaryRules(agent, joining),
+        ];
 
     /// <summary>Undoes <see cref="DisableHelpers"/>.</summary>
-    public static ImmutableArray<StepAction> EnableHelpers(Agent agent) =>
-        [.. HelpersOf(agent).Select(u => new RunCommand("systemctl enable --now " + Shell.Word(u)))];
+    public static ImmutableArray<StepAction> EnableHelpers(Agent agent, TemporaryRules joining) =>
+        [
+            .. HelpersOf(agent).Select(u => new RunCommand("systemctl enable --now " + Shell.Word(u))),
+            .. joining.For(agent),
+        ];
 
     private static IEnumerable<string> HelpersOf(Agent agent)
     {

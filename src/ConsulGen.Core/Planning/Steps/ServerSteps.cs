@@ -203,11 +203,15 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
                 : change.New is { IsServer: false } ? $"Stop server {old.Name}, to turn it into a client"
                 : $"Remove {old.Name}",
             [old.Name],
-            [.. _commands.Leave(old), .. change.New is null ? HostCommands.DisableHelpers(old) : []]
+            [.. _commands.Leave(old), .. change.New is null ? HostCommands.DisableHelpers(old, _moving.Joining) : []]
         )
         {
             WaitFor = isLast ? [] : WaitForRemoval(old, quorum),
-            RollBack = [.. EnableOld(change, old), .. change.New is null ? HostCommands.EnableHelpers(old) : []],
+            RollBack =
+            [
+                .. EnableOld(change, old),
+                .. change.New is null ? HostCommands.EnableHelpers(old, _moving.Joining) : [],
+            ],
             Quorum = quorum,
         };
     }
