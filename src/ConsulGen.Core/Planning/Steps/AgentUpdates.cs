@@ -1,6 +1,5 @@
 using ConsulGen.Core.Consul.Agents;
 using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Values;
 
 namespace ConsulGen.Core.Planning.Steps;
 
