@@ -50,6 +50,22 @@ public sealed class PlanVerboseTests : IDisposable
     }
 
     [Theory]
+    [InlineData("address: 10.0.0.1, agent: { log_level: DEBUG }", false)]
+    [InlineData("address: 10.0.0.2", true)]
+    public void a_playbook_says_where_its_errors_and_warnings_are(string host, bool hasAny)
+    {
+        var playbook = Tool.Run(
+            "plan",
+            _scratch.Write("old.yml", "datacenters: { dc1: { servers: { hosts: { a: { address: 10.0.0.1 } } } } }"),
+            _scratch.Write("new.yml", "datacenters: { dc1: { servers: { hosts: { a: { " + host + " } } } } }"),
+            "--format",
+            "ansible"
+        );
+
+        Assert.Equal(hasAny, playbook.Out.Contains("without `--format`", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("b: { address: 10.1.9.1 }", true)]
     [InlineData("b: { address: 10.1.9.1, agent: { node_name: x } }", false)]
     [InlineData("b: { address: 10.1.9.1 }, c: { address: 10.1.9.2 }, d: { address: 10.1.9.3 }", false)]
