@@ -69,7 +69,7 @@ internal sealed class SecretsUpdate(
         if (isToken)
             _report.Tokens++;
         if (origin is not null)
-            AddChange(origin, isToken ? "ACL token" : value.Name, isToken ? value.Name : "");
+            AddChange(origin, isToken ? "ACL token" : value.Name, isToken ? value.ShortName : "");
 
         // Servers create the management token from these files, unless ACLs are set up already. They are written before
         // the token's own file: if this run is killed in between, the next one still finds no management token, and

@@ -172,6 +172,7 @@ public sealed class RequiredSecrets
             {
                 var value = new RequiredValue(SecretKind.Token, $"token {token.Name}")
                 {
+                    ShortName = token.Name,
                     FormerFiles = FormerFilesOf(acl.Primary, token),
                     Variable = token.Users.Select(u => VariableOf(u.Agent, u.Secret)).FirstOrDefault(),
                     Literal = token.Users.Select(u => LiteralOf(topology, u.Secret)).FirstOrDefault(),
@@ -330,6 +331,9 @@ public sealed class RequiredValue(SecretKind kind, string name)
     public SecretKind Kind { get; } = kind;
 
     public string Name { get; } = name;
+
+    /// <summary>For lists that already say the kind: <c>dc1.web1.agent</c> for <c>token dc1.web1.agent</c>.</summary>
+    public string ShortName { get; init; } = name;
 
     /// <summary>The first one has the value; the others are copies for hosts.</summary>
     public IList<SecretFile> Files { get; } = [];
