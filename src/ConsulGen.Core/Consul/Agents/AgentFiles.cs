@@ -71,14 +71,5 @@ internal static class AgentFiles
                             yield return ($"tls.{side.Key}.{key}", path);
     }
 
-    /// <summary>Absolute paths of check commands.</summary>
-    public static IEnumerable<string> CheckCommands(Agent agent)
-    {
-        foreach (var check in AgentDefinitions.FromAgent(agent).Checks)
-            foreach (var command in AgentCommands.FromCheck(check))
-                if (IsPath(command))
-                    yield return command;
-    }
-
     private static bool IsPath(string? text) => text is { Length: > 1 } && text[0] == '/';
 }

@@ -14,7 +14,8 @@ internal sealed class ClientStage(TopologyChange change, DatacenterChange datace
     private readonly HostCommands _commands = HostCommands.In(datacenter);
     private readonly HealthCommands? _health = HealthCommands.ForDatacenter(datacenter, before: false);
     private readonly AddressHandovers _turns = new(datacenter);
-    private readonly (TemporaryRules Leaving, TemporaryRules Joining) _moving = FirewallStage.Moving(change);
+    private readonly TemporaryRules _leaving = TemporaryRules.ForLeavingHosts(change);
+    private readonly TemporaryRules _joining = TemporaryRules.ForJoiningHosts(change);
 
     /// <param name="takesOverAddress">True for clients that take over an address, false for all others.</param>
     public IEnumerable<Stage> Add(bool takesOverAddress)
@@ -28,7 +29,7 @@ internal sealed class ClientStage(TopologyChange change, DatacenterChange datace
             coming,
             (g, first) => g.Step(DescribeAdd(g, first)),
             Commands,
-            c => _commands.UndoAdd(c, _moving.Joining, c.Old, Part(c)),
+            c => _commands.UndoAdd(c, _joining, c.Old, Part(c)),
             Alive
         );
         return Stage("Add clients", steps).Select(s => s with { IsOrdered = takesOverAddress });
@@ -52,8 +53,8 @@ internal sealed class ClientStage(TopologyChange change, DatacenterChange datace
                 Steps(
                     b,
                     (g, first) => g.Step(DescribeRestart(g, first)) with { ShowsOldNames = IsRenamed(first) },
-                    c => FirewallStage.BeforeRestart(c, _commands.Restart(c), _moving.Leaving),
-                    c => FirewallStage.UndoBeforeRestart(c, _commands.UndoRestart(c), _moving.Joining),
+                    c => FirewallStage.BeforeRestart(c, _commands.Restart(c), _leaving),
+                    c => FirewallStage.UndoBeforeRestart(c, _commands.UndoRestart(c), _joining),
                     Alive
                 )
         );
@@ -141,8 +142,8 @@ internal sealed class ClientStage(TopologyChange change, DatacenterChange datace
                 Steps(
                     leaving,
                     (g, _) => g.Step($"Remove {Describe(g.Hosts)}"),
-                    c => [.. _commands.Leave(c.Agent), .. HostCommands.DisableHelpers(c.Agent, _moving.Joining)],
-                    c => [.. HostCommands.Enable(c.Agent), .. HostCommands.EnableHelpers(c.Agent, _moving.Joining)],
+                    c => [.. _commands.Leave(c.Agent), .. HostCommands.DisableHelpers(c.Agent, _joining)],
+                    c => [.. HostCommands.Enable(c.Agent), .. HostCommands.EnableHelpers(c.Agent, _joining)],
                     "left"
                 )
             )
@@ -181,7 +182,7 @@ internal sealed class ClientStage(TopologyChange change, DatacenterChange datace
 
     private ImmutableArray<StepAction> Commands(AgentChange change)
     {
-        var guard = _moving.Leaving.For(change.New);
+        var guard = _leaving.For(change.New);
         if (change is not { Old: { } old, New: { } next })
             return [.. HostCommands.GetConsul(change.Agent), HostCommands.Install, .. guard];
         var upgrade = old.Version == next.Version ? [] : HostCommands.GetConsul(next);

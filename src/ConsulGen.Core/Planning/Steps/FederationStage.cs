@@ -65,7 +65,7 @@ internal static class FederationStage
         yield return new Stage(other.Name, step.Title, [step]);
 
         static string? WanAddressOf(Agent server) =>
-            (server.Config.Text("advertise_addr_wan") ?? server.AdvertisedAddress) is var host
+            AdvertisedAddress.FindWan(server) is var host
             && Address.IsIP(host)
             && server.Ports["serf_wan"] is > 0 and var port
                 ? Address.WithPort(Address.Canonical(host), port)

@@ -16,12 +16,12 @@ internal static class FirewallStage
 {
     public static IEnumerable<Stage> AllowNewHosts(TopologyChange change)
     {
-        var joining = Moving(change).Joining;
+        var joining = TemporaryRules.ForJoiningHosts(change);
         return Stage(
                 change,
                 "Let new hosts through the firewall",
                 a => a.New is null || a.Key("firewall") is not null ? joining.For(a.Old) : [],
-                LoadOld
+                LoadOldRules
             )
             .Select(s =>
                 s with
@@ -33,7 +33,7 @@ internal static class FirewallStage
     }
 
     /// <summary>install.sh disables the unit for nftables if the new files don't have it.</summary>
-    private static IEnumerable<StepAction> LoadOld(AgentChange change) =>
+    private static IEnumerable<StepAction> LoadOldRules(AgentChange change) =>
         change switch
         {
             { Old: { } old, New: { } next } when UsesNftables(old) && !UsesNftables(next) =>
@@ -44,13 +44,14 @@ internal static class FirewallStage
 
     /// <summary>For an agent that is removed. Its host keeps the rules, unless a unit for nftables stops.</summary>
     public static IEnumerable<StepAction> RemoveTemporaryRules(Agent old, TemporaryRules joining) =>
-        joining.For(old).IsEmpty || (UsesNftables(old) && new FirewallUnit(old).Service is not null) ? [] : Load(old);
+        joining.For(old).IsEmpty || UsesNftables(old) ? [] : Load(old);
 
     private static bool UsesNftables(Host host) => host.Firewall is { Tool: FirewallTool.Nftables };
 
     public static IEnumerable<Stage> ApplyFinalRules(TopologyChange change)
     {
-        var (leaving, joining) = Moving(change);
+        var leaving = TemporaryRules.ForLeavingHosts(change);
+        var joining = TemporaryRules.ForJoiningHosts(change);
         return
         [
             .. Stage(
@@ -78,16 +79,11 @@ internal static class FirewallStage
     private static bool IsRunningAlready(AgentChange change) =>
         change.Old is { } old && old.IsServer == change.Agent.IsServer && old.Datacenter == change.Agent.Datacenter;
 
-    /// <returns>Leaving: for hosts that the new rules block. Joining: for hosts that the old rules block.</returns>
-    public static (TemporaryRules Leaving, TemporaryRules Joining) Moving(TopologyChange change) =>
-        (new(change.Old, change.New), new(change.New, change.Old.Deployed));
-
     /// <summary>
     /// Loads the rules for new ports before an agent restarts on them, and keeps hosts at old addresses connected.
     /// </summary>
     /// <param name="actions">The last one starts the agent.</param>
     /// <param name="hasFiles">The new rules are in place already.</param>
-    /// <param name="leaving">Of <see cref="Moving"/>.</param>
     /// <param name="isStopped">An earlier step has stopped the agent.</param>
     public static ImmutableArray<StepAction> BeforeRestart(
         AgentChange change,
@@ -190,6 +186,12 @@ internal sealed class TemporaryRules(Topology needed, Topology loaded)
 {
     /// <summary>Thousands of agents share their callers, and the name that their firewall has for the rules.</summary>
     private readonly ConcurrentDictionary<(string, bool, FirewallTool, string), ImmutableArray<StepAction>> _rules = [];
+
+    /// <summary>Lets new hosts through a firewall that still has its old rules.</summary>
+    public static TemporaryRules ForJoiningHosts(TopologyChange change) => new(change.New, change.Old.Deployed);
+
+    /// <summary>Lets old hosts through a firewall that already has its new rules.</summary>
+    public static TemporaryRules ForLeavingHosts(TopologyChange change) => new(change.Old, change.New);
 
     /// <returns>Nothing for an agent without a firewall.</returns>
     public ImmutableArray<StepAction> For(Agent? agent) =>

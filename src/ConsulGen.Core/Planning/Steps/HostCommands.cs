@@ -92,7 +92,6 @@ internal sealed class HostCommands(bool hasAcls)
     /// <summary>
     /// The units beside an agent that leaves its host for good. install.sh stops them only if the agent stays.
     /// </summary>
-    /// <param name="joining">Of <see cref="FirewallStage.Moving"/>.</param>
     public static ImmutableArray<StepAction> DisableHelpers(Agent agent, TemporaryRules joining) =>
         [
             .. HelpersOf(agent).Select(u => new RunCommand("systemctl disable --now " + Shell.Word(u))),
@@ -108,7 +107,7 @@ internal sealed class HostCommands(bool hasAcls)
 
     private static IEnumerable<string> HelpersOf(Agent agent)
     {
-        if (agent.Firewall is { Tool: FirewallTool.Nftables } && new FirewallUnit(agent).Service is { } firewall)
+        if (new FirewallUnit(agent).Service is { } firewall)
             yield return firewall;
         if (agent is { ActiveBackup: not null, Install.Supervisor: false })
             yield return agent.Install.Unit + "-backup.timer";
@@ -279,7 +278,6 @@ internal sealed class HostCommands(bool hasAcls)
         ChangesAddress(change) && change.Old is { } old ? [MoveTo(old, change.MovesToOtherMachine)] : [];
 
     /// <summary>An agent that had another role or datacenter here gets it back.</summary>
-    /// <param name="joining">Of <see cref="FirewallStage.Moving"/>.</param>
     /// <param name="former">Whose data was set aside; null where none was.</param>
     /// <param name="part">As for <see cref="SetAside"/>.</param>
     public ImmutableArray<StepAction> UndoAdd(

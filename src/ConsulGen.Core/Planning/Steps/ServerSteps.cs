@@ -16,7 +16,8 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
     private readonly HashSet<AgentChange> _moved = new(ReferenceEqualityComparer.Instance);
     private readonly HostCommands _commands = HostCommands.In(datacenter);
 
-    private readonly (TemporaryRules Leaving, TemporaryRules Joining) _moving = FirewallStage.Moving(change);
+    private readonly TemporaryRules _leaving = TemporaryRules.ForLeavingHosts(change);
+    private readonly TemporaryRules _joining = TemporaryRules.ForJoiningHosts(change);
 
     /// <summary>
     /// Servers whose join list names no running server when they start, with the servers to join instead.
@@ -146,7 +147,7 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
         if (!HasConsul(change))
             commands.AddRange(HostCommands.GetConsul(next));
         commands.AddRange(Start(change));
-        commands.AddRange(_moving.Leaving.For(change.New));
+        commands.AddRange(_leaving.For(change.New));
         return commands.ToImmutable();
     }
 
@@ -187,7 +188,7 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
             WaitFor = Joined(change, quorum),
             RollBack =
             [
-                .. _commands.UndoAdd(change, _moving.Joining, FindPreviousDataOwner(change)),
+                .. _commands.UndoAdd(change, _joining, FindPreviousDataOwner(change)),
                 .. UndoStart(change),
             ],
             Quorum = quorum,
@@ -203,14 +204,14 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
                 : change.New is { IsServer: false } ? $"Stop server {old.Name}, to turn it into a client"
                 : $"Remove {old.Name}",
             [old.Name],
-            [.. _commands.Leave(old), .. change.New is null ? HostCommands.DisableHelpers(old, _moving.Joining) : []]
+            [.. _commands.Leave(old), .. change.New is null ? HostCommands.DisableHelpers(old, _joining) : []]
         )
         {
             WaitFor = isLast ? [] : WaitForRemoval(old, quorum),
             RollBack =
             [
                 .. EnableOld(change, old),
-                .. change.New is null ? HostCommands.EnableHelpers(old, _moving.Joining) : [],
+                .. change.New is null ? HostCommands.EnableHelpers(old, _joining) : [],
             ],
             Quorum = quorum,
         };
@@ -234,7 +235,7 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
         {
             Notes = [.. OpenNewPorts(change)],
             WaitFor = [.. WaitForRemoval(old, quorum), .. IsRenamed(change) ? _health.PruneOldName(old.NodeName) : []],
-            RollBack = FirewallStage.UndoBeforeRestart(change, StartOld(change), _moving.Joining, isStopped: true),
+            RollBack = FirewallStage.UndoBeforeRestart(change, StartOld(change), _joining, isStopped: true),
             ShowsOldNames = true,
             Quorum = quorum,
         };
@@ -267,7 +268,7 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
                     .. HostCommands.Move(change),
                     .. Start(change),
                 ],
-                _moving.Leaving,
+                _leaving,
                 hasFiles: HostCommands.Prepare(change).Any(HostCommands.IsInstallOnly),
                 isStopped: true
             )
@@ -276,7 +277,7 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
             Notes = [.. ExplainStart(change)],
             ShowsOldNames = true,
             WaitFor = Joined(change, quorum),
-            RollBack = FirewallStage.UndoBeforeRestart(change, UndoReturn(change), _moving.Joining),
+            RollBack = FirewallStage.UndoBeforeRestart(change, UndoReturn(change), _joining),
             Quorum = quorum,
         };
     }
@@ -310,7 +311,7 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
                     .. HostCommands.Move(change),
                     HostCommands.Install,
                 ];
-        commands = FirewallStage.BeforeRestart(change, commands, _moving.Leaving);
+        commands = FirewallStage.BeforeRestart(change, commands, _leaving);
         if (aside.Count > 0)
             commands = commands.Add(Restore);
         return new Step(Restarting(change), [change.Name], commands)
@@ -346,7 +347,7 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
                         .. HostCommands.UndoInstall,
                     ]
                     : _commands.UndoRestart(change),
-                _moving.Joining
+                _joining
             ),
             Quorum = quorum,
         };

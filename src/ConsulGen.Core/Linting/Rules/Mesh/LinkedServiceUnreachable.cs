@@ -44,11 +44,11 @@ internal sealed class LinkedServiceUnreachable()
     {
         var (service, name) = (link.Text("name"), TruncatedText.Truncate(link.Text("name")));
         var addresses = instances.Select(i => i.Text("address") ?? "").Distinct(StringComparer.Ordinal).ToList();
-        var host = addresses.Find(IsHostName);
+        var host = addresses.Find(Address.IsName);
         if (instances.TrueForAll(i => i["port"] is null && i["ports"] is null))
             return ($"The gateway can't connect to {name}, because {name} has no port.", $"Set `port` for {name}.");
         var hasSubsets = set.Find("service-resolver", service)?.Has("subsets") is true;
-        var resolvesAll = usesStrictDns && addresses.Count(IsHostName) > 1;
+        var resolvesAll = usesStrictDns && addresses.Count(Address.IsName) > 1;
         if (host is not null && addresses.Count > 1 && !hasSubsets && !resolvesAll)
             return (
                 $"The gateway uses only one instance of {name}, because Envoy resolves only one host name for a "
@@ -72,8 +72,6 @@ internal sealed class LinkedServiceUnreachable()
             )
             : null;
     }
-
-    private static bool IsHostName(string address) => !Address.IsIP(address) && Address.IsName(address);
 
     private static void CheckDestinations(Topology topology, EntrySet set, List<EntryFields> links, Report report)
     {
