@@ -1,16 +1,4 @@
-using System.Globalization;
-using System.Text;
 using BenchmarkDotNet.Attributes;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Emitters.Building;
-using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Resolving;
-using ConsulGen.Core.Schema;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Yaml;
 
 namespace ConsulGen.Benchmarks;
 

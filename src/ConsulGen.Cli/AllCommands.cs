@@ -1,7 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using ConsulGen.Cli.Commands;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
 
 namespace ConsulGen.Cli;
 

@@ -1,11 +1,4 @@
 using CommandLine;
-using ConsulGen.Cli.Commands;
-using ConsulGen.Cli.Files;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.SystemCalls;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 

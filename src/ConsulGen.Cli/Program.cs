@@ -1,5 +1,4 @@
 using ConsulGen.Cli;
-using ConsulGen.Cli.Terminal;
 
 var context = CliContext.ForConsole();
 StandardStream.KeepPlaces();

@@ -1,5 +1,4 @@
 using System.IO.Compression;
-using ConsulGen.Core.Bundles;
 
 namespace ConsulGen.Playground;
 

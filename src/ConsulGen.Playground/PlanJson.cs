@@ -1,10 +1,3 @@
-using System.Text.Json;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Planning.Risks;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-
 namespace ConsulGen.Playground;
 
 /// <summary>A plan in the words of <c>consulgen plan</c>, in pieces that the page lays out.</summary>

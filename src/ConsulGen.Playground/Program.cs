@@ -1,16 +1,5 @@
 using System.Runtime.InteropServices.JavaScript;
 using System.Runtime.Versioning;
-using System.Text.Json;
-using ConsulGen.Core;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Editing;
-using ConsulGen.Core.Graphs;
-using ConsulGen.Core.Graphs.Svg;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
 
 [assembly: SupportedOSPlatform("browser")]
 

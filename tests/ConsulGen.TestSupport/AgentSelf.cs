@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace ConsulGen.Tests.Support;
 
 /// <summary>Asks an agent for its effective configuration.</summary>

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using ConsulGen.Core.Bundles;
-
 namespace ConsulGen.Tests.Support;
 
 internal static class Bundles

@@ -1,5 +1,3 @@
-using ConsulGen.Core.Values;
-
 namespace ConsulGen.Tests.Support;
 
 /// <summary>Short ways to create values in tests.</summary>

@@ -1,7 +1,3 @@
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-
 namespace ConsulGen.Tests.Support;
 
 /// <summary>An editor that talks to the language server.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using CsCheck;
 
 namespace ConsulGen.Tests.Support;

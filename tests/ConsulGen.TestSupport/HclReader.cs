@@ -1,7 +1,3 @@
-using System.Globalization;
-using System.Text;
-using ConsulGen.Core.Values;
-
 namespace ConsulGen.Tests.Support;
 
 /// <summary>

@@ -1,9 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using ConsulGen.Core;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Text;
 
 namespace ConsulGen.Tests.Support;
 

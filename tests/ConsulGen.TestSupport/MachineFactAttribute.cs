@@ -13,16 +13,16 @@ internal enum Needs
 /// <summary>A test that needs a certain kind of machine. It is skipped with a message on others.</summary>
 internal sealed class MachineFactAttribute : FactAttribute
 {
-    public MachineFactAttribute(Needs needs) => Skip = Machine.Lacks(needs);
+    public MachineFactAttribute(Needs needs) => Skip = TestMachine.Lacks(needs);
 }
 
 /// <summary>A theory that needs a certain kind of machine. It is skipped with a message on others.</summary>
 internal sealed class MachineTheoryAttribute : TheoryAttribute
 {
-    public MachineTheoryAttribute(Needs needs) => Skip = Machine.Lacks(needs);
+    public MachineTheoryAttribute(Needs needs) => Skip = TestMachine.Lacks(needs);
 }
 
-internal static class Machine
+internal static class TestMachine
 {
     /// <summary>Null if the machine has everything.</summary>
     public static string? Lacks(Needs needs) =>

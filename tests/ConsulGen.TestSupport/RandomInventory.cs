@@ -1,8 +1,3 @@
-using System.Text;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-
 namespace ConsulGen.Tests.Support;
 
 /// <summary>Creates random inventories that match the schema. The same seed gives the same inventory.</summary>

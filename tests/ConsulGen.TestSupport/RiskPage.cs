@@ -1,9 +1,3 @@
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-
 namespace ConsulGen.Tests.Support;
 
 /// <summary>The page of a risk, <c>&lt;name&gt;.md</c> next to its class in <c>Planning/Risks</c>.</summary>
@@ -22,7 +16,7 @@ internal sealed class RiskPage(string path) : ExamplePage(path)
     ];
 
     /// <summary>The path of each risk's page.</summary>
-    public static SortedDictionary<string, string> Paths { get; } = FindPages("src/ConsulGen.Core/Planning/Risks");
+    public static SortedDictionary<string, string> Paths { get; } = FindPages("src/ConsulGen.Plan/Risks");
 
     public string Old => Block("Old", "yaml");
 
@@ -33,12 +27,12 @@ internal sealed class RiskPage(string path) : ExamplePage(path)
 
     public static RiskPage Of(string rule) => new(Repository.PathOf(Paths[rule]));
 
-    public static Plan Plan(string old, string next) =>
+    public static ChangePlan Plan(string old, string next) =>
         Planner.CreatePlan(Compile("old.yml", old), Compile("new.yml", next))
         ?? throw new InvalidOperationException("an example cannot be read");
 
     /// <summary>The verdict and the risks of one rule as on the pages. Empty if there are none.</summary>
-    public static string Render(Plan plan, string rule)
+    public static string Render(ChangePlan plan, string rule)
     {
         var risks = plan.Risks.Where(d => d.Rule == rule).ToList();
         if (risks.Count == 0)

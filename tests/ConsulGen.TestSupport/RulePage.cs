@@ -1,8 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Text;
-
 namespace ConsulGen.Tests.Support;
 
 /// <summary>The page of a rule, <c>&lt;name&gt;.md</c> next to its class in <c>Linting/Rules</c>.</summary>
@@ -11,7 +6,7 @@ internal sealed partial class RulePage(string path) : ExamplePage(path)
     private const string FileName = "inventory.yml";
 
     /// <summary>The path of each rule's page.</summary>
-    public static SortedDictionary<string, string> Paths { get; } = FindPages("src/ConsulGen.Core/Linting/Rules");
+    public static SortedDictionary<string, string> Paths { get; } = FindPages("src/ConsulGen.Lint/Rules");
 
     public string[] Lines => Text.Split('\n');
 

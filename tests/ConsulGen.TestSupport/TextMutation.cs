@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-
 namespace ConsulGen.Tests.Support;
 
 /// <summary>Makes a few random changes to a valid inventory, such as typing mistakes, bad merges and attacks.</summary>

@@ -1,6 +1,3 @@
-using ConsulGen.Cli;
-using ConsulGen.Cli.Terminal;
-
 namespace ConsulGen.Tests.Support;
 
 /// <summary>Runs a command line in this process, or with the native binary in <c>CONSULGEN_NATIVE</c>.</summary>

@@ -1,7 +1,3 @@
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests;
 
 /// <summary>

@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Tests.Support;
 using DiffEngine;
 
 namespace ConsulGen.Tests;

@@ -1,14 +1,4 @@
-using System.Collections.Immutable;
-using System.Text;
-using System.Text.Json;
-using System.Text.RegularExpressions;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Rendering;
-
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Findings that existed when a repository started to use ConsulGen. Lint hides them and reports only new ones. A

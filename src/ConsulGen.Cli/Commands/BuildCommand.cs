@@ -1,13 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Files;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen build prod.yml")]
 [Example("consulgen build prod.yml --check")]
@@ -45,7 +38,7 @@ internal static class BuildCommand
 
     public static int Run(BuildOptions options, CliContext context) =>
         options.Watch
-            ? Watch.Run([options.Inventory], context, () => Build(options, context))
+            ? FileWatcher.Run([options.Inventory], context, () => Build(options, context))
             : Build(options, context);
 
     private static int Build(BuildOptions options, CliContext context)

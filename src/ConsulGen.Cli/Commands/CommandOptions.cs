@@ -1,11 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Engine;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>Options of all commands, and texts that several share.</summary>
 internal abstract class CommandOptions

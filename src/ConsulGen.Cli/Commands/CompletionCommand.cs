@@ -1,8 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("source <(consulgen completion bash)")]
 [CommandGroup("Tools")]

@@ -1,11 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Rendering.Drifts;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Drift;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [CommandGroup("Change a running cluster")]
 [Verb("drift", HelpText = "Compare the captured state of a cluster with the inventory.")]

@@ -1,16 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Schema;
-using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen explain even-server-count")]
 [Example("consulgen explain acl.tokens.agent")]

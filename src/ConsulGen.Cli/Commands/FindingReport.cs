@@ -1,14 +1,4 @@
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 /// <summary>Compiles an inventory, prints its findings and chooses the exit code.</summary>
 internal static class FindingReport

@@ -1,11 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Rendering.Pages;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Graphs;
-using ConsulGen.Core.Graphs.Svg;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen graph prod.yml >prod.svg")]
 [Example("consulgen graph prod.yml --html >prod.html")]

@@ -1,21 +1,6 @@
-using System.Text;
 using CommandLine;
-using ConsulGen.Cli.Files;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Importing;
-using ConsulGen.Core.Importing.Files;
-using ConsulGen.Core.Importing.Verification;
-using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Values;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen import consul.d -o imported.yml")]
 [CommandGroup("Start")]
@@ -51,7 +36,7 @@ internal static class ImportCommand
     public static int Run(ImportOptions options, CliContext context)
     {
         var input = ImportInput.From(options.Paths);
-        var import = Import.FromFiles(input.Files);
+        var import = ImportResult.FromFiles(input.Files);
         if (import.Hosts == 0)
         {
             WriteNotes(import, input, context);
@@ -94,7 +79,7 @@ internal static class ImportCommand
             : $"{Quantity.Format(count.Settings, "setting")} in {Quantity.Format(count.Files, "file")}: "
                 + $"{count.Settings - count.ToCheck} imported, {count.ToCheck} to check.";
 
-    private static int Verify(Import import, ImportInput input, Compilation compilation, CliContext context)
+    private static int Verify(ImportResult import, ImportInput input, Compilation compilation, CliContext context)
     {
         if (compilation.Topology is not { } topology)
         {
@@ -131,7 +116,7 @@ internal static class ImportCommand
 
     private static string Format(Value? value, ValueText text) => value is null ? "not set" : text.Format(value);
 
-    private static void WriteNotes(Import import, ImportInput input, CliContext context)
+    private static void WriteNotes(ImportResult import, ImportInput input, CliContext context)
     {
         foreach (var reason in input.Unread)
             context.Error.WriteLine("consulgen: " + SafeText.Sanitize(reason));

@@ -1,12 +1,6 @@
-using System.Text;
 using CommandLine;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen init cluster --preset ha-lb")]
 [CommandGroup("Start")]

@@ -1,14 +1,6 @@
-using System.Collections.Immutable;
 using CommandLine;
-using ConsulGen.Cli.Rendering.Hosts;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen inspect prod.yml --host server1")]
 [Example("consulgen inspect --diff old.yml prod.yml")]
@@ -137,7 +129,7 @@ internal static class InspectCommand
     private static List<Host> HostsOf(Topology topology) =>
         [.. topology.Datacenters.SelectMany(d => d.Agents.Concat<Host>(d.LoadBalancers))];
 
-    private static IHostFormat Format(InspectOptions options, params ImmutableArray<Core.Compilation> compilations) =>
+    private static IHostFormat Format(InspectOptions options, params ImmutableArray<Compilation> compilations) =>
         options.Format == "json"
             ? new HostJsonFormat(new ValueText(compilations))
             : new HostTextFormat(new ValueText(compilations));

@@ -1,9 +1,7 @@
 using System.Security.Cryptography;
 using CommandLine;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen keygen >gossip.key")]
 [CommandGroup("Tools")]

@@ -1,14 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Files;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen lint prod.yml")]
 [Example("consulgen lint prod.yml --profile production --fail-on warning")]
@@ -65,7 +57,7 @@ internal static class LintCommand
 
         context = context with { CustomFile = options.Baseline };
         return options.Watch
-            ? Watch.Run([.. options.Inventories], context, () => Report(options, format, context))
+            ? FileWatcher.Run([.. options.Inventories], context, () => Report(options, format, context))
             : Report(options, format, context);
     }
 

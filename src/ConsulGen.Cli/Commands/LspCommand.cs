@@ -1,9 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Editing;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [CommandGroup("Tools")]
 [Verb("lsp", HelpText = "Run the language server for editors.")]

@@ -1,8 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen man >consulgen.1")]
 [CommandGroup("Tools")]

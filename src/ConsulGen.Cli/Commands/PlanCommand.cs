@@ -1,15 +1,6 @@
-using System.Globalization;
 using CommandLine;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Cli.Rendering.Drifts;
-using ConsulGen.Cli.Rendering.Plans;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Drift;
-using ConsulGen.Core.Planning;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen plan old.yml prod.yml")]
 [Example("git show HEAD:prod.yml | consulgen plan - prod.yml")]

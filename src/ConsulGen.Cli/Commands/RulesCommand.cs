@@ -1,12 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Core.Rendering;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [CommandGroup("Reference")]
 [Verb("rules", HelpText = "List all rules and risks.")]

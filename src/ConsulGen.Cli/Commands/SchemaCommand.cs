@@ -1,11 +1,6 @@
-using System.Text.Json;
 using CommandLine;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Schema;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen schema >inventory.schema.json")]
 [CommandGroup("Reference")]

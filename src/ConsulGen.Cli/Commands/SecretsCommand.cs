@@ -1,13 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Secrets;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Secrets;
-using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen secrets prod.yml -o ~/prod-secrets --new-cluster")]
 [Example("consulgen secrets prod.yml -o ~/prod-secrets --from ~/old-keys")]

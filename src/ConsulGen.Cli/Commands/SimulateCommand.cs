@@ -1,12 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Rendering.Simulations;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core.Planning.Failures;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [Example("consulgen simulate prod.yml")]
 [Example("consulgen simulate prod.yml --fail node=server1")]

@@ -1,15 +1,6 @@
 using CommandLine;
-using ConsulGen.Cli.Files;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Core;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Transitions;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Commands;
+namespace ConsulGen.Cli;
 
 [CommandGroup("Change a running cluster")]
 [Verb("transition", HelpText = "Split a change that needs several deployments, such as TLS.")]

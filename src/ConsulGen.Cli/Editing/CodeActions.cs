@@ -1,9 +1,4 @@
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Editing;
+namespace ConsulGen.Cli;
 
 /// <summary>Creates diagnostics from findings, and the quick fixes for them.</summary>
 internal static class CodeActions

@@ -1,8 +1,4 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Editing;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Editing;
+namespace ConsulGen.Cli;
 
 /// <summary>Finds the definition of a secret, trait, variable or host, or the level that sets a value.</summary>
 internal static partial class Definitions

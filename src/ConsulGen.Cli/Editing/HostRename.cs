@@ -1,9 +1,4 @@
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Editing;
-using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Editing;
+namespace ConsulGen.Cli;
 
 /// <summary>Renames a host everywhere in the inventory.</summary>
 internal static class HostRename

@@ -1,9 +1,6 @@
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core.Editing;
 
-namespace ConsulGen.Cli.Editing;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// The language server. It answers each request, even after an internal error, because editors don't restart a server

@@ -1,15 +1,12 @@
 using System.Buffers;
-using System.Globalization;
-using System.Text;
-using System.Text.Json;
 
-namespace ConsulGen.Cli.Editing;
+namespace ConsulGen.Cli;
 
 /// <summary>Reads and writes JSON-RPC messages, each with a header that contains its length.</summary>
 internal sealed class MessageStream(Stream input, Stream output)
 {
     /// <summary>A text can be six times as long in JSON.</summary>
-    private const int MaxBytes = 6 * Core.Diagnostics.Limits.Bytes;
+    private const int MaxBytes = 6 * Core.Limits.Bytes;
 
     /// <summary>Longer than any real header.</summary>
     private const int MaxHeader = 4096;

@@ -1,11 +1,4 @@
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Editing;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Editing;
+namespace ConsulGen.Cli;
 
 /// <summary>The files that are open in the editor. Their text has priority over the file on disk.</summary>
 internal sealed class OpenFiles(CliContext context)

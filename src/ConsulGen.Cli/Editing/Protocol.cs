@@ -1,8 +1,6 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
-using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Editing;
+namespace ConsulGen.Cli;
 
 // The messages of the Language Server Protocol 3.17 that the server uses.
 

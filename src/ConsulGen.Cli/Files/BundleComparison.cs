@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
-using System.Text;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Threads;
-
-namespace ConsulGen.Cli.Files;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Compares a new bundle with the directory on disk, path by path. It decides what to report and what the next

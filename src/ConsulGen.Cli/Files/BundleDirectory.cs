@@ -1,7 +1,4 @@
-using ConsulGen.Cli.SystemCalls;
-using ConsulGen.Core.Threads;
-
-namespace ConsulGen.Cli.Files;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// The bundle's directory, and three temporary paths next to it that exist only during a build, or after a killed one.

@@ -1,6 +1,4 @@
-using ConsulGen.Core.Bundles;
-
-namespace ConsulGen.Cli.Files;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Writes a bundle in one step. Even if a build is killed, either the old bundle or the new one is complete. Files that

@@ -1,6 +1,4 @@
-using ConsulGen.Core.Threads;
-
-namespace ConsulGen.Cli.Files;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// A file, directory or symbolic link on disk. Links aren't followed. The default value means that nothing exists.

@@ -1,9 +1,7 @@
 using System.Buffers;
 using System.Security.Cryptography;
-using System.Text;
-using ConsulGen.Core.Bundles;
 
-namespace ConsulGen.Cli.Files;
+namespace ConsulGen.Cli;
 
 /// <summary>Reads and writes single files.</summary>
 internal static class FileContent

@@ -1,9 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
-using ConsulGen.Cli.SystemCalls;
-using ConsulGen.Core.Bundles;
 
-namespace ConsulGen.Cli.Files;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Reads files below a directory, but never through a symbolic link. On Linux, one system call opens a file and checks

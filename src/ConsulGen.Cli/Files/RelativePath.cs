@@ -1,6 +1,4 @@
-using ConsulGen.Core.Bundles;
-
-namespace ConsulGen.Cli.Files;
+namespace ConsulGen.Cli;
 
 /// <summary>Relative paths in a bundle, which use <c>/</c> and never leave it.</summary>
 internal static class RelativePath

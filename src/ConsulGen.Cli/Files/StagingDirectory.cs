@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using ConsulGen.Cli.SystemCalls;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Threads;
 
-namespace ConsulGen.Cli.Files;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Creates the next bundle next to the current one. Unchanged files are hard links, so they aren't copied, and other

@@ -1,10 +1,4 @@
-using System.Collections.Immutable;
-using ConsulGen.Cli.Inputs;
-using ConsulGen.Core;
-using ConsulGen.Core.Planning.Transitions;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Files;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Writes the phases of a transition: <c>1-certificates.yml</c>, or a directory with that name if the inventory has

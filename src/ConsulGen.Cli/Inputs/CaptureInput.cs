@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
-using System.Text;
-using ConsulGen.Core.Drift;
-
-namespace ConsulGen.Cli.Inputs;
+namespace ConsulGen.Cli;
 
 /// <summary>The state of running clusters, as the bundle's <c>capture.sh</c> saves it.</summary>
 internal sealed record CaptureInput(

@@ -1,9 +1,4 @@
-using System.Globalization;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Importing;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Inputs;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Reads the files that <c>import</c> gets, and those in its directories at any depth. It skips hidden files and links
@@ -127,7 +122,7 @@ internal sealed class ImportInput
             var text = InputFile.Decode(path, InputFile.Read(path, MaxBytesOfOtherFile).Bytes);
             return file.Name.StartsWith("consul", StringComparison.Ordinal)
                 || text.Contains("[consul_instances", StringComparison.Ordinal)
-                || Import.MentionsAgent(text);
+                || ImportResult.MentionsAgent(text);
         }
         catch (InputException)
         {

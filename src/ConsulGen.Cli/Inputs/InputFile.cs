@@ -1,9 +1,4 @@
-using System.Globalization;
-using System.Text;
-using ConsulGen.Cli.SystemCalls;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Inputs;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Reads a file up to a limit. It never waits for a pipe or a device, and never follows a link out of the directory

@@ -1,11 +1,4 @@
-using System.Text;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Templates;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Inputs;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Reads an <c>INVENTORY</c>: a file, a directory with <c>*.yml</c> and <c>*.yaml</c> files, or <c>-</c> for standard

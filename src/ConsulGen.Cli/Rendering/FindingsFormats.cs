@@ -1,6 +1,4 @@
-using ConsulGen.Core.Rendering;
-
-namespace ConsulGen.Cli.Rendering;
+namespace ConsulGen.Cli;
 
 /// <summary>All formats. To add one, write a class in this directory, and add a line here.</summary>
 internal static class FindingsFormats

@@ -1,10 +1,4 @@
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Rendering;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Workflow commands of GitHub Actions, which it shows in pull requests: <c>::error

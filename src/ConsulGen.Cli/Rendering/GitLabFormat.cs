@@ -1,9 +1,4 @@
-using System.Text.Json;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Rendering;
-
-namespace ConsulGen.Cli.Rendering;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// GitLab's code quality report: an array, which can be empty. GitLab combines findings with the same fingerprint.

@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Editing;
-
-namespace ConsulGen.Cli.Rendering;
+namespace ConsulGen.Cli;
 
 /// <summary>The page that <c>explain</c> prints for a key of the inventory, with an inventory as an example.</summary>
 internal static class InventoryKeyPage

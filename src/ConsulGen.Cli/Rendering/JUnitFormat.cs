@@ -1,12 +1,6 @@
-using System.Globalization;
-using System.Text;
 using System.Xml;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Rendering;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// JUnit XML with a suite for each inventory and a case for each finding. Errors are failures. Warnings pass, with

@@ -1,8 +1,4 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Rendering;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// The lines of inventories for reports. Secrets are replaced with asterisks of the same length.

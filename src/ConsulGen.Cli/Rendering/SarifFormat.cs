@@ -1,14 +1,4 @@
-using System.Collections.Immutable;
-using System.Text.Json;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Rendering;
+namespace ConsulGen.Cli;
 
 /// <summary>SARIF 2.1.0 for GitHub's code scanning: one run with the findings, and the pages of their rules.</summary>
 /// <param name="maxResults">GitHub's limit for a run. The most severe findings are kept.</param>

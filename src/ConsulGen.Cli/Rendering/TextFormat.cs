@@ -1,8 +1,4 @@
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Rendering;
-
-namespace ConsulGen.Cli.Rendering;
+namespace ConsulGen.Cli;
 
 /// <summary>Text for people: position, severity, rule and message, the marked source line, and the help.</summary>
 internal sealed class TextFormat(bool color) : IFindingsFormat

@@ -1,9 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ConsulGen.Core.Secrets;
 
-namespace ConsulGen.Cli.Secrets;
+namespace ConsulGen.Cli;
 
 /// <summary>The CA of a cluster's agents: one that ConsulGen created, or the user's own.</summary>
 internal sealed class CertificateAuthority : IDisposable

@@ -1,6 +1,4 @@
-using System.Globalization;
-
-namespace ConsulGen.Cli.Secrets;
+namespace ConsulGen.Cli;
 
 /// <summary>A time on the command line: <c>30d</c>, <c>4w</c> or <c>12h</c>.</summary>
 internal static class Duration

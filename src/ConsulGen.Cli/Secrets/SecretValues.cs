@@ -1,9 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
-using System.Text;
-using ConsulGen.Core.Secrets;
 
-namespace ConsulGen.Cli.Secrets;
+namespace ConsulGen.Cli;
 
 /// <summary>Finds the value of each secret, or creates it.</summary>
 /// <param name="source">The directory to take secrets over from; null if there is none.</param>

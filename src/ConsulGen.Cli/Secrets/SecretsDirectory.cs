@@ -1,10 +1,4 @@
-using System.Text;
-using ConsulGen.Cli.Files;
-using ConsulGen.Cli.SystemCalls;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Formats;
-
-namespace ConsulGen.Cli.Secrets;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// The directory that <c>consulgen secrets</c> writes: only its owner can read it, and each file is replaced in one

@@ -1,9 +1,4 @@
-using System.Globalization;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Secrets;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Secrets;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// Brings a directory of secrets up to date: keeps what is valid, and creates, renews or deletes the rest. It decides

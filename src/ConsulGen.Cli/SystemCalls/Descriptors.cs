@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
-using System.Text;
 
-namespace ConsulGen.Cli.SystemCalls;
+namespace ConsulGen.Cli;
 
 /// <summary>Unix functions for file descriptors that .NET lacks.</summary>
 internal static unsafe partial class Descriptors

@@ -1,8 +1,7 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using Microsoft.Win32.SafeHandles;
 
-namespace ConsulGen.Cli.SystemCalls;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// System calls that .NET lacks. They return false if the system or file system doesn't support them.

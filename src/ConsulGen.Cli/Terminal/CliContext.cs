@@ -1,8 +1,6 @@
 using System.Diagnostics;
-using System.Text;
-using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Terminal;
+namespace ConsulGen.Cli;
 
 /// <summary>The streams of a command. Tests replace them.</summary>
 internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Error)

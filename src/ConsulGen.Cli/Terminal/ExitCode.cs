@@ -1,4 +1,4 @@
-namespace ConsulGen.Cli.Terminal;
+namespace ConsulGen.Cli;
 
 /// <summary>The exit codes, which CI jobs rely on.</summary>
 internal static class ExitCode

@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Reflection.PortableExecutable;
 using System.Runtime;
 
-namespace ConsulGen.Cli.Terminal;
+namespace ConsulGen.Cli;
 
 internal static class ProgramVersion
 {

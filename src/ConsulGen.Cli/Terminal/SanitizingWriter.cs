@@ -1,8 +1,4 @@
-using System.Text;
-using ConsulGen.Cli.SystemCalls;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Terminal;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// All output goes through this class. Names, keys and values come from other people, so it replaces control characters

@@ -1,7 +1,6 @@
-using ConsulGen.Cli.SystemCalls;
 using Microsoft.Win32.SafeHandles;
 
-namespace ConsulGen.Cli.Terminal;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// The bytes of standard input, output and error. .NET's console would send control sequences to every terminal, and

@@ -1,7 +1,4 @@
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Usage;
+namespace ConsulGen.Cli;
 
 /// <summary>Completion for bash 4.4 and newer; it needs no bash-completion.</summary>
 internal static class BashCompletion

@@ -1,6 +1,4 @@
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Usage;
+namespace ConsulGen.Cli;
 
 /// <summary>Completion for fish 3.0 and newer.</summary>
 internal static class FishCompletion

@@ -1,6 +1,4 @@
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Usage;
+namespace ConsulGen.Cli;
 
 /// <summary>The output of <c>--help</c>, for the program or for one command.</summary>
 internal static class HelpPage

@@ -1,7 +1,4 @@
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Usage;
+namespace ConsulGen.Cli;
 
 /// <summary>The manual page, in the macros of man(7).</summary>
 internal static class ManPage

@@ -1,9 +1,8 @@
-using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using CommandLine;
 
-namespace ConsulGen.Cli.Usage;
+namespace ConsulGen.Cli;
 
 /// <summary>The kind of value that an option or argument accepts.</summary>
 internal enum ArgumentKind

@@ -1,7 +1,6 @@
 using CommandLine;
-using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli.Usage;
+namespace ConsulGen.Cli;
 
 /// <summary>Explains in one line what is wrong with a command line, and suggests a correction.</summary>
 internal static class UsageProblem

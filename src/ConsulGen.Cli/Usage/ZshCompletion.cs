@@ -1,7 +1,4 @@
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Usage;
+namespace ConsulGen.Cli;
 
 /// <summary>Completion for zsh: a file in <c>fpath</c>, or what <c>source</c> reads.</summary>
 internal static class ZshCompletion

@@ -1,6 +1,4 @@
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Core.Diagnostics;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// A problem at a position in the inventory. Message and help are full sentences. The help says how to fix the problem,

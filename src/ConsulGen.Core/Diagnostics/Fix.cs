@@ -1,7 +1,4 @@
-using System.Text;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Core.Diagnostics;
+namespace ConsulGen.Core;
 
 /// <summary>Replaces a part of one line to fix a finding.</summary>
 public sealed record Fix(SourceSpan Span, string Text)

@@ -1,6 +1,4 @@
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Core.Diagnostics;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The largest inventory, so that a mistake can't use up memory. A small file can describe a very large bundle, so most

@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 
-namespace ConsulGen.Core.Diagnostics;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Names that rules and risks had before 0.1.0. Inventories, comments, baselines and options may still use them.

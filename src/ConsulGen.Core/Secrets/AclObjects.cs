@@ -1,15 +1,4 @@
-using System.Text;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Datacenters;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Secrets;
+namespace ConsulGen.Core;
 
 /// <summary>The ACL policies and tokens that one primary datacenter needs.</summary>
 /// <param name="Primary">In lower case.</param>
@@ -21,7 +10,7 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
     /// For each primary datacenter with ACLs, unless one of its agents runs a Consul release that can't create tokens
     /// with a chosen secret.
     /// </summary>
-    internal static ImmutableArray<AclObjects> In(Topology topology) =>
+    public static ImmutableArray<AclObjects> In(Topology topology) =>
         [
             .. AclDomain
                 .In(topology)

@@ -1,14 +1,6 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Datacenters;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
 
-namespace ConsulGen.Core.Secrets;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Everything secret that the hosts of a topology need before they start, and where <c>consulgen secrets</c> writes it.

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Text;
+namespace ConsulGen.Core;
 
 /// <summary>Shortens lists of host names with ranges as in inventories, such as <c>web[01:50]</c>.</summary>
 public static class HostNames

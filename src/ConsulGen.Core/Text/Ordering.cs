@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Text;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Sorts numbers in names by value, so that <c>node2</c> comes before <c>node10</c>. The rest is ordinal.
@@ -49,7 +49,7 @@ public sealed class NaturalOrder : IComparer<string>
 }
 
 /// <summary>Sorts lists that are mostly sorted already.</summary>
-internal static class StableOrder
+public static class StableOrder
 {
     /// <summary>Equal items keep their order.</summary>
     public static ImmutableArray<T> Sort<T>(IReadOnlyList<T> items, Comparison<T> comparison)

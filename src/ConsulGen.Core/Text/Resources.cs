@@ -1,15 +1,17 @@
-namespace ConsulGen.Core.Text;
+using System.Reflection;
 
-/// <summary>Embedded texts.</summary>
-internal static class Resources
+namespace ConsulGen.Core;
+
+/// <summary>Files that are embedded in an assembly, which is Core unless you name another one.</summary>
+public static class Resources
 {
-    public static Stream Open(string name) =>
-        typeof(Resources).Assembly.GetManifestResourceStream(name)
+    public static Stream Open(string name, Assembly? assembly = null) =>
+        (assembly ?? typeof(Resources).Assembly).GetManifestResourceStream(name)
         ?? throw new InvalidOperationException($"the resource {name} is not in the program");
 
-    public static string Text(string name)
+    public static string Text(string name, Assembly? assembly = null)
     {
-        using var reader = new StreamReader(Open(name));
+        using var reader = new StreamReader(Open(name, assembly));
         return reader.ReadToEnd();
     }
 

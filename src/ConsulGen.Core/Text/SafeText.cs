@@ -1,6 +1,4 @@
-using System.Text;
-
-namespace ConsulGen.Core.Text;
+namespace ConsulGen.Core;
 
 /// <summary>Removes characters from users' texts that could control a terminal or break a line.</summary>
 public static class SafeText

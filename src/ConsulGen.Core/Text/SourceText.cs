@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Text;
+namespace ConsulGen.Core;
 
 /// <summary>An input file.</summary>
 public sealed class SourceText(string path, string text)
@@ -102,7 +102,7 @@ public readonly record struct SourceSpan(SourceText? Source, int Line, int Colum
 }
 
 /// <summary>The order of positions. If two settings conflict, the later one is reported.</summary>
-internal sealed class SourceOrder : IComparer<SourceSpan>
+public sealed class SourceOrder : IComparer<SourceSpan>
 {
     public static readonly SourceOrder Instance = new();
 

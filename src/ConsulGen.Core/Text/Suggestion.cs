@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace ConsulGen.Core.Text;
+namespace ConsulGen.Core;
 
 /// <summary>Finds the known name that a misspelled one probably means.</summary>
 public static class Suggestion

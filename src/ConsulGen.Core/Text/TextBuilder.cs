@@ -1,6 +1,4 @@
-using System.Text;
-
-namespace ConsulGen.Core.Text;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Builds a text file as UTF-8. Lines end with a line feed on every machine. Nothing can be added after <see

@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Commands;
 
@@ -45,7 +44,7 @@ public sealed class CaptureScriptTests
         Program("curl", "for file; do :; done; cat >\"$file\"");
         var ran = Run.Program(
             "sh",
-            [Repository.PathOf("src/ConsulGen.Core/Emitters/Capture/capture.sh"), "live", .. Words(options)],
+            [Repository.PathOf("src/ConsulGen.Core/Bundle/Capture/capture.sh"), "live", .. Words(options)],
             directory: directory.Path,
             environment:
             [
@@ -74,7 +73,7 @@ public sealed class CaptureScriptTests
     [ConsumerFact("shellcheck")]
     public void the_script_passes_shellcheck()
     {
-        var ran = Run.Program("shellcheck", [Repository.PathOf("src/ConsulGen.Core/Emitters/Capture/capture.sh")]);
+        var ran = Run.Program("shellcheck", [Repository.PathOf("src/ConsulGen.Core/Bundle/Capture/capture.sh")]);
         Assert.True(ran.ExitCode == 0, ran.Out);
     }
 }

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>Links that lead out of a repository, pipes and devices in places where a job reads files.</summary>

@@ -1,9 +1,6 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
-using ConsulGen.Cli;
-using ConsulGen.Core;
 using ConsulGen.Tests.Consumers;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Commands;
 

@@ -1,10 +1,6 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json.Nodes;
-using ConsulGen.Cli;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Commands;
 

@@ -1,7 +1,3 @@
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>Users' texts never control a terminal or a CI runner.</summary>

@@ -1,13 +1,3 @@
-using System.Collections.Immutable;
-using System.Globalization;
-using System.Text;
-using ConsulGen.Core;
-using ConsulGen.Core.Emitters.Building;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Failures;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-
 namespace ConsulGen.Tests.Consistency;
 
 /// <summary>
@@ -55,7 +45,7 @@ public class AgreementTests
         var inventory = new Inventory(edition, servers, replicas, primary, addresses, areTogether);
         var (old, next) = (Compile(inventory.Yaml("info")), Compile(inventory.Yaml("warn")));
         // An even number of servers is the only allowed error.
-        Assert.DoesNotContain(old.Findings, f => f.Severity == Core.Diagnostics.Severity.Error && f.Rule != EvenCount);
+        Assert.DoesNotContain(old.Findings, f => f.Severity == Core.Severity.Error && f.Rule != EvenCount);
         var topology = old.Topology!;
 
         foreach (var datacenter in topology.Datacenters)
@@ -192,7 +182,7 @@ public class AgreementTests
         }
     }
 
-    private static void CheckPlan(Plan plan, Inventory inventory)
+    private static void CheckPlan(ChangePlan plan, Inventory inventory)
     {
         var steps = plan.Stages.SelectMany(w => w.Steps).Where(s => s.Quorum is not null).ToList();
         Assert.NotEmpty(steps);

@@ -1,7 +1,3 @@
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consistency;
 
 /// <summary>The options on the rules' pages work for each rule.</summary>

@@ -1,7 +1,3 @@
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consistency;
 
 public sealed class SameInventoryTests

@@ -1,16 +1,4 @@
-using System.Collections.Immutable;
 using System.Net;
-using System.Text.Json.Nodes;
-using ConsulGen.Core;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases.Defaults;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-using ConsulGen.Core.Yaml;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consistency;
 

@@ -1,11 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using ConsulGen.Core;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Real agents read their configuration.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-using ConsulGen.Tests.Support;
 using YamlDotNet.RepresentationModel;
 
 namespace ConsulGen.Tests.Consumers;

@@ -1,12 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Security.Cryptography;
-using System.Text;
-using System.Text.RegularExpressions;
-using ConsulGen.Core;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consumers;
 

@@ -1,8 +1,3 @@
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Compose reads the files of Compose bundles, and Docker runs a secured cluster.</summary>

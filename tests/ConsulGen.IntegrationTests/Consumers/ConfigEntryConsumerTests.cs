@@ -1,9 +1,4 @@
 using System.Collections.Concurrent;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consumers;
 

@@ -1,6 +1,4 @@
 using System.Reflection;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Tests.Support;
 using Xunit.Sdk;
 
 namespace ConsulGen.Tests.Consumers;

@@ -1,5 +1,4 @@
 using System.Reflection;
-using ConsulGen.Tests.Support;
 using Xunit.Sdk;
 
 namespace ConsulGen.Tests.Consumers;

@@ -1,7 +1,3 @@
-using System.Text;
-using System.Text.Json;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Prometheus reads the dashboard's queries, and Grafana's schema checks its fields.</summary>

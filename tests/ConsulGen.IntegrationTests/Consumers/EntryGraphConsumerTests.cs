@@ -1,9 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consumers;
 

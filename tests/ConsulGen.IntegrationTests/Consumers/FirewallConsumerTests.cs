@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>nftables, firewalld and ufw load the hosts' files and filter real connections.</summary>

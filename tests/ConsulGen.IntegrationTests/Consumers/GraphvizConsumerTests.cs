@@ -1,8 +1,3 @@
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 public class GraphvizConsumerTests

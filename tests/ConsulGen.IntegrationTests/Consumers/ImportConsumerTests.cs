@@ -1,10 +1,3 @@
-using System.Text.Json.Nodes;
-using ConsulGen.Core;
-using ConsulGen.Core.Emitters.Building;
-using ConsulGen.Core.Importing;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>A real Consul compares an agent's old files with those of the imported inventory.</summary>
@@ -48,7 +41,7 @@ public class ImportConsumerTests
             .GetFiles(directory["old/etc/consul.d"])
             .Order(StringComparer.Ordinal)
             .Select(f => new SourceText(f, File.ReadAllText(f)));
-        var inventory = Import.FromFiles([.. files]).Inventory;
+        var inventory = ImportResult.FromFiles([.. files]).Inventory;
         // A client without servers is a lint error, but it needs no port that other tests use.
         var topology = Compilation.Run([new SourceText("new.yml", inventory)], "new").Topology;
         Assert.NotNull(topology);

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Load balancers with a shared address, each on its own machine.</summary>

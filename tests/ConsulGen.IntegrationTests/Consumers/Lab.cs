@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Runs a scenario on real machines for an inventory: <c>tests/lab/lab.sh</c> explains its commands.</summary>

@@ -1,6 +1,3 @@
-using ConsulGen.Core.Planning.Raft;
-using ConsulGen.Core.Text;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Machines whose network is late at boot, as after a power failure.</summary>

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Text;
 
 namespace ConsulGen.Tests.Consumers;
 

@@ -1,13 +1,3 @@
-using System.Globalization;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Raft;
-using ConsulGen.Core.Planning.Steps;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>
@@ -56,7 +46,7 @@ internal sealed class LiveCluster : IDisposable
             File.WriteAllText($"{input}/inventory/{Path.GetFileName(source.Path)}", source.Text);
         var built = Tool.Run("build", input + "/inventory", "-o", input, "--quiet");
         Assert.True(built.ExitCode == 0, built.Out + built.Error);
-        var topology = ConsulGen.Core.Compilation.Run([.. inventory], "inventory").Topology
+        var topology = Compilation.Run([.. inventory], "inventory").Topology
             ?? throw new InvalidOperationException("no inventory");
         foreach (var agent in topology.Agents)
         {
@@ -204,7 +194,7 @@ internal sealed class LiveCluster : IDisposable
 
     /// <summary>Runs all steps in order, with the leader last if the plan says so.</summary>
     /// <param name="around">Gets each step, whether it is the leader's, and the action that runs it.</param>
-    public void Carry(Plan plan, string bundle, Action<Step, bool, Action>? around = null)
+    public void Carry(ChangePlan plan, string bundle, Action<Step, bool, Action>? around = null)
     {
         foreach (var stage in plan.Stages)
         {

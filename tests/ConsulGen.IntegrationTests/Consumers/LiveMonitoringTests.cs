@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>A bundle's monitoring shows what is wrong with a cluster, and nothing else.</summary>

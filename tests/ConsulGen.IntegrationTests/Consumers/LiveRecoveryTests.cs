@@ -1,7 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Planning.Raft;
-using ConsulGen.Core.Text;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Follows the recovery page after two of three servers are lost.</summary>

@@ -1,10 +1,3 @@
-using ConsulGen.Core;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Raft;
-using ConsulGen.Core.Planning.Transitions;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>

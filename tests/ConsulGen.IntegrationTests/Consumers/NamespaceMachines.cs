@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using ConsulGen.Core.Formats;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consumers;
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consumers;
 

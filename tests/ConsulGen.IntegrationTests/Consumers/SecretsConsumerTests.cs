@@ -1,7 +1,4 @@
 using System.Runtime.Versioning;
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Secrets;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consumers;
 

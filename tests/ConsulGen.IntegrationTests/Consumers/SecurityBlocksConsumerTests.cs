@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Real agents read the keys that follow from <c>gossip</c>, <c>tls</c> and <c>acl</c>.</summary>

@@ -1,6 +1,4 @@
 using System.Runtime.Versioning;
-using System.Text.RegularExpressions;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consumers;
 

@@ -1,9 +1,3 @@
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Schema;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Editing;
 
 /// <summary>

@@ -1,8 +1,5 @@
-using System.Globalization;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Tests.Support;
 using YamlDotNet.RepresentationModel;
+using YamlNode = YamlDotNet.RepresentationModel.YamlNode;
 
 namespace ConsulGen.Tests.Examples;
 

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Examples;
 
 /// <summary>Imports the bundle of each example, and builds the result.</summary>

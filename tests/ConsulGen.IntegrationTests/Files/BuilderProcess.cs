@@ -1,8 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using ConsulGen.Cli.Files;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Files;
 

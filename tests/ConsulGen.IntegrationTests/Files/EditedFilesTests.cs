@@ -1,6 +1,3 @@
-using ConsulGen.Core.Bundles;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Files;
 
 public sealed class EditedFilesTests : IDisposable

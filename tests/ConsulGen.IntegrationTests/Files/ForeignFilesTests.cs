@@ -1,7 +1,3 @@
-using ConsulGen.Cli.Files;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Files;
 
 public sealed class ForeignFilesTests : IDisposable

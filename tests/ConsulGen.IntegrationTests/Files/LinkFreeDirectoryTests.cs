@@ -1,7 +1,3 @@
-using ConsulGen.Cli.Files;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Files;
 
 /// <summary>Both ways to read a file give the same result.</summary>

@@ -1,7 +1,4 @@
 using System.Runtime.Versioning;
-using ConsulGen.Cli.Files;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Files;
 

@@ -1,7 +1,3 @@
-using ConsulGen.Cli.Files;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Files;
 
 /// <summary>Writes bundles over random states of their directory, the same ones in every run.</summary>

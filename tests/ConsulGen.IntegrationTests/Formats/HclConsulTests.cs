@@ -1,8 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
 using static ConsulGen.Tests.Support.Documents;
 
 namespace ConsulGen.Tests.Formats;

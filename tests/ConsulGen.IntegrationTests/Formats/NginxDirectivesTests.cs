@@ -1,6 +1,3 @@
-using ConsulGen.Core.Formats;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Formats;
 
 /// <summary>Compares the table of directives with a real nginx. Directives that it doesn't know are skipped.</summary>

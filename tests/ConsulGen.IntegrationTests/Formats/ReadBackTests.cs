@@ -1,10 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
 using static ConsulGen.Tests.Support.Documents;
 
 namespace ConsulGen.Tests.Formats;

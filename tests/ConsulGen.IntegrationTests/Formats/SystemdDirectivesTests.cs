@@ -1,8 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Formats;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Formats;
 
 /// <summary>Compares the table of directives with a real systemd.</summary>

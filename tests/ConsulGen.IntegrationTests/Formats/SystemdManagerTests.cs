@@ -1,7 +1,4 @@
 using System.Runtime.Versioning;
-using System.Text;
-using ConsulGen.Core.Formats;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Formats;
 

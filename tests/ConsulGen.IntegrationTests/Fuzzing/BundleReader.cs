@@ -1,10 +1,4 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
-using ConsulGen.Core;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Text;
 using ConsulGen.Tests.Consumers;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Fuzzing;
 

@@ -1,10 +1,3 @@
-using ConsulGen.Cli;
-using ConsulGen.Cli.Commands;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Fuzzing;
 
 /// <summary>

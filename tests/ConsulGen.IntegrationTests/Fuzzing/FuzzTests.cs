@@ -1,11 +1,3 @@
-using System.Text;
-using ConsulGen.Core;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Fuzzing;
 
 /// <summary>

@@ -1,12 +1,3 @@
-using System.Text.Json;
-using System.Text.RegularExpressions;
-using ConsulGen.Core;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Formats.Reading;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
 using YamlDotNet.RepresentationModel;
 
 namespace ConsulGen.Tests.Fuzzing;

@@ -1,11 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using ConsulGen.Cli.Rendering.Plans;
-using ConsulGen.Core;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Fuzzing;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using ConsulGen.Tests.Consumers;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Fuzzing;
 

@@ -1,8 +1,4 @@
-using System.Text.Json;
-using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Fuzzing;
 

@@ -1,8 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Fuzzing;
 
 /// <summary>Random inventories in which agents and load balancers of two datacenters share a few machines.</summary>

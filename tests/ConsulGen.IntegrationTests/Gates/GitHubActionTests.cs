@@ -1,9 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Yaml;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Gates;
 
 /// <summary>Runs the steps of <c>action.yml</c> like GitHub, with a fake GitHub client.</summary>

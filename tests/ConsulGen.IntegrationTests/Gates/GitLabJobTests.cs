@@ -1,8 +1,3 @@
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Yaml;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Gates;
 
 /// <summary>

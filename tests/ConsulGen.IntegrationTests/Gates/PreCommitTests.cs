@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Gates;
 
 /// <summary>pre-commit runs the hooks of <c>.pre-commit-hooks.yaml</c> with an installed consulgen.</summary>

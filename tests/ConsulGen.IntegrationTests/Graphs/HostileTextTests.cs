@@ -1,8 +1,4 @@
-using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using ConsulGen.Core.Graphs;
-using ConsulGen.Core.Graphs.Svg;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Graphs;
 

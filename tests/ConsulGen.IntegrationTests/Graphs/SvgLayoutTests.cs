@@ -1,9 +1,4 @@
-using System.Globalization;
-using System.Text;
 using System.Xml.Linq;
-using ConsulGen.Core.Graphs;
-using ConsulGen.Core.Graphs.Svg;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Graphs;
 

@@ -1,7 +1,4 @@
-using System.Globalization;
 using System.Runtime.Versioning;
-using System.Text;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Install;
 

@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.Versioning;
-using System.Text.Json;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Install;
 

@@ -1,11 +1,3 @@
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Consul.Releases.Defaults;
-using ConsulGen.Core.Emitters.Building;
-using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Install;
 
 /// <summary>

@@ -1,8 +1,3 @@
-using ConsulGen.Core.Emitters.Building;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>A plan lists all files that differ between the two bundles, and what to do with them.</summary>
@@ -31,7 +26,7 @@ public class ChangedFileTests
         Assert.True(differing > Fuzz.Count, "too few changes to tell");
     }
 
-    private static bool Differ(Plan plan, Host old, Host next) =>
+    private static bool Differ(ChangePlan plan, Host old, Host next) =>
         !Files(old, plan.Change.Old).SequenceEqual(Files(next, plan.Change.New));
 
     private static IEnumerable<(string Path, string Text)> Files(Host host, Topology topology) =>

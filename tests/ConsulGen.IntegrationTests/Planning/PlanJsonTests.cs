@@ -1,6 +1,3 @@
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Tests.Support;
 using NJsonSchema;
 
 namespace ConsulGen.Tests.Planning;

@@ -1,7 +1,3 @@
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Steps;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>Runs the steps of random changes on a simulated cluster.</summary>
@@ -13,7 +9,7 @@ public class PlanSimulatorTests
         var played = 0;
         foreach (var seed in Fuzz.Seeds)
         {
-            foreach (var plan in (ReadOnlySpan<Plan>)[new RandomSecurity(seed).Plan(), new RandomChange(seed).Plan()])
+            foreach (var plan in new[] { new RandomSecurity(seed).Plan(), new RandomChange(seed).Plan() })
             {
                 if (plan.Stages.IsEmpty)
                     continue;

@@ -1,9 +1,3 @@
-using System.Globalization;
-using System.Text;
-using ConsulGen.Core;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Text;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>
@@ -17,7 +11,7 @@ internal sealed class RandomChange(int seed)
 
     private readonly Random _random = new(seed);
 
-    public Plan Plan()
+    public ChangePlan Plan()
     {
         var (old, next) = (new StringBuilder(), new StringBuilder());
         var version = _random.Next(Versions.Length);

@@ -1,9 +1,3 @@
-using System.Globalization;
-using System.Text;
-using ConsulGen.Core;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Text;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>
@@ -64,7 +58,7 @@ internal sealed class RandomSecurity(int seed)
 
     private readonly Random _random = new(seed);
 
-    public Plan Plan()
+    public ChangePlan Plan()
     {
         var tls = _random.Next(Tls.Length + 1);
         int[] phases = [_random.Next(Gossip.Length), tls, _random.Next(Acl.Length), tls];

@@ -1,11 +1,3 @@
-using ConsulGen.Core;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Planning.Steps;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>Properties of the stages of any change.</summary>
@@ -78,7 +70,7 @@ public class StagePropertyTests
         Assert.Equal(Enumerable.Repeat(count / 5, 5), restarts.Select(s => s.Hosts.Length));
     }
 
-    private static void CheckVoters(Plan plan, DatacenterChange datacenter)
+    private static void CheckVoters(ChangePlan plan, DatacenterChange datacenter)
     {
         var (old, next) = (Names(datacenter.Old), Names(datacenter.New));
         var voters = plan
@@ -120,7 +112,7 @@ public class StagePropertyTests
         Assert.Equal(next.Order(StringComparer.Ordinal), voters);
     }
 
-    private static void CheckSteps(Plan plan)
+    private static void CheckSteps(ChangePlan plan)
     {
         var steps = plan.Stages.SelectMany(w => w.Steps).ToList();
         Assert.All(plan.Stages, w => Assert.NotEmpty(w.Steps));
@@ -143,7 +135,7 @@ public class StagePropertyTests
         );
     }
 
-    private static List<Step> Quorums(Plan plan, string datacenter) =>
+    private static List<Step> Quorums(ChangePlan plan, string datacenter) =>
         [
             .. plan
                 .Stages.Where(w => w.Datacenter == datacenter)
@@ -154,7 +146,7 @@ public class StagePropertyTests
     private static HashSet<string> Names(Datacenter? datacenter) =>
         (datacenter?.Servers ?? []).Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
 
-    private static Plan Plan(string old, string next) =>
+    private static ChangePlan Plan(string old, string next) =>
         WithSteps(
             Planner.CreatePlan(
                 Compilation.Run([new SourceText("old.yml", old)], "old"),
@@ -163,7 +155,7 @@ public class StagePropertyTests
         );
 
     /// <summary>Also creates the steps of blocked changes, which plans don't show.</summary>
-    private static Plan WithSteps(Plan plan) =>
+    private static ChangePlan WithSteps(ChangePlan plan) =>
         plan with
         {
             Stages = StageBuilder.Build(plan.Change, plan.SharedFiles),

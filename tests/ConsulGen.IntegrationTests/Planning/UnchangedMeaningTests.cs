@@ -1,11 +1,3 @@
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Consul.Releases.Defaults;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>Writing the same setting in another way is no risk, and needs no restart.</summary>
@@ -320,7 +312,7 @@ public sealed class UnchangedMeaningTests
     private static string Written(AgentKey key, string value) =>
         key.Names.Reverse().Aggregate(value, (inner, name) => $"{{ {name}: {inner} }}");
 
-    private static IEnumerable<string> Noticed(Plan plan) =>
+    private static IEnumerable<string> Noticed(ChangePlan plan) =>
         [
             .. plan.Errors.Select(Inputs.Show),
             .. plan.Risks.Select(d => $"{d.Severity} {d.Rule}: {d.Message}"),
@@ -338,7 +330,7 @@ public sealed class UnchangedMeaningTests
     /// <summary>
     /// Changes that install.sh answers with a restart, because it compares the settings that need one.
     /// </summary>
-    private static IEnumerable<string> NoticedOrRestarted(Plan plan) =>
+    private static IEnumerable<string> NoticedOrRestarted(ChangePlan plan) =>
         Noticed(plan)
             .Concat(
                 plan.Change.Agents.Where(a =>

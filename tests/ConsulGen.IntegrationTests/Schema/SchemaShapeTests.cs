@@ -1,9 +1,3 @@
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Schema;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Yaml;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Schema;
 
 public class SchemaShapeTests

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Security;
 

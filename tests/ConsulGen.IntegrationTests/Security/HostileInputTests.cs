@@ -1,9 +1,5 @@
 using System.Diagnostics;
 using System.Reflection;
-using System.Text;
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Security;
 

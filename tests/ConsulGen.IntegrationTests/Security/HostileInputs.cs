@@ -1,5 +1,3 @@
-using ConsulGen.Core.Diagnostics;
-
 namespace ConsulGen.Tests.Security;
 
 /// <summary>Small inventories that would use up time or memory without limits.</summary>

@@ -1,8 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
-using System.Text;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Security;
 

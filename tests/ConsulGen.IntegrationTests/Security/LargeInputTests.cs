@@ -1,8 +1,4 @@
 using System.Diagnostics;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Formats.Reading;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Security;
 

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Security;
 
 /// <summary>If lint accepts long or reserved names, the bundle can be written.</summary>

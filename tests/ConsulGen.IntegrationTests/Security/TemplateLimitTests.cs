@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Security;
 
 /// <summary>Limits that take seconds to reach.</summary>

@@ -1,7 +1,3 @@
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Topologies;
 
 /// <summary>Many hosts are resolved on two threads and few on one, with the same result.</summary>

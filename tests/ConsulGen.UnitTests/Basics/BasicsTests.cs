@@ -1,10 +1,3 @@
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
 namespace ConsulGen.Tests.Basics;
 
 public class BasicsTests

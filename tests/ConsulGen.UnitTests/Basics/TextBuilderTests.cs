@@ -1,6 +1,3 @@
-using System.Text;
-using ConsulGen.Core.Text;
-
 namespace ConsulGen.Tests.Basics;
 
 public class TextBuilderTests

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>A bundle with only clients, whose servers are in another bundle.</summary>

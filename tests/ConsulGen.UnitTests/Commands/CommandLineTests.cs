@@ -1,7 +1,3 @@
-using System.Text;
-using ConsulGen.Cli.Commands;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 public sealed class CommandLineTests : IDisposable

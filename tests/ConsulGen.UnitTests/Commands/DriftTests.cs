@@ -1,8 +1,4 @@
 using System.Runtime.Versioning;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Commands;
 

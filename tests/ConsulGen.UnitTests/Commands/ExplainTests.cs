@@ -1,7 +1,3 @@
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary><c>explain</c> for keys. Rules and risks have their own tests.</summary>

@@ -1,12 +1,5 @@
-using System.Globalization;
 using System.Runtime.Versioning;
-using System.Text;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Text;
 using ConsulGen.Tests.Rendering;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Commands;
 

@@ -1,13 +1,3 @@
-using System.Collections.Immutable;
-using System.Globalization;
-using System.Text.Json;
-using ConsulGen.Core;
-using ConsulGen.Core.Importing;
-using ConsulGen.Core.Importing.Files;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>
@@ -89,7 +79,7 @@ public class ImportCountTests
 
     private static List<string> Vanished(List<SourceText> files)
     {
-        var import = Import.FromFiles(files);
+        var import = ImportResult.FromFiles(files);
         var topology = Compilation.Run([new SourceText("new.yml", import.Inventory)], "new").Topology;
         Assert.True(topology is not null || import.Hosts == 0, import.Inventory);
         var known = new HashSet<string>(StringComparer.OrdinalIgnoreCase);

@@ -1,9 +1,3 @@
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>Each test covers a kind of mistake that import made with a real repository.</summary>
@@ -123,7 +117,7 @@ public class ImportProblemTests
     public void too_many_notes_stop_the_build()
     {
         var files = Enumerable.Repeat(new SourceText("empty.json", "{}"), 5 * Limits.Findings);
-        var import = Core.Importing.Import.FromFiles([new SourceText("a.hcl", Server), .. files]);
+        var import = ImportResult.FromFiles([new SourceText("a.hcl", Server), .. files]);
         Has("too many notes", new Result("", import.Inventory, "").Todos);
     }
 
@@ -401,7 +395,7 @@ public class ImportProblemTests
     public void a_file_name_stays_inside_its_comment()
     {
         var unread = new SourceText("a\nb: [\rc: [\u0085d: [\u2028e: [\u2029f: [.pp", "retry_join");
-        var import = Core.Importing.Import.FromFiles([new SourceText("a.hcl", Server), unread]);
+        var import = ImportResult.FromFiles([new SourceText("a.hcl", Server), unread]);
         Has("f: [.pp", new Result("", import.Inventory, "").Todos);
     }
 

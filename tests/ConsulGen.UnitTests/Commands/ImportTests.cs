@@ -1,11 +1,3 @@
-using ConsulGen.Core;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Importing;
-using ConsulGen.Core.Importing.Verification;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>
@@ -162,7 +154,7 @@ public class ImportTests
             );
         }
 
-        var import = Import.FromFiles(files);
+        var import = ImportResult.FromFiles(files);
         var compilation = Compilation.Run([new SourceText("new.yml", import.Inventory)], "new");
         Assert.NotNull(compilation.Topology);
         Assert.Empty(ImportVerification.Run(import, compilation.Topology).Differences);
@@ -207,7 +199,7 @@ public class ImportTests
                     + file.Text[random.Next(cut, file.Text.Length + 1)..];
                 return new SourceText(file.Path, text);
             });
-            var import = Import.FromFiles([.. mixed.Where(_ => random.Next(3) > 0)]);
+            var import = ImportResult.FromFiles([.. mixed.Where(_ => random.Next(3) > 0)]);
             if (import.Hosts == 0)
                 continue;
             var compilation = Compilation.Run([new SourceText("new.yml", import.Inventory)], "new");

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-using ConsulGen.Tests.Support;
 using NJsonSchema;
 
 namespace ConsulGen.Tests.Commands;

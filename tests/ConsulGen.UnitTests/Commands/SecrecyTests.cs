@@ -1,6 +1,3 @@
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>Reports and bundles never contain a secret, whatever else is wrong in its line.</summary>

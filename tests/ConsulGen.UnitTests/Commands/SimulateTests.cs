@@ -1,7 +1,3 @@
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 public sealed class TemplateTests : IDisposable

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>Unmanaged hosts belong to the topology, but no step runs install.sh on them.</summary>

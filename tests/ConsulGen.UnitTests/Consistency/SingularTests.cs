@@ -1,8 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core;
-using ConsulGen.Core.Emitters.Building;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consistency;
 
 /// <summary>Texts use the singular if there is only one of something.</summary>
@@ -37,7 +32,7 @@ public partial class SingularTests
     [MemberData(nameof(Numbers))]
     public void bundles_and_findings_count_in_the_singular(int number)
     {
-        var compilation = Compilation.Run([new Core.Text.SourceText("inventory.yml", Inventories[number])], "one");
+        var compilation = Compilation.Run([new Core.SourceText("inventory.yml", Inventories[number])], "one");
         Assert.False(compilation.HasErrors, string.Join('\n', compilation.Findings.Select(Inputs.Show)));
         foreach (
             var file in BundleBuilder

@@ -1,12 +1,4 @@
-using System.Globalization;
 using System.Reflection;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Consul.Releases.Defaults;
-using ConsulGen.Core.Consul.Releases.KnownIssues;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consul;
 

@@ -1,7 +1,3 @@
-using ConsulGen.Core.Emitters;
-using ConsulGen.Core.Emitters.Building;
-using ConsulGen.Core.Linting.Engine;
-
 namespace ConsulGen.Tests.Design;
 
 /// <summary>Each class is in its catalog, and catalogs are sorted.</summary>

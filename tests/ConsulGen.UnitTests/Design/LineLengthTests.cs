@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Design;
 
 /// <summary>Lines have at most 120 characters, or 160 in raw strings and project files, which can't wrap.</summary>

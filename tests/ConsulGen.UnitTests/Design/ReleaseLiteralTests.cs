@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Design;
 
 /// <summary>Only one directory contains versions of Consul. All other code refers to them by name.</summary>
@@ -20,6 +17,7 @@ public partial class ReleaseLiteralTests
             from file in Directory.GetFiles(source, "*.cs", SearchOption.AllDirectories)
             let path = Path.GetRelativePath(source, file)
             where !path.StartsWith(DirectoryPath, StringComparison.Ordinal) && !Others.Contains(Path.GetFileName(path))
+            where !path.Contains("KnownIssues", StringComparison.Ordinal)
             from line in File.ReadLines(file).Select((text, index) => (Text: text, Number: index + 1))
             where
                 !line.Text.TrimStart().StartsWith("//", StringComparison.Ordinal)

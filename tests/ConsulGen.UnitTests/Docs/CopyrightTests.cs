@@ -1,6 +1,4 @@
-using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Docs;
 

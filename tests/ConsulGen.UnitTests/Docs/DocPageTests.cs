@@ -1,7 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Docs;
 
 /// <summary>Files on the documentation pages are written, their commands run, and their links work.</summary>

@@ -1,8 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Docs;
 
 /// <summary>Guides refer only to files that the bundle of their own inventory has.</summary>

@@ -1,8 +1,4 @@
 using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Schema;
-using ConsulGen.Core.Text;
 
 namespace ConsulGen.Tests.Docs;
 

@@ -1,11 +1,3 @@
-using ConsulGen.Core.Consul.Releases.Defaults;
-using ConsulGen.Core.Consul.Releases.KnownIssues;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Docs;
 
 /// <summary>Tables in <c>docs</c> are generated from the catalogs.</summary>

@@ -1,8 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Docs;
 

@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Docs;
 
 /// <summary>Finds words and sentences that are hard to understand.</summary>

@@ -1,6 +1,3 @@
-using ConsulGen.Core.Editing;
-using ConsulGen.Core.Text;
-
 namespace ConsulGen.Tests.Editing;
 
 /// <summary>A bar in the text marks the cursor.</summary>

@@ -1,10 +1,3 @@
-using System.Text;
-using System.Text.Json.Nodes;
-using ConsulGen.Cli.Editing;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Editing;
 
 /// <summary>An editor's sessions with <c>consulgen lsp</c>.</summary>

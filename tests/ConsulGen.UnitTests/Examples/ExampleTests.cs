@@ -1,11 +1,3 @@
-using System.Text;
-using ConsulGen.Cli.Files;
-using ConsulGen.Core;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Examples;
 
 /// <summary><c>output/</c> contains the bundle of each inventory in <c>inventories/</c>.</summary>

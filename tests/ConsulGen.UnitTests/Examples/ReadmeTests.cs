@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Examples;
 
 public class ReadmeTests

@@ -1,9 +1,3 @@
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Formats.Reading;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
 using static ConsulGen.Tests.Support.Documents;
 
 namespace ConsulGen.Tests.Formats;

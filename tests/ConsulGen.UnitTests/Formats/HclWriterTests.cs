@@ -1,6 +1,3 @@
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
 using static ConsulGen.Tests.Support.Documents;
 
 namespace ConsulGen.Tests.Formats;

@@ -1,5 +1,3 @@
-using ConsulGen.Core.Formats;
-
 namespace ConsulGen.Tests.Formats;
 
 public class MarkdownTests

@@ -1,6 +1,3 @@
-using ConsulGen.Core.Formats;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Formats;
 
 public class SlugTests

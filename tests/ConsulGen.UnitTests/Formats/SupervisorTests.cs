@@ -1,4 +1,3 @@
-using ConsulGen.Core.Formats;
 using static ConsulGen.Tests.Support.Documents;
 
 namespace ConsulGen.Tests.Formats;

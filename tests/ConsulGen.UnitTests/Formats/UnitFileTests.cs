@@ -1,5 +1,3 @@
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Values;
 using static ConsulGen.Tests.Support.Documents;
 
 namespace ConsulGen.Tests.Formats;

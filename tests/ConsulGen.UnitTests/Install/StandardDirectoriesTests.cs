@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Install;
 
 /// <summary>Which directories an agent can own.</summary>

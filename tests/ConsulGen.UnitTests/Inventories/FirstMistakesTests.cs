@@ -1,6 +1,3 @@
-using ConsulGen.Core.Schema;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Inventories;
 
 /// <summary>Mistakes in a first inventory: files and keys of other tools, and tabs.</summary>

@@ -1,5 +1,3 @@
-using ConsulGen.Core.Inventories;
-
 namespace ConsulGen.Tests.Inventories;
 
 public class HostRangeTests

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Linting;
 
 /// <summary>The host in a check's URL.</summary>

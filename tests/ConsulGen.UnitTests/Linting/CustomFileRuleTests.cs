@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Linting;
 
 /// <summary>Custom files with template files. The case <c>emit/own-files</c> has their results.</summary>

@@ -1,6 +1,3 @@
-using System.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Linting;
 
 /// <summary>Findings don't depend on whether hosts share objects, or on the number of threads.</summary>

@@ -1,8 +1,3 @@
-using ConsulGen.Core;
-using ConsulGen.Core.Consul.Releases.KnownIssues;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Linting;
 
 /// <summary>

@@ -1,8 +1,3 @@
-using System.Collections.Immutable;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Linting;
 
 /// <summary>Mistakes, each with a similar setting that works: <c>near-misses.tsv</c>.</summary>

@@ -1,8 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Linting;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Linting;
 
 /// <summary>

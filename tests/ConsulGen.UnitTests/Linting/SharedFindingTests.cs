@@ -1,6 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Linting;
 
 /// <summary>A finding about a value that several hosts share is reported once.</summary>
@@ -28,7 +25,7 @@ public sealed partial class SharedFindingTests
     public void a_message_is_interpolated_in_all_its_parts()
     {
         var rules = Directory.EnumerateFiles(
-            Repository.PathOf("src/ConsulGen.Core/Linting/Rules"),
+            Repository.PathOf("src/ConsulGen.Lint/Rules"),
             "*.cs",
             SearchOption.AllDirectories
         );

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Linting;
 
 public class SuppressionTests

@@ -1,9 +1,4 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Text;
 using ConsulGen.Tests.Rendering;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Linting;
 

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Planning;
 
 public sealed class AcceptedRiskTests

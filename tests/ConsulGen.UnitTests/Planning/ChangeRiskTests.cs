@@ -1,7 +1,3 @@
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>

@@ -1,10 +1,3 @@
-using System.Collections.Immutable;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases.Defaults;
-using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Planning.Risks;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>

@@ -1,10 +1,3 @@
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Transitions;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>Each phase of a feature is compatible with its neighbors, and no phase can be skipped.</summary>
@@ -151,7 +144,7 @@ public sealed class PhaseTests
         return changes;
     }
 
-    private static Plan Plan(string what, int from, int to, string hosts) =>
+    private static ChangePlan Plan(string what, int from, int to, string hosts) =>
         RiskPage.Plan(Inventory(Phases[what][from], hosts), Inventory(Phases[what][to], hosts));
 
     private static string Inventory(string agent, string hosts) =>

@@ -1,5 +1,3 @@
-using ConsulGen.Core.Planning.Raft;
-
 namespace ConsulGen.Tests.Planning;
 
 public class RaftClusterTests

@@ -1,8 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Core.Planning.Risks;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>

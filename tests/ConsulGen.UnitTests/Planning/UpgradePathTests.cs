@@ -1,5 +1,3 @@
-using ConsulGen.Core.Consul.Releases;
-
 namespace ConsulGen.Tests.Planning;
 
 public sealed class UpgradePathTests

@@ -1,7 +1,3 @@
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Planning.Risks;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>Cases that the risks' pages don't show.</summary>

@@ -1,7 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Rendering;
 
 /// <summary>Properties of all finding formats, and the committed reports.</summary>

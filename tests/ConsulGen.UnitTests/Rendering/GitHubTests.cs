@@ -1,9 +1,3 @@
-using System.Globalization;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Rendering;
 
 /// <summary>Parses the commands like GitHub's runner.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace ConsulGen.Tests.Rendering;
 
 /// <summary>GitLab's format is documented under "Code Quality report format".</summary>

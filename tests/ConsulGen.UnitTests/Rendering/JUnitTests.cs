@@ -1,6 +1,4 @@
-using System.Globalization;
 using System.Xml.Linq;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Rendering;
 

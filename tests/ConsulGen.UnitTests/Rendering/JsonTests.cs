@@ -1,6 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using ConsulGen.Tests.Support;
 using NJsonSchema;
 
 namespace ConsulGen.Tests.Rendering;

@@ -1,8 +1,3 @@
-using System.Text.Json;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Rendering;
 
 /// <summary>Paths, regions and fingerprints in reports.</summary>

@@ -1,7 +1,3 @@
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Core.Text;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Rendering;
 
 /// <summary>No report contains secrets or control characters.</summary>

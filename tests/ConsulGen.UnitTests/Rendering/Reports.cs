@@ -1,6 +1,3 @@
-using System.Text.Json;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Rendering;
 
 /// <summary>Runs <c>lint --format</c> with inventories that have many findings or hostile texts.</summary>

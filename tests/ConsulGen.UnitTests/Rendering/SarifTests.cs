@@ -1,10 +1,3 @@
-using System.Globalization;
-using System.Text.Json;
-using ConsulGen.Cli.Rendering;
-using ConsulGen.Core.Linting.Engine;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Rendering;
 
 /// <summary>

@@ -1,8 +1,3 @@
-using System.Text.Json;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Inventories;
-using ConsulGen.Core.Schema;
-using ConsulGen.Tests.Support;
 using NJsonSchema;
 
 namespace ConsulGen.Tests.Schema;
@@ -25,7 +20,7 @@ public class InventorySchemaTests
     [Fact]
     public void generated_shape_is_up_to_date() =>
         Golden.CheckFile(
-            Repository.PathOf("src/ConsulGen.Core/Schema/inventory-shape.json"),
+            Repository.PathOf("src/ConsulGen.Core/Inventory/Schema/inventory-shape.json"),
             ShapeFile.Of(SchemaGenerator.Renew(File.ReadAllText(FilePath)))
         );
 

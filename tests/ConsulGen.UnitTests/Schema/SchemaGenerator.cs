@@ -1,9 +1,4 @@
 using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Inventories;
 
 namespace ConsulGen.Tests.Schema;
 
@@ -32,6 +27,7 @@ internal static class SchemaGenerator
         definitions["agent"] = Object("", "Agent configuration, in Consul's own keys.");
         definitions["service"] = Object("service.", "A service definition, in Consul's own keys.");
         definitions["check"] = OrPlaceholder(Object("check.", "A health check, in Consul's own keys."));
+        Properties(definitions["risk"])["accept"]!["enum"] = new JsonArray([.. RiskCatalog.All.Keys]);
         CopyLevelKeys(schema, definitions);
         ForEditors(schema);
         return schema.ToJsonString(Format) + "\n";

@@ -1,7 +1,4 @@
 using System.Text.Encodings.Web;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Schema;
 
 namespace ConsulGen.Tests.Schema;
 

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Security;
 
 /// <summary>Random inventories that once crashed the program. Now each gives a finding or a bundle.</summary>

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Security;
 
 /// <summary>Findings for exactly what Consul and supervisor refuse.</summary>

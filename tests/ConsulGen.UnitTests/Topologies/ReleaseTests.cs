@@ -1,7 +1,4 @@
 using System.Reflection;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Consul.Releases.KnownIssues;
 
 namespace ConsulGen.Tests.Topologies;
 

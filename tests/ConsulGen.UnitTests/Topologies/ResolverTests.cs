@@ -1,7 +1,3 @@
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Topologies;
 
 public class ResolverTests

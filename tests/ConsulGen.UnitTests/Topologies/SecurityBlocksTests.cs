@@ -1,11 +1,3 @@
-using System.Globalization;
-using System.Text;
-using ConsulGen.Core;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Topologies;
 
 /// <summary>The agent keys that follow from <c>gossip</c>, <c>tls</c> and <c>acl</c>.</summary>

@@ -1,9 +1,3 @@
-using ConsulGen.Cli;
-using ConsulGen.Cli.Commands;
-using ConsulGen.Cli.Terminal;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Usage;
 
 /// <summary>Help for users who don't know the commands.</summary>

@@ -1,8 +1,5 @@
 using System.Reflection;
 using CommandLine;
-using ConsulGen.Cli;
-using ConsulGen.Cli.Usage;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Usage;
 

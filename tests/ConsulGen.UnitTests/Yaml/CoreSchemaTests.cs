@@ -1,7 +1,3 @@
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Values;
-using ConsulGen.Core.Yaml;
-
 namespace ConsulGen.Tests.Yaml;
 
 public class CoreSchemaTests

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Yaml;
 
 /// <summary>Each typing mistake is reported once, at its own position.</summary>

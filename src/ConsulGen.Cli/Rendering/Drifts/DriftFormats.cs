@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
-using ConsulGen.Core.Drift;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Rendering.Drifts;
+namespace ConsulGen.Cli;
 
 /// <summary>Differences between a running cluster and the inventory, for people and for programs.</summary>
 internal static class DriftFormats

@@ -1,11 +1,4 @@
-using System.Collections.Immutable;
-using System.Text.Json;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Cli.Rendering.Hosts;
+namespace ConsulGen.Cli;
 
 /// <summary>A format of <c>inspect</c> for hosts and their differences.</summary>
 internal interface IHostFormat

@@ -1,11 +1,4 @@
-using System.Collections.Immutable;
-using System.Text;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Cli.Rendering.Hosts;
+namespace ConsulGen.Cli;
 
 /// <summary>Collects all effective values of a host.</summary>
 internal sealed class HostValues

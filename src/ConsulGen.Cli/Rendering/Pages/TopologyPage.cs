@@ -1,15 +1,4 @@
-using System.Text.Json;
-using ConsulGen.Cli.Rendering.Hosts;
-using ConsulGen.Core;
-using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Graphs;
-using ConsulGen.Core.Graphs.Svg;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-
-namespace ConsulGen.Cli.Rendering.Pages;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// An HTML page with the diagram, the findings, and all values of each host. It needs no other files and no network.

@@ -1,12 +1,9 @@
-using ConsulGen.Core;
-using ConsulGen.Core.Planning;
-
-namespace ConsulGen.Cli.Rendering.Plans;
+namespace ConsulGen.Cli;
 
 /// <summary>A format of <c>plan</c>.</summary>
 internal interface IPlanFormat
 {
-    void Write(Plan plan, Compilation old, Compilation next, TextWriter output);
+    void Write(ChangePlan plan, Compilation old, Compilation next, TextWriter output);
 }
 
 /// <param name="IsVerbose">Every command, even if hundreds are alike. Formats for programs always have them.</param>

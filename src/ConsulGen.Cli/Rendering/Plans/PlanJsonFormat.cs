@@ -1,16 +1,4 @@
-using System.Collections.Immutable;
-using System.Text.Json;
-using ConsulGen.Core;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Catalog;
-using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Planning.Risks;
-using ConsulGen.Core.Planning.Steps;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Cli.Rendering.Plans;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// JSON, which <c>schemas/plan.schema.json</c> describes. Later versions only add properties, unless <c>format</c>
@@ -20,7 +8,7 @@ internal sealed class PlanJsonFormat : IPlanFormat
 {
     private const int FormatVersion = 2;
 
-    public void Write(Plan plan, Compilation old, Compilation next, TextWriter output)
+    public void Write(ChangePlan plan, Compilation old, Compilation next, TextWriter output)
     {
         var text = new ValueText(old, next);
         JsonText.Write(output, json =>

@@ -1,13 +1,4 @@
-using System.Collections.Immutable;
-using ConsulGen.Core;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Rendering.Plans;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// For a comment on a pull request: the verdict, the risks, a diagram, the changes, and the steps folded away.
@@ -15,7 +6,7 @@ namespace ConsulGen.Cli.Rendering.Plans;
 /// <remarks>Text that could become markup is in code spans, because it can come from inventories.</remarks>
 internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
 {
-    public void Write(Plan plan, Compilation old, Compilation next, TextWriter output)
+    public void Write(ChangePlan plan, Compilation old, Compilation next, TextWriter output)
     {
         output.WriteLine($"## Consul plan: {Icon(plan)}{PlanText.Sentence(plan)}");
         output.WriteLine();
@@ -45,7 +36,7 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
         WriteSteps(plan, output);
     }
 
-    private static string Icon(Plan plan) =>
+    private static string Icon(ChangePlan plan) =>
         plan.Verdict switch
         {
             Verdict.NoChange => "",
@@ -54,7 +45,7 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
             _ => "⛔ ",
         };
 
-    private static void WriteRisks(Plan plan, TextWriter output)
+    private static void WriteRisks(ChangePlan plan, TextWriter output)
     {
         if (plan.Findings.Length + plan.Risks.Length + plan.Accepted.Length == 0)
             return;
@@ -82,7 +73,7 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
         }
     }
 
-    private static void WriteChanges(Plan plan, ValueText values, TextWriter output)
+    private static void WriteChanges(ChangePlan plan, ValueText values, TextWriter output)
     {
         output.WriteLine();
         output.WriteLine("| hosts | effect | changes |");
@@ -99,7 +90,7 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
         }
     }
 
-    private void WriteSteps(Plan plan, TextWriter output)
+    private void WriteSteps(ChangePlan plan, TextWriter output)
     {
         if (plan.Stages.IsEmpty)
             return;
@@ -179,7 +170,7 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
 /// </summary>
 internal static class PlanDiagram
 {
-    public static string Write(Plan plan)
+    public static string Write(ChangePlan plan)
     {
         var text = new TextBuilder().Line("```mermaid").Line("flowchart LR");
         var id = 0;

@@ -1,19 +1,11 @@
-using System.Collections.Immutable;
-using ConsulGen.Core;
-using ConsulGen.Core.Planning;
-using ConsulGen.Core.Planning.Changes;
-using ConsulGen.Core.Planning.Risks;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Rendering.Plans;
+namespace ConsulGen.Cli;
 
 /// <summary>For people: the verdict, the risks, what changes on which hosts, and the steps.</summary>
 internal sealed class PlanTextFormat(bool color, bool isVerbose) : IPlanFormat
 {
     private readonly LocationText _text = new(color);
 
-    public void Write(Plan plan, Compilation old, Compilation next, TextWriter output)
+    public void Write(ChangePlan plan, Compilation old, Compilation next, TextWriter output)
     {
         output.WriteLine(_text.Paint(PlanText.Sentence(plan), AnsiColor(plan.Verdict)));
         if (PlanText.OldErrors(plan) is { } errors)
@@ -31,7 +23,7 @@ internal sealed class PlanTextFormat(bool color, bool isVerbose) : IPlanFormat
         WriteSteps(plan, output);
     }
 
-    private void WriteRisks(Plan plan, Compilation old, Compilation next, TextWriter output)
+    private void WriteRisks(ChangePlan plan, Compilation old, Compilation next, TextWriter output)
     {
         if (plan.Findings.Length + plan.Risks.Length + plan.Accepted.Length == 0)
             return;
@@ -66,7 +58,7 @@ internal sealed class PlanTextFormat(bool color, bool isVerbose) : IPlanFormat
             output
         );
 
-    private void WriteChanges(Plan plan, ValueText values, TextWriter output)
+    private void WriteChanges(ChangePlan plan, ValueText values, TextWriter output)
     {
         if (plan.Groups.IsEmpty && plan.ClusterChanges.IsEmpty)
             return;
@@ -103,7 +95,7 @@ internal sealed class PlanTextFormat(bool color, bool isVerbose) : IPlanFormat
         }
     }
 
-    private void WriteSteps(Plan plan, TextWriter output)
+    private void WriteSteps(ChangePlan plan, TextWriter output)
     {
         if (plan.Stages.IsEmpty)
             return;

@@ -1,10 +1,4 @@
-using System.Collections.Immutable;
-using System.Text.Json;
-using ConsulGen.Core.Planning.Failures;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Cli.Rendering.Simulations;
+namespace ConsulGen.Cli;
 
 /// <summary>A format of <c>simulate</c>.</summary>
 internal interface ISimulationFormat

@@ -1,14 +1,10 @@
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// An agent's ACL settings, in the spelling of 1.4.0 and later or in the older one. Source: agent/config/builder.go of
 /// 1.4.0 to 1.10.11, and deprecated.go since then.
 /// </summary>
-internal readonly struct AclSettings(Agent agent)
+public readonly struct AclSettings(Agent agent)
 {
     private readonly MapValue _acl = agent.Config.Map("acl");
 
@@ -122,7 +118,7 @@ internal readonly struct AclSettings(Agent agent)
 /// <summary>
 /// Tokens in an agent's files that must be created over the API first: the agent's own, and those of its services.
 /// </summary>
-internal static class TokensToCreate
+public static class TokensToCreate
 {
     /// <summary>
     /// The first such token, with the path of its key. Null if there is none except <paramref name="first"/>, which

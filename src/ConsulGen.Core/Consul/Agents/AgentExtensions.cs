@@ -1,14 +1,10 @@
-using ConsulGen.Core.Consul.Values;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// What an agent's settings mean in its release of Consul. Rules about behavior use these members. Only rules about one
 /// key read that key itself.
 /// </summary>
-internal static class AgentExtensions
+public static class AgentExtensions
 {
     extension(Agent agent)
     {
@@ -26,9 +22,9 @@ internal static class AgentExtensions
 
         public StreamingSettings Streaming => new(agent);
 
-        public string AdvertisedAddress => Agents.AdvertisedAddress.Find(agent);
+        public string AdvertisedAddress => Core.AdvertisedAddress.Find(agent);
 
-        public int RaftProtocol => Agents.RaftProtocol.UsedBy(agent);
+        public int RaftProtocol => Core.RaftProtocol.UsedBy(agent);
 
         /// <summary>
         /// Whether the agent saves the gossip keys in its data directory. Saved keys override <c>encrypt</c>.

@@ -1,11 +1,7 @@
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>Files outside the agent's own directories that its settings name.</summary>
-internal static class AgentFiles
+public static class AgentFiles
 {
     private const string Socket = "unix://";
 

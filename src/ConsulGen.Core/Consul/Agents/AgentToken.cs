@@ -1,14 +1,9 @@
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>A token that one agent needs, and its rights.</summary>
 /// <param name="Name">Its first purpose, such as <c>agent</c> or <c>default</c>, or the name of its
 /// secret.</param>
-internal sealed record AgentToken(string Name)
+public sealed record AgentToken(string Name)
 {
     /// <summary>Registers services from configuration files. Without it, the agent uses its default token.</summary>
     public const string ServiceRegistration = "config_file_service_registration";

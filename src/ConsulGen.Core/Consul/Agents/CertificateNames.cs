@@ -1,13 +1,12 @@
 using System.Net;
-using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The names that an agent's certificate must contain. With <c>verify_server_hostname</c>, agents only trust servers
 /// whose certificate contains <c>server.&lt;dc&gt;.&lt;domain&gt;</c> (tlsutil/config.go, all versions).
 /// </summary>
-internal static class CertificateNames
+public static class CertificateNames
 {
     /// <summary>
     /// In the format of openssl, such as <c>DNS:server.dc1.consul</c> or <c>IP:10.0.0.1</c>, without duplicates. The

@@ -1,11 +1,9 @@
 using System.Collections.Frozen;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
 
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>The owner of a directory, judged by its path.</summary>
-internal enum DirectoryOwner
+public enum DirectoryOwner
 {
     /// <summary>A program's own directory, which can be the agent's.</summary>
     Program,
@@ -22,7 +20,7 @@ internal enum DirectoryOwner
 /// below <c>/var</c>, each name that the standard doesn't define also belongs to a program. All others belong to the
 /// system.
 /// </summary>
-internal static class StandardDirectories
+public static class StandardDirectories
 {
     /// <summary>Directories whose subdirectories belong to programs.</summary>
     private static readonly FrozenSet<string> Parents = Set(
@@ -109,7 +107,7 @@ internal static class StandardDirectories
 /// <param name="Path">Without a trailing slash. Empty for the root directory.</param>
 /// <param name="File">The file in the directory that the setting names, with a leading slash. Empty if it names a
 /// directory.</param>
-internal readonly record struct WritableDirectory(string Key, string Path, string File, Value Source)
+public readonly record struct WritableDirectory(string Key, string Path, string File, Value Source)
 {
     public static IEnumerable<WritableDirectory> UsedBy(Agent agent)
     {

@@ -1,10 +1,7 @@
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>An agent's DNS server, as programs on its host reach it.</summary>
-internal sealed record DnsService(string Address, int Port)
+public sealed record DnsService(string Address, int Port)
 {
     /// <summary>The port of resolvers.</summary>
     public const int StandardPort = 53;

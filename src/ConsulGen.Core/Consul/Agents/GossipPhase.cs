@@ -1,13 +1,10 @@
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// An agent's gossip encryption, and which other agents it can hear. Source: Consul's documentation "Enable gossip
 /// encryption on an existing cluster". Every pair was tried with 1.10.11.
 /// </summary>
-internal readonly record struct GossipPhase(bool HasKey, bool VerifiesIncoming, bool VerifiesOutgoing)
+public readonly record struct GossipPhase(bool HasKey, bool VerifiesIncoming, bool VerifiesOutgoing)
 {
     private static readonly ImmutableArray<string> Names =
     [

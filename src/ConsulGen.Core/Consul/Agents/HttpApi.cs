@@ -1,8 +1,4 @@
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// How programs on an agent's host reach its HTTP API: by a port or a Unix socket, with or without TLS. A port of -1
@@ -126,12 +122,12 @@ public sealed record HttpApi
             return null;
         // If only the host can know the address, it is probably the host's own.
         var host = Listening.LocalAddressOf(agent, scheme);
-        return ($"{scheme}://{Topologies.Address.WithPort(host ?? agent.Address, agent.Ports[scheme])}", host is null);
+        return ($"{scheme}://{Core.Address.WithPort(host ?? agent.Address, agent.Ports[scheme])}", host is null);
     }
 }
 
 /// <summary>A <c>consul</c> command for an agent, to run on the agent's host.</summary>
-internal static class ConsulCommand
+public static class ConsulCommand
 {
     /// <summary>
     /// Adds the options that the command needs to find the agent. They come before other arguments, because Consul
@@ -147,7 +143,7 @@ internal static class ConsulCommand
 }
 
 /// <summary>The commands that a check runs.</summary>
-internal static class AgentCommands
+public static class AgentCommands
 {
     private static readonly char[] Blanks = [' ', '\t', '\n'];
 

@@ -1,15 +1,9 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>An entry of <c>retry_join</c>, such as <c>10.0.0.1</c>, <c>[fd00::1]:8301</c> or a name.</summary>
 /// <param name="Host">In canonical form.</param>
 /// <param name="Port">If it is null, Consul uses the joining agent's own gossip port (all versions).</param>
-internal readonly record struct JoinEntry(string Host, int? Port)
+public readonly record struct JoinEntry(string Host, int? Port)
 {
     public bool IsLoopback => Host is "127.0.0.1" or "::1" or "localhost";
 
@@ -37,7 +31,7 @@ internal readonly record struct JoinEntry(string Host, int? Port)
 /// <summary>Finds the agents that join lists refer to. Agents that share a list share the result.</summary>
 /// <param name="addresses">Agents by the addresses that others use for them.</param>
 /// <param name="port">The port of the lists: <c>serf_lan</c> or <c>serf_wan</c>.</param>
-internal sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> addresses, string port)
+public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> addresses, string port)
 {
     private readonly Dictionary<(ListValue List, int Port, string Address), List<Agent>?> _known = [];
 
@@ -79,7 +73,7 @@ internal sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> addre
     }
 }
 
-internal static class LanJoins
+public static class LanJoins
 {
     /// <summary>Whether the inventory gives the agent <c>retry_join: []</c>, and no other join list.</summary>
     public static bool HasOnlyEmptyList(Agent agent) =>
@@ -95,7 +89,7 @@ internal static class LanJoins
         || agent.Config.Map("auto_config")["server_addresses"] is ListValue { Items.IsEmpty: false };
 }
 
-internal static class WanJoins
+public static class WanJoins
 {
     /// <summary>
     /// Whether the server gossips with servers of other datacenters, by a join list or through mesh gateways.
@@ -111,7 +105,7 @@ internal static class WanJoins
 /// Join entries by which an agent joins itself. Such a join always succeeds, so the agent never retries the others. If
 /// the network is late at boot, each server becomes a cluster of its own (tried with 1.6.5 and 1.10.11).
 /// </summary>
-internal static class SelfJoin
+public static class SelfJoin
 {
     /// <param name="port">The port of the list: <c>serf_lan</c> or <c>serf_wan</c>.</param>
     public static bool IsSelf(Agent agent, Value entry, string port = "serf_lan") =>
@@ -132,7 +126,7 @@ internal static class SelfJoin
 /// Cloud discovery in a join list: <c>provider=aws tag_key=consul tag_value=prod</c>.
 /// Source: github.com/hashicorp/go-discover in each release from 1.1.0 to 1.19.2.
 /// </summary>
-internal static partial class CloudJoin
+public static partial class CloudJoin
 {
     /// <summary>Required keys, without those that a provider can find on the machine.</summary>
     private static readonly ImmutableArray<(string Provider, ImmutableArray<string> Needs)> Needed =

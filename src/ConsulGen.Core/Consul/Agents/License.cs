@@ -1,7 +1,4 @@
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The license of Consul Enterprise: <c>license_path</c>, or <c>CONSUL_LICENSE</c> or <c>CONSUL_LICENSE_PATH</c> in the

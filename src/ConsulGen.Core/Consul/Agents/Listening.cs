@@ -1,14 +1,9 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The addresses at which an agent listens, as far as the inventory says. Only the host can resolve a template.
 /// </summary>
-internal static partial class Listening
+public static partial class Listening
 {
     private const string Default = "127.0.0.1";
 
@@ -144,7 +139,7 @@ internal static partial class Listening
         };
 }
 
-internal static class ClientAddress
+public static class ClientAddress
 {
     /// <summary>
     /// An empty <c>client_addr</c>, with which the agent listens on no address. Null if it isn't empty.
@@ -158,7 +153,7 @@ internal static class ClientAddress
 }
 
 /// <summary>The address that Consul returns to clients of a service.</summary>
-internal static class ServiceAddress
+public static class ServiceAddress
 {
     /// <summary>
     /// Whether the address is a loopback address, at which other hosts find themselves. It doesn't matter if a sidecar
@@ -176,7 +171,7 @@ internal static class ServiceAddress
 /// a single address. Source: agent/config/builder.go, 1.1.0 to 1.21.4. Keys for one IP family, such as
 /// <c>advertise_addr_ipv4</c>, only change the catalog.
 /// </summary>
-internal static class AdvertisedAddress
+public static class AdvertisedAddress
 {
     /// <summary>If the agent detects its address itself, this is the host's address in the inventory.</summary>
     public static string Find(Agent agent) => SettingOf(agent)?.Text ?? agent.Address;

@@ -1,14 +1,10 @@
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// An agent's settings for the service mesh. Source: Consul's documentation of <c>connect</c>, and
 /// agent/config/builder.go.
 /// </summary>
-internal readonly struct MeshSettings(Agent agent)
+public readonly struct MeshSettings(Agent agent)
 {
     private readonly MapValue _connect = agent.Config.Map("connect");
 

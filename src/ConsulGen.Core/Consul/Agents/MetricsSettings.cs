@@ -1,11 +1,7 @@
-using ConsulGen.Core.Consul.Values;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>An agent's <c>telemetry</c> block.</summary>
-internal readonly struct MetricsSettings(Agent agent)
+public readonly struct MetricsSettings(Agent agent)
 {
     private readonly MapValue _telemetry = agent.Config.Map("telemetry");
 
@@ -60,7 +56,7 @@ internal readonly struct MetricsSettings(Agent agent)
 }
 
 /// <summary>The port from which Prometheus reads an agent's metrics.</summary>
-internal static class MetricsPort
+public static class MetricsPort
 {
     /// <summary>
     /// The port's name. Null if the agent has no HTTP API. Prefers TLS, so that tokens are encrypted.

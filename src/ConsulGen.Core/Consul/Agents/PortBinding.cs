@@ -1,15 +1,9 @@
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>A port that a host opens, and its addresses.</summary>
 /// <param name="Binds">Can contain 0.0.0.0 or ::, which mean all addresses.</param>
 /// <param name="Span">The setting that contains the port. If there is none, the host.</param>
-internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableArray<string> Binds, SourceSpan Span)
+public sealed record PortBinding(Host Host, string Name, int Port, ImmutableArray<string> Binds, SourceSpan Span)
 {
     public static IEnumerable<PortBinding> Find(Host host) =>
         host switch
@@ -75,7 +69,7 @@ internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableAr
 /// gRPC has a certificate; from 1.14.0 on, only on <c>grpc_tls</c>. Source: Consul's documentation "Upgrading specific
 /// versions", and issues 14211 and 14668 of hashicorp/consul.
 /// </summary>
-internal static class GrpcPorts
+public static class GrpcPorts
 {
     /// <returns>For each port, whether it uses TLS.</returns>
     public static IReadOnlyDictionary<int, bool> Find(Agent agent)

@@ -1,15 +1,10 @@
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// A range of ports from which an agent chooses. Source: agent/config/default.go, the same in all releases that have
 /// the range.
 /// </summary>
-internal sealed class PortRange
+public sealed class PortRange
 {
     private readonly int _first;
     private readonly int _last;
@@ -75,7 +70,7 @@ internal sealed class PortRange
 /// The ports that an agent's sidecars and gateways open: their own port, those of exposed paths and metrics, and one
 /// for each upstream (agent/xds/listeners.go). Ports that Consul chooses are free, so they aren't included.
 /// </summary>
-internal static class ProxyPorts
+public static class ProxyPorts
 {
     public static IEnumerable<(string Name, ScalarValue Port, string Bind)> List(Agent agent)
     {

@@ -1,13 +1,10 @@
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// <c>raft_protocol</c>. Before version 3, Raft identifies servers by address, since then by id. All known releases use
 /// 3 by default (agent/consul/config.go, 1.1.0 to 1.21.4).
 /// </summary>
-internal static class RaftProtocol
+public static class RaftProtocol
 {
     /// <summary>The first version with ids, which autopilot needs.</summary>
     public const int WithIds = 3;
@@ -20,7 +17,7 @@ internal static class RaftProtocol
 }
 
 /// <summary>The storage of a server's Raft log: <c>wal</c> or <c>boltdb</c>.</summary>
-internal static class RaftStore
+public static class RaftStore
 {
     /// <summary>Null if the configuration doesn't say.</summary>
     private static string? SettingOf(Agent server) =>

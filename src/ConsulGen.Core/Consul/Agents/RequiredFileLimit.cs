@@ -1,13 +1,10 @@
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The number of open files that an agent needs. Consul refuses to start if the limit is below the connections of one
 /// HTTP client plus 20 (agent/config/agent_limits.go, since 1.8.0).
 /// </summary>
-internal static class RequiredFileLimit
+public static class RequiredFileLimit
 {
     /// <summary>Files that an agent needs in addition to the HTTP connections.</summary>
     public const long Overhead = 20;

@@ -1,14 +1,10 @@
-using ConsulGen.Core.Formats;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Commands of systemd or supervisor that start, stop and reload an agent. They run as root, and need no token or
 /// address.
 /// </summary>
-internal static class ServiceManager
+public static class ServiceManager
 {
     public static string Start(Agent agent) => ControlCommand(agent, "start", "start");
 
@@ -25,7 +21,7 @@ internal static class ServiceManager
 }
 
 /// <summary>Default timeouts of systemd and supervisor for an agent, in seconds.</summary>
-internal static class ServiceTimes
+public static class ServiceTimes
 {
     /// <summary>An agent that has run this long counts as started.</summary>
     public const string Start = "10";
@@ -38,7 +34,7 @@ internal static class ServiceTimes
 /// Commands that make other programs on a host load new files. Each runs as root after the one before succeeded. They
 /// can be repeated.
 /// </summary>
-internal static class HostTools
+public static class HostTools
 {
     /// <param name="isNew">Whether the host has no firewall of ours yet.</param>
     public static ImmutableArray<string> LoadFirewall(Host host, bool isNew)
@@ -71,7 +67,7 @@ internal static class HostTools
 /// By default, clients leave and servers don't. SIGTERM and SIGINT have their own keys (agent/config/builder.go and
 /// command/agent/agent.go, all versions).
 /// </remarks>
-internal readonly record struct StopBehavior(bool Leaves, string Setting, Value? Value)
+public readonly record struct StopBehavior(bool Leaves, string Setting, Value? Value)
 {
     public static StopBehavior FromAgent(Agent agent)
     {

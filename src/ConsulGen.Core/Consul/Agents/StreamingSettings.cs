@@ -1,13 +1,9 @@
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Whether an agent gets changes from servers as a stream. Servers and clients do so by default since 1.10.0.
 /// </summary>
-internal readonly struct StreamingSettings(Agent agent)
+public readonly struct StreamingSettings(Agent agent)
 {
     /// <summary>Null if it isn't set.</summary>
     public ScalarValue? ServesValue => agent.Config.Map("rpc")["enable_streaming"] as ScalarValue;

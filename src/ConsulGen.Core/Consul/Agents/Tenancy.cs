@@ -1,12 +1,9 @@
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Partitions and namespaces of Consul Enterprise. A request that names none gets only what is in <c>default</c>.
 /// </summary>
-internal static class Tenancy
+public static class Tenancy
 {
     /// <summary>
     /// The keys that put an agent, a service or a configuration entry into a partition or namespace other than

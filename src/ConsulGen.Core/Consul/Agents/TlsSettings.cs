@@ -1,11 +1,7 @@
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <param name="Stanza">The block in <c>tls</c>. Null for a top-level key.</param>
-internal readonly record struct TlsSetting(string? Stanza, string Name, Value Value)
+public readonly record struct TlsSetting(string? Stanza, string Name, Value Value)
 {
     /// <summary>The full path, such as <c>ca_file</c> or <c>tls.defaults.ca_file</c>.</summary>
     public string Key => Stanza is null ? Name : $"tls.{Stanza}.{Name}";
@@ -21,7 +17,7 @@ internal readonly record struct TlsSetting(string? Stanza, string Name, Value Va
 /// defaults. The older top-level keys still work if the newer one is missing (agent/config/builder.go and
 /// deprecated.go, 1.12.0 to 1.17).
 /// </summary>
-internal readonly struct TlsSettings(Agent agent)
+public readonly struct TlsSettings(Agent agent)
 {
     public const string Rpc = "internal_rpc";
     public const string Https = "https";
@@ -151,7 +147,7 @@ internal readonly struct TlsSettings(Agent agent)
 }
 
 /// <summary>The CA and certificate without which an agent with TLS doesn't start.</summary>
-internal static class TlsMaterial
+public static class TlsMaterial
 {
     /// <summary>Whether the agent doesn't start because of this interface.</summary>
     public static bool IsMissing(Agent agent, TlsSettings settings, string side) =>
@@ -192,7 +188,7 @@ internal static class TlsMaterial
 }
 
 /// <summary>The TLS files that an agent's settings name by absolute path, without duplicates.</summary>
-internal sealed record TlsFiles(
+public sealed record TlsFiles(
     ImmutableArray<string> Cas,
     ImmutableArray<(string Certificate, string Key)> Certificates
 )
@@ -235,7 +231,7 @@ internal sealed record TlsFiles(
 /// <c>tls_ecdh_curves</c> of 2.1.0, the groups for TLS key exchange. Source: Consul's documentation of 2.1, "TLS
 /// configuration reference" and "Upgrading specific versions".
 /// </summary>
-internal static class TlsCurves
+public static class TlsCurves
 {
     public const string Key = "tls_ecdh_curves";
 
@@ -282,7 +278,7 @@ internal static class TlsCurves
 /// <c>auto_encrypt</c>, by which clients get certificates from servers, and <c>auto_config</c>, by which they get their
 /// whole configuration.
 /// </summary>
-internal readonly struct AutomaticSettings(Agent agent)
+public readonly struct AutomaticSettings(Agent agent)
 {
     /// <summary>Whether a server signs certificates for clients.</summary>
     public bool IssuesCertificates => agent.Config.Map("auto_encrypt").Flag("allow_tls") is true;
@@ -309,7 +305,7 @@ internal readonly struct AutomaticSettings(Agent agent)
 }
 
 /// <summary>Why an agent can't call a server's RPC port.</summary>
-internal enum RpcFailure
+public enum RpcFailure
 {
     /// <summary>The server requires a certificate, and the caller has none that the server trusts.</summary>
     ClientCertificateMissing,
@@ -323,7 +319,7 @@ internal enum RpcFailure
 /// <param name="PrefersTls">Whether it makes calls with TLS if the server has a certificate.</param>
 /// <param name="RequiresClientCertificate">Whether it is a server that requires a certificate from callers.</param>
 /// <param name="UsesAutoEncrypt">Whether it gets its certificate from the servers.</param>
-internal readonly record struct RpcTls(
+public readonly record struct RpcTls(
     bool HasCertificate,
     bool RequiresTls,
     bool PrefersTls,

@@ -1,10 +1,7 @@
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Agents;
+namespace ConsulGen.Core;
 
 /// <summary>An item of an agent's <c>watches</c>. Source: api/watch/watch.go.</summary>
-internal readonly record struct Watch(MapValue Definition)
+public readonly record struct Watch(MapValue Definition)
 {
     /// <summary>What it watches, such as <c>key</c> or <c>event</c>. Null if it isn't set.</summary>
     public string? Type => Definition.Text("type");

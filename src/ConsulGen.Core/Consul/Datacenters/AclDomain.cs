@@ -1,13 +1,8 @@
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>The agents that share ACL tokens and policies, because they name the same primary datacenter.</summary>
 /// <param name="Primary">In lower case, as Consul compares it.</param>
-internal sealed record AclDomain(string Primary, ImmutableArray<Agent> Agents)
+public sealed record AclDomain(string Primary, ImmutableArray<Agent> Agents)
 {
     /// <summary>In ordinal order of primary datacenters. Agents without ACLs aren't included.</summary>
     public static ImmutableArray<AclDomain> In(Topology topology) =>

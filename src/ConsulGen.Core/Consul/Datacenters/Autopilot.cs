@@ -1,7 +1,4 @@
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// How the leader adds and removes servers by itself. Source: Consul's documentation "Autopilot" and "Redundancy

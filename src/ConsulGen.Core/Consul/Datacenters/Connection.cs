@@ -1,11 +1,7 @@
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>Why a program of the bundle connects to an agent.</summary>
-internal enum ConnectionPurpose
+public enum ConnectionPurpose
 {
     /// <summary>A load balancer forwards the connections of its users.</summary>
     Forwarding,
@@ -28,7 +24,7 @@ internal enum ConnectionPurpose
 /// <summary>A connection from a program of the bundle to an agent, and the settings that make it fail.</summary>
 /// <param name="Port">Consul's name of the port.</param>
 /// <param name="Via">The load balancer that opens the connection. Null if the program connects directly.</param>
-internal sealed record Connection(
+public sealed record Connection(
     ConnectionPurpose Purpose,
     Agent Agent,
     string Port,

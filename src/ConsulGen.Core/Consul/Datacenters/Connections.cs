@@ -1,18 +1,14 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
 
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// All network connections of a topology: gossip between all agents of a datacenter, their calls to its servers, both
 /// between the servers of joined datacenters, the mesh, load balancers, Prometheus, backups and the playbook. Source:
 /// Consul's documentation "Required ports" and "Architecture".
 /// </summary>
-internal sealed class Connections
+public sealed class Connections
 {
     private static readonly ConditionalWeakTable<Topology, Connections> Known = [];
 
@@ -336,7 +332,7 @@ internal sealed class Connections
 /// <summary>An open port of Consul, or a range of ports, and who connects to it.</summary>
 /// <param name="Name">Consul's name of the port, or <see cref="Proxies"/> for sidecars and gateways.</param>
 /// <param name="From">Empty if only the host itself connects.</param>
-internal sealed record OpenPort(string Name, int Port, int LastPort, bool Udp, ImmutableArray<Callers> From)
+public sealed record OpenPort(string Name, int Port, int LastPort, bool Udp, ImmutableArray<Callers> From)
 {
     public const string Proxies = "proxies";
 
@@ -350,7 +346,7 @@ internal sealed record OpenPort(string Name, int Port, int LastPort, bool Udp, I
 /// <param name="Id">A word that identifies the group in all firewalls.</param>
 /// <param name="Name">For comments and messages, such as "servers of dc1".</param>
 /// <param name="Sources">IP addresses and networks. Empty for <see cref="Anyone"/>.</param>
-internal sealed record Callers(string Id, string Name, ImmutableArray<string> Sources)
+public sealed record Callers(string Id, string Name, ImmutableArray<string> Sources)
 {
     private readonly Lazy<ImmutableArray<string>> _networks = new(() => [.. Network.Aggregate(Sources)]);
 

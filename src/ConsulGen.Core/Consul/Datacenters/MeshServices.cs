@@ -1,17 +1,13 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
 
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The services that Envoy finds in a datacenter. It finds only proxies and services with native mesh support
 /// (<c>/v1/health/connect</c>; Consul's documentation "Service mesh proxies").
 /// </summary>
-internal sealed class MeshServices
+public sealed class MeshServices
 {
     /// <summary>Envoy's default timeout of an HTTP route, which applies in each of the two proxies of a call.</summary>
     /// <remarks>Consul's documentation of <c>local_request_timeout_ms</c>.</remarks>
@@ -183,10 +179,10 @@ internal sealed class MeshServices
 /// <param name="GatewayMode">
 /// <c>local</c> or <c>remote</c> if calls to other datacenters use mesh gateways. Null or <c>none</c> if they don't.
 /// </param>
-internal sealed record MeshCall(Agent Agent, string Caller, string Destination, MapValue Upstream, string? GatewayMode);
+public sealed record MeshCall(Agent Agent, string Caller, string Destination, MapValue Upstream, string? GatewayMode);
 
 /// <summary>Mesh gateways that forward connections to the servers of their datacenter.</summary>
-internal static class MeshGateways
+public static class MeshGateways
 {
     /// <summary>
     /// The key in a gateway's <c>meta</c> that marks it for this, set by <c>consul connect envoy -expose-servers</c>.
@@ -217,7 +213,7 @@ internal static class MeshGateways
 /// service's name first. Without one, the agents' default applies. Source: Consul's documentation "Service intentions,
 /// precedence". Tried with 1.18.2, where names are case-sensitive.
 /// </summary>
-internal sealed class Intentions
+public sealed class Intentions
 {
     private readonly Dictionary<(string Called, string Caller), Intention> _written = [];
     private readonly Intention _default;
@@ -286,4 +282,4 @@ internal sealed class Intentions
 
 /// <param name="Allows">Null if it depends on the request, or on something that isn't in the inventory.</param>
 /// <param name="Source">The intention in the inventory. Null for the default.</param>
-internal readonly record struct Intention(bool? Allows, MapValue? Source);
+public readonly record struct Intention(bool? Allows, MapValue? Source);

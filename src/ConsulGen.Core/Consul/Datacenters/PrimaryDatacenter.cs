@@ -1,9 +1,4 @@
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The datacenter that manages ACLs, intentions and configuration entries for all federated datacenters. Consul

@@ -1,12 +1,10 @@
-using ConsulGen.Core.Topologies;
-
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Groups clients that can restart at the same time, so that each service keeps most of its instances. Clients without
 /// services count as one service, so that they don't all reconnect to the servers at once.
 /// </summary>
-internal static class RestartBatches
+public static class RestartBatches
 {
     /// <summary>
     /// The share of a service's instances in the datacenter that can restart at once, in percent. At least one instance

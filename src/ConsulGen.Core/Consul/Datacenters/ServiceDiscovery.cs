@@ -1,7 +1,4 @@
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Topologies;
-
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// A host that Prometheus asks for a datacenter's services. It asks load balancers that offer the HTTP API. If there
@@ -49,7 +46,7 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port)
 }
 
 /// <summary>The TLS files with which Prometheus connects to agents.</summary>
-internal static class ScrapeTls
+public static class ScrapeTls
 {
     private const string UsualCa = "/etc/prometheus/consul-ca.pem";
 
@@ -83,7 +80,7 @@ internal static class ScrapeTls
 /// <summary>
 /// The token files with which Prometheus connects to agents. A token is valid only in its <see cref="AclDomain"/>.
 /// </summary>
-internal static class ScrapeToken
+public static class ScrapeToken
 {
     /// <summary>The placeholder for the primary datacenter in the path of the token file.</summary>
     public const string Domain = "${datacenter}";

@@ -1,7 +1,4 @@
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Topologies;
-
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>The first agent with the oldest release and the first one with the newest release of a group.</summary>
 public sealed record VersionRange(Agent Oldest, Agent Newest)

@@ -1,8 +1,4 @@
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The servers that vote in Raft. In Enterprise, read replicas don't vote, and only one server of each redundancy zone
@@ -112,7 +108,7 @@ public static class BootstrapExpect
 /// <param name="MayVote">False for a read replica.</param>
 /// <param name="Zone">The redundancy zone, of which one server votes. Null if it has none.</param>
 /// <param name="Stop">The command that stops the server.</param>
-internal sealed record Peer(
+public sealed record Peer(
     string Name,
     string Id,
     string Address,
@@ -141,8 +137,8 @@ internal sealed record Peer(
     public static string? AddressOf(Agent server)
     {
         var address = server.AdvertisedAddress;
-        return Topologies.Address.IsIP(address) && !Topologies.Address.IsAny(address)
-            ? Topologies.Address.WithPort(address, server.Ports["server"])
+        return Core.Address.IsIP(address) && !Core.Address.IsAny(address)
+            ? Core.Address.WithPort(address, server.Ports["server"])
             : null;
     }
 

@@ -1,13 +1,9 @@
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Datacenters;
+namespace ConsulGen.Core;
 
 /// <summary>Datacenters whose servers are joined.</summary>
 /// <param name="IsCertain">False if only the hosts know who joins whom. All datacenters that can be joined are in one
 /// pool then.</param>
-internal sealed record WanPool(ImmutableArray<Datacenter> Members, bool IsCertain)
+public sealed record WanPool(ImmutableArray<Datacenter> Members, bool IsCertain)
 {
     /// <summary>Pools with at least two datacenters.</summary>
     public static IEnumerable<WanPool> Find(Topology topology)
@@ -25,7 +21,7 @@ internal sealed record WanPool(ImmutableArray<Datacenter> Members, bool IsCertai
 /// Groups of datacenters that are connected by WAN joins. A join works in both directions, and one server connects all
 /// servers of its datacenter.
 /// </summary>
-internal sealed class JoinedDatacenters(List<Datacenter> datacenters)
+public sealed class JoinedDatacenters(List<Datacenter> datacenters)
 {
     private readonly Dictionary<string, string> _next = datacenters.ToDictionary(
         d => d.Name,

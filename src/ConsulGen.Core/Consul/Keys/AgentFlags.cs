@@ -1,10 +1,10 @@
-namespace ConsulGen.Core.Consul.Keys;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Flags of <c>consul agent</c> that set a configuration key (agent/config/flags.go of 1.4 and 1.16). The table has
 /// only flags whose name differs from the key's.
 /// </summary>
-internal static class AgentFlags
+public static class AgentFlags
 {
     private static readonly Dictionary<string, string> Others = new(StringComparer.Ordinal)
     {

@@ -1,8 +1,6 @@
 using System.Runtime.InteropServices;
-using System.Text.Json;
-using ConsulGen.Core.Consul.Releases;
 
-namespace ConsulGen.Core.Consul.Keys;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// A key of Consul's agent configuration, with its history. <c>Releases/agent-keys.json</c> has the sources.
@@ -14,7 +12,7 @@ public sealed class AgentKey
     private KeyFields? _fields;
 
     /// <summary>Reads an entry of that file.</summary>
-    internal AgentKey(string path, JsonElement json)
+    public AgentKey(string path, JsonElement json)
     {
         _json = json;
         Path = path;
@@ -96,7 +94,7 @@ public sealed class AgentKey
     public ImmutableArray<string> Values => Fields.Values;
 
     /// <summary>
-    /// The default in all known releases. Null if it is unknown. <see cref="Releases.Defaults.DefaultChanges"/> has
+    /// The default in all known releases. Null if it is unknown. <see cref="DefaultChanges"/> has
     /// those that changed.
     /// </summary>
     public string? Default => Fields.Default;
@@ -108,7 +106,7 @@ public sealed class AgentKey
     private KeyFields Fields => _fields ??= new KeyFields(Path, _json);
 
     /// <summary>Whether the file has this field for the key. It doesn't read the others.</summary>
-    internal bool Has(string field) => _json.TryGetProperty(field, out _);
+    public bool Has(string field) => _json.TryGetProperty(field, out _);
 
     public bool IsKnownTo(ConsulVersion version) =>
         IsIntroducedAtOrBefore(version) && (Removed is not { } removed || version < removed);

@@ -1,7 +1,4 @@
-using System.Text.Json;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Core.Consul.Keys;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The table of agent keys. It is read from the embedded <c>agent-keys.json</c> when it is first used.
@@ -29,7 +26,7 @@ public sealed class AgentKeys
     public ImmutableArray<AgentKey> All { get; }
 
     /// <summary>The keys that have this field in the file.</summary>
-    internal IEnumerable<AgentKey> With(string field) => All.Where(k => k.Has(field));
+    public IEnumerable<AgentKey> With(string field) => All.Where(k => k.Has(field));
 
     public AgentKey? Find(string path) => _byPath.GetValueOrDefault(path);
 

@@ -1,15 +1,10 @@
-using System.Text.Json;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Text;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Keys;
+namespace ConsulGen.Core;
 
 /// <summary>A key of a configuration entry.</summary>
 /// <param name="Path">Such as <c>service-router.routes[].match</c>. <c>.*</c> means each value of a map.</param>
 /// <param name="Type">string, int, float, bool, duration, object, list&lt;…&gt;, map, map&lt;…&gt; or
 /// any.</param>
-internal sealed record EntryKey(string Path, string Type, FirstReleases Since)
+public sealed record EntryKey(string Path, string Type, FirstReleases Since)
 {
     /// <summary>
     /// The first releases that accept the name with underscores, if they differ from those of the key.
@@ -39,7 +34,7 @@ internal sealed record EntryKey(string Path, string Type, FirstReleases Since)
 /// <c>config-entry-keys.json</c> when it is first used. It doesn't contain kinds that only Consul writes or that only
 /// Enterprise has.
 /// </summary>
-internal sealed class EntryKeys
+public sealed class EntryKeys
 {
     private static readonly Lazy<EntryKeys> Table = new(Read);
 
@@ -96,7 +91,7 @@ internal sealed class EntryKeys
 /// <summary>
 /// A configuration entry, or a map in one. Consul accepts its keys in any case (lib/decode, mapstructure).
 /// </summary>
-internal readonly struct EntryFields(MapValue map)
+public readonly struct EntryFields(MapValue map)
 {
     public MapValue Map => map;
 

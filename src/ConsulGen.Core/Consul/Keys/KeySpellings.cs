@@ -1,6 +1,4 @@
-using ConsulGen.Core.Consul.Releases;
-
-namespace ConsulGen.Core.Consul.Keys;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Old and new names of settings. For example, <c>tls.internal_rpc.verify_incoming</c> was <c>verify_incoming_rpc</c>
@@ -47,7 +45,7 @@ internal static class KeySpellings
 /// Keys from before 1.1.0 that people still copy from old pages, and what to use instead. Source: CHANGELOG of 0.8 to
 /// 1.1.0, and agent/config/builder.go of 1.0.0.
 /// </summary>
-internal static class ReplacedKeys
+public static class ReplacedKeys
 {
     private const string CloudJoin =
         "Use `retry_join` with a provider: `retry_join: [\"provider=aws tag_key=… tag_value=…\"]`.";

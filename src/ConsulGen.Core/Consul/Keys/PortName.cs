@@ -1,6 +1,4 @@
-using ConsulGen.Core.Consul.Releases;
-
-namespace ConsulGen.Core.Consul.Keys;
+namespace ConsulGen.Core;
 
 /// <summary>A port in Consul's <c>ports</c>.</summary>
 /// <param name="Standard">The conventional port, which load balancers use.</param>

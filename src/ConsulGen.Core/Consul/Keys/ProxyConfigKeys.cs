@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Consul.Keys;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Keys in the <c>config</c> blocks of proxies and upstreams. Consul accepts any key there, and ignores unknown ones.
@@ -6,7 +6,7 @@ namespace ConsulGen.Core.Consul.Keys;
 /// <remarks>
 /// agent/xds/config/config.go, agent/structs/config_entry.go and command/connect/envoy/bootstrap_config.go of 1.21.4.
 /// </remarks>
-internal static class ProxyConfigKeys
+public static class ProxyConfigKeys
 {
     /// <summary>Keys that only the <c>config</c> of a proxy has.</summary>
     public static readonly ImmutableArray<string> ProxyOnly =

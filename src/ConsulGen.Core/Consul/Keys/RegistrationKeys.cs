@@ -1,13 +1,11 @@
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Keys;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Converts the keys of a service for <c>PUT /v1/agent/service/register</c>, such as <c>enable_tag_override</c> to
 /// <c>EnableTagOverride</c>. The API ignores case, but accepts few names with underscores
 /// (agent/structs/service_definition.go, check_type.go).
 /// </summary>
-internal static class RegistrationKeys
+public static class RegistrationKeys
 {
     /// <summary>In a file a missing weight is 1. The API takes it as 0 (Consul 1.12 to 1.21).</summary>
     private static readonly MapValue DefaultWeights = MapValue.Derived(

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Consul.Releases;
+namespace ConsulGen.Core;
 
 /// <summary>The words that a setting accepts, and the releases that know each of them.</summary>
 public sealed class AllowedValues

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Consul.Releases;
+namespace ConsulGen.Core;
 
 /// <summary>A release of Consul, such as 1.8.4. Both editions have the same numbers.</summary>
 public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : IComparable<ConsulVersion>

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Consul.Releases;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The Envoy releases that a Consul release supports. An agent sends no configuration to an older Envoy.

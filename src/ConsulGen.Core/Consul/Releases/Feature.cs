@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace ConsulGen.Core.Consul.Releases;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// A difference between releases of Consul. The static members are the table, with one file for each subject. Use <see

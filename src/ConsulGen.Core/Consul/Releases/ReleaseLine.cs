@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Consul.Releases;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// A minor release with its patches, such as 1.21. See <c>docs/releases.md</c> for when to change it.

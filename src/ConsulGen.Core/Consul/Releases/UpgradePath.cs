@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Consul.Releases;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The documented steps of an upgrade. Source: Consul's documentation "Upgrade instructions", general path and

@@ -1,6 +1,6 @@
-namespace ConsulGen.Core.Consul.Values;
+namespace ConsulGen.Core;
 
-internal static class CronTime
+public static class CronTime
 {
     /// <summary>The five fields of a crontab for an interval. Null if cron can't express it.</summary>
     public static string? FromMinutes(int minutes) =>

@@ -1,9 +1,7 @@
-using System.Text.RegularExpressions;
-
-namespace ConsulGen.Core.Consul.Values;
+namespace ConsulGen.Core;
 
 /// <summary>Consul's filter language (github.com/hashicorp/go-bexpr 0.1.2, grammar.peg; tried with 1.18.2).</summary>
-internal static partial class FilterExpression
+public static partial class FilterExpression
 {
     private const string Word = "[a-zA-Z][a-zA-Z0-9_]*";
     private const string Text = """(?:`[^`]*`|"(?:[^"\\\n]|\\[abfnrtvxuU0-7\\])*")""";

@@ -1,7 +1,7 @@
-namespace ConsulGen.Core.Consul.Values;
+namespace ConsulGen.Core;
 
 /// <summary>Go's durations, which Consul uses: <c>90s</c>, <c>1h30m</c>, <c>1.5s</c>.</summary>
-internal static class GoDuration
+public static class GoDuration
 {
     /// <summary>Null if the text is no duration.</summary>
     public static double? Seconds(string? text)

@@ -1,13 +1,10 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Text;
-
-namespace ConsulGen.Core.Consul.Values;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Finds syntax errors in address templates: Go's text/template with the functions of go-sockaddr. The result of a
 /// template depends on the host.
 /// </summary>
-internal static partial class GoTemplate
+public static partial class GoTemplate
 {
     /// <summary>
     /// Functions of go-sockaddr (template/template.go in Consul 1.10; half of them were tried with 1.1.0 and 1.10.11).

@@ -1,8 +1,6 @@
-using System.Text;
+namespace ConsulGen.Core;
 
-namespace ConsulGen.Core.Consul.Values;
-
-internal static class DatacenterName
+public static class DatacenterName
 {
     /// <summary>
     /// Whether Consul accepts the name. It converts names to lower case, and an empty one means the agent's own
@@ -12,7 +10,7 @@ internal static class DatacenterName
 }
 
 /// <summary>Names that work in DNS: up to 63 letters, digits and hyphens (agent/agent.go, all versions).</summary>
-internal static class DnsLabel
+public static class DnsLabel
 {
     private const int Longest = 63;
 
@@ -27,7 +25,7 @@ internal static class DnsLabel
 }
 
 /// <summary>Ids of nodes and secrets of tokens are UUIDs.</summary>
-internal static class NodeId
+public static class NodeId
 {
     /// <summary>Like Consul, accepts any version and variant (tried with 1.1.0 to 1.10.11).</summary>
     public static bool IsUuid(string text)

@@ -1,7 +1,3 @@
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers.Mutations;
 
 /// <summary>

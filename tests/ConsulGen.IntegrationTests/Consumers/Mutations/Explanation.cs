@@ -1,7 +1,3 @@
-using System.Text.RegularExpressions;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers.Mutations;
 
 /// <summary>Why <c>consul validate</c> and lint disagree about a mutation: a line of <c>explanations.tsv</c>.</summary>

@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace ConsulGen.Tests.Consumers.Mutations;
 
 /// <summary>Another value or name for one key of a valid configuration.</summary>

@@ -1,9 +1,3 @@
-using System.Text.Json.Nodes;
-using ConsulGen.Core;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Formats;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers.Mutations;
 
 /// <summary>A valid agent as an inventory and as Consul's configuration. Both get the same mutation.</summary>

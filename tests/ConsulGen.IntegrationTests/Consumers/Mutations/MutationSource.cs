@@ -1,6 +1,3 @@
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-
 namespace ConsulGen.Tests.Consumers.Mutations;
 
 /// <summary>

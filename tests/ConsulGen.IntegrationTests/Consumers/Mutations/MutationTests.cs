@@ -1,8 +1,4 @@
 using System.Collections.Concurrent;
-using ConsulGen.Core;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Diagnostics;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consumers.Mutations;
 

@@ -1,7 +1,3 @@
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers.Reloads;
 
 /// <summary>A row of <c>reloads.tsv</c>, whose first lines describe the columns.</summary>

@@ -1,9 +1,3 @@
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Core.Rendering;
-using ConsulGen.Tests.Support;
-
 namespace ConsulGen.Tests.Consumers.Reloads;
 
 /// <summary>

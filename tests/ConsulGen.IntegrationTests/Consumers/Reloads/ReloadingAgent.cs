@@ -1,8 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json.Nodes;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Releases;
-using ConsulGen.Tests.Support;
 
 namespace ConsulGen.Tests.Consumers.Reloads;
 

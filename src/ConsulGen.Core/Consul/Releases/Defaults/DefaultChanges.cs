@@ -1,9 +1,4 @@
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Releases.Defaults;
+namespace ConsulGen.Core;
 
 /// <summary>Defaults that changed, in the order of releases.</summary>
 public static class DefaultChanges
@@ -215,7 +210,7 @@ public sealed class DefaultChange
     /// <param name="affects">Whether the change makes a difference for an agent.</param>
     /// <param name="effect">One or two sentences.</param>
     /// <param name="help">How to keep the old behavior, or what to do before the upgrade.</param>
-    internal DefaultChange(
+    public DefaultChange(
         string key,
         string first,
         ImmutableArray<(FirstReleases Since, string Value)> later,

@@ -1,13 +1,7 @@
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Consul.Values;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Releases.Defaults;
+namespace ConsulGen.Core;
 
 /// <summary>What an agent does if a key isn't set.</summary>
-internal static class EffectiveDefault
+public static class EffectiveDefault
 {
     /// <summary>Whether a value is the same as the default. False if the default isn't known.</summary>
     public static bool IsDefault(string path, Value value, Agent agent) =>
@@ -100,7 +94,7 @@ internal static class EffectiveDefault
 /// Converts values with the same meaning to the same text, such as <c>60s</c> and <c>1m</c>, or <c>Example.com.</c> and
 /// <c>example.com</c>.
 /// </summary>
-internal static class NormalizedValue
+public static class NormalizedValue
 {
     /// <summary>Keys whose values are case-insensitive.</summary>
     private static readonly ImmutableArray<string> CaseInsensitive =

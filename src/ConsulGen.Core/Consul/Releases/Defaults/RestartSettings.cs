@@ -1,9 +1,4 @@
-using ConsulGen.Core.Consul.Agents;
-using ConsulGen.Core.Consul.Keys;
-using ConsulGen.Core.Topologies;
-using ConsulGen.Core.Values;
-
-namespace ConsulGen.Core.Consul.Releases.Defaults;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// The part of a configuration that an agent only applies at a restart. If it is the same in two configurations, a

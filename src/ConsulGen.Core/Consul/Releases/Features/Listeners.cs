@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Consul.Releases;
+namespace ConsulGen.Core;
 
 /// <content>Ports, the HTTP API and what the agent says of itself.</content>
 public sealed partial class Feature

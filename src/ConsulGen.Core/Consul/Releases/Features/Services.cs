@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Consul.Releases;
+namespace ConsulGen.Core;
 
 /// <content>Services, checks, watches and the mesh.</content>
 public sealed partial class Feature

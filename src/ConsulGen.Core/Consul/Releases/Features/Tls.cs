@@ -1,4 +1,4 @@
-namespace ConsulGen.Core.Consul.Releases;
+namespace ConsulGen.Core;
 
 /// <content>TLS, and what makes certificates.</content>
 public sealed partial class Feature

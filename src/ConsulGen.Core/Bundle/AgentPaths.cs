@@ -1,0 +1,46 @@
+namespace ConsulGen.Core;
+
+/// <summary>An agent's directories on its host, and their owners.</summary>
+internal static class AgentPaths
+{
+    public static ImmutableArray<HostDirectory> Directories(Agent agent)
+    {
+        var install = agent.Install;
+        // If a directory is read and written, its writer owns it.
+        var written = WritableDirectories(agent);
+        var directories = new List<HostDirectory>(written.Length + 1);
+        foreach (var path in written)
+            Add(path, install.User);
+        if (!written.Contains(install.ConfigDir))
+            Add(install.ConfigDir, "root");
+        // Parents come first.
+        directories.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
+        return [.. directories];
+
+        // Keep the owner of directories that don't belong to a program. Giving them to Consul's user would break other
+        // programs, or give that user root rights.
+        void Add(string path, string owner)
+        {
+            var place = StandardDirectories.OwnerOf(path);
+            if (place == DirectoryOwner.Program)
+                directories.Add(new HostDirectory(path, "0750", owner, install.Group));
+            else if (place == DirectoryOwner.System && owner == "root")
+                directories.Add(new HostDirectory(path, "", owner, owner));
+        }
+    }
+
+    /// <summary>The directories that the agent writes to, in ordinal order.</summary>
+    public static ImmutableArray<string> WritableDirectories(Agent agent)
+    {
+        var paths = new List<string>(3);
+        foreach (var directory in WritableDirectory.UsedBy(agent))
+            if (
+                directory.Path.Length > 0
+                && StandardDirectories.Current(directory.Path) is var current
+                && !paths.Contains(current)
+            )
+                paths.Add(current);
+        paths.Sort(StringComparer.Ordinal);
+        return [.. paths];
+    }
+}

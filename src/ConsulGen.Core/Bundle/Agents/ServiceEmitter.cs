@@ -1,0 +1,29 @@
+namespace ConsulGen.Core;
+
+/// <summary>Writes a file for each service.</summary>
+internal sealed class ServiceEmitter : IAgentEmitter
+{
+    public IEnumerable<HostFile> Emit(Agent agent)
+    {
+        if (agent.Services.IsEmpty)
+            yield break;
+        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var service in SecretSplit.Split(agent).Services)
+        {
+            var document = MapValue.InOrder(("service", service.Definition));
+            var json = agent.Install.Json || HclLimits.Exceeds(service.Definition, "service.");
+            var text = json ? JsonWriter.Write(document) : HclWriter.Write(document, GeneratedComment.Text);
+            var name = Slug.Create(service.Id);
+            // Ids can differ only in case, which some file systems ignore.
+            while (!names.Add(name))
+                name += "-";
+            yield return new HostFile(
+                $"{agent.Install.ConfigDir}/service-{name}.{(json ? "json" : "hcl")}",
+                new Content(text),
+                "0640",
+                "root",
+                agent.Install.Group
+            );
+        }
+    }
+}

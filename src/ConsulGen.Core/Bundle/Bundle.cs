@@ -1,0 +1,111 @@
+using System.Security.Cryptography;
+
+namespace ConsulGen.Core;
+
+/// <summary>
+/// The files that a build writes into <c>DIR/&lt;name&gt;/</c>. Each part, such as the files of one host, is created
+/// again whenever it is requested, so that a large bundle needs little memory. There is a bundle only if the inventory
+/// has no errors.
+/// </summary>
+/// <param name="parts">The number of parts.</param>
+/// <param name="make">Creates the files of a part. It returns the same files each time, and several threads can call
+/// it. All parts together are in ordinal order of paths.</param>
+public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<BundleFile>> make)
+{
+    public string Name { get; } = name;
+
+    public int Parts { get; } = parts;
+
+    public IReadOnlyList<BundleFile> Part(int number) => make(number);
+
+    /// <param name="look">Is called for each file except the manifest, on several threads.</param>
+    public BundleIndex Index(Action<BundleFile>? look = null) => BundleIndex.Create(this, look);
+}
+
+/// <summary>
+/// A file of a bundle. <see cref="Path"/> is relative to the bundle and uses <c>/</c>. Lines end with a line feed.
+/// </summary>
+public sealed record BundleFile(string Path, Content Content, bool Executable = false)
+{
+    public BundleFile(string path, string text, bool executable = false)
+        : this(path, new Content(text), executable) { }
+
+    public string Text => Content.Text;
+}
+
+/// <summary>The paths and hashes of a bundle's files.</summary>
+/// <param name="Files">In ordinal order of paths, including the manifest.</param>
+public sealed record BundleIndex(ImmutableArray<BundleEntry> Files, BundleFile Manifest)
+{
+    /// <summary>The part number of the manifest, which belongs to none.</summary>
+    public const int PartOfManifest = -1;
+
+    public static BundleIndex Create(Bundle bundle, Action<BundleFile>? look)
+    {
+        var partEntries = new BundleEntry[bundle.Parts][];
+        ParallelWork.For(partEntries.Length, part =>
+        {
+            var files = bundle.Part(part);
+            partEntries[part] = new BundleEntry[files.Count];
+            for (var i = 0; i < files.Count; i++)
+            {
+                look?.Invoke(files[i]);
+                partEntries[part][i] = new BundleEntry(files[i].Path, files[i].Content.Hash, files[i].Executable, part);
+            }
+        });
+
+        var files = ImmutableArray.CreateBuilder<BundleEntry>(partEntries.Sum(m => m.Length) + 1);
+        foreach (var part in partEntries)
+            files.AddRange(part);
+        CheckOrder(files);
+        var manifest = new BundleFile(Core.Manifest.FileName, new Content(Core.Manifest.Write(files)));
+        var at = 0;
+        while (at < files.Count && string.CompareOrdinal(files[at].Path, manifest.Path) < 0)
+            at++;
+        files.Insert(at, new BundleEntry(manifest.Path, manifest.Content.Hash, manifest.Executable, PartOfManifest));
+        return new BundleIndex(files.MoveToImmutable(), manifest);
+    }
+
+    private static void CheckOrder(ImmutableArray<BundleEntry>.Builder files)
+    {
+        for (var i = 1; i < files.Count; i++)
+            if (string.CompareOrdinal(files[i - 1].Path, files[i].Path) >= 0)
+                throw new InvalidOperationException($"{files[i].Path} is duplicated or out of order");
+    }
+}
+
+/// <param name="Sha256">In lower-case hex.</param>
+/// <param name="Executable">Whether the mode is 0755 instead of 0644.</param>
+/// <param name="Part">The number of the bundle's part that contains it.</param>
+public readonly record struct BundleEntry(string Path, string Sha256, bool Executable, int Part);
+
+/// <summary>
+/// The bytes of a file: UTF-8 without byte order mark. Files with the same content for all hosts share one object,
+/// which is encoded and hashed once.
+/// </summary>
+public sealed class Content : IEquatable<Content>
+{
+    private readonly ReadOnlyMemory<byte> _bytes;
+    private string? _hash;
+
+    public Content(string text) => _bytes = Encoding.UTF8.GetBytes(text);
+
+    public Content(TextBuilder text) => _bytes = text.ToUtf8();
+
+    public ReadOnlySpan<byte> Bytes => _bytes.Span;
+
+    public string Text => Encoding.UTF8.GetString(Bytes);
+
+    /// <summary>The SHA-256 in lower-case hex.</summary>
+    public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    /// <inheritdoc cref="HashOf"/>
+    public string Hash => _hash ??= HashOf(Bytes);
+
+    public bool Equals(Content? other) =>
+        other is not null && (ReferenceEquals(this, other) || Bytes.SequenceEqual(other.Bytes));
+
+    public override bool Equals(object? obj) => Equals(obj as Content);
+
+    public override int GetHashCode() => _bytes.Length;
+}

@@ -1,0 +1,124 @@
+namespace ConsulGen.Core;
+
+/// <summary>Creates a bundle from the files of all emitters, with a part for each host.</summary>
+public static class BundleBuilder
+{
+    private const string Hosts = "hosts/";
+
+    public static Bundle Build(Topology topology) => Build(topology, SharedFiles);
+
+    /// <summary>The bundle for containers on one machine. Null if there are no servers.</summary>
+    public static Bundle? BuildForCompose(Topology topology) =>
+        ComposeTopology.Create(topology) is not { } rehearsal
+            ? null
+            : Build(rehearsal.Topology, t =>
+                EmitterCatalog.Compose.SelectMany(e => e.Emit(t)).Concat(ComposeEmitter.Emit(rehearsal, topology))
+            );
+
+    private static Bundle Build(Topology topology, Func<Topology, IEnumerable<BundleFile>> sharedFiles)
+    {
+        var hosts = topology.Managed.Hosts.OrderBy(h => h.BundlePath + "/", StringComparer.Ordinal).ToList();
+        CheckDistinct(hosts.Select(h => h.BundlePath));
+        // Creating these few files takes as long as those of all hosts, so do it only once.
+        var shared = new Lazy<List<BundleFile>>(() => InOrder([.. sharedFiles(topology)]));
+        return new Bundle(topology.Name, hosts.Count + 2, part => part == 0
+                ? shared.Value.FindAll(f => string.CompareOrdinal(f.Path, Hosts) < 0)
+            : part <= hosts.Count ? FilesOf(hosts[part - 1], topology)
+            : shared.Value.FindAll(f => string.CompareOrdinal(f.Path, Hosts) >= 0));
+    }
+
+    /// <summary>The files in a host's directory of the bundle. A host with <c>managed: false</c> has none.</summary>
+    public static List<BundleFile> FilesOf(Host host, Topology topology)
+    {
+        if (!host.IsManaged)
+            return [];
+        host = InlinePlaintextSecrets(host, topology);
+        var placed = PlacedFiles(host, topology);
+        var hidden = host is Agent secretive ? SecretSplit.Split(secretive).Secrets : MapValue.Empty;
+        var conf = host is Agent agent
+            ? InstallConf.Create(agent, hidden, placed)
+            : InstallConf.Create((LoadBalancer)host, VipPassword.FileOf(topology), placed);
+        // In ordinal order of paths.
+        var files = new List<BundleFile>(placed.Count + 2)
+        {
+            new($"{host.BundlePath}/install.conf", new Content(conf)),
+        };
+        foreach (var file in placed)
+            files.Add(new BundleFile($"{host.BundlePath}/rootfs{file.Path}", file.Content));
+        if (!hidden.IsEmpty)
+            files.Add(new($"{host.BundlePath}/secrets.json", new Content(SecretsTemplate.Create(hidden))));
+        return files;
+    }
+
+    /// <summary>The files that <c>install.sh</c> puts on the host's machine, in ordinal order of paths.</summary>
+    /// <param name="withCustomFiles">Includes files from the inventory's <c>files</c>.</param>
+    public static List<HostFile> PlacedFiles(Host host, Topology topology, bool withCustomFiles = true)
+    {
+        var files = new List<HostFile>(4);
+        if (host is LoadBalancer balancer)
+        {
+            // One proxy serves all load balancers of a machine, so each of their directories has all files.
+            ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
+            foreach (var emitter in EmitterCatalog.LoadBalancers)
+                files.AddRange(emitter.Emit(balancers));
+            foreach (var one in balancers.Remove(balancer).Insert(0, balancer))
+                AddHostFiles(one);
+            files = [.. files.DistinctBy(f => f.Path, StringComparer.OrdinalIgnoreCase)];
+        }
+        else
+        {
+            foreach (var emitter in EmitterCatalog.Agents)
+                files.AddRange(emitter.Emit((Agent)host));
+            AddHostFiles(host);
+        }
+
+        files.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
+        CheckDistinct(files.Select(f => f.Path));
+        return files;
+
+        void AddHostFiles(Host one)
+        {
+            foreach (var emitter in EmitterCatalog.Hosts)
+                if (withCustomFiles || emitter is not CustomFileEmitter)
+                    files.AddRange(emitter.Emit(one, topology));
+        }
+    }
+
+    /// <summary>The files that belong to no host, except the manifest.</summary>
+    public static IEnumerable<BundleFile> SharedFiles(Topology topology) =>
+        EmitterCatalog.Topology.SelectMany(e => e.Emit(topology));
+
+    /// <summary>Replaces secrets whose value is in the inventory.</summary>
+    private static Host InlinePlaintextSecrets(Host host, Topology topology) =>
+        host is not Agent agent || topology.Secrets.Values.All(s => s.Source != SecretSource.Literal)
+            ? host
+            : agent with
+            {
+                Config = (MapValue)SecretSplit.Reveal(agent.Config, topology.Secrets),
+                Services =
+                [
+                    .. agent.Services.Select(s =>
+                        s with
+                        {
+                            Definition = (MapValue)SecretSplit.Reveal(s.Definition, topology.Secrets),
+                        }
+                    ),
+                ],
+            };
+
+    private static List<BundleFile> InOrder(List<BundleFile> files)
+    {
+        files.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
+        CheckDistinct(files.Select(f => f.Path));
+        return files;
+    }
+
+    /// <summary>Some file systems ignore case.</summary>
+    private static void CheckDistinct(IEnumerable<string> paths)
+    {
+        var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var path in paths)
+            if (!seen.Add(path))
+                throw new InvalidOperationException($"two emitters made {path}");
+    }
+}

@@ -1,0 +1,212 @@
+namespace ConsulGen.Core;
+
+/// <summary>The diagram of one datacenter.</summary>
+internal sealed class DatacenterDiagram
+{
+    /// <summary>If there are more servers, several share a node.</summary>
+    private const int MaxServers = 9;
+
+    private const int MaxClientGroups = 6;
+
+    private const int MaxLoadBalancers = 4;
+
+    /// <summary>If there are more zones, they have no boxes.</summary>
+    private const int MaxZones = 8;
+
+    private readonly Datacenter _datacenter;
+    private readonly DiagramIds _ids;
+    private readonly bool _hasZones;
+    private readonly Dictionary<Agent, string> _nodeOf = new(ReferenceEqualityComparer.Instance);
+    private readonly List<(string? Zone, DiagramNode Node)> _servers = [];
+    private readonly List<(string? Zone, DiagramNode Node)> _clients = [];
+    private readonly List<(DiagramNode Node, List<LoadBalancer> Balancers)> _balancers = [];
+
+    private readonly string _id;
+
+    private DatacenterDiagram(Datacenter datacenter, string id)
+    {
+        _datacenter = datacenter;
+        _id = id;
+        _ids = new DiagramIds(id);
+        _hasZones = Zones().Length is > 0 and <= MaxZones;
+    }
+
+    public static DatacenterBox Draw(Datacenter datacenter, string? primary, string id) =>
+        new DatacenterDiagram(datacenter, id).Build(primary);
+
+    private DatacenterBox Build(string? primary)
+    {
+        AddServers();
+        AddClients();
+        foreach (var balancers in LoadBalancers())
+            _balancers.Add((HostLabels.Node(_ids.Next('n'), balancers), balancers));
+        return new DatacenterBox(
+            _id,
+            _datacenter.Name,
+            [.. ZoneBoxes()],
+            [.. _balancers.Select(b => b.Node)],
+            [.. Flows()]
+        )
+        {
+            Title = PrimaryDatacenter.IsPrimary(_datacenter.Name, primary)
+                ? $"{_datacenter.Name} (primary)"
+                : _datacenter.Name,
+        };
+    }
+
+    private string[] Zones() =>
+        [
+            .. _datacenter
+                .Agents.Select(a => a.Zone)
+                .OfType<string>()
+                .Distinct(StringComparer.Ordinal)
+                .Order(NaturalOrder.Instance),
+        ];
+
+    private void AddServers()
+    {
+        var servers = _datacenter.Servers;
+        if (servers.IsEmpty && !_datacenter.Clients.IsEmpty)
+            _servers.Add(
+                (
+                    null,
+                    new DiagramNode(_ids.Next('n'), NodeKind.Elsewhere, "servers elsewhere", ["not in this inventory"])
+                )
+            );
+        var groups =
+            servers.Length <= MaxServers
+                ? servers.Select(s => new List<Agent> { s })
+                : AgentGroups.Create(servers, MaxServers, _hasZones);
+        Add(groups, _servers);
+        // With a single node, there is no other end for an arrow.
+        if (servers.Length > 1 && _servers is [var only])
+            _servers[0] = only with { Node = only.Node with { Lines = [.. only.Node.Lines, .. RaftLabel()] } };
+    }
+
+    private void AddClients() => Add(AgentGroups.Create(_datacenter.Clients, MaxClientGroups, _hasZones), _clients);
+
+    private void Add(IEnumerable<List<Agent>> groups, List<(string? Zone, DiagramNode Node)> nodes)
+    {
+        foreach (var agents in groups)
+        {
+            var node = HostLabels.Node(_ids.Next('n'), agents, saysZone: !_hasZones);
+            nodes.Add((_hasZones ? agents[0].Zone : null, node));
+            foreach (var agent in agents)
+                _nodeOf[agent] = node.Id;
+        }
+    }
+
+    private IEnumerable<List<LoadBalancer>> LoadBalancers()
+    {
+        var all = _datacenter.LoadBalancers;
+        if (all.Length <= MaxLoadBalancers)
+            return all.Select(b => new List<LoadBalancer> { b });
+        var alike = all.GroupBy(b => string.Join('\n', HostLabels.Listeners([b])), StringComparer.Ordinal)
+            .Select(g => g.ToList())
+            .ToList();
+        return alike.Count <= MaxLoadBalancers
+            ? alike
+            :
+            [
+                [.. all],
+            ];
+    }
+
+    private IEnumerable<ZoneBox> ZoneBoxes()
+    {
+        foreach (var zone in (_hasZones ? Zones() : []).Append(null))
+        {
+            ImmutableArray<DiagramNode> servers = [.. _servers.Where(s => s.Zone == zone).Select(s => s.Node)];
+            ImmutableArray<DiagramNode> clients = [.. _clients.Where(c => c.Zone == zone).Select(c => c.Node)];
+            if (servers.Length + clients.Length > 0)
+                yield return new ZoneBox(_ids.Next('z'), zone, servers, clients);
+        }
+    }
+
+    private IEnumerable<Flow> Flows()
+    {
+        ImmutableArray<string> servers = [.. _servers.Select(s => s.Node.Id)];
+        ImmutableArray<string> clients = [.. _clients.Select(c => c.Node.Id)];
+        if (servers.Length > 1 && RaftLabel() is { IsEmpty: false } raft)
+            yield return new Flow(_ids.Next('f'), FlowKind.Raft, servers, [], raft);
+        if (servers.Length > 0 && clients.Length > 0)
+        {
+            var ports = PortLabels.All(_datacenter.Servers, Connections.ToServers);
+            yield return new Flow(
+                _ids.Next('f'),
+                FlowKind.Client,
+                clients,
+                servers,
+                [ports.Length > 0 ? ports : "rpc, serf_lan"]
+            );
+        }
+
+        foreach (var flow in BalancedFlows())
+            yield return flow;
+    }
+
+    private ImmutableArray<string> RaftLabel() =>
+        PortLabels.All(_datacenter.Servers, Connections.AmongServers) is { Length: > 0 } ports ? ["raft " + ports] : [];
+
+    /// <summary>Load balancers that forward the same ports to the same agents share an arrow.</summary>
+    private IEnumerable<Flow> BalancedFlows() =>
+        from offer in _balancers.SelectMany(b => Offers(b.Balancers).Select(o => (b.Node.Id, o.Label, o.To)))
+        group offer.Id by (offer.Label, offer.To) into same
+        select new Flow(_ids.Next('f'), FlowKind.Balanced, [.. same], [.. same.Key.To.Split(' ')], [same.Key.Label]);
+
+    /// <summary>The ports and nodes behind load balancers, for each role.</summary>
+    private IEnumerable<(string Label, string To)> Offers(List<LoadBalancer> balancers) =>
+        balancers
+            .SelectMany(b => b.Listeners)
+            .Where(l => !l.Backends.IsEmpty)
+            .GroupBy(l => (l.Role, To: NodesOf(l.Backends)))
+            .Select(g =>
+                (
+                    PortLabels.Join(
+                        g.GroupBy(l => l.Name.Name, StringComparer.Ordinal)
+                            .Select(l =>
+                                PortLabels.Describe(
+                                    l.SelectMany(x => x.Backends)
+                                        .Distinct(ReferenceEqualityComparer.Instance)
+                                        .Cast<Agent>(),
+                                    l.Key
+                                )
+                            )
+                    ),
+                    g.Key.To
+                )
+            );
+
+    private string NodesOf(ImmutableArray<Agent> agents) =>
+        string.Join(' ', agents.Select(a => _nodeOf[a]).Distinct(StringComparer.Ordinal));
+}
+
+/// <summary>
+/// Groups similar agents, so that a diagram has few nodes. If there are still too many groups, it ignores differences
+/// in services, then in ports, then in releases.
+/// </summary>
+internal static class AgentGroups
+{
+    private static readonly ImmutableArray<Func<Agent, (string?, ConsulVersion?, string, string)>> Keys =
+    [
+        a => (a.Zone, a.Version, PortLabels.KeyOf(a), string.Join('\n', a.Services.Select(s => s.Name))),
+        a => (a.Zone, a.Version, PortLabels.KeyOf(a), ""),
+        a => (a.Zone, a.Version, "", ""),
+        a => (a.Zone, null, "", ""),
+    ];
+
+    /// <param name="maxGroups">The largest number of groups, unless there are more zones.</param>
+    /// <param name="byZone">Whether agents of different zones are in different groups.</param>
+    public static List<List<Agent>> Create(IReadOnlyCollection<Agent> agents, int maxGroups, bool byZone)
+    {
+        var groups = new List<List<Agent>>();
+        foreach (var key in Keys)
+        {
+            groups = [.. agents.GroupBy(a => byZone ? key(a) : key(a) with { Item1 = null }).Select(g => g.ToList())];
+            if (groups.Count <= maxGroups)
+                break;
+        }
+
+        return groups;
+    }
+}

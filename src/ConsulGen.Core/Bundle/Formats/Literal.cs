@@ -1,0 +1,152 @@
+using System.Buffers;
+
+namespace ConsulGen.Core;
+
+/// <summary>Double-quoted strings with backslash escapes, for JSON, HCL 1 and YAML.</summary>
+public static class Literal
+{
+    private static readonly SearchValues<char> Plain = SearchValues.Create(
+        " !#%&'()*+,-./0123456789:;<=>?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_`abcdefghijklmnopqrstuvwxyz{|}~"
+    );
+
+    /// <param name="escape">The escape sequence of a character. Null if it needs none.</param>
+    public static string Quote(string value, Func<char, string?> escape)
+    {
+        var special = value.AsSpan().IndexOfAnyExcept(Plain);
+        if (special < 0)
+            return string.Concat("\"", value, "\"");
+        var literal = new StringBuilder(value.Length + 16).Append('"').Append(value, 0, special);
+        foreach (var c in value.AsSpan(special))
+        {
+            if (escape(c) is { } escaped)
+                literal.Append(escaped);
+            else
+                literal.Append(c);
+        }
+
+        return literal.Append('"').ToString();
+    }
+
+    public static void Write(TextBuilder text, string value, Func<char, string?> escape)
+    {
+        if (value.AsSpan().IndexOfAnyExcept(Plain) < 0)
+            text.Append('"').Append(value).Append('"');
+        else
+            text.Append(Quote(value, escape));
+    }
+
+    /// <summary>
+    /// The escape sequences that all three formats share: controls, and characters that editors or parsers treat as
+    /// line ends or control characters.
+    /// </summary>
+    public static string? Escape(char c) =>
+        c switch
+        {
+            '"' => "\\\"",
+            '\\' => "\\\\",
+            '\n' => "\\n",
+            '\r' => "\\r",
+            '\t' => "\\t",
+            _ when char.IsControl(c) || c is '\u2028' or '\u2029' or '\ufeff' => Hex(c),
+            // Bidirectional controls, which change how a terminal shows the text.
+            '\u061c' or '\u200e' or '\u200f' or (>= '\u202a' and <= '\u202e') or (>= '\u2066' and <= '\u2069') => Hex(
+                c
+            ),
+            _ => null,
+        };
+
+    public static string Hex(char c) => string.Create(CultureInfo.InvariantCulture, $"\\u{(int)c:x4}");
+}
+
+/// <summary>Numbers in the form that JSON, HCL 1, YAML 1.1 and YAML 1.2 all read as the same number.</summary>
+public static class Numbers
+{
+    /// <summary>
+    /// Throws for numbers that not all formats have: HCL 1 reads a leading zero as octal, and JSON has no infinity.
+    /// </summary>
+    public static string Format(ScalarValue scalar) =>
+        IsJsonNumber(scalar.Text)
+            ? scalar.Text
+            : throw new InvalidOperationException($"\"{scalar.Text}\" is not a number that every format can hold");
+
+    public static bool IsJsonNumber(string text)
+    {
+        var at = text.StartsWith('-') ? 1 : 0;
+        var whole = Digits(text, ref at);
+        if (whole == 0 || (whole > 1 && text[at - whole] == '0'))
+            return false;
+        if (at < text.Length && text[at] == '.')
+        {
+            at++;
+            if (Digits(text, ref at) == 0)
+                return false;
+        }
+
+        if (at < text.Length && text[at] is 'e' or 'E')
+        {
+            at++;
+            if (at < text.Length && text[at] is '+' or '-')
+                at++;
+            if (Digits(text, ref at) == 0)
+                return false;
+        }
+
+        return at == text.Length;
+    }
+
+    /// <summary>
+    /// Reads a number with a decimal point or an exponent as Go does: <c>8500.0</c> and <c>85e2</c> are the integer
+    /// 8500. Null if it is infinite.
+    /// </summary>
+    public static ScalarValue? FromFloat(ReadOnlySpan<char> text)
+    {
+        // A double can't represent every integer above this.
+        const double MaxExact = 1L << 53;
+        if (!double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var value))
+            return null;
+        if (!double.IsFinite(value))
+            return null;
+        return Math.Abs(value) <= MaxExact && Math.Truncate(value) == value
+            ? new ScalarValue(ScalarKind.Integer, ((long)value).ToString(CultureInfo.InvariantCulture))
+            : new ScalarValue(ScalarKind.Float, value.ToString("R", CultureInfo.InvariantCulture));
+    }
+
+    private static int Digits(string text, ref int at)
+    {
+        var start = at;
+        while (at < text.Length && char.IsAsciiDigit(text[at]))
+            at++;
+        return at - start;
+    }
+}
+
+/// <summary>A list of scalars on one line, such as <c>["a", "b"]</c>. It is the same in JSON, HCL 1 and YAML.</summary>
+internal static class InlineList
+{
+    private const int Columns = 100;
+
+    /// <summary>
+    /// Returns false without writing anything if the list contains other values or doesn't fit into the line.
+    /// </summary>
+    /// <param name="behind">The number of columns for what follows.</param>
+    public static bool TryWrite(TextBuilder text, ListValue list, Action<TextBuilder, Value> scalar, int behind = 0)
+    {
+        if (list.Items.Any(i => i is MapValue or ListValue))
+            return false;
+        var start = text.Length;
+        text.Append('[');
+        for (var i = 0; i < list.Items.Length; i++)
+        {
+            if (i > 0)
+                text.Append(", ");
+            scalar(text, list.Items[i]);
+            if (text.Column + 1 + behind <= Columns)
+                continue;
+            text.Truncate(start);
+            return false;
+        }
+
+        text.Append(']');
+        return true;
+    }
+}

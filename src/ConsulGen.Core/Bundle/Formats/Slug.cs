@@ -1,0 +1,85 @@
+using System.Security.Cryptography;
+
+namespace ConsulGen.Core;
+
+/// <summary>File names that are valid on every system and need no quotes in any format.</summary>
+public static class Slug
+{
+    private const int Longest = 63;
+    private const int HashLength = 8;
+
+    /// <summary>
+    /// The text itself if it is valid. Otherwise, its valid characters and a part of its hash. Different texts always
+    /// have different results.
+    /// </summary>
+    public static string Create(string text)
+    {
+        var name = Safe(text);
+        if (
+            string.Equals(name, text, StringComparison.Ordinal)
+            && name.Length is > 0 and <= Longest
+            && !HasHashSuffix(name)
+        )
+            return name;
+        return Hashed(name, text);
+    }
+
+    private static string Hashed(string name, string text)
+    {
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..HashLength];
+        if (name.Length > Longest - HashLength - 1)
+            name = name[..(Longest - HashLength - 1)];
+        return $"{(name.Length == 0 ? "x" : name)}-{hash}";
+    }
+
+    /// <summary>
+    /// Like <see cref="Create"/>, but also different if texts differ only in case, because some file systems ignore it.
+    /// </summary>
+    public static string CreateCaseSafe(string text) =>
+        text.Any(char.IsAsciiLetterUpper) ? Hashed(Safe(text), text) : Create(text);
+
+    private static string Safe(string text)
+    {
+        var name = string.Create(text.Length, text, static (to, from) =>
+            {
+                for (var i = 0; i < to.Length; i++)
+                    to[i] = char.IsAsciiLetterOrDigit(from[i]) || from[i] is '.' or '_' or '-' ? from[i] : '-';
+            })
+            .TrimStart('.', '-');
+
+        // Windows removes a dot at the end, and treats device names with any extension as the device.
+        if (name.EndsWith('.'))
+            name = name.TrimEnd('.') + "-";
+        return IsDevice(name) ? name.Replace('.', '-') + "-" : name;
+    }
+
+    private static bool IsDevice(string name)
+    {
+        var stem = name.AsSpan();
+        if (stem.IndexOf('.') is >= 0 and var dot)
+            stem = stem[..dot];
+        return stem.Length switch
+        {
+            3 => EqualsIgnoreCase(stem, "con")
+                || EqualsIgnoreCase(stem, "prn")
+                || EqualsIgnoreCase(stem, "aux")
+                || EqualsIgnoreCase(stem, "nul"),
+            4 => char.IsAsciiDigit(stem[3])
+                && (EqualsIgnoreCase(stem[..3], "com") || EqualsIgnoreCase(stem[..3], "lpt")),
+            _ => false,
+        };
+    }
+
+    private static bool EqualsIgnoreCase(ReadOnlySpan<char> text, string name) =>
+        text.Equals(name, StringComparison.OrdinalIgnoreCase);
+
+    private static bool HasHashSuffix(string name)
+    {
+        if (name.Length <= HashLength || name[^(HashLength + 1)] != '-')
+            return false;
+        foreach (var c in name.AsSpan(name.Length - HashLength))
+            if (!char.IsAsciiHexDigitLower(c))
+                return false;
+        return true;
+    }
+}

@@ -1,0 +1,123 @@
+namespace ConsulGen.Core;
+
+/// <summary>
+/// Values in supervisor's files. Python reads them: it interpolates <c>%</c>, and cuts a value at <c>;</c> or <c>#</c>
+/// after a space, even within quotes.
+/// </summary>
+public static class Supervisor
+{
+    /// <summary>
+    /// A word of <c>command</c>. Empty quotes separate a space from a character that would start a comment.
+    /// </summary>
+    public static string CommandWord(string word)
+    {
+        if (PlainWord.IsBare(word))
+            return word;
+        var quoted = PlainWord
+            .OneLine(word)
+            .Replace("'", "'\"'\"'", StringComparison.Ordinal)
+            .Replace("%", "%%", StringComparison.Ordinal)
+            .Replace(";", "'';", StringComparison.Ordinal)
+            .Replace("#", "''#", StringComparison.Ordinal);
+        return $"'{quoted}'";
+    }
+
+    /// <summary>The value of any other option. It has no quotes, so it throws for some texts.</summary>
+    public static string Value(string text)
+    {
+        PlainWord.OneLine(text);
+        if (text.Length > 0 && (char.IsWhiteSpace(text[0]) || char.IsWhiteSpace(text[^1])))
+            throw new FormatException("Remove the spaces around the value.");
+        for (var i = 1; i < text.Length; i++)
+            if (text[i] is ';' or '#' && char.IsWhiteSpace(text[i - 1]))
+                throw new FormatException("Remove the space before `;` or `#`, which begins a comment.");
+        return text.Replace("%", "%%", StringComparison.Ordinal);
+    }
+}
+
+/// <summary>A supervisor file with one program. Use <see cref="Supervisor"/> to escape values.</summary>
+public sealed class SupervisorProgram(string name)
+{
+    private static readonly string[] Numbers =
+    [
+        "numprocs",
+        "numprocs_start",
+        "priority",
+        "startretries",
+        "startsecs",
+        "stopwaitsecs",
+    ];
+
+    private readonly List<(string Key, string Value)> _options = [];
+
+    /// <summary>Can't contain a colon, slash, space, bracket or percent sign.</summary>
+    public string Name { get; } =
+        PlainWord.IsMadeOf(name, "._-") ? name : throw new FormatException($"`{name}` can't be the name of a program.");
+
+    public SupervisorProgram Set(string key, string rawValue)
+    {
+        var at = _options.FindIndex(o => string.Equals(o.Key, key, StringComparison.Ordinal));
+        var option = (Key(key), PlainWord.OneLine(rawValue));
+        if (at < 0)
+            _options.Add(option);
+        else
+            _options[at] = option;
+        return this;
+    }
+
+    /// <summary>
+    /// Applies the user's options. A text replaces the value, a list is joined with commas, and null removes the
+    /// option.
+    /// </summary>
+    public void Override(MapValue overrides)
+    {
+        foreach (var entry in overrides.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
+        {
+            if (entry.Value is ScalarValue { Kind: ScalarKind.Null })
+                _options.RemoveAll(o => string.Equals(o.Key, entry.Key, StringComparison.Ordinal));
+            else
+                Set(entry.Key, ValidateValue(entry.Key, string.Join(',', OverrideValues.Read(entry))));
+        }
+    }
+
+    public string Write(string? comment = null)
+    {
+        var text = new TextBuilder();
+        Comments.WriteHeader(text, comment);
+        text.Append("[program:").Append(Name).Line("]");
+        foreach (var (key, value) in _options)
+            text.Append(key).Append('=').Line(value);
+        return text.ToString();
+    }
+
+    /// <summary>Checks the value, because supervisor starts no program at all if one value is invalid.</summary>
+    private static string ValidateValue(string key, string value)
+    {
+        for (var i = value.IndexOf('%', StringComparison.Ordinal); i >= 0; i = value.IndexOf('%', i + 2))
+        {
+            if (i + 1 == value.Length || value[i + 1] is not ('%' or '('))
+                throw new FormatException("Write `%%` for a percent sign.");
+            if (i + 2 == value.Length)
+                break;
+        }
+
+        if (value.Contains("%(", StringComparison.Ordinal))
+            return value;
+        if (
+            Numbers.Contains(key)
+            && !int.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _)
+        )
+            throw new FormatException("Write a whole number.");
+        return key == "process_name" && value.AsSpan().ContainsAny(' ', ':', '/')
+            ? throw new FormatException("Remove spaces, colons and slashes.")
+            : value;
+    }
+
+    private static string Key(string key)
+    {
+        foreach (var c in key)
+            if (!char.IsAsciiLetterLower(c) && c != '_')
+                throw new FormatException("Use only lower-case letters and `_` in the name, such as `startsecs`.");
+        return key.Length > 0 ? key : throw new FormatException("An option needs a name.");
+    }
+}

@@ -1,0 +1,397 @@
+namespace ConsulGen.Core;
+
+/// <summary>
+/// Writes the configuration of Prometheus: jobs for agents, and for services that it finds in Consul by tag.
+/// </summary>
+internal sealed class PrometheusEmitter : ITopologyEmitter
+{
+    /// <summary>The job for agents, which alert rules refer to.</summary>
+    public const string AgentJob = "consul";
+
+    public IEnumerable<BundleFile> Emit(Topology topology)
+    {
+        if (topology.Monitoring is not { } monitoring)
+            yield break;
+        var interval = ScalarValue.From(monitoring.ScrapeInterval ?? "15s");
+        var document = new List<(string, Value)>
+        {
+            ("global", MapValue.InOrder(("scrape_interval", interval), ("evaluation_interval", interval))),
+        };
+        if (monitoring.Alerts)
+            document.Add(("rule_files", ListValue.From(["rules/consul.rules.yml"])));
+        // All jobs use the same servers for discovery.
+        var asked = monitoring.Jobs.IsEmpty
+            ? []
+            : topology.Datacenters.SelectMany(d => Discoveries(d, monitoring)).ToList();
+        (string, Value) jobs = (
+            "scrape_configs",
+            new ListValue([
+                .. AgentJobs(topology, monitoring),
+                .. ProbeJobs.Create(topology, monitoring),
+                .. BackupJob(topology, monitoring),
+                .. monitoring.Jobs.Select(job => ServiceJob(job, asked, HasSidecars(topology, job.Tag))),
+            ])
+        );
+        document.Add(jobs);
+        yield return new BundleFile(
+            "prometheus/prometheus.yml",
+            new Content(YamlWriter.Write(MapValue.InOrder(document), GeneratedComment.Text))
+        );
+        yield return new BundleFile(
+            "prometheus/consul.scrape.yml",
+            new Content(
+                YamlWriter.Write(
+                    MapValue.InOrder(jobs),
+                    GeneratedComment.Text + "\nFor scrape_config_files of a Prometheus that has other jobs too."
+                )
+            )
+        );
+    }
+
+    public static IEnumerable<Value> AgentJobs(Topology topology, Monitoring monitoring)
+    {
+        if (!monitoring.ScrapeAgents)
+            yield break;
+        // A scrape job has only one scheme and one token.
+        foreach (
+            var group in topology
+                .Agents.Where(a => a.Address.Length > 0)
+                .GroupBy(a => (Port: MetricsPort.Find(a), Token: ScrapeToken.FileFor(monitoring, a)))
+                .OrderBy(g => g.Key.Port, StringComparer.Ordinal)
+        )
+        {
+            if (group.Key.Port is not { } port)
+                continue;
+            var agents = group.ToList();
+            var name =
+                (port == "http" ? AgentJob : AgentJob + "-https")
+                + (
+                    group.Key.Token is null || group.Key.Token == monitoring.TokenFile
+                        ? ""
+                        : "@" + agents[0].Acl.Primary
+                );
+            var job = new List<(string, Value)>
+            {
+                ("job_name", ScalarValue.From(name)),
+                ("metrics_path", ScalarValue.From("/v1/agent/metrics")),
+                ("scheme", ScalarValue.From(port)),
+                ("params", MapValue.InOrder(("format", ListValue.From(["prometheus"])))),
+            };
+            AddToken(job, group.Key.Token);
+            if (port == "https")
+                AddTls(job, agents, monitoring);
+            job.Add(("static_configs", new ListValue([.. agents.Select(a => Target(a, port))])));
+            // Names of jobs must be unique, but alert rules expect the same one.
+            if (name != AgentJob)
+                job.Add(
+                    (
+                        "relabel_configs",
+                        new ListValue([
+                            MapValue.InOrder(
+                                ("target_label", ScalarValue.From("job")),
+                                ("replacement", ScalarValue.From(AgentJob))
+                            ),
+                        ])
+                    )
+                );
+            yield return MapValue.InOrder(job);
+        }
+    }
+
+    /// <summary>
+    /// The job for node exporters on servers with backups, which report the age of the last backup. Empty if another
+    /// job finds a service on port 9100 there.
+    /// </summary>
+    private static IEnumerable<Value> BackupJob(Topology topology, Monitoring monitoring)
+    {
+        const int NodeExporter = 9100;
+        if (!monitoring.Alerts)
+            yield break;
+        var servers = topology
+            .Agents.Where(a =>
+                a is { IsServer: true, ActiveBackup: not null, Address.Length: > 0 }
+                && !a.Services.Any(s =>
+                    s.Definition.Number("port") == NodeExporter && monitoring.Jobs.Any(j => HasTag(s.Definition, j.Tag))
+                )
+            )
+            .ToList();
+        if (servers.Count == 0)
+            yield break;
+        yield return MapValue.InOrder(
+            ("job_name", ScalarValue.From("consul-backup")),
+            // The backup script sets the labels datacenter and node.
+            ("honor_labels", ScalarValue.From(true)),
+            (
+                "static_configs",
+                new ListValue([
+                    MapValue.InOrder(
+                        ("targets", ListValue.From(servers.Select(s => Address.WithPort(s.Address, NodeExporter))))
+                    ),
+                ])
+            )
+        );
+    }
+
+    public static bool HasTag(MapValue service, string tag) =>
+        service["tags"] is ListValue tags && tags.Items.OfType<ScalarValue>().Any(t => t.Text == tag);
+
+    private static MapValue Target(Agent agent, string port) =>
+        MapValue.InOrder(
+            ("targets", ListValue.From([Listening.EndpointFromOutside(agent, port)])),
+            (
+                "labels",
+                MapValue.InOrder([
+                    ("datacenter", ScalarValue.From(agent.Datacenter)),
+                    ("node", ScalarValue.From(agent.NodeName)),
+                    ("role", ScalarValue.From(agent.Role)),
+                    .. agent.Zone is { } zone
+                        ? [("zone", (Value)ScalarValue.From(zone))]
+                        : Array.Empty<(string, Value)>(),
+                ])
+            )
+        );
+
+    private static MapValue ServiceJob(ScrapeJob scrape, List<ConsulEndpoint> asked, bool hasSidecars)
+    {
+        var job = new List<(string, Value)> { ("job_name", ScalarValue.From(scrape.Name)) };
+        if (scrape.Interval is not null)
+            job.Add(("scrape_interval", ScalarValue.From(scrape.Interval)));
+        if (scrape.MetricsPath is not null)
+            AddPathAndQuery(job, scrape.MetricsPath);
+        if (scrape.Scheme is not null)
+            job.Add(("scheme", ScalarValue.From(scrape.Scheme)));
+        job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For(scrape.Tag))])));
+        job.Add(("relabel_configs", new ListValue([.. Relabel.Steps(scrape, hasSidecars)])));
+        return MapValue.InOrder(job);
+    }
+
+    /// <summary>
+    /// Prometheus escapes a <c>?</c> in <c>metrics_path</c> (github.com/prometheus/prometheus issue 9418).
+    /// </summary>
+    private static void AddPathAndQuery(List<(string, Value)> job, string pathAndQuery)
+    {
+        var parts = pathAndQuery.Split('?', 2);
+        job.Add(("metrics_path", ScalarValue.From(parts[0])));
+        if (parts is not [_, { Length: > 0 } query])
+            return;
+        var parameters = query
+            .Split('&', StringSplitOptions.RemoveEmptyEntries)
+            .Select(pair => pair.Split('=', 2))
+            .GroupBy(pair => Unescape(pair[0]), pair => pair is [_, var value] ? Unescape(value) : "")
+            .Select(values => (values.Key, (Value)ListValue.From([.. values])));
+        job.Add(("params", MapValue.InOrder([.. parameters])));
+
+        static string Unescape(string text) => Uri.UnescapeDataString(text.Replace('+', ' '));
+    }
+
+    /// <summary>Sidecars have the same tags as their service (agent/sidecar_service.go).</summary>
+    private static bool HasSidecars(Topology topology, string tag) =>
+        topology.Definitions.Any(d =>
+            d.Services.Any(s =>
+                s.At("connect", "sidecar_service") is MapValue or ListValue
+                && s["tags"] is ListValue tags
+                && tags.Items.OfType<ScalarValue>().Any(t => t.Text == tag)
+            )
+        );
+
+    /// <summary>
+    /// Sets the datacenter, because Prometheus would otherwise request it from /v1/agent/self, which needs another ACL
+    /// rule.
+    /// </summary>
+    private static IEnumerable<ConsulEndpoint> Discoveries(Datacenter datacenter, Monitoring monitoring)
+    {
+        // Load balancers with a shared address count once.
+        foreach (var asked in ServiceDiscovery.FindEndpoints(datacenter).DistinctBy(d => (d.Address, d.Port)))
+        {
+            var access = new List<(string, Value)>(2);
+            AddToken(access, ScrapeToken.FileFor(monitoring, datacenter.Agents.FirstOrDefault()));
+            if (asked.Scheme == "https")
+                AddTls(access, datacenter.Agents, monitoring);
+            yield return new ConsulEndpoint(
+                [
+                    ("server", ScalarValue.From(Address.WithPort(asked.Address, asked.Port))),
+                    ("scheme", ScalarValue.From(asked.Scheme)),
+                    ("datacenter", ScalarValue.From(datacenter.Name)),
+                ],
+                access
+            );
+        }
+    }
+
+    /// <summary>The Prometheus machine doesn't trust your own CA by default.</summary>
+    private static void AddTls(List<(string, Value)> section, IEnumerable<Agent> asked, Monitoring monitoring)
+    {
+        var tls = new List<(string, Value)>(3);
+        if (ScrapeTls.Ca(monitoring, asked) is { } ca)
+            tls.Add(("ca_file", ScalarValue.From(ca)));
+        if (ScrapeTls.Client(monitoring, asked) is var (certificate, key))
+            tls.AddRange([("cert_file", ScalarValue.From(certificate)), ("key_file", ScalarValue.From(key))]);
+        if (tls.Count > 0)
+            section.Add(("tls_config", MapValue.InOrder(tls)));
+    }
+
+    private static void AddToken(List<(string, Value)> section, string? file)
+    {
+        if (file is not null)
+            section.Add(("authorization", MapValue.InOrder(("credentials_file", ScalarValue.From(file)))));
+    }
+
+    /// <summary>A server for service discovery, with its access settings.</summary>
+    private sealed record ConsulEndpoint(IReadOnlyList<(string, Value)> Server, IReadOnlyList<(string, Value)> Access)
+    {
+        public MapValue For(string tag) => MapValue.InOrder([.. Server, ("tags", ListValue.From([tag])), .. Access]);
+    }
+}
+
+/// <summary>
+/// Scrape jobs with which the blackbox exporter repeats the checks of services over the network, because agents only
+/// check their own machine. They use the exporter's default modules.
+/// </summary>
+internal static class ProbeJobs
+{
+    private static readonly ImmutableArray<(string Key, string Module)> Kinds =
+    [
+        ("http", "http_2xx"),
+        ("tcp", "tcp_connect"),
+    ];
+
+    public static IEnumerable<Value> Create(Topology topology, Monitoring monitoring)
+    {
+        if (monitoring.Blackbox is not { } exporter)
+            yield break;
+        var services = topology
+            .AsRegistered()
+            .Agents.SelectMany(a => a.Services.Select(s => (a.Datacenter, s.Name, s.Definition)))
+            .ToList();
+        foreach (var (key, module) in Kinds)
+        {
+            var groups = services
+                .GroupBy(s => (s.Datacenter, s.Name))
+                .Select(g =>
+                    (
+                        g.Key,
+                        Targets: g.SelectMany(s => TargetsOf(s.Definition, key))
+                            .Distinct(StringComparer.Ordinal)
+                            .ToList()
+                    )
+                )
+                .Where(g => g.Targets.Count > 0)
+                .OrderBy(g => g.Key.Datacenter, StringComparer.Ordinal)
+                .ThenBy(g => g.Key.Name, StringComparer.Ordinal)
+                .Select(g =>
+                    (Value)
+                        MapValue.InOrder(
+                            ("targets", ListValue.From(g.Targets)),
+                            (
+                                "labels",
+                                MapValue.InOrder(
+                                    ("datacenter", ScalarValue.From(g.Key.Datacenter)),
+                                    ("service", ScalarValue.From(g.Key.Name))
+                                )
+                            )
+                        )
+                )
+                .ToImmutableArray();
+            if (groups.IsEmpty)
+                continue;
+            yield return MapValue.InOrder(
+                ("job_name", ScalarValue.From("probe-" + key)),
+                ("metrics_path", ScalarValue.From("/probe")),
+                ("params", MapValue.InOrder(("module", ListValue.From([module])))),
+                ("static_configs", new ListValue(groups)),
+                (
+                    "relabel_configs",
+                    new ListValue([
+                        Copy("__address__", "__param_target"),
+                        Copy("__param_target", "instance"),
+                        Set("__address__", exporter),
+                    ])
+                )
+            );
+        }
+    }
+
+    /// <summary>Skips targets that only the agent's own machine can reach.</summary>
+    private static IEnumerable<string> TargetsOf(MapValue service, string key) =>
+        from check in AgentDefinitions.ChecksOf(service)
+        let target = check.Text(key)
+        where target is { Length: > 0 } && !Address.IsLoopback(HostOf(target)) && check.Text("method") is null or "GET"
+        select target;
+
+    private static string HostOf(string target)
+    {
+        var place = target[(target.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme ? scheme + 3 : 0)..]
+            .Split('/')[0];
+        return place.StartsWith('[') ? place[1..].Split(']')[0] : place.Split(':')[0];
+    }
+
+    private static MapValue Copy(string from, string to) =>
+        MapValue.InOrder(("source_labels", ListValue.From([from])), ("target_label", ScalarValue.From(to)));
+
+    private static MapValue Set(string to, string text) =>
+        MapValue.InOrder(("target_label", ScalarValue.From(to)), ("replacement", ScalarValue.From(text)));
+}
+
+/// <summary>
+/// Relabeling of discovered services. Anyone who can register a service can set its <c>meta</c>, where
+/// <c>__address__</c> or <c>job</c> would redirect the scrape. So only listed keys become labels, or all with a prefix,
+/// and our own labels are set afterwards.
+/// </summary>
+internal static class Relabel
+{
+    /// <param name="hasSidecars">Whether sidecars have the same tag. They only accept connections of the mesh.</param>
+    public static IEnumerable<Value> Steps(ScrapeJob scrape, bool hasSidecars)
+    {
+        yield return MapValue.InOrder(
+            ("source_labels", ListValue.From(["__meta_consul_tags"])),
+            // Prometheus joins tags with commas, also at both ends.
+            ("regex", ScalarValue.From($"(?s).*,{Escape(scrape.Tag)},.*")),
+            ("action", ScalarValue.From("keep"))
+        );
+        // No label contains the kind of a service.
+        if (hasSidecars)
+            yield return MapValue.InOrder(
+                ("source_labels", ListValue.From(["__meta_consul_service"])),
+                ("regex", ScalarValue.From(".+-sidecar-proxy")),
+                ("action", ScalarValue.From("drop"))
+            );
+        yield return MapValue.InOrder(
+            (
+                "regex",
+                ScalarValue.From(
+                    "__meta_consul_service_metadata_("
+                        + (
+                            scrape.MetaLabels.IsEmpty
+                                ? ".+"
+                                : string.Join('|', scrape.MetaLabels.Order(StringComparer.Ordinal))
+                        )
+                        + ")"
+                )
+            ),
+            ("replacement", ScalarValue.From(scrape.MetaLabels.IsEmpty ? "meta_$1" : "$1")),
+            ("action", ScalarValue.From("labelmap"))
+        );
+        yield return Copy("__meta_consul_dc", "datacenter");
+        yield return Copy("__meta_consul_node", "node");
+        // Nodes can have their role in node_meta.
+        yield return Copy("__meta_consul_metadata_role", "role");
+        yield return Copy("__meta_consul_service", "service");
+        yield return Copy("__meta_consul_service_id", "service_id");
+    }
+
+    private static MapValue Copy(string from, string to) =>
+        MapValue.InOrder(("source_labels", ListValue.From([from])), ("target_label", ScalarValue.From(to)));
+
+    private static string Escape(string literal)
+    {
+        var text = new StringBuilder();
+        foreach (var c in literal)
+        {
+            if (@"\.+*?()|[]{}^$".Contains(c, StringComparison.Ordinal))
+                text.Append('\\');
+            text.Append(c);
+        }
+
+        return text.ToString();
+    }
+}

@@ -1,0 +1,146 @@
+using System.Runtime.CompilerServices;
+
+namespace ConsulGen.Core;
+
+public enum Role
+{
+    Server,
+    Client,
+    LoadBalancer,
+}
+
+/// <summary>The content of an inventory, with expanded host ranges, before inheritance.</summary>
+public sealed record Inventory(string Name)
+{
+    /// <summary>False if the inventory is named after its file.</summary>
+    public bool HasName { get; init; }
+
+    public required Level Root { get; init; }
+
+    /// <summary>In ordinal order of names.</summary>
+    public ImmutableArray<DatacenterEntry> Datacenters { get; init; } = [];
+
+    public FederationChoice Federation { get; init; }
+
+    public ImmutableSortedDictionary<string, SecretDefinition> Secrets { get; init; } =
+        ImmutableSortedDictionary<string, SecretDefinition>.Empty;
+
+    /// <summary>Each port set maps Consul's port names to numbers.</summary>
+    public MapValue PortSets { get; init; } = MapValue.Empty;
+
+    /// <summary>Null if the inventory has no <c>prometheus</c>.</summary>
+    public MapValue? Prometheus { get; init; }
+
+    public MapValue Lint { get; init; } = MapValue.Empty;
+
+    /// <summary>Configuration entries for the running cluster, in the order of the file.</summary>
+    public ImmutableArray<MapValue> ConfigEntries { get; init; } = [];
+
+    /// <summary>Accepted risks of planned changes, in the order of the file.</summary>
+    public ImmutableArray<RiskAcceptance> Risks { get; init; } = [];
+}
+
+/// <param name="Hosts">All roles, each in natural order of names.</param>
+public sealed record DatacenterEntry(string Name, SourceSpan Span, ImmutableArray<HostEntry> Hosts)
+{
+    /// <summary>
+    /// The level that its groups inherit from. Null for a datacenter that isn't from an inventory file.
+    /// </summary>
+    public Level? Level { get; init; }
+
+    /// <summary>The position of the key <c>servers</c>, or of the datacenter if it has none.</summary>
+    public SourceSpan ServersSpan { get; init; } = Span;
+
+    /// <summary>In natural order of names.</summary>
+    public ImmutableArray<ExternalMachine> External { get; init; } = [];
+}
+
+/// <summary>A machine without an agent. Another host's agent registers its services.</summary>
+/// <param name="Level">The datacenter, whose variables apply here too.</param>
+/// <param name="Services">By name.</param>
+public sealed record ExternalMachine(
+    string Name,
+    SourceSpan Span,
+    Level Level,
+    ScalarValue? Address,
+    ScalarValue? RegisteredBy,
+    MapValue Services
+);
+
+/// <summary>A host. If it comes from a range, it has the range's position.</summary>
+/// <param name="Name">The key of the host.</param>
+/// <param name="Level">The level above if the host sets nothing except its address and id.</param>
+public sealed record HostEntry(string Name, SourceSpan Span, Role Role, Level Level)
+{
+    public ScalarValue? Address { get; init; }
+
+    public ScalarValue? WanAddress { get; init; }
+
+    public ScalarValue? NodeId { get; init; }
+}
+
+public enum SecretSource
+{
+    /// <summary>An environment variable, which <c>consulgen secrets</c> reads.</summary>
+    Environment,
+
+    /// <summary>A file on the host.</summary>
+    File,
+
+    /// <summary>In the inventory itself, and therefore in the bundle.</summary>
+    Literal,
+
+    /// <summary>Created by <c>consulgen secrets</c>; the inventory doesn't define it.</summary>
+    Generated,
+}
+
+/// <param name="Text">The variable, the path, or the secret itself; empty if it is generated.</param>
+public sealed record SecretDefinition(string Name, SourceSpan Span, SecretSource Source, string Text);
+
+/// <summary>A level of inheritance: the inventory, a datacenter, a role, a group or a host.</summary>
+/// <param name="Label">For findings and <c>inspect</c>, such as "inventory", "clients of dc1" or "host node4".</param>
+/// <param name="Parent">The level that it inherits from.</param>
+/// <param name="Settings">What the level sets itself, by <see cref="LevelKey"/>. A null removes an inherited
+/// value.</param>
+public sealed record Level(string Label, Level? Parent, MapValue Settings)
+{
+    /// <summary>Compares by reference. Comparing the content would include all parents.</summary>
+    public bool Equals(Level? other) => ReferenceEquals(this, other);
+
+    public override int GetHashCode() => RuntimeHelpers.GetHashCode(this);
+}
+
+/// <summary>How the datacenters of an inventory are connected. Join lists and other keys follow from it.</summary>
+public enum Federation
+{
+    /// <summary>Servers join the servers of other datacenters over the WAN.</summary>
+    Wan,
+
+    /// <summary>Servers reach other datacenters through mesh gateways, and have no WAN join lists.</summary>
+    MeshGateways,
+
+    /// <summary>Each datacenter is a separate cluster.</summary>
+    None,
+}
+
+/// <summary>The inventory's <c>federation</c>.</summary>
+/// <param name="Span">None if it isn't set, which means <see cref="Federation.Wan"/>.</param>
+public readonly record struct FederationChoice(Federation Kind, SourceSpan Span)
+{
+    /// <summary>The schema check reports other words.</summary>
+    public static FederationChoice Read(YamlMapping root)
+    {
+        if (
+            root["federation"] is not YamlScalar scalar
+            || CoreSchema.Resolve(scalar) is not { Kind: ScalarKind.String, Text: var word }
+        )
+            return default;
+        return word switch
+        {
+            "wan" => new(Federation.Wan, scalar.Span),
+            "mesh_gateways" => new(Federation.MeshGateways, scalar.Span),
+            "none" => new(Federation.None, scalar.Span),
+            _ => default,
+        };
+    }
+}

@@ -1,0 +1,311 @@
+namespace ConsulGen.Core;
+
+/// <summary>
+/// Reads the tree of an inventory into levels and hosts. It skips values of the wrong type, which the schema check
+/// reports, so that one run reports all other findings too.
+/// </summary>
+public sealed class InventoryReader
+{
+    private static readonly (string Key, Role Role)[] RoleGroups =
+    [
+        ("servers", Role.Server),
+        ("clients", Role.Client),
+        ("load_balancers", Role.LoadBalancer),
+    ];
+
+    private readonly FindingBag _findings;
+    private readonly ValueReader _values;
+    private Traits? _traits;
+    private int _hostCount;
+
+    private InventoryReader(FindingBag findings)
+    {
+        _findings = findings;
+        _values = new ValueReader(findings);
+    }
+
+    /// <param name="root">The merged document.</param>
+    /// <param name="defaultName">The file's name without its extension, for an inventory without a name.</param>
+    public static Inventory Read(YamlMapping root, string defaultName, FindingBag findings) =>
+        new InventoryReader(findings).Read(root, defaultName);
+
+    private Inventory Read(YamlMapping root, string defaultName)
+    {
+        var level = ReadLevel(root, "inventory", null);
+        _traits = new Traits(root, (map, label) => ReadLevel(map, label, null), _findings);
+        var inventory = new Inventory(ReadName(root, defaultName))
+        {
+            HasName = root["name"] is YamlScalar name && CoreSchema.Resolve(name).Kind != ScalarKind.Null,
+            Root = level,
+            Datacenters = [.. ReadDatacenters(root, level).OrderBy(d => d.Name, StringComparer.Ordinal)],
+            Federation = FederationChoice.Read(root),
+            Secrets = ReadSecrets(root),
+            PortSets = _values.Map(root, "port_sets", "inventory", ValueRules.Plain),
+            Prometheus =
+                root["prometheus"] is YamlMapping
+                    ? _values.Map(root, "prometheus", "inventory", ValueRules.Plain)
+                    : null,
+            Lint = _values.Map(root, "lint", "inventory", ValueRules.Plain),
+            ConfigEntries = root["config_entries"] is YamlSequence entries
+                ?
+                [
+                    .. entries
+                        .Items.OfType<YamlMapping>()
+                        .Select(e => _values.ReadMap(e, "inventory", ValueRules.Lines | ValueRules.Secrets)),
+                ]
+                : [],
+            Risks = RiskAcceptance.Read(root, _findings),
+        };
+        _traits.ReportUnused();
+        return inventory;
+    }
+
+    private string ReadName(YamlMapping root, string defaultName)
+    {
+        if (root["name"] is not YamlScalar name || CoreSchema.Resolve(name).Kind == ScalarKind.Null)
+        {
+            if (!NamePatterns.IsNode(defaultName))
+                _findings.Add(
+                    "invalid-name",
+                    new SourceSpan(root.Span.Source, 1, 1, 1),
+                    $"The bundle is named after its file, but `{TruncatedText.Truncate(defaultName)}` can't be the "
+                        + "name of a bundle.",
+                    "Set `name` in the inventory. " + NamePatterns.NodeHelp
+                );
+            return defaultName;
+        }
+
+        if (NamePatterns.IsNode(name.Text))
+            return name.Text;
+        _findings.Add(
+            "invalid-name",
+            name.Span,
+            $"`{TruncatedText.Truncate(name.Text)}` is not a valid `name` for the inventory.",
+            NamePatterns.NodeHelp
+        );
+        return defaultName;
+    }
+
+    private Level ReadLevel(YamlMapping map, string label, Level? parent) =>
+        new(
+            label,
+            parent,
+            MapValue.Sorted(LevelKey.All.Select(key => _values.Setting(map, key, label)).OfType<Entry>())
+        );
+
+    private IEnumerable<DatacenterEntry> ReadDatacenters(YamlMapping root, Level parent)
+    {
+        if (root["datacenters"] is not YamlMapping datacenters)
+            yield break;
+        if (datacenters.Entries.Length == 0)
+            _findings.Add(
+                "missing-key",
+                root.Entries.First(e => e.Key.Text == "datacenters").Key.Span,
+                "The inventory has no datacenter.",
+                "Add one below `datacenters`."
+            );
+        var names = datacenters
+            .Entries.Select(e => e.Key.Text)
+            .Where(NamePatterns.IsDatacenter)
+            .ToHashSet(StringComparer.Ordinal);
+        foreach (var (key, value) in datacenters.Entries)
+        {
+            var name = key.Text.ToLowerInvariant();
+            if (!NamePatterns.IsDatacenter(key.Text))
+            {
+                _findings.Add(
+                    "invalid-name",
+                    key.Span,
+                    $"`{TruncatedText.Truncate(key.Text)}` can't be the name of a datacenter.",
+                    NamePatterns.IsDatacenter(name)
+                        ? $"Use `{name}`. Consul changes names to lower case."
+                        : NamePatterns.DatacenterHelp
+                );
+                // Check its content too, unless another datacenter has that name.
+                if (!NamePatterns.IsDatacenter(name) || !names.Add(name))
+                    continue;
+            }
+
+            if (value is not YamlMapping map)
+                continue;
+            var level = ReadLevel(map, "datacenter " + name, WithTraits(map, parent));
+            var hosts = new List<HostEntry>();
+            foreach (var (group, role) in RoleGroups)
+                if (map[group] is YamlMapping groupMap)
+                    ReadGroup(groupMap, $"{group} of {name}", level, role, hosts);
+            var servers = map.Entries.FirstOrDefault(e => e.Key.Text == "servers").Key;
+            yield return new DatacenterEntry(name, key.Span, StableOrder.Sort(hosts, Compare))
+            {
+                Level = level,
+                ServersSpan = servers?.Span ?? key.Span,
+                External = [.. ReadExternal(map, level).OrderBy(m => m.Name, NaturalOrder.Instance)],
+            };
+        }
+    }
+
+    private IEnumerable<ExternalMachine> ReadExternal(YamlMapping datacenter, Level level)
+    {
+        if (datacenter["external_services"] is not YamlMapping machines)
+            yield break;
+        foreach (var (key, value) in machines.Entries)
+            if (value is YamlMapping map && IsNodeName(key, key.Text))
+            {
+                var label = "external machine " + key.Text;
+                yield return new ExternalMachine(
+                    key.Text,
+                    key.Span,
+                    level,
+                    _values.Scalar(map, "address", label),
+                    _values.Scalar(map, "registered_by", label),
+                    _values.Map(map, "services", label, ValueRules.Lines | ValueRules.Secrets)
+                );
+            }
+    }
+
+    private static int Compare(HostEntry a, HostEntry b) =>
+        a.Role != b.Role ? a.Role.CompareTo(b.Role) : NaturalOrder.Instance.Compare(a.Name, b.Name);
+
+    private void ReadGroup(YamlMapping map, string label, Level parent, Role role, List<HostEntry> hosts)
+    {
+        var level = ReadLevel(map, label, WithTraits(map, parent));
+        if (map["hosts"] is YamlMapping hostMap)
+            foreach (var (key, value) in hostMap.Entries)
+                ReadHosts(key, value as YamlMapping, level, role, hosts);
+        if (map["groups"] is YamlMapping groups)
+            foreach (var (key, value) in groups.Entries)
+                if (value is YamlMapping group)
+                    ReadGroup(group, $"group {key.Text} of {label}", level, role, hosts);
+    }
+
+    private void ReadHosts(YamlScalar key, YamlMapping? map, Level group, Role role, List<HostEntry> hosts)
+    {
+        // The schema check reports a host without a mapping. It still counts as a host, for rules about the quorum.
+        map ??= new YamlMapping(key.Span, []);
+        group = WithTraits(map, group);
+        if (HostRange.Parse(key.Text) is not { } range)
+        {
+            if (IsNodeName(key, key.Text) && HasRoom(key, 1))
+                hosts.Add(ReadHost(key.Text, key.Span, map, group, role));
+            return;
+        }
+
+        if (range.Count > Limits.Hosts)
+        {
+            _findings.Add(
+                "range-too-large",
+                key.Span,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The range `{TruncatedText.Truncate(key.Text)}` has more than {Limits.Hosts} hosts."
+                ),
+                "Use a smaller range. Check its first and last number for a typo."
+            );
+            return;
+        }
+
+        var count = (int)range.Count;
+        if (!HasRoom(key, count) || !Enumerable.Range(0, count).All(i => IsNodeName(key, range[i])))
+            return;
+        var template = ReadHost(key.Text, key.Span, map, group, role);
+        var ranged = new RangedHost(template, !ReferenceEquals(template.Level, group), range, key.Text, _findings);
+        for (var i = 0; i < count; i++)
+            hosts.Add(ranged[i]);
+    }
+
+    private HostEntry ReadHost(string name, SourceSpan span, YamlMapping map, Level group, Role role)
+    {
+        var label = "host " + name;
+        var level = map.Entries.All(e => IsHostKey(e.Key.Text)) ? group : ReadLevel(map, label, group);
+        return new HostEntry(name, span, role, level)
+        {
+            Address = _values.Scalar(map, "address", label),
+            WanAddress = _values.Scalar(map, "wan_address", label),
+            NodeId = _values.Scalar(map, "node_id", label),
+        };
+    }
+
+    private static bool IsHostKey(string key) => key is "address" or "wan_address" or "node_id" or "traits";
+
+    private Level WithTraits(YamlMapping map, Level above) => _traits?.ApplyTraits(map, above) ?? above;
+
+    private bool IsNodeName(YamlScalar key, string name)
+    {
+        if (NamePatterns.IsNode(name))
+            return true;
+        var looksLikeRange = name.Contains('[', StringComparison.Ordinal);
+        _findings.Add(
+            "invalid-name",
+            key.Span,
+            $"`{TruncatedText.Truncate(name)}` can't be the name of a host.",
+            looksLikeRange ? "Write a range such as `web[01:50]`, with the lower number first." : NamePatterns.NodeHelp
+        );
+        return false;
+    }
+
+    private bool HasRoom(YamlScalar key, int more)
+    {
+        if (_hostCount > Limits.Hosts)
+            return false;
+        _hostCount += more;
+        if (_hostCount <= Limits.Hosts)
+            return true;
+        _findings.Add(
+            "range-too-large",
+            key.Span,
+            string.Create(CultureInfo.InvariantCulture, $"The inventory has more than {Limits.Hosts} hosts."),
+            "Use several inventories."
+        );
+        return false;
+    }
+
+    private ImmutableSortedDictionary<string, SecretDefinition> ReadSecrets(YamlMapping root)
+    {
+        var secrets = ImmutableSortedDictionary.CreateBuilder<string, SecretDefinition>(StringComparer.Ordinal);
+        if (root["secrets"] is not YamlMapping map)
+            return secrets.ToImmutable();
+        foreach (var (key, value) in map.Entries)
+        {
+            if (value is not YamlMapping definition)
+                continue;
+            if (!NamePatterns.IsUnit(key.Text))
+            {
+                _findings.Add(
+                    "invalid-name",
+                    key.Span,
+                    $"`{TruncatedText.Truncate(key.Text)}` can't be the name of a secret.",
+                    NamePatterns.UnitHelp
+                );
+                continue;
+            }
+
+            var sources = definition.Entries.Where(e => e.Key.Text is "env" or "file" or "value").ToList();
+            if (sources is not [{ Value: YamlScalar text } source])
+            {
+                if (sources.Count != 1)
+                    _findings.Add(
+                        "invalid-secret-source",
+                        key.Span,
+                        $"The secret `{TruncatedText.Truncate(key.Text)}` has "
+                            + $"{(sources.Count == 0 ? "no source" : "several sources")}, but needs exactly one.",
+                        "Set only one of these keys: `env: MY_SECRET` to read the value from an environment variable, "
+                            + "or `file: /path/on/the/host`."
+                    );
+                // Still register a literal value, so that no report shows it.
+                secrets[key.Text] = definition["value"] is YamlScalar literal
+                    ? new SecretDefinition(key.Text, literal.Span, SecretSource.Literal, literal.Text)
+                    : new SecretDefinition(key.Text, key.Span, SecretSource.Environment, "");
+                continue;
+            }
+
+            var kind = source.Key.Text switch
+            {
+                "env" => SecretSource.Environment,
+                "file" => SecretSource.File,
+                _ => SecretSource.Literal,
+            };
+            secrets[key.Text] = new SecretDefinition(key.Text, text.Span, kind, text.Text);
+        }
+
+        return secrets.ToImmutable();
+    }
+}

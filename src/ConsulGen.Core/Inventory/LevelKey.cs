@@ -1,0 +1,66 @@
+namespace ConsulGen.Core;
+
+/// <summary>
+/// A key of a level in the inventory, whose value the levels below inherit. The schema says which levels can set it.
+/// </summary>
+/// <param name="IsMap">Whether its value is a map, which is merged key by key into the inherited one.</param>
+/// <param name="IsPreset">Whether keys of the agent are derived from it.</param>
+/// <param name="ShortFor">If the value is a single word, it stands for a map with this key.</param>
+/// <param name="UsedBy">The hosts that use it, or null for all. <c>unused-setting</c> reports the key at a level
+/// without such hosts, except at the top.</param>
+/// <param name="IsCopied">Whether hosts get the value as it is, with expanded placeholders. It is then in
+/// <c>Host.Settings</c>, where emitters, <c>inspect</c> and <c>plan</c> find it. Other keys have a reader in
+/// <c>Resolving</c>.</param>
+public sealed record LevelKey(
+    string Name,
+    bool IsMap = true,
+    ValueRules Rules = ValueRules.Plain,
+    bool IsPreset = false,
+    string? ShortFor = null,
+    HostKinds? UsedBy = null,
+    bool IsCopied = false
+)
+{
+    public const string FirewallTool = "tool";
+
+    public static readonly ImmutableArray<LevelKey> All =
+    [
+        new("acl", Rules: ValueRules.Secrets, IsPreset: true),
+        new("agent", Rules: ValueRules.Lines | ValueRules.Secrets),
+        new("backup"),
+        new("consul"),
+        new("dns_forward", IsMap: false, UsedBy: HostKinds.Agents),
+        new("files", Rules: ValueRules.Lines),
+        new("firewall", ShortFor: FirewallTool),
+        new("gossip", Rules: ValueRules.Secrets, IsPreset: true),
+        new("listeners", UsedBy: HostKinds.LoadBalancers),
+        new("managed", IsMap: false),
+        new("nginx", UsedBy: HostKinds.Nginx, IsCopied: true),
+        new("port_offset", IsMap: false),
+        new("port_set", IsMap: false),
+        new("services", Rules: ValueRules.Lines | ValueRules.Secrets, UsedBy: HostKinds.Agents),
+        new("software", IsMap: false, UsedBy: HostKinds.LoadBalancers),
+        new("supervisor", UsedBy: HostKinds.SupervisorAgents, IsCopied: true),
+        new("systemd", UsedBy: HostKinds.SystemdAgents, IsCopied: true),
+        new("tls", Rules: ValueRules.Secrets, IsPreset: true),
+        new("vars", Rules: ValueRules.Lines),
+        new("vip", IsMap: false, UsedBy: HostKinds.LoadBalancers),
+        new("zone", IsMap: false),
+    ];
+
+    public static LevelKey? Find(string name) => All.FirstOrDefault(key => key.Name == name);
+}
+
+/// <summary>Hosts by the programs that they run.</summary>
+[Flags]
+public enum HostKinds
+{
+    None = 0,
+    SystemdAgents = 1,
+    SupervisorAgents = 2,
+    Nginx = 4,
+    Haproxy = 8,
+    WithFirewall = 16,
+    Agents = SystemdAgents | SupervisorAgents,
+    LoadBalancers = Nginx | Haproxy,
+}

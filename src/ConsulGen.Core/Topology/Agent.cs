@@ -1,0 +1,141 @@
+namespace ConsulGen.Core;
+
+/// <summary>A Consul agent, server or client.</summary>
+public sealed record Agent(string Name, string Datacenter, string Address, SourceSpan Span)
+    : Host(Name, Datacenter, Address, Span)
+{
+    public required bool IsServer { get; init; }
+
+    public string Role => IsServer ? "server" : "client";
+
+    public required ConsulInstall Install { get; init; }
+
+    public ConsulVersion Version => Install.Version;
+
+    /// <summary>The configuration that the agent reads, with derived keys. Secrets are references.</summary>
+    public required MapValue Config { get; init; }
+
+    /// <summary>
+    /// The inventory's <c>agent</c>, <c>gossip</c>, <c>tls</c> and <c>acl</c> for this host, before placeholders are
+    /// expanded. Hosts of a group share one object.
+    /// </summary>
+    public required MapValue DeclaredConfig { get; init; }
+
+    /// <summary>The inventory's <c>services</c> for this host, before placeholders are expanded.</summary>
+    public required MapValue DeclaredServices { get; init; }
+
+    public ImmutableArray<Service> Services { get; init; } = [];
+
+    /// <summary>The inventory's secrets, with the paths of this host.</summary>
+    public ImmutableSortedDictionary<string, SecretDefinition> Secrets { get; init; } =
+        ImmutableSortedDictionary<string, SecretDefinition>.Empty;
+
+    /// <summary>
+    /// The <c>gossip</c>, <c>tls</c> and <c>acl</c> blocks that some keys come from, after placeholders are expanded.
+    /// </summary>
+    public SecurityBlocks Security { get; init; } = SecurityBlocks.None;
+
+    public required Ports Ports { get; init; }
+
+    /// <summary>The port set in the inventory. Empty if the host has none.</summary>
+    public MapValue PortSet { get; init; } = MapValue.Empty;
+
+    /// <summary>The <c>port_offset</c> that applies. None if there isn't one.</summary>
+    public SourceSpan PortOffsetSpan { get; init; }
+
+    /// <summary>Null, or a name with at least one character.</summary>
+    public string? Zone { get; init; }
+
+    /// <summary>
+    /// The host's DNS resolver that forwards names to the agent: <c>systemd-resolved</c>, <c>dnsmasq</c> or
+    /// <c>unbound</c>. Null if there is none.
+    /// </summary>
+    public ScalarValue? DnsForward { get; init; }
+
+    /// <summary>Null without backups. Only servers make them.</summary>
+    public Backup? Backup { get; init; }
+
+    public MapValue Systemd => Settings.Map("systemd");
+
+    public MapValue Supervisor => Settings.Map("supervisor");
+
+    /// <summary>
+    /// Red Hat's supervisor reads <c>/etc/supervisord.d/*.ini</c>, and Debian's reads
+    /// <c>/etc/supervisor/conf.d/*.conf</c>.
+    /// </summary>
+    public string SupervisorFile
+    {
+        get
+        {
+            var directory = (Supervisor.Text("conf_dir") ?? "/etc/supervisor/conf.d").TrimEnd('/');
+            var ending = directory.EndsWith("/supervisord.d", StringComparison.Ordinal) ? "ini" : "conf";
+            return $"{directory}/{Install.Unit}.{ending}";
+        }
+    }
+
+    /// <summary>Identifies the agent's gossip port. Agents on one machine differ in address or port.</summary>
+    public (string Place, int Port) GossipEndpoint => (Place, Ports["serf_lan"]);
+
+    public string NodeName => Config.Text("node_name") ?? Name;
+
+    /// <summary>
+    /// In lower case, as Consul stores it. Null if Consul creates one, which it also does for an empty id (all
+    /// versions).
+    /// </summary>
+    public string? NodeId => Config.Text("node_id") is { Length: > 0 } id ? id.ToLowerInvariant() : null;
+}
+
+/// <summary>How Consul is installed on a host: the inventory's <c>consul</c> block.</summary>
+public sealed record ConsulInstall(ConsulVersion Version)
+{
+    /// <summary>False if the inventory sets no valid version, so that the recommended release is used.</summary>
+    public bool IsPinned { get; private init; }
+
+    public string Binary { get; init; } = "/usr/local/bin/consul";
+
+    /// <summary>
+    /// The command for root: the name of <see cref="Binary"/> if it is in the usual <c>PATH</c>, or its path.
+    /// </summary>
+    public string Command => Binary is "/usr/local/bin/consul" or "/usr/bin/consul" ? "consul" : Binary;
+
+    public string ConfigDir { get; init; } = "/etc/consul.d";
+
+    public bool Json { get; init; }
+
+    public string User { get; init; } = "consul";
+
+    public string Group { get; init; } = "consul";
+
+    public bool Supervisor { get; init; }
+
+    /// <summary>The name of the systemd unit or supervisor program, without a suffix.</summary>
+    public string Unit { get; init; } = "consul";
+
+    public string UnitDir { get; init; } = "/etc/systemd/system";
+
+    /// <summary>The inventory's <c>consul</c> block, for positions in findings.</summary>
+    public MapValue Source
+    {
+        get;
+        init
+        {
+            field = value;
+            IsPinned = ConsulVersion.Parse(value.Text("version") ?? "") is not null;
+        }
+    } = MapValue.Empty;
+}
+
+/// <summary>
+/// The inventory's <c>gossip</c>, <c>tls</c> and <c>acl</c> blocks for an agent. A block is null if it isn't set. An
+/// empty block means the defaults.
+/// </summary>
+public sealed record SecurityBlocks(MapValue? Gossip, MapValue? Tls, MapValue? Acl)
+{
+    public static readonly SecurityBlocks None = new(null, null, null);
+
+    public bool AreUnset => Gossip is null && Tls is null && Acl is null;
+
+    /// <summary>Changes each block.</summary>
+    public SecurityBlocks Select(Func<MapValue, MapValue> change) =>
+        new(Gossip is null ? null : change(Gossip), Tls is null ? null : change(Tls), Acl is null ? null : change(Acl));
+}

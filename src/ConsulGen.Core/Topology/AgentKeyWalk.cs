@@ -1,0 +1,180 @@
+namespace ConsulGen.Core;
+
+/// <summary>
+/// Visits each key of agents and services together with its entry in Consul's table of keys. Hosts of a group share
+/// their values, so each value is visited once for each Consul version.
+/// </summary>
+public static class AgentKeyWalk
+{
+    /// <param name="Path">As in the table, such as <c>ports.http</c>. For an unknown key, its path in the
+    /// inventory.</param>
+    /// <param name="Key">Null if the table doesn't have it.</param>
+    /// <param name="Map">The map that contains the key, after inheritance.</param>
+    /// <param name="Prefix">The prefix of this map's keys in the table.</param>
+    public readonly record struct Visit(
+        string Path,
+        AgentKey? Key,
+        Entry Entry,
+        MapValue Map,
+        string Prefix,
+        ConsulVersion Version
+    )
+    {
+        /// <summary>The key's name in messages.</summary>
+        public string Name =>
+            Path.Replace("[]", "", StringComparison.Ordinal).Replace(".*", "", StringComparison.Ordinal);
+
+        /// <summary>Renames the key. Null if the map already has the new name, in any case.</summary>
+        public Fix? Rename(string name)
+        {
+            var key = Entry;
+            return Map.Entries.Any(e =>
+                e.KeySpan != key.KeySpan && string.Equals(e.Key, name, StringComparison.OrdinalIgnoreCase)
+            )
+                ? null
+                : Fix.Word(key.KeySpan, key.Key, name);
+        }
+    }
+
+    /// <summary>By reference, because a visit is large and goes to several rules.</summary>
+    public delegate void EffectiveVisit(Agent agent, in Visit visit);
+
+    /// <param name="visit">Returns whether to visit the keys below this one.</param>
+    public static void WalkDeclared(IEnumerable<Agent> agents, Func<Visit, bool> visit)
+    {
+        var walked = new HashSet<(MapValue, ConsulVersion)>(new ByReference());
+        Agent? last = null;
+        foreach (var agent in agents)
+        {
+            // Neighbors mostly belong to the same group.
+            if (
+                last is not null
+                && ReferenceEquals(agent.DeclaredConfig, last.DeclaredConfig)
+                && ReferenceEquals(agent.DeclaredServices, last.DeclaredServices)
+                && ReferenceEquals(agent.PortSet, last.PortSet)
+                && agent.Version == last.Version
+            )
+                continue;
+            last = agent;
+            var version = agent.Version.ClampedToNewest;
+            if (walked.Add((agent.DeclaredConfig, version)))
+                Walk(agent.DeclaredConfig, "", version, visit);
+            if (!agent.PortSet.IsEmpty && walked.Add((agent.PortSet, version)))
+                Walk(agent.PortSet, "ports.", version, visit);
+            if (!walked.Add((agent.DeclaredServices, version)))
+                continue;
+            foreach (var service in agent.DeclaredServices.Entries)
+                if (service.Value is MapValue definition)
+                    Walk(definition, "service.", version, visit);
+        }
+    }
+
+    /// <summary>
+    /// Visits the configuration that agents read: with expanded placeholders and derived keys, without keys that the
+    /// release doesn't know. If an agent equals an earlier one, only its different values are visited. So a visit must
+    /// not depend on more of the agent than its role and release.
+    /// </summary>
+    public static void WalkEffective(Topology topology, EffectiveVisit visit)
+    {
+        Agent? first = null,
+            current = null;
+        Func<Visit, bool> visitKnown = VisitKnown;
+        foreach (var agent in topology.DistinctAgents)
+        {
+            current = agent;
+            if (
+                first is not null
+                && !(
+                    ReferenceEquals(agent.DeclaredConfig, first.DeclaredConfig)
+                    && ReferenceEquals(agent.DeclaredServices, first.DeclaredServices)
+                    && agent.IsServer == first.IsServer
+                    && agent.Version == first.Version
+                )
+            )
+                first = null;
+            var version = agent.Version.ClampedToNewest;
+            Walk(agent.Config, "", version, visitKnown, first?.Config);
+            for (var i = 0; i < agent.Services.Length; i++)
+                Walk(
+                    agent.Services[i].Definition,
+                    "service.",
+                    version,
+                    visitKnown,
+                    i < first?.Services.Length ? first.Services[i].Definition : null
+                );
+            first ??= agent;
+        }
+
+        bool VisitKnown(Visit found)
+        {
+            if (found.Key?.IsKnownTo(found.Version) is not true || current is null)
+                return false;
+            visit(current, found);
+            return true;
+        }
+    }
+
+    /// <param name="walked">A map that was visited before. Values that are the same object are skipped. Null if there
+    /// is none.</param>
+    private static void Walk(
+        MapValue map,
+        string prefix,
+        ConsulVersion version,
+        Func<Visit, bool> visit,
+        MapValue? walked = null
+    )
+    {
+        for (var i = 0; i < map.Entries.Length; i++)
+        {
+            ref readonly var entry = ref map.Entries.ItemRef(i);
+            var same =
+                i < walked?.Entries.Length && walked.Entries[i].Key == entry.Key ? walked.Entries[i].Value : null;
+            if (ReferenceEquals(entry.Value, same))
+                continue;
+            // A null only removes an inherited value.
+            if (entry.Value is ScalarValue { Kind: ScalarKind.Null })
+                continue;
+            var key = AgentKeys.Instance.Find(prefix, entry.Key);
+            if (visit(new Visit(key?.Path ?? prefix + entry.Key, key, entry, map, prefix, version)) && key is not null)
+                WalkChildren(key, entry.Value, version, visit, same);
+        }
+    }
+
+    private static void WalkChildren(
+        AgentKey key,
+        Value value,
+        ConsulVersion version,
+        Func<Visit, bool> visit,
+        Value? walked
+    )
+    {
+        if (AgentKeys.PrefixOf(key) is not { } prefix || AgentKeys.Instance.GetChildren(prefix).IsEmpty)
+            return;
+        switch (value)
+        {
+            case MapValue entries when key.Type == "map<string,object>":
+                foreach (var entry in entries.Entries)
+                    if (entry.Value is MapValue inner)
+                        Walk(inner, prefix, version, visit);
+                break;
+            case MapValue map:
+                Walk(map, prefix, version, visit, walked as MapValue);
+                break;
+            case ListValue list:
+                var others = (walked as ListValue)?.Items ?? [];
+                for (var i = 0; i < list.Items.Length; i++)
+                    if (list.Items[i] is MapValue inner)
+                        Walk(inner, prefix, version, visit, i < others.Length ? others[i] as MapValue : null);
+                break;
+        }
+    }
+
+    private sealed class ByReference : IEqualityComparer<(MapValue Map, ConsulVersion Version)>
+    {
+        public bool Equals((MapValue Map, ConsulVersion Version) x, (MapValue Map, ConsulVersion Version) y) =>
+            ReferenceEquals(x.Map, y.Map) && x.Version == y.Version;
+
+        public int GetHashCode((MapValue Map, ConsulVersion Version) item) =>
+            HashCode.Combine(System.Runtime.CompilerServices.RuntimeHelpers.GetHashCode(item.Map), item.Version);
+    }
+}

@@ -1,0 +1,32 @@
+namespace ConsulGen.Core;
+
+/// <summary>A configuration entry that is written to the running cluster.</summary>
+/// <param name="Name">Empty if it has none.</param>
+/// <param name="Body">In the user's spelling, with kind and name.</param>
+public sealed record ConfigEntry(string Kind, string Name, MapValue Body)
+{
+    /// <summary>
+    /// The order in which entries must be written, because some need others: protocols before routes, and subsets
+    /// before splitters.
+    /// </summary>
+    public int Order =>
+        Kind switch
+        {
+            "proxy-defaults" or "mesh" => 1,
+            "service-defaults" => 2,
+            "service-resolver" => 3,
+            "service-splitter" => 4,
+            "service-router" => 5,
+            _ => 6,
+        };
+
+    /// <summary>The entries in <c>config_entries.bootstrap</c> of servers. A shared list counts once.</summary>
+    public static IEnumerable<ConfigEntry> FindBootstrapped(IEnumerable<Datacenter> datacenters) =>
+        datacenters
+            .SelectMany(d => d.Servers)
+            .Select(s => s.Config.At("config_entries", "bootstrap"))
+            .OfType<ListValue>()
+            .Distinct<ListValue>(ReferenceEqualityComparer.Instance)
+            .SelectMany(list => list.Items.OfType<MapValue>())
+            .Select(body => new ConfigEntry(EntryKeys.Text(body, "kind"), EntryKeys.Text(body, "name"), body));
+}

@@ -1,0 +1,93 @@
+namespace ConsulGen.Core;
+
+/// <summary>A datacenter, with one gossip pool and one Raft cluster.</summary>
+/// <param name="Servers">In natural order of names, like all hosts.</param>
+public sealed record Datacenter(
+    string Name,
+    SourceSpan Span,
+    ImmutableArray<Agent> Servers,
+    ImmutableArray<Agent> Clients,
+    ImmutableArray<LoadBalancer> LoadBalancers
+)
+{
+    private readonly Lazy<Dictionary<string, List<Agent>>> _addresses = new(() =>
+        AgentsByAddress.Create([.. Servers, .. Clients])
+    );
+
+    /// <summary>The agents by the addresses that others use for them.</summary>
+    public IReadOnlyDictionary<string, List<Agent>> Addresses => _addresses.Value;
+
+    /// <summary>Servers first.</summary>
+    public ImmutableArray<Agent> Agents { get; } = [.. Servers, .. Clients];
+
+    /// <summary>The inventory's list of servers.</summary>
+    public SourceSpan ServersSpan { get; init; } = Span;
+
+    /// <summary>In the order of the machines' names.</summary>
+    public ImmutableArray<ExternalService> External { get; init; } = [];
+
+    /// <summary>Replaces agents everywhere, also behind load balancers and for their external services.</summary>
+    /// <param name="change">Called once per agent. Null removes it and the external services that it registers.</param>
+    public Datacenter With(Func<Agent, Agent?> change)
+    {
+        var changed = new Dictionary<Agent, Agent?>(Agents.Length, ReferenceEqualityComparer.Instance);
+        foreach (var agent in Agents)
+            changed[agent] = change(agent);
+        return new(
+            Name,
+            Span,
+            All(Servers),
+            All(Clients),
+            [
+                .. LoadBalancers.Select(b =>
+                    b with
+                    {
+                        Listeners = [.. b.Listeners.Select(l => l with { Backends = All(l.Backends) })],
+                    }
+                ),
+            ]
+        )
+        {
+            ServersSpan = ServersSpan,
+            External =
+            [
+                .. External
+                    .Select(s => Next(s.Agent) is { } agent ? s with { Agent = agent } : null)
+                    .OfType<ExternalService>(),
+            ],
+        };
+
+        ImmutableArray<Agent> All(ImmutableArray<Agent> agents) => [.. agents.Select(Next).OfType<Agent>()];
+
+        // Hosts that something else manages can be behind a load balancer without being in this list.
+        Agent? Next(Agent agent) => changed.TryGetValue(agent, out var next) ? next : agent;
+    }
+
+    public Datacenter AsRegistered()
+    {
+        var external = External.ToLookup(s => s.Agent.Name, s => s.Service, StringComparer.Ordinal);
+        return With(Registered);
+
+        Agent Registered(Agent agent) =>
+            !external.Contains(agent.Name)
+                ? agent
+                : agent with
+                {
+                    Services = [.. agent.Services, .. external[agent.Name]],
+                    DeclaredServices = MapValue.Sorted(
+                        [
+                            .. agent.DeclaredServices.Entries,
+                            .. external[agent.Name].Select(s => new Entry(s.Id, SourceSpan.None, s.Definition)),
+                        ],
+                        agent.DeclaredServices.Origin
+                    ),
+                };
+    }
+
+    /// <summary>The datacenter with unmanaged hosts, even if it comes from <see cref="Topology.Managed"/>.</summary>
+    public Datacenter Whole
+    {
+        get => field ?? this;
+        init;
+    }
+}

@@ -1,0 +1,70 @@
+namespace ConsulGen.Core;
+
+/// <summary>An entry of the inventory's hosts. Several hosts can be on one machine.</summary>
+/// <param name="Name">The key in the inventory. It is the node name unless <c>agent.node_name</c> is set.</param>
+/// <param name="Address">Empty if the inventory has no valid address, which is an error.</param>
+public abstract record Host(string Name, string Datacenter, string Address, SourceSpan Span)
+{
+    /// <summary>The position of the address, or of the host if it has none.</summary>
+    public SourceSpan AddressSpan { get; init; }
+
+    /// <summary>
+    /// Identifies the address across datacenters, which can use the same private addresses if hosts also have WAN
+    /// addresses.
+    /// </summary>
+    public string Place => Sources.WanAddress is null ? Address : $"{Address} of {Datacenter}";
+
+    /// <summary>
+    /// Hosts with the same ID are on the same <see cref="Machine"/>. All loopback addresses are one
+    /// machine.
+    /// </summary>
+    public string MachineId => Core.Address.IsLoopback(Address) ? "localhost" : Place;
+
+    /// <summary>The address for other datacenters. Null if it is the same as <see cref="Address"/>.</summary>
+    public string? WanAddress { get; init; }
+
+    public HostSources Sources { get; init; }
+
+    /// <summary>False if something else manages the host. The bundle has no files for it then.</summary>
+    public bool IsManaged { get; init; } = true;
+
+    /// <summary>
+    /// The keys with <see cref="LevelKey.IsCopied"/>, such as <c>systemd</c>. Placeholders are expanded.
+    /// Nulls within a map stay, because they remove generated directives.
+    /// </summary>
+    public MapValue Settings { get; init; } = MapValue.Empty;
+
+    /// <summary>Null without a firewall.</summary>
+    public Firewall? Firewall { get; init; }
+
+    /// <summary>
+    /// Returns the inventory's variables for this host. A function, because only <c>inspect</c> needs them.
+    /// </summary>
+    public required Func<MapValue> Vars { get; init; }
+
+    /// <summary>The inventory's <c>files</c> for this host, before their templates are expanded.</summary>
+    public ImmutableArray<CustomFile> CustomFiles { get; init; } = [];
+
+    /// <summary>The host's directory in the bundle.</summary>
+    public string BundlePath => $"hosts/{Datacenter}/{Name}";
+
+    /// <summary>Names both hosts for a message, with their datacenters if the names are equal.</summary>
+    public string DescribeWith(Host other) =>
+        Name == other.Name
+            ? $"{Name} in {Datacenter} and {other.Name} in {other.Datacenter}"
+            : $"{Name} and {other.Name}";
+
+    /// <summary>True if the inventory has the same host twice, which <c>duplicate-node-name</c> reports.</summary>
+    public bool IsDuplicateOf(Host other) =>
+        Datacenter == other.Datacenter && string.Equals(Name, other.Name, StringComparison.OrdinalIgnoreCase);
+}
+
+/// <summary>Positions of the host's settings that aren't in a block. Null for settings that aren't set.</summary>
+public readonly record struct HostSources(
+    ScalarValue? WanAddress,
+    ScalarValue? Zone,
+    ScalarValue? Managed,
+    ScalarValue? PortOffset,
+    ScalarValue? PortSet,
+    ScalarValue? Software
+);

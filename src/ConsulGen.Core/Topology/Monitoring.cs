@@ -1,0 +1,46 @@
+namespace ConsulGen.Core;
+
+/// <summary>The inventory's <c>prometheus</c> block.</summary>
+public sealed record Monitoring
+{
+    public bool ScrapeAgents { get; init; }
+
+    public bool Alerts { get; init; }
+
+    public SourceSpan AlertsSpan { get; init; }
+
+    /// <summary>The ACL token's path on the Prometheus machine, as written. Null if ACLs are off.</summary>
+    public string? TokenFile { get; init; }
+
+    public SourceSpan TokenFileSpan { get; init; }
+
+    /// <summary>The CA of agents with HTTPS, on the Prometheus machine. Null if it isn't set.</summary>
+    public string? CaFile { get; init; }
+
+    /// <summary>The client certificate and key for agents that require them, on the Prometheus machine.</summary>
+    public (string Certificate, string Key)? Client { get; init; }
+
+    /// <summary>Address and port of the blackbox exporter. Null if services aren't probed.</summary>
+    public string? Blackbox { get; init; }
+
+    public string? ScrapeInterval { get; init; }
+
+    /// <summary>Addresses and networks of the Prometheus machines, for firewalls.</summary>
+    public ImmutableArray<string> Addresses { get; init; } = [];
+
+    /// <summary>In ordinal order of names.</summary>
+    public ImmutableArray<ScrapeJob> Jobs { get; init; } = [];
+}
+
+/// <param name="Tag">The job scrapes services with this tag.</param>
+public sealed record ScrapeJob(string Name, string Tag, SourceSpan Span)
+{
+    public string? MetricsPath { get; init; }
+
+    public string? Scheme { get; init; }
+
+    public string? Interval { get; init; }
+
+    /// <summary>Keys of a service's <c>meta</c> that become labels. If it is empty, all do, under safe names.</summary>
+    public ImmutableArray<string> MetaLabels { get; init; } = [];
+}

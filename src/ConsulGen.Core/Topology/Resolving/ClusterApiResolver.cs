@@ -1,0 +1,145 @@
+namespace ConsulGen.Core;
+
+/// <summary>
+/// Resolves what is written to the running cluster over its API: configuration entries, and services on machines
+/// without an agent.
+/// </summary>
+internal sealed class ClusterApiResolver(HostReferences others, FindingBag findings)
+{
+    private readonly Dictionary<Level, EffectiveLevel> _levels = new(ReferenceEqualityComparer.Instance);
+    private readonly ExpansionLimit _room = new(Limits.ExpandedText, findings);
+    private readonly ExpandedTypes _types = new(findings);
+
+    public ImmutableArray<ConfigEntry> Entries(Inventory inventory)
+    {
+        if (inventory.ConfigEntries.IsEmpty)
+            return [];
+        var placeholders = new Placeholders(null, EffectiveLevel.Resolve(inventory.Root, _levels).Vars, _room, findings)
+        {
+            HostReferences = others,
+        };
+        return
+        [
+            .. inventory
+                .ConfigEntries.Select(e => Open(Merge.Prune(placeholders.Expand(e))))
+                .Where(e => !e.IsEmpty)
+                .Select(e => new ConfigEntry(EntryKeys.Text(e, "kind"), EntryKeys.Text(e, "name"), e)),
+        ];
+    }
+
+    public ImmutableArray<ExternalService> Services(
+        string inventory,
+        DatacenterEntry datacenter,
+        ImmutableArray<Agent> agents
+    ) =>
+        [
+            .. datacenter.External.SelectMany(
+                (machine, i) => Services(inventory, datacenter.Name, machine, i + 1, agents)
+            ),
+        ];
+
+    private IEnumerable<ExternalService> Services(
+        string inventory,
+        string datacenter,
+        ExternalMachine machine,
+        int index,
+        ImmutableArray<Agent> agents
+    )
+    {
+        // The schema check reports missing keys.
+        if (
+            machine.Address is not { Kind: ScalarKind.String } address
+            || machine.RegisteredBy is not { Kind: ScalarKind.String } name
+        )
+            yield break;
+        var facts = new HostFacts(
+            inventory,
+            datacenter,
+            new HostEntry(machine.Name, machine.Span, Role.Client, machine.Level),
+            index
+        );
+        var placeholders = new Placeholders(facts, EffectiveLevel.Resolve(machine.Level, _levels).Vars, _room, findings)
+        {
+            HostReferences = others,
+        };
+        facts.Address = placeholders.Expand(address).Text;
+        if (!Address.IsValid(facts.Address))
+        {
+            findings.Add(
+                "invalid-address",
+                address.Span,
+                $"`{TruncatedText.Truncate(facts.Address)}` is not an IP address or DNS name.",
+                $"Set `address` of {machine.Name} to an IP address such as 10.0.0.1, or to a DNS name."
+            );
+            yield break;
+        }
+
+        if (agents.FirstOrDefault(a => a.Name == placeholders.Expand(name).Text) is not { } agent)
+        {
+            findings.Add(
+                "undefined-agent",
+                name.Span,
+                $"The services of {machine.Name} won't be registered, because `registered_by` is "
+                    + $"{TruncatedText.Truncate(name.Text)}, and {datacenter} has no agent with this name.",
+                Suggestion.For(name.Text, agents.Select(a => a.Name)) is { } close
+                    ? $"Did you mean `{close}`?"
+                    : $"Use the name of a client or server in {datacenter}."
+            );
+            yield break;
+        }
+
+        foreach (
+            var (key, value) in machine
+                .Services.Entries.Where(e => e.Value is MapValue)
+                .Select(e => (e.Key, (MapValue)e.Value))
+        )
+        {
+            // Several machines can have the same service, but each agent needs unique IDs.
+            var derived = MapValue.Derived(
+                ("address", ScalarValue.From(facts.Address)),
+                ("id", ScalarValue.From($"{machine.Name}-{key}")),
+                ("name", ScalarValue.From(key))
+            );
+            var definition = Open(
+                Merge.Prune(Merge.Maps(derived, _types.Fit(value, placeholders.Expand(value), "service.")))
+            );
+            if (definition.IsEmpty)
+                continue;
+            // The ID is part of an API path and of a file name.
+            if (definition.Text("id") is { } id && NamePatterns.IsNode(id))
+                yield return new ExternalService(machine.Name, facts.Address, agent, new Service(id, definition));
+            else
+                findings.Add(
+                    "invalid-name",
+                    definition["id"] is { Span.Exists: true } own
+                        ? own.Span
+                        : machine.Services.Find(key)?.KeySpan ?? machine.Span,
+                    $"`{TruncatedText.Truncate(definition.Text("id") ?? "")}` can't be the ID of an external service.",
+                    "Rename the service, or set `id`. " + NamePatterns.NodeHelp
+                );
+        }
+    }
+
+    /// <summary>The same map, or an empty one if it contains a secret, which the bundle would show.</summary>
+    private MapValue Open(MapValue map)
+    {
+        if (!map.HoldsSecret)
+            return map;
+        findings.Add(
+            "value-not-allowed",
+            SecretIn(map),
+            "A secret is not allowed in this setting, because it would be in plain text in the generated files.",
+            "Remove it. Configuration entries and external services can't contain secrets."
+        );
+        return MapValue.Empty;
+    }
+
+    private static SourceSpan SecretIn(Value value) =>
+        value switch
+        {
+            SecretValue => value.Span,
+            ListValue list => SecretIn(list.Items.First(i => i.HoldsSecret)),
+            MapValue map => SecretIn(map.Entries.Select(e => e.Value).First(v => v.HoldsSecret)),
+            _ => SourceSpan.None,
+        };
+}

@@ -1,0 +1,162 @@
+using System.Runtime.InteropServices;
+
+namespace ConsulGen.Core;
+
+/// <summary>
+/// Agent keys that follow from the topology, such as join lists. They are defaults: the inventory can override or
+/// remove them. Agents share join lists.
+/// </summary>
+internal sealed class DerivedKeys(
+    ImmutableArray<DerivedKeys.Member> servers,
+    FederationKeys federation,
+    Monitoring? monitoring
+)
+{
+    private const int StandardSerfLan = 8301;
+    private const int StandardSerfWan = 8302;
+
+    /// <summary>
+    /// A server needs only some of the others to find its datacenter. Full lists would grow with the square of the
+    /// number of servers.
+    /// </summary>
+    private const int EnoughToJoin = 64;
+
+    private readonly List<Entry> _keys = [];
+    private readonly Dictionary<string, ScalarValue> _names = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Datacenter, int SerfLan, bool ForServers), ListValue> _joins = [];
+    private readonly Dictionary<(string Datacenter, int SerfWan), Value?> _wanJoins = [];
+
+    private readonly SortedDictionary<string, Member[]> _byDatacenter = new(
+        servers.GroupBy(s => s.Datacenter, StringComparer.Ordinal).ToDictionary(g => g.Key, g => g.ToArray()),
+        StringComparer.Ordinal
+    );
+
+    /// <summary>What join lists need to know about a host.</summary>
+    /// <param name="Advertised">The address that others use for gossip.</param>
+    /// <param name="WanAddress">The address for other datacenters. Null if it is the same.</param>
+    public sealed record Member(
+        string Name,
+        string Datacenter,
+        string Address,
+        string Advertised,
+        string? WanAddress,
+        ScalarValue? NodeId,
+        bool IsServer,
+        bool IsReplica,
+        ConsulVersion Version,
+        Ports Ports
+    );
+
+    /// <summary>The agent's settings merged into the derived ones.</summary>
+    public MapValue AddDerivedKeys(MapValue declared, Member member, MapValue? ports)
+    {
+        var local = _byDatacenter.TryGetValue(member.Datacenter, out var known) ? known : [];
+        // In ordinal order, like the map's keys.
+        _keys.Clear();
+        if (member.WanAddress is { } wan && Address.IsIP(wan))
+            Add("advertise_addr_wan", ScalarValue.From(wan));
+        if (Address.IsIP(member.Address))
+            Add("bind_addr", ScalarValue.From(member.Address));
+        // A read replica would elect itself if it expected one server.
+        if (member is { IsServer: true, IsReplica: false })
+            Add("bootstrap_expect", ScalarValue.From(local.Count(s => !s.IsReplica)));
+        if (federation.ConnectOf(member) is { } connect)
+            Add("connect", connect);
+        Add("data_dir", DataDir);
+        Add("datacenter", Name(member.Datacenter));
+        if (member.NodeId is not null)
+            Add("node_id", member.NodeId);
+        Add("node_name", ScalarValue.From(member.Name));
+        if (ports is not null)
+            Add("ports", ports);
+        if (federation.PrimaryFor(member, declared) is { } primary)
+            Add("primary_datacenter", Name(primary));
+        if (federation.PrimaryGateways(member, declared) is { } gateways)
+            Add("primary_gateways", gateways);
+        if (Join(member, local) is { Items.IsEmpty: false } join)
+            Add("retry_join", join);
+        if (member.IsServer && federation.Joins(declared) && WanJoin(member) is { } wanJoin)
+            Add("retry_join_wan", wanJoin);
+        Add("server", member.IsServer ? Server : Client);
+        if (_telemetry is not null)
+            Add("telemetry", _telemetry);
+        return declared.IsEmpty
+            ? MapValue.Sorted([.. _keys], Origin.Derived)
+            : Merge.Maps(CollectionsMarshal.AsSpan(_keys), declared);
+
+        void Add(string key, Value value) => _keys.Add(new Entry(key, SourceSpan.None, value));
+    }
+
+    private static readonly ScalarValue DataDir = ScalarValue.From("/opt/consul");
+    private static readonly ScalarValue Server = ScalarValue.From(true);
+    private static readonly ScalarValue Client = ScalarValue.From(false);
+
+    private ScalarValue Name(string datacenter) =>
+        _names.TryGetValue(datacenter, out var known) ? known : _names[datacenter] = ScalarValue.From(datacenter);
+
+    private readonly MapValue? _telemetry = monitoring is { ScrapeAgents: true } ? Telemetry(monitoring) : null;
+
+    /// <summary>
+    /// Without a retention time, /v1/agent/metrics responds with status 415. With host names in gauges, no alert
+    /// matches them (1.1.0 and later). One minute is two to four scrapes. A longer time would keep the gauges of a
+    /// former leader.
+    /// </summary>
+    private static MapValue Telemetry(Monitoring monitoring)
+    {
+        var interval = GoDuration.Seconds(monitoring.ScrapeInterval ?? "") ?? 0;
+        return MapValue.Derived(
+            ("disable_hostname", ScalarValue.From(true)),
+            (
+                "prometheus_retention_time",
+                ScalarValue.From(interval > 30 ? FormattableString.Invariant($"{Math.Ceiling(interval * 2)}s") : "60s")
+            )
+        );
+    }
+
+    /// <summary>
+    /// All servers except the agent itself. After joining itself, it would never retry the others. Clients share one
+    /// list.
+    /// </summary>
+    private ListValue Join(Member member, Member[] local)
+    {
+        var own = member.Ports["serf_lan"];
+        var named = local.Where(s => s.Advertised.Length > 0);
+        var isNamed = member.IsServer && named.Take(EnoughToJoin).Any(IsItself);
+        var key = (member.Datacenter, own, member.IsServer);
+        if (!isNamed && _joins.TryGetValue(key, out var known))
+            return known;
+        var join = ListValue.From(
+            (member.IsServer ? named.Where(s => !IsItself(s)).Take(EnoughToJoin) : named).Select(s =>
+                Entry(s.Advertised, s.Ports["serf_lan"], own, StandardSerfLan)
+            )
+        );
+        if (!isNamed)
+            _joins[key] = join;
+        return join;
+
+        bool IsItself(Member other) => other.Advertised == member.Advertised && other.Ports["serf_lan"] == own;
+    }
+
+    private Value? WanJoin(Member member)
+    {
+        var own = member.Ports["serf_wan"];
+        if (_wanJoins.TryGetValue((member.Datacenter, own), out var known))
+            return known;
+        var others = _byDatacenter
+            .Where(d => d.Key != member.Datacenter)
+            .SelectMany(d => d.Value)
+            .Where(s => s.Ports["serf_wan"] > 0 && (s.WanAddress ?? s.Advertised).Length > 0)
+            .Select(s => Entry(s.WanAddress ?? s.Advertised, s.Ports["serf_wan"], own, StandardSerfWan))
+            .ToList();
+        return _wanJoins[(member.Datacenter, own)] = own > 0 && others.Count > 0 ? ListValue.From(others) : null;
+    }
+
+    /// <summary>
+    /// Without a port, Consul uses the joining agent's own gossip port (all versions). So the port can only be omitted
+    /// if both agents use the default. IPv6 always needs brackets and a port.
+    /// </summary>
+    private static string Entry(string address, int port, int own, int standard) =>
+        port == standard && own == standard && !address.Contains(':', StringComparison.Ordinal)
+            ? address
+            : Address.WithPort(address, port);
+}

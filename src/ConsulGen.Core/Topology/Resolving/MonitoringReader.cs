@@ -1,0 +1,103 @@
+namespace ConsulGen.Core;
+
+/// <summary>Reads the inventory's <c>prometheus</c> block.</summary>
+internal static class MonitoringReader
+{
+    /// <summary>The names of jobs that <c>scrape_agents</c> and <c>blackbox</c> create.</summary>
+    private static readonly ImmutableArray<string> ReservedJobs = ["consul", "consul-https", "probe-http", "probe-tcp"];
+
+    public static Monitoring? Read(MapValue? prometheus, FindingBag findings)
+    {
+        if (prometheus is null)
+            return null;
+        foreach (var job in prometheus.Map("jobs").Entries.Where(j => IsReserved(j.Key)))
+            findings.Add(
+                "value-not-allowed",
+                job.KeySpan,
+                $"ConsulGen already generates a scrape job with the name `{job.Key}`, and Prometheus rejects duplicate "
+                    + "names.",
+                "Rename this job."
+            );
+        foreach (var job in prometheus.Map("jobs").Entries.Where(j => j.Key.Trim().Length == 0))
+            findings.Add("invalid-name", job.KeySpan, "This scrape job has no name.", "Use a name as the key.");
+        return new Monitoring
+        {
+            ScrapeAgents = prometheus.Flag("scrape_agents") ?? false,
+            Alerts = prometheus.Flag("alerts") ?? false,
+            AlertsSpan = prometheus["alerts"]?.Span ?? SourceSpan.None,
+            TokenFile = File(prometheus, "token_file", findings),
+            TokenFileSpan = prometheus["token_file"]?.Span ?? SourceSpan.None,
+            CaFile = File(prometheus, "ca_file", findings),
+            Client = Client(prometheus, findings),
+            Blackbox = prometheus.Text("blackbox"),
+            ScrapeInterval = prometheus.Text("scrape_interval"),
+            Addresses = new SourceReader(findings).Read("prometheus.address", prometheus["address"]),
+            Jobs =
+            [
+                .. prometheus
+                    .Map("jobs")
+                    .Entries.Where(e => e.Value is MapValue)
+                    .Select(e => ReadJob(e, (MapValue)e.Value))
+                    .OfType<ScrapeJob>(),
+            ],
+        };
+    }
+
+    private static bool IsReserved(string job) =>
+        ReservedJobs.Contains(job)
+        || job.StartsWith("consul@", StringComparison.Ordinal)
+        || job.StartsWith("consul-https@", StringComparison.Ordinal);
+
+    private static ScrapeJob? ReadJob(Entry entry, MapValue job)
+    {
+        // The schema check reports a job without a tag.
+        if (job.Text("tag") is not { } tag)
+            return null;
+        return new ScrapeJob(entry.Key, tag, entry.KeySpan)
+        {
+            MetricsPath = job.Text("metrics_path"),
+            Scheme = job.Text("scheme"),
+            Interval = job.Text("scrape_interval"),
+            MetaLabels = job["meta_labels"] is ListValue labels
+                ? [.. labels.Items.OfType<ScalarValue>().Select(l => l.Text)]
+                : [],
+        };
+    }
+
+    private static (string Certificate, string Key)? Client(MapValue prometheus, FindingBag findings)
+    {
+        var (certificate, key) = (File(prometheus, "cert_file", findings), File(prometheus, "key_file", findings));
+        if (certificate is not null && key is not null)
+            return (certificate, key);
+        if (
+            (prometheus["cert_file"] ?? prometheus["key_file"])
+            is { } half
+                and not ScalarValue { Kind: ScalarKind.Null }
+        )
+            findings.Add(
+                "missing-key",
+                half.Span,
+                "`cert_file` and `key_file` work only together.",
+                $"Add `{(key is null ? "key_file" : "cert_file")}`."
+            );
+        return null;
+    }
+
+    private static string? File(MapValue prometheus, string key, FindingBag findings)
+    {
+        if (prometheus[key] is not ScalarValue { Kind: ScalarKind.String } file)
+            return null;
+        if (
+            !NamePatterns.IsAbsolutePath(
+                key == "token_file" ? file.Text.Replace(ScrapeToken.Domain, "dc1", StringComparison.Ordinal) : file.Text
+            )
+        )
+            findings.Add(
+                "invalid-path",
+                file.Span,
+                $"`{TruncatedText.Truncate(file.Text)}` is not a valid value for `{key}`.",
+                NamePatterns.PathHelp + " The file is on the Prometheus host."
+            );
+        return file.Text;
+    }
+}

@@ -1,0 +1,452 @@
+using System.Runtime.CompilerServices;
+
+namespace ConsulGen.Core;
+
+/// <summary>
+/// Expands <c>${…}</c>. <c>$${</c> is a literal <c>${</c>. A string that is only a placeholder gets the type of its
+/// value, so that <c>port: ${vars.port}</c> is a number. In a list, a placeholder for a list adds that list's items.
+/// Consul's own templates, <c>{{ … }}</c>, stay as they are.
+/// </summary>
+/// <param name="facts">Null for values that belong to no host.</param>
+public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit room, FindingBag findings)
+{
+    private const int MaxDepth = 16;
+
+    /// <summary>
+    /// Consul has no longer values. Variables that use each other could otherwise grow without limit.
+    /// </summary>
+    private const int MaxLength = 64 * 1024;
+
+    /// <summary>
+    /// Placeholders below <c>claim_assertions</c> that Consul expands itself for each client
+    /// (agent/consul/auto_config_endpoint.go).
+    /// </summary>
+    private static readonly ImmutableArray<string> OfAssertions = ["node", "partition", "segment"];
+
+    private bool _inAssertions;
+
+    // Null until it is needed, because few variables contain others.
+    private Dictionary<string, Value?>? _known;
+
+    // The variables that are being expanded, from outside to inside.
+    private readonly List<string> _open = [];
+
+    private const int MaxNames = 12;
+
+    /// <summary>Whether a placeholder was replaced by a list or a map. Callers reset it.</summary>
+    public bool HasExpandedCollection { get; set; }
+
+    /// <summary>Null while the host's own address is read, which can't depend on other hosts.</summary>
+    public HostReferences? HostReferences { get; set; }
+
+    public MapValue Vars() => Merge.Prune(Expand(vars));
+
+    /// <summary>All placeholders except those for other hosts. Facts that the host doesn't have are null.</summary>
+    public MapValue All() =>
+        MapValue.Derived(HostFacts.Names.Select(n => (n, (Value)Fact(n))).Append(("vars", Vars())));
+
+    public MapValue Expand(MapValue map) => map.HasPlaceholders ? (MapValue)Expand(map, 0) : map;
+
+    /// <summary>A placeholder for a list or a map is an error here, and gives null.</summary>
+    public ScalarValue Expand(ScalarValue scalar)
+    {
+        if (!scalar.HasPlaceholders)
+            return scalar;
+        var value = Expand(scalar, 0);
+        if (value is ScalarValue expanded)
+            return expanded;
+        ReportInvalid(
+            scalar.Span,
+            $"`{TruncatedText.Truncate(scalar.Text)}` is {Describe(value)}, but this setting needs a single value.",
+            "Use a variable that is a string or a number."
+        );
+        return new ScalarValue(ScalarKind.Null, "null") { Origin = scalar.Origin };
+    }
+
+    private ScalarValue Fact(string name)
+    {
+        string? fact = null;
+        facts?.TryGet(name, out fact);
+        return fact is null ? new ScalarValue(ScalarKind.Null, "null") : ScalarValue.From(fact);
+    }
+
+    private Value Expand(Value value, int depth) =>
+        value switch
+        {
+            { HasPlaceholders: false } => value,
+            ScalarValue scalar => ExpandScalar(scalar, depth),
+            ListValue list => list.With(Items(list, depth)),
+            MapValue map => map.Select((This: this, Depth: depth), static (entry, here) =>
+                here.This.Expand(entry, here.Depth)
+            ),
+            _ => value,
+        };
+
+    private Value Expand(Entry entry, int depth)
+    {
+        var outer = _inAssertions;
+        _inAssertions |= entry.Key == "claim_assertions";
+        var expanded = Expand(entry.Value, depth);
+        _inAssertions = outer;
+        return expanded;
+    }
+
+    private ImmutableArray<Value> Items(ListValue list, int depth)
+    {
+        var items = ImmutableArray.CreateBuilder<Value>(list.Items.Length);
+        foreach (var item in list.Items)
+        {
+            var expanded = Expand(item, depth);
+            if (item is ScalarValue && expanded is ListValue several)
+                items.AddRange(several.Items.Select(i => At(i, item.Origin)));
+            else
+                items.Add(expanded);
+        }
+
+        return items.DrainToImmutable();
+    }
+
+    /// <summary>The value with the placeholder's position.</summary>
+    private static Value At(Value value, Origin place) =>
+        value switch
+        {
+            ScalarValue scalar => new ScalarValue(scalar.Kind, scalar.Text)
+            {
+                Origin = place,
+                Spelling = scalar.Spelling,
+            },
+            ListValue list => new ListValue(list.Items) { Origin = place },
+            MapValue map => MapValue.Sorted(map.Entries, place),
+            SecretValue secret => new SecretValue(secret.Name) { Origin = place },
+            _ => value,
+        };
+
+    private Value ExpandScalar(ScalarValue scalar, int depth)
+    {
+        var text = scalar.Text;
+        if (
+            text.StartsWith("${", StringComparison.Ordinal)
+            && text.IndexOf('}', StringComparison.Ordinal) == text.Length - 1
+        )
+        {
+            var (fact, found) = LookUp(text.AsSpan(2, text.Length - 3), scalar.Span, depth);
+            if (fact is not null)
+                return new ScalarValue(ScalarKind.String, fact) { Origin = scalar.Origin };
+            return found switch
+            {
+                null => scalar,
+                ScalarValue inner => At(inner, scalar.Origin),
+                _ => CheckSize(found, scalar),
+            };
+        }
+
+        // Thousands of hosts expand placeholders. The stack buffer avoids allocations other than the result.
+        var result = new DefaultInterpolatedStringHandler(0, 0, CultureInfo.InvariantCulture, stackalloc char[256]);
+        var length = 0;
+        for (var rest = text.AsSpan(); ;)
+        {
+            var open = rest.IndexOf("${", StringComparison.Ordinal);
+            var literal = open < 0 ? rest : rest[..open];
+            length += literal.Length;
+            if (open > 0 && rest[open - 1] == '$')
+            {
+                result.AppendFormatted(literal[..^1]);
+                result.AppendLiteral("${");
+                rest = rest[(open + 2)..];
+                continue;
+            }
+
+            result.AppendFormatted(literal);
+            if (open < 0)
+                break;
+            rest = rest[(open + 2)..];
+            var close = rest.IndexOf('}');
+            if (close < 0)
+            {
+                ReportInvalid(
+                    scalar.Span,
+                    $"`{TruncatedText.Truncate(text)}` opens a placeholder, but doesn't close it.",
+                    "Add `}`. To write a literal `${`, use `$${`."
+                );
+                return scalar;
+            }
+
+            var value = LookUpText(rest[..close], scalar.Span, depth);
+            result.AppendLiteral(value);
+            length += value.Length;
+            rest = rest[(close + 1)..];
+            if (length <= MaxLength)
+                continue;
+            ReportInvalid(
+                scalar.Span,
+                "The placeholders in this value expand to more than 64 KB of text.",
+                "Use fewer variables that contain other variables."
+            );
+            return new ScalarValue(ScalarKind.String, "") { Origin = scalar.Origin };
+        }
+
+        if (!room.TryTake(length, scalar.Span))
+            return scalar;
+        return new ScalarValue(ScalarKind.String, result.ToStringAndClear()) { Origin = scalar.Origin };
+    }
+
+    /// <summary>Limits maps and lists, because nested lists can grow exponentially.</summary>
+    private Value CheckSize(Value found, ScalarValue scalar)
+    {
+        var count = ExpansionLimit.Count(found);
+        HasExpandedCollection = true;
+        if (count <= Limits.ExpandedValues)
+            return room.TryTake(count, scalar.Span) ? At(found, scalar.Origin) : scalar;
+        Limits.Report(
+            findings,
+            scalar.Span,
+            $"{Limits.Count(Limits.ExpandedValues)} values in one placeholder",
+            "Use a shorter list, or fewer variables that contain other variables."
+        );
+        return scalar;
+    }
+
+    private string LookUpText(ReadOnlySpan<char> name, SourceSpan span, int depth)
+    {
+        var (fact, value) = LookUp(name, span, depth);
+        if (fact is not null)
+            return fact;
+        if (value is ScalarValue scalar)
+            return scalar.Kind == ScalarKind.Null ? "" : scalar.Spelling;
+        if (value is not null)
+            ReportInvalid(
+                span,
+                $"`${{{TruncatedText.Truncate(name.ToString())}}}` is {Describe(value)}, which "
+                    + $"can't be part of a string.",
+                "Remove the text around the placeholder, so that it is the whole value."
+            );
+        return "";
+    }
+
+    /// <summary>A fact or a variable. Reports a finding if there is neither.</summary>
+    private (string? Fact, Value? Variable) LookUp(ReadOnlySpan<char> name, SourceSpan span, int depth)
+    {
+        if (depth <= MaxDepth && facts is not null && facts.TryGet(name, out var fact))
+        {
+            if (fact is null)
+                Report(
+                    span,
+                    $"This host has no `{name}`, so `${{{name}}}` has no value.",
+                    $"Set `{name}` on the host or its group."
+                );
+            return (fact, null);
+        }
+
+        if (_inAssertions && OfAssertions.Contains(name.ToString()))
+            return ($"${{{name}}}", null);
+        return (
+            null,
+            HostReferences.IsHostReference(name)
+                ? ResolveHostReference(name.ToString(), span)
+                : Variable(name.ToString(), span, depth)
+        );
+    }
+
+    private Value? ResolveHostReference(string name, SourceSpan span)
+    {
+        var (value, message, help) = HostReferences?.Find(name, facts?.Datacenter ?? "")
+            ?? (
+                null,
+                "is not allowed in `address`. The address of a host can't refer to another host.",
+                "Write this host's address without a placeholder."
+            );
+        if (value is null)
+            Report(span, $"`${{{TruncatedText.Truncate(name)}}}` {message}", help);
+        return value;
+    }
+
+    private Value? Variable(string name, SourceSpan span, int depth)
+    {
+        if (_open.IndexOf(name) is >= 0 and var at)
+        {
+            var circle = _open.Skip(at).Append(name).Select(n => TruncatedText.Truncate(n)).ToList();
+            ReportInvalid(
+                span,
+                circle.Count == 2
+                    ? $"The value of `{circle[0]}` uses `${{{circle[0]}}}`, so it refers to itself."
+                    : $"These variables refer to each other in a circle: {string.Join(" -> ", circle)}.",
+                circle.Count == 2
+                    ? $"Remove `${{{circle[0]}}}` from the value."
+                    : "Give one of these variables a value without a placeholder."
+            );
+            return null;
+        }
+
+        if (depth > MaxDepth)
+        {
+            ReportInvalid(
+                span,
+                $"`${{{TruncatedText.Truncate(name)}}}` is nested too deep: more than {MaxDepth} variables contain "
+                    + "each other.",
+                "Use fewer levels of variables."
+            );
+            return null;
+        }
+
+        if (!name.StartsWith("vars.", StringComparison.Ordinal) || vars.At(name[5..].Split('.')) is not { } variable)
+        {
+            ReportUnknown(name, span);
+            return null;
+        }
+
+        if (!variable.HasPlaceholders)
+            return variable;
+        // Without this cache, variables that use each other several times would take exponential time.
+        _known ??= new(StringComparer.Ordinal);
+        if (_known.TryGetValue(name, out var known))
+            return known;
+        _open.Add(name);
+        known = Expand(variable, depth + 1);
+        _open.RemoveAt(_open.Count - 1);
+        return _known[name] = known;
+    }
+
+    private void ReportUnknown(string name, SourceSpan span)
+    {
+        var known = (facts is null ? ["servers.DATACENTER"] : HostFacts.Names.Append("servers"))
+            .Concat(vars.Entries.Select(e => "vars." + e.Key))
+            .ToList();
+        if (facts is null && HostFacts.Names.Contains(name))
+        {
+            Report(
+                span,
+                $"`${{{name}}}` has no value here, because this setting doesn't belong to a host.",
+                "Write the value itself. For the addresses of the servers, you can name their datacenter, such as "
+                    + "`${servers.dc1}`."
+            );
+            return;
+        }
+
+        var close = Suggestion.For(name, known);
+        var isVariable = name.StartsWith("vars.", StringComparison.Ordinal);
+        Report(
+            span,
+            isVariable
+                ? $"`${{{TruncatedText.Truncate(name)}}}` has no value, because it is not in `vars`."
+                : $"`${{{TruncatedText.Truncate(name)}}}` is not a known placeholder.",
+            close is null && isVariable ? "Add it to `vars` of this host, its group or its datacenter."
+                : close is null
+                    ? $"Use one of {string.Join(", ", known.Take(MaxNames).Select(k => $"`${{{k}}}`"))}"
+                        + (known.Count > MaxNames ? " …" : ".")
+                        + " To write a literal `${`, use `$${`."
+                : $"Did you mean `${{{close}}}`?"
+        );
+    }
+
+    private static string Describe(Value? value) => value is ListValue ? "a list" : "a mapping";
+
+    private void Report(SourceSpan span, string message, string help) =>
+        findings.Add("undefined-placeholder", span, message, help);
+
+    private void ReportInvalid(SourceSpan span, string message, string help) =>
+        findings.Add("invalid-placeholder", span, message, help);
+}
+
+/// <summary>The values of a host's placeholders, except variables.</summary>
+/// <param name="inventory">The bundle's name.</param>
+/// <param name="index">The host's number among the hosts of its role in the datacenter, from 1.</param>
+public sealed class HostFacts(string inventory, string datacenter, HostEntry host, int index)
+{
+    public static readonly ImmutableArray<string> Names =
+    [
+        "address",
+        "datacenter",
+        "index",
+        "name",
+        "node_name",
+        "role",
+        "zone",
+    ];
+
+    public string Datacenter { get; } = datacenter;
+
+    /// <summary>Null before it is known, and for a host without an address. Empty for an invalid one.</summary>
+    public string? Address { get; set; }
+
+    public string? Zone { get; set; }
+
+    /// <summary>False if there is no such fact. A null means that this host doesn't have it.</summary>
+    public bool TryGet(ReadOnlySpan<char> name, out string? fact)
+    {
+        switch (name)
+        {
+            case "address":
+                fact = Address;
+                return true;
+            case "datacenter":
+                fact = Datacenter;
+                return true;
+            case "index":
+                fact = index.ToString(CultureInfo.InvariantCulture);
+                return true;
+            case "name":
+                fact = inventory;
+                return true;
+            case "node_name":
+                fact = host.Name;
+                return true;
+            case "role":
+                fact = host.Role switch
+                {
+                    Role.Server => "server",
+                    Role.Client => "client",
+                    _ => "load_balancer",
+                };
+                return true;
+            case "zone":
+                fact = Zone;
+                return true;
+            default:
+                fact = null;
+                return false;
+        }
+    }
+}
+
+/// <summary>
+/// Limits the text that placeholders expand to. A long variable that thousands of hosts use is short in the inventory.
+/// </summary>
+/// <param name="characters">The limit for the hosts of one thread.</param>
+public sealed class ExpansionLimit(long characters, FindingBag findings)
+{
+    public bool TryTake(int length, SourceSpan span)
+    {
+        if (characters < 0)
+            return false;
+        characters -= length;
+        if (characters >= 0)
+            return true;
+        Limits.Report(
+            findings,
+            span,
+            $"{Limits.Count(Limits.ExpandedText)} characters after its placeholders are replaced",
+            "Use a shorter variable, or use it on fewer hosts."
+        );
+        return false;
+    }
+
+    /// <summary>The number of values in a value, including itself. Stops one above the limit.</summary>
+    public static int Count(Value value, int limit = Limits.ExpandedValues)
+    {
+        var count = 1;
+        var inner = value switch
+        {
+            ListValue list => list.Items,
+            MapValue map => map.Entries.Select(e => e.Value),
+            _ => [],
+        };
+        foreach (var item in inner)
+        {
+            if (count > limit)
+                break;
+            count += Count(item, limit - count);
+        }
+
+        return count;
+    }
+}

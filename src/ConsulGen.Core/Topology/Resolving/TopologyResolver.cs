@@ -1,0 +1,226 @@
+using Draft = ConsulGen.Core.HostResolver.Draft;
+
+namespace ConsulGen.Core;
+
+/// <summary>
+/// Creates the topology of an inventory: applies inheritance, expands placeholders, assigns ports, derives keys, and
+/// connects load balancers with agents. It reports what it can't resolve and continues with the rest.
+/// </summary>
+public sealed class TopologyResolver
+{
+    /// <summary>
+    /// With fewer hosts, starting a second thread takes longer than resolving them. With 10,000 hosts, it saves a tenth
+    /// of an unchanged build.
+    /// </summary>
+    private const int WorthThreads = 1000;
+
+    private readonly Inventory _inventory;
+    private readonly FindingBag _findings;
+
+    private TopologyResolver(Inventory inventory, FindingBag findings)
+    {
+        _inventory = inventory;
+        _findings = findings;
+    }
+
+    public static Topology Resolve(Inventory inventory, FindingBag findings) =>
+        new TopologyResolver(inventory, findings).Resolve();
+
+    private Topology Resolve()
+    {
+        var monitoring = MonitoringReader.Read(_inventory.Prometheus, _findings);
+        var hosts = _inventory.Datacenters.SelectMany(HostReferences.Indexed).ToArray();
+        HostResolver[] resolvers = [new(_inventory, 2), new(_inventory, 2)];
+        var drafts = new Draft[hosts.Length];
+        RunOnTwoThreads(hosts.Length, (half, i) =>
+            drafts[i] = resolvers[half].CreateDraft(hosts[i].Datacenter, hosts[i].Host, hosts[i].Index)
+        );
+
+        var servers = drafts
+            .Select(d => d.Member)
+            .OfType<DerivedKeys.Member>()
+            .Where(m => m.IsServer)
+            .ToImmutableArray();
+        ImmutableArray<(string, string)> gateways =
+            _inventory.Federation.Kind == Federation.MeshGateways
+                ?
+                [
+                    .. drafts.SelectMany(d =>
+                        d.Member is { } member
+                            ? MeshGateways
+                                .FindWanAddresses(d.Services, member.Address, member.WanAddress)
+                                .Select(g => (d.Datacenter.Name, g))
+                            : []
+                    ),
+                ]
+                : [];
+        var derived = resolvers
+            .Select(_ => new DerivedKeys(
+                servers,
+                new FederationKeys(_inventory.Federation.Kind, resolvers[0].WanMembers, gateways),
+                monitoring
+            ))
+            .ToArray();
+        var finished = new Agent?[hosts.Length];
+        RunOnTwoThreads(hosts.Length, (half, i) =>
+            finished[i] = drafts[i].Member is null ? null : resolvers[half].Finish(drafts[i], derived[half])
+        );
+
+        var paths = new PathChecks(_findings);
+        for (var i = 0; i < hosts.Length; i++)
+            if (finished[i] is { } agent)
+                paths.Check(drafts[i], agent);
+        var agents = finished
+            .OfType<Agent>()
+            .GroupBy(a => a.Datacenter, StringComparer.Ordinal)
+            .ToDictionary(g => g.Key, g => g.ToImmutableArray(), StringComparer.Ordinal);
+        CheckSecretNames(agents.Values.SelectMany(a => a));
+        var loadBalancers = drafts.Where(d => d.Host.Role == Role.LoadBalancer).ToList();
+        var reported = new ClusterApiResolver(resolvers[0].HostReferences, _findings);
+        ImmutableArray<Datacenter> datacenters =
+        [
+            .. _inventory.Datacenters.Select(d =>
+                Datacenter(d, agents.GetValueOrDefault(d.Name, []), loadBalancers, resolvers[0]) with
+                {
+                    External = reported.Services(_inventory.Name, d, agents.GetValueOrDefault(d.Name, [])),
+                }
+            ),
+        ];
+        foreach (var resolver in resolvers)
+            _findings.Add(resolver.Findings);
+        return new Topology(_inventory.Name, datacenters)
+        {
+            Federation = _inventory.Federation,
+            Secrets = _inventory.Secrets,
+            Monitoring = monitoring,
+            ConfigEntries = reported.Entries(_inventory),
+            ReadmeTemplate = new CustomFileReader(_findings).Page(_inventory.Root.Settings.Map("files")),
+        };
+    }
+
+    /// <summary>Runs each half on its own thread, so that neighbors can still share results.</summary>
+    private static void RunOnTwoThreads(int count, Action<int, int> action)
+    {
+        var middle = count < WorthThreads ? count : count / 2;
+        ParallelWork.Invoke(middle < count, () => Do(0, 0, middle), () => Do(1, middle, count));
+
+        void Do(int half, int from, int to)
+        {
+            for (var i = from; i < to; i++)
+                action(half, i);
+        }
+    }
+
+    private static Datacenter Datacenter(
+        DatacenterEntry entry,
+        ImmutableArray<Agent> agents,
+        IEnumerable<Draft> loadBalancers,
+        HostResolver resolver
+    ) =>
+        new(
+            entry.Name,
+            entry.Span,
+            [.. agents.Where(a => a.IsServer)],
+            [.. agents.Where(a => !a.IsServer)],
+            [
+                .. loadBalancers
+                    .Where(d => d.Datacenter.Name == entry.Name)
+                    .Select(d => LoadBalancer(d, agents, resolver)),
+            ]
+        )
+        {
+            ServersSpan = entry.ServersSpan,
+        };
+
+    private static LoadBalancer LoadBalancer(Draft draft, ImmutableArray<Agent> agents, HostResolver resolver)
+    {
+        var ports = Ports.Resolve(true, ConsulVersion.Newest, draft.Agent.Map("ports"), draft.PortSet, 0);
+        var listeners = ImmutableArray.CreateBuilder<Listener>();
+        foreach (var (group, server) in new[] { ("servers", true), ("clients", false) })
+        {
+            if (draft.Level.Listeners[group] is not ListValue names)
+                continue;
+            var wanted = names.Items.OfType<ScalarValue>().ToLookup(n => n.Text, StringComparer.Ordinal);
+            foreach (var name in PortName.All.Where(p => wanted.Contains(p.Name)))
+            {
+                ImmutableArray<Agent> backends =
+                [
+                    .. agents.Where(a => a.IsServer == server && a.Ports[name.Name] > 0 && a.Address.Length > 0),
+                ];
+                listeners.Add(
+                    new Listener(
+                        name,
+                        PortOf(name, backends) + draft.Offset,
+                        group,
+                        backends,
+                        wanted[name.Name].First().Span
+                    )
+                );
+            }
+        }
+
+        // By default, a load balancer uses the same port as its agents.
+        int PortOf(PortName name, ImmutableArray<Agent> backends) =>
+            !resolver.HasOwnPort(draft, name.Name)
+            && backends.Select(b => b.Ports.WithoutOffset(name.Name)).Distinct().Take(2).ToList() is [var common]
+                ? common
+            : ports[name.Name] > 0 ? ports[name.Name]
+            : name.Standard;
+
+        var isHaproxy = draft.Level.Software is { Text: "haproxy" };
+        return new LoadBalancer(draft.Host.Name, draft.Datacenter.Name, draft.Address, draft.Host.Span)
+        {
+            AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
+            Sources = draft.Sources,
+            IsManaged = draft.Level.IsManaged,
+            Firewall = resolver.Firewall(draft),
+            Vars = draft.Placeholders.Vars,
+            CustomFiles = resolver.CustomFiles(draft),
+            Listeners = listeners.ToImmutable(),
+            Settings = draft.Placeholders.Expand(
+                draft.Level.GetCopiedSettings(isHaproxy ? HostKinds.Haproxy : HostKinds.Nginx)
+            ),
+            IsHaproxy = isHaproxy,
+            Vip = resolver.Vip(draft),
+        };
+    }
+
+    private void CheckSecretNames(IEnumerable<Agent> agents)
+    {
+        var checkedMaps = new HashSet<MapValue>(ReferenceEqualityComparer.Instance);
+        foreach (var agent in agents)
+        {
+            if (checkedMaps.Add(agent.DeclaredConfig))
+                CheckSecretNames(agent.DeclaredConfig);
+            if (checkedMaps.Add(agent.DeclaredServices))
+                CheckSecretNames(agent.DeclaredServices);
+        }
+    }
+
+    private void CheckSecretNames(Value value)
+    {
+        switch (value)
+        {
+            case SecretValue secret
+                when !_inventory.Secrets.ContainsKey(secret.Name) && !GeneratedSecrets.Names.Contains(secret.Name):
+                var close = Suggestion.For(secret.Name, _inventory.Secrets.Keys);
+                _findings.Add(
+                    "undefined-secret",
+                    secret.Span,
+                    $"The secret `{TruncatedText.Truncate(secret.Name)}` is not defined.",
+                    close is null
+                        ? "Define it below `secrets` at the top of the inventory."
+                        : $"Did you mean `{close}`?"
+                );
+                break;
+            case ListValue list:
+                foreach (var item in list.Items)
+                    CheckSecretNames(item);
+                break;
+            case MapValue map:
+                foreach (var entry in map.Entries)
+                    CheckSecretNames(entry.Value);
+                break;
+        }
+    }
+}

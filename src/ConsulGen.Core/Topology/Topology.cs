@@ -1,0 +1,299 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace ConsulGen.Core;
+
+/// <summary>
+/// The whole deployment that an inventory describes, after inheritance and placeholders. Its order doesn't depend on
+/// the inventory's order.
+/// </summary>
+public sealed class Topology
+{
+    private readonly Lazy<ImmutableArray<Agent>> _distinct;
+    private readonly Lazy<ImmutableArray<Agent>> _distinctConfigs;
+    private readonly Lazy<ImmutableArray<AgentDefinitions>> _definitions;
+    private readonly Lazy<ImmutableArray<ConfigEntry>> _allEntries;
+    private readonly Lazy<bool> _usesMesh;
+    private readonly Lazy<Topology> _managed;
+    private readonly Lazy<OrderedDictionary<string, Machine>> _sharedMachines;
+
+    /// <param name="name">The bundle's name.</param>
+    /// <param name="datacenters">In ordinal order of names.</param>
+    public Topology(string name, ImmutableArray<Datacenter> datacenters)
+    {
+        Name = name;
+        Datacenters = datacenters;
+        Agents = [.. datacenters.SelectMany(d => d.Agents)];
+        _distinct = new(() => Core.DistinctAgents.Filter(Agents, a => a.DeclaredServices));
+        _distinctConfigs = new(() => Core.DistinctAgents.Filter(DistinctAgents, _ => MapValue.Empty));
+        _definitions = new(() => AgentDefinitions.FromAgent(DistinctAgents));
+        _allEntries = new(() => [.. ConfigEntries, .. ConfigEntry.FindBootstrapped(Datacenters)]);
+        _usesMesh = new(() =>
+            !AllConfigEntries.IsEmpty
+            || Definitions.Any(d => d.Services.Any(DefinitionKeys.IsInMesh))
+            || DistinctConfigs.Any(a => a.Config.At("connect", "enable_mesh_gateway_wan_federation") is not null)
+        );
+        _managed = new(OnlyManaged);
+        _sharedMachines = new(() => Machine.FindShared(Hosts));
+    }
+
+    public string Name { get; }
+
+    public ImmutableArray<Datacenter> Datacenters { get; }
+
+    /// <summary>The agents of all datacenters, with the servers of each first.</summary>
+    public ImmutableArray<Agent> Agents { get; }
+
+    public ImmutableArray<Agent> DistinctAgents => _distinct.Value;
+
+    /// <summary>
+    /// For rules that don't read services. It is much shorter if a check contains the address of its host.
+    /// </summary>
+    public ImmutableArray<Agent> DistinctConfigs => _distinctConfigs.Value;
+
+    /// <summary>The services and checks of <see cref="DistinctAgents"/>.</summary>
+    public ImmutableArray<AgentDefinitions> Definitions => _definitions.Value;
+
+    /// <summary>Whether the inventory has configuration entries, services in the mesh, or mesh gateways.</summary>
+    public bool UsesMesh => _usesMesh.Value;
+
+    public FederationChoice Federation { get; init; }
+
+    /// <summary>The position of the inventory's <c>federation</c>. None if it isn't set.</summary>
+    public SourceSpan FederationSpan => Federation.Span;
+
+    /// <summary>Whether the datacenters are separate clusters.</summary>
+    public bool AreSeparate => Federation.Kind == Core.Federation.None;
+
+    /// <summary>
+    /// The secrets as the inventory defines them. <see cref="Agent.Secrets"/> has the paths of each host.
+    /// </summary>
+    public ImmutableSortedDictionary<string, SecretDefinition> Secrets { get; init; } =
+        ImmutableSortedDictionary<string, SecretDefinition>.Empty;
+
+    /// <summary>
+    /// The source in a secret's definition: <c>env: NAME</c> or <c>file: PATH</c>. Null if the inventory contains the
+    /// value.
+    /// </summary>
+    public string? SourceOf(string secret) =>
+        Secrets.GetValueOrDefault(secret) switch
+        {
+            { Source: SecretSource.Environment, Text: var variable } => "env: " + variable,
+            { Source: SecretSource.File, Text: var path } => "file: " + path,
+            _ => null,
+        };
+
+    /// <summary>Null without Prometheus.</summary>
+    public Monitoring? Monitoring { get; init; }
+
+    /// <summary>In the order of the inventory.</summary>
+    public ImmutableArray<ConfigEntry> ConfigEntries { get; init; } = [];
+
+    /// <summary><see cref="ConfigEntries"/>, then the entries in <c>config_entries.bootstrap</c> of servers.</summary>
+    public ImmutableArray<ConfigEntry> AllConfigEntries => _allEntries.Value;
+
+    public IEnumerable<ExternalService> ExternalServices => Datacenters.SelectMany(d => d.External);
+
+    /// <summary>
+    /// The topology as Consul's catalog shows it: agents have the external services that they register.
+    /// </summary>
+    public Topology AsRegistered() =>
+        !ExternalServices.Any() ? this : Copy([.. Datacenters.Select(d => d.AsRegistered())]);
+
+    /// <summary>The template that replaces the bundle's README. Null if there is none.</summary>
+    public CustomFile? ReadmeTemplate { get; init; }
+
+    /// <summary>The text of <see cref="ReadmeTemplate"/>.</summary>
+    public string? ReadmeText { get; private init; }
+
+    /// <summary>By <see cref="Host.BundlePath"/>.</summary>
+    private IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>> CustomFiles { get; init; } =
+        ImmutableDictionary<string, ImmutableArray<ExpandedFile>>.Empty;
+
+    public bool HasCustomFiles => CustomFiles.Count > 0;
+
+    public IEnumerable<Host> Hosts => Agents.Concat<Host>(LoadBalancers);
+
+    public IEnumerable<LoadBalancer> LoadBalancers => Datacenters.SelectMany(d => d.LoadBalancers);
+
+    /// <summary>The machines with several hosts.</summary>
+    public IEnumerable<Machine> SharedMachines => _sharedMachines.Value.Values;
+
+    /// <summary>The host's machine with all hosts on it.</summary>
+    public Machine MachineOf(Host host) =>
+        _sharedMachines.Value.TryGetValue(host.MachineId, out var machine) ? machine : new Machine([host]);
+
+    /// <summary>
+    /// The load balancers that share an address, one for each machine. keepalived assigns the address to the first one
+    /// that works. Several datacenters can use the same address on a machine.
+    /// </summary>
+    /// <param name="balancer">One of them. Without a shared address, the result is empty.</param>
+    public ImmutableArray<LoadBalancer> SharingVip(LoadBalancer balancer)
+    {
+        if (balancer.Vip is not { Text: var vip })
+            return [];
+        var datacenters = MachineOf(balancer)
+            .LoadBalancers.Where(b => b.Vip?.Text == vip)
+            .Select(b => b.Datacenter)
+            .ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. LoadBalancers
+                .Where(b => b.Vip?.Text == vip && datacenters.Contains(b.Datacenter))
+                .DistinctBy(b => b.MachineId, StringComparer.Ordinal),
+        ];
+    }
+
+    /// <summary>The topology without unmanaged hosts, which have no files in the bundle.</summary>
+    public Topology Managed => _managed.Value;
+
+    public ImmutableArray<ExpandedFile> GetCustomFiles(Host host) =>
+        CustomFiles.TryGetValue(host.BundlePath, out var files) ? files : [];
+
+    /// <summary>Adds the expanded custom files.</summary>
+    /// <param name="files">By <see cref="Host.BundlePath"/>.</param>
+    public Topology With(IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>> files, string? page) =>
+        Copy(Datacenters, files, page);
+
+    /// <summary>
+    /// The topology for which the files on the machines were built. For a running cluster, it also has the hosts that
+    /// are missing there.
+    /// </summary>
+    [AllowNull]
+    public Topology Deployed
+    {
+        get => field ?? this;
+        private init;
+    }
+
+    /// <summary>The topology of a running cluster, with the agents as they run and without missing ones.</summary>
+    public Topology AsCaptured(Func<Agent, Agent> running, Predicate<Agent> isMissing)
+    {
+        var deployed = Copy([.. Datacenters.Select(d => d.With(running))]);
+        return deployed.Copy(
+            [.. deployed.Datacenters.Select(d => d.With(a => isMissing(a) ? null : a))],
+            deployed: deployed
+        );
+    }
+
+    /// <summary>The topology with only these hosts, also behind load balancers, under another name.</summary>
+    public Topology WithOnlyHosts(Predicate<Host> isKept, string name) =>
+        Copy(
+            [
+                .. Datacenters
+                    .Select(d => new Datacenter(
+                        d.Name,
+                        d.Span,
+                        d.Servers.RemoveAll(s => !isKept(s)),
+                        d.Clients.RemoveAll(c => !isKept(c)),
+                        [
+                            .. d
+                                .LoadBalancers.Where(b => isKept(b))
+                                .Select(b =>
+                                    b with
+                                    {
+                                        Listeners =
+                                        [
+                                            .. b.Listeners.Select(l =>
+                                                l with
+                                                {
+                                                    Backends = l.Backends.RemoveAll(a => !isKept(a)),
+                                                }
+                                            ),
+                                        ],
+                                    }
+                                ),
+                        ]
+                    )
+                    {
+                        ServersSpan = d.ServersSpan,
+                        External = d.External.RemoveAll(s => !isKept(s.Agent)),
+                    })
+                    .Where(d => !d.Agents.IsEmpty),
+            ],
+            name: name
+        );
+
+    private Topology OnlyManaged() =>
+        Hosts.All(h => h.IsManaged)
+            ? this
+            : Copy([
+                .. Datacenters.Select(d => new Datacenter(
+                    d.Name,
+                    d.Span,
+                    OnlyManaged(d.Servers),
+                    OnlyManaged(d.Clients),
+                    OnlyManaged(d.LoadBalancers)
+                )
+                {
+                    ServersSpan = d.ServersSpan,
+                    External = d.External,
+                    Whole = d,
+                }),
+            ]);
+
+    private Topology Copy(
+        ImmutableArray<Datacenter> datacenters,
+        IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>>? files = null,
+        string? page = null,
+        string? name = null,
+        Topology? deployed = null
+    ) =>
+        new(name ?? Name, datacenters)
+        {
+            Federation = Federation,
+            Secrets = Secrets,
+            Monitoring = Monitoring,
+            ConfigEntries = ConfigEntries,
+            ReadmeTemplate = ReadmeTemplate,
+            CustomFiles = files ?? CustomFiles,
+            ReadmeText = page ?? ReadmeText,
+            Deployed = deployed,
+        };
+
+    private static ImmutableArray<T> OnlyManaged<T>(ImmutableArray<T> hosts)
+        where T : Host => hosts.RemoveAll(h => !h.IsManaged);
+}
+
+/// <summary>
+/// Skips agents whose settings equal those of an earlier one, so that rules report each mistake once and stay fast. Two
+/// agents are equal if they have the same datacenter, role, version, installation, and declared values without
+/// placeholders. Addresses and ports can still differ, so rules about these must look at all agents.
+/// </summary>
+public static class DistinctAgents
+{
+    /// <param name="services">The services that count as settings of an agent.</param>
+    public static ImmutableArray<Agent> Filter(IEnumerable<Agent> agents, Func<Agent, MapValue> services)
+    {
+        var seen = new HashSet<Key>();
+        return agents.Where(a =>
+            a.DeclaredConfig.HasPlaceholders
+            || services(a).HasPlaceholders
+            || seen.Add(
+                new Key(
+                    a.Datacenter,
+                    a.IsServer,
+                    a.Version,
+                    a.DeclaredConfig,
+                    services(a),
+                    a.Security,
+                    a.Install.Source,
+                    a.Settings,
+                    a.DnsForward
+                )
+            )
+        ).ToImmutableArray();
+    }
+
+    /// <summary>Values are compared by reference, because hosts of a group share theirs.</summary>
+    private readonly record struct Key(
+        string Datacenter,
+        bool IsServer,
+        ConsulVersion Version,
+        MapValue Config,
+        MapValue Services,
+        SecurityBlocks Security,
+        MapValue Install,
+        MapValue Settings,
+        ScalarValue? DnsForward
+    );
+}

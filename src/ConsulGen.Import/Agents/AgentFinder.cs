@@ -1,0 +1,413 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// Finds out which files belong to which agent. An agent reads the files that its start command names. Otherwise, all
+/// files of a directory belong to one agent, unless several of them are whole configurations, such as
+/// <c>server1.json</c> and <c>server2.json</c>. All agents share the rest then.
+/// </summary>
+internal sealed class AgentFinder
+{
+    private readonly FoundFiles _found;
+    private readonly FindingBag _findings;
+    private readonly ILookup<string, ConfigFile> _directories;
+    private readonly Dictionary<string, ConfigFile> _files;
+    private readonly ILookup<(string Host, string? OnHost), ConfigFile> _onHosts;
+
+    private AgentFinder(FoundFiles found, FindingBag findings)
+    {
+        (_found, _findings) = (found, findings);
+        _directories = found.Configs.ToLookup(f => f.DirectoryPath, StringComparer.Ordinal);
+        _files = found
+            .Configs.GroupBy(f => f.Path, StringComparer.Ordinal)
+            .ToDictionary(g => g.Key, g => g.Last(), StringComparer.Ordinal);
+        _onHosts = found.Configs.ToLookup(f =>
+            (ImportPath.FromPath(f.DirectoryPath).Host, ImportPath.FromPath(f.DirectoryPath).OnHost)
+        );
+    }
+
+    public static ImmutableArray<FoundAgent> Find(FoundFiles found, FindingBag findings) =>
+        new AgentFinder(found, findings).Find();
+
+    private ImmutableArray<FoundAgent> Find()
+    {
+        var agents = new List<FoundAgent>();
+        var open = new List<Launch>();
+        var taken = new HashSet<ConfigFile>(ReferenceEqualityComparer.Instance);
+        foreach (var launch in _found.Launches)
+        {
+            var files = FilesOf(launch);
+            taken.UnionWith(files);
+            if (
+                launch.Command.IsDev
+                && files.All(f => f.HasOnlyServices)
+                && (launch.Command.Paths.IsEmpty || !files.IsEmpty)
+            )
+                ReportDev(launch, files);
+            else if (files.IsEmpty)
+                open.Add(launch);
+            else
+                agents.Add(Started(launch, PlaceOf(launch, files), files));
+        }
+
+        foreach (var (launch, config) in _found.AnsibleAgents)
+            agents.Add(Started(launch, new ImportPath(ImportPath.ParentOf(launch.Source.Path), null), [config]));
+        var left = InDirectories(_found.Configs.Where(f => !taken.Contains(f)), agents);
+        agents.AddRange(Started(left, open));
+        RemoveUnusedAlternatives(agents);
+        RemoveUnknownRoles(agents);
+        // A directory with several agents, or with the directories of other agents, isn't named after one of them.
+        var shared = agents
+            .GroupBy(a => a.Place.Host, StringComparer.Ordinal)
+            .Where(g => g.Skip(1).Any())
+            .Select(g => g.Key)
+            .Concat(agents.SelectMany(a => ImportPath.ListParents(a.Place.Host)))
+            .ToHashSet(StringComparer.Ordinal);
+        return
+        [
+            .. agents
+                .Select(a => a.Name == a.Place.Name && shared.Contains(a.Place.Host) ? a with { Name = null } : a)
+                .Select(a => _found.Hosts.TryGetValue(a.Place.Host, out var host) ? a with { Host = host } : a),
+        ];
+    }
+
+    /// <summary>A script chooses one of several directories, such as <c>bootstrap</c> and <c>server</c>.</summary>
+    private void RemoveUnusedAlternatives(List<FoundAgent> agents)
+    {
+        var groups = agents
+            .Where(a => a is { Launch: { Name: null, Command.Paths: [_] }, Files.IsEmpty: false })
+            .Where(a => (a.Config["node_name"] ?? a.Config["bind_addr"] ?? a.Config["advertise_addr"]) is null)
+            .ToLookup(a => (a.Launch!.Span, ImportPath.ParentOf(a.Files[0].DirectoryPath), a.Config.Flag("server")));
+        foreach (var unused in groups.Where(g => g.Any(IsChosen)).SelectMany(g => g.Where(a => !IsChosen(a))))
+        {
+            agents.Remove(unused);
+            _findings.Add(
+                ImportRules.Todo,
+                new SourceSpan(unused.Main, 1, 1, 1),
+                "Import skipped this directory, because the start script names another one.",
+                "If an agent uses it, add that host to the inventory."
+            );
+        }
+
+        static bool IsChosen(FoundAgent agent) =>
+            Path.GetFileName(agent.Files[0].DirectoryPath) == Path.GetFileName(agent.Launch!.Command.Paths[0]);
+    }
+
+    /// <summary>Without its template, a server would become a client.</summary>
+    private void RemoveUnknownRoles(List<FoundAgent> agents)
+    {
+        var unknown = agents.FindAll(a =>
+            a.Files.Any(f => _found.DirectoriesWithUnknownRole.Contains(f.DirectoryPath))
+            && !a.Files.Any(f => f.IsComplete)
+            && a.Config["server"] is null
+        );
+        foreach (var agent in unknown)
+        {
+            agents.Remove(agent);
+            _findings.Add(
+                ImportRules.Todo,
+                new SourceSpan(agent.Main, 1, 1, 1),
+                "Import skipped the agents that read this directory, because a template decides which are servers.",
+                UnreadFiles.CopyFromHosts
+            );
+        }
+    }
+
+    private void ReportDev(Launch launch, ImmutableArray<ConfigFile> files) =>
+        _findings.Add(
+            ImportRules.DevAgent,
+            launch.Span,
+            "This agent runs with `-dev` and keeps nothing on disk, so there is no cluster to import.",
+            "To create a first cluster, run `consulgen init`."
+                + (
+                    files.IsEmpty
+                        ? ""
+                        : " Then add the services of "
+                            + $"{string.Join(", ", files.Select(f => TruncatedText.Truncate(f.Path)))} below "
+                            + "`services`."
+                )
+        );
+
+    private static FoundAgent Started(Launch launch, ImportPath place, ImmutableArray<ConfigFile> files) =>
+        new(place, launch.IsNamed ? launch.Name : place.Name ?? launch.Name, files) { Launch = launch };
+
+    private static ImportPath PlaceOf(Launch launch, ImmutableArray<ConfigFile> files) =>
+        launch.IsNamed
+            ? new ImportPath(ImportPath.ParentOf(launch.Source.Path), null)
+            : ImportPath.FromPath(files[0].DirectoryPath);
+
+    /// <summary>The files that a command names on the same machine, or that are mounted into its container.</summary>
+    private ImmutableArray<ConfigFile> FilesOf(Launch launch)
+    {
+        var found = new List<ConfigFile>();
+        foreach (var path in launch.Mounted)
+        {
+            var mounted = FilesAt(ImportPath.Combine(ImportPath.ParentOf(launch.Source.Path), path));
+            found.AddRange(mounted);
+            if (mounted.IsEmpty)
+                _findings.Add(
+                    ImportRules.Todo,
+                    launch.Span,
+                    $"This container reads {TruncatedText.Truncate(path)}, which you didn't import.",
+                    "Import the directory that contains both files."
+                );
+        }
+
+        if (launch.Mounted.IsEmpty)
+        {
+            var host = ImportPath.FromPath(ImportPath.ParentOf(launch.Source.Path)).Host;
+            var missing = new List<string>();
+            foreach (var path in launch.Command.Paths)
+            {
+                var before = found.Count;
+                found.AddRange(_onHosts[(host, path)].OrderBy(f => f.Path, StringComparer.Ordinal));
+                var end = path.LastIndexOf('/');
+                if (end > 0)
+                    found.AddRange(
+                        _onHosts[(host, path[..end])].Where(f => f.Path.EndsWith(path[end..], StringComparison.Ordinal))
+                    );
+                if (found.Count == before && path.StartsWith('/'))
+                    found.AddRange(FilesAt(ImportPath.Combine(host, path)));
+                if (found.Count == before)
+                    found.AddRange(Beside(launch.Source, path));
+                found.AddRange(CopiedTo(path, launch));
+                if (found.Count == before)
+                    missing.Add(TruncatedText.Truncate(path));
+            }
+
+            if (found.Count > 0 && missing.Count > 0)
+                _findings.Add(
+                    ImportRules.Todo,
+                    launch.Span,
+                    $"This agent also reads {string.Join(", ", missing)}, which import didn't find.",
+                    "If the host has files there, import them too."
+                );
+        }
+
+        return [.. found.Distinct()];
+    }
+
+    /// <param name="path">An imported file or directory.</param>
+    private ImmutableArray<ConfigFile> FilesAt(string path) =>
+        _files.TryGetValue(path, out var file) ? [file] : [.. _directories[path]];
+
+    /// <summary>The files that the agent's script copies to a path, if their names identify them.</summary>
+    private IEnumerable<ConfigFile> CopiedTo(string path, Launch launch) =>
+        launch
+            .Copies.Where(copy => copy.To == path || ImportPath.ParentOf(copy.To) == path)
+            .Select(copy => _found.Configs.Where(f => Path.GetFileName(f.Path) == Path.GetFileName(copy.From)).ToList())
+            .Where(files => files.Count == 1)
+            .Select(files => files[0]);
+
+    /// <summary>
+    /// A relative path is relative to the script. A file that will be copied to <c>/etc/consul.d</c> often lies next to
+    /// the unit that names it there.
+    /// </summary>
+    private IEnumerable<ConfigFile> Beside(SourceText source, string path)
+    {
+        var directory = ImportPath.ParentOf(source.Path);
+        if (path.StartsWith('/'))
+            path = path[(path.LastIndexOf('/') + 1)..];
+        else if (_directories[ImportPath.Combine(directory, path)] is var inDirectory && inDirectory.Any())
+            return inDirectory;
+        return _files.TryGetValue(ImportPath.Combine(directory, path), out var file) ? [file] : [];
+    }
+
+    /// <summary>
+    /// Directories with only services and checks belong to agents on the same machine, or in a directory above or
+    /// below.
+    /// </summary>
+    private List<FoundAgent> InDirectories(IEnumerable<ConfigFile> files, List<FoundAgent> known)
+    {
+        var agents = new List<FoundAgent>();
+        var definitions = new List<IGrouping<string, ConfigFile>>();
+        foreach (var directory in files.GroupBy(f => f.DirectoryPath, StringComparer.Ordinal))
+            if (directory.All(f => f.HasOnlyServices))
+                definitions.Add(directory);
+            else
+                agents.AddRange(InDirectory(directory.Key, [.. directory]));
+        if (definitions.Count == 0)
+            return agents;
+
+        var machines = known.Concat(agents).ToLookup(a => a.Place.Host, StringComparer.Ordinal);
+        var more = new Dictionary<FoundAgent, List<ConfigFile>>(ReferenceEqualityComparer.Instance);
+        foreach (var directory in definitions)
+        {
+            var owners = Owners(ImportPath.FromPath(directory.Key).Host, machines);
+            foreach (var file in directory)
+                ReportOwners(file, owners.Count);
+            foreach (var owner in owners)
+            {
+                if (!more.TryGetValue(owner, out var list))
+                    more[owner] = list = [];
+                list.AddRange(directory);
+            }
+        }
+
+        for (var i = 0; i < known.Count; i++)
+            known[i] = With(known[i]);
+        return [.. agents.Select(With)];
+
+        FoundAgent With(FoundAgent agent) =>
+            more.TryGetValue(agent, out var list) ? agent with { Files = [.. agent.Files, .. list] } : agent;
+    }
+
+    private void ReportOwners(ConfigFile file, int owners) =>
+        _findings.Add(
+            owners == 0 ? ImportRules.NotCarriedOver : ImportRules.Assumed,
+            new SourceSpan(file.Source, 1, 1, 1),
+            owners == 0
+                ? "This file defines services or checks, but import found no agent near it."
+                : "No command names this file. The inventory gives its settings to the "
+                    + $"{Quantity.Format(owners, "agent")} near it.",
+            owners == 0
+                ? "Import the agent's directory too, or add them below `services`."
+                : "Remove them from hosts that don't run them."
+        );
+
+    private static List<FoundAgent> Owners(string host, ILookup<string, FoundAgent> machines)
+    {
+        for (var above = host; ; above = ImportPath.ParentOf(above))
+        {
+            if (machines.Contains(above))
+                return [.. machines[above]];
+            if (above.Length == 0)
+                break;
+        }
+
+        return [.. machines.Where(m => m.Key.StartsWith(host + "/", StringComparison.Ordinal)).SelectMany(m => m)];
+    }
+
+    private IEnumerable<FoundAgent> InDirectory(string directory, ImmutableArray<ConfigFile> files)
+    {
+        var place = ImportPath.FromPath(directory);
+        // Consul reads files in the order of their names.
+        var sorted = files.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
+        var roles = sorted.Where(f => f.Stem is "server" or "client").ToList();
+        var whole = roles.Count > 1 ? roles : sorted.Where(f => f.IsComplete).ToList();
+        if (roles.Count < 2 && !AreSeveral(whole))
+        {
+            if (whole is [var first, .. var others] && first.Config["data_dir"] is not null)
+                foreach (var other in others.Where(f => f.Config["data_dir"] is not null))
+                    _findings.Add(
+                        ImportRules.Todo,
+                        new SourceSpan(other.Source, 1, 1, 1),
+                        $"This file and {TruncatedText.Truncate(first.Path)} both set `data_dir`. The inventory has "
+                            + "one agent that reads both.",
+                        "If they configure different agents, move each to its own directory."
+                    );
+            return [new FoundAgent(place, place.Name, sorted)];
+        }
+
+        var shared = sorted.Except(whole).ToList();
+        foreach (var file in shared)
+            ReportOwners(file, whole.Count);
+        return whole.Select(own => new FoundAgent(
+            place,
+            own.Stem,
+            [.. shared.Append(own).OrderBy(f => f.Path, StringComparer.Ordinal)]
+        ));
+    }
+
+    /// <summary>
+    /// Whether the files name different agents, or are whole configurations of a server and a client.
+    /// </summary>
+    private static bool AreSeveral(List<ConfigFile> files) =>
+        Array.Exists(["node_name", "node_id", "advertise_addr", "bind_addr"], key => Differ(files, key))
+        || Differ([.. files.Where(f => f.Config["data_dir"] is not null)], "server");
+
+    private static bool Differ(List<ConfigFile> files, string key) =>
+        files.Select(f => f.Config.Text(key)).OfType<string>().Distinct(StringComparer.Ordinal).Skip(1).Any();
+
+    /// <summary>
+    /// Assigns start commands that name no known files: to agents on the same machine, or in a directory below. A
+    /// command with enough flags is an agent without files.
+    /// </summary>
+    private IEnumerable<FoundAgent> Started(List<FoundAgent> agents, List<Launch> open)
+    {
+        // Without -config-dir and -config-file, Consul reads no files.
+        var machines = open.Where(l => l.Command.MayReadFiles)
+            .ToLookup(l => ImportPath.FromPath(ImportPath.ParentOf(l.Source.Path)).Host, StringComparer.Ordinal);
+        var started = agents.ConvertAll(a => a with { Launch = Near(a, machines) });
+        var used = started.Select(a => a.Launch).ToHashSet(ReferenceEqualityComparer.Instance);
+        // A repository often has one unit for all of its hosts.
+        if (
+            open is [{ IsNamed: false, Command: { IsComplete: false, MayReadFiles: true } } only]
+            && started.Count > 0
+            && started.TrueForAll(a => a.Launch is null)
+        )
+        {
+            started = started.ConvertAll(a => a with { Launch = only });
+            used.Add(only);
+            _findings.Add(
+                ImportRules.Assumed,
+                only.Span,
+                "The inventory assumes that this command starts the agents of all imported files.",
+                "Check `consul.binary`, `consul.user` and `consul.config_dir`."
+            );
+        }
+
+        foreach (var agent in started)
+        {
+            if (agent is { Launch.Command.Paths: [var path, ..], Place.OnHost: { } directory } && path != directory)
+                _findings.Add(
+                    ImportRules.Todo,
+                    agent.Launch.Span,
+                    $"This agent reads {TruncatedText.Truncate(path)}, but the inventory has the files in "
+                        + $"{TruncatedText.Truncate(directory)}.",
+                    "Check which files the agent reads on the host."
+                );
+            yield return agent;
+        }
+
+        foreach (var agent in CreateFromFlags(open.Where(l => !used.Contains(l))))
+            yield return agent;
+    }
+
+    private IEnumerable<FoundAgent> CreateFromFlags(IEnumerable<Launch> launches)
+    {
+        foreach (var launch in launches)
+        {
+            if (launch.Command.IsDev)
+            {
+                ReportDev(launch, []);
+                continue;
+            }
+
+            if (launch.Command.IsComplete)
+                yield return Started(
+                    launch,
+                    new ImportPath(ImportPath.FromPath(ImportPath.ParentOf(launch.Source.Path)).Host, null),
+                    []
+                );
+            if (!launch.Command.IsComplete || !launch.Command.Paths.IsEmpty)
+                _findings.Add(
+                    ImportRules.Todo,
+                    launch.Span,
+                    "The files that this agent reads are missing from the import. Its role and settings may be wrong.",
+                    launch.Command.Paths.IsEmpty
+                        ? null
+                        : $"Import {string.Join(", ", launch.Command.Paths.Select(p => TruncatedText.Truncate(p)))} of "
+                            + "that machine too."
+                );
+        }
+    }
+
+    private static Launch? Near(FoundAgent agent, ILookup<string, Launch> machines)
+    {
+        for (var above = agent.Place.Host; ; above = ImportPath.ParentOf(above))
+        {
+            var near = machines[above].ToList();
+            if (near.Count == 1)
+                return near[0];
+            if (near.Count > 1)
+            {
+                var role = agent.Config.Flag("server") is true ? "server" : "client";
+                return near.Find(l => l.Name == agent.Name)
+                    ?? near.Find(l => l.Name?.Contains(role, StringComparison.Ordinal) is true);
+            }
+
+            if (above.Length == 0)
+                return null;
+        }
+    }
+}

@@ -1,0 +1,326 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// Creates hosts from agents. Each gets a name, a datacenter and an address, and its secrets become references.
+/// </summary>
+internal sealed class HostReader(FindingBag findings)
+{
+    private const string AddressHelp = "Set `address` to the one in `consul members`.";
+
+    private static readonly ImmutableHashSet<string> GeneralWords =
+    [
+        "agent",
+        "ansible",
+        "bootstrap",
+        "client",
+        "common",
+        "config",
+        "consul",
+        "default",
+        "docker",
+        "main",
+        "master",
+        "node",
+        "nomad",
+        "server",
+        "templates",
+        "vault",
+        "worker",
+    ];
+
+    /// <summary>How often each name was used.</summary>
+    private readonly Dictionary<(string Datacenter, string Name), int> _names = [];
+
+    /// <summary>Notes that many hosts can share. The names of the hosts follow the message.</summary>
+    private readonly List<(string Rule, string Message, string Help, string Host)> _hostNotes = [];
+
+    private bool _hasSeveralAgents;
+
+    public SecretReferences Secrets { get; } = new(findings);
+
+    public ImmutableArray<ImportedHost> Read(ImmutableArray<FoundAgent> agents)
+    {
+        _hasSeveralAgents = agents.Length > 1;
+        var configs = agents.Select(a => a.Config).ToList();
+        foreach (var config in configs)
+            Secrets.Collect(config, "");
+        var hosts = new List<ImportedHost>();
+        for (var i = 0; i < agents.Length; i++)
+        {
+            var config = UnresolvedValues.Remove(Secrets.ReplaceIn(configs[i], ""), findings);
+            if (Read(agents[i], config, hosts) is { } host)
+                hosts.Add(host);
+        }
+
+        ReportMissingServers(hosts);
+        var result = WithKnownNames([.. hosts]);
+        foreach (var note in _hostNotes.GroupBy(n => (n.Rule, n.Message, n.Help), n => n.Host))
+        {
+            var names = HostNames.Short(note.Distinct().Order(NaturalOrder.Instance), int.MaxValue);
+            findings.Add(note.Key.Rule, SourceSpan.None, $"{note.Key.Message} {names}.", note.Key.Help);
+        }
+
+        return result;
+    }
+
+    /// <summary>One file is often copied to several servers.</summary>
+    private void ReportMissingServers(List<ImportedHost> hosts)
+    {
+        foreach (var servers in hosts.Where(h => h.IsServer).GroupBy(h => h.Datacenter, StringComparer.Ordinal))
+            if (servers.Max(s => s.Agent.Number("bootstrap_expect") ?? 0) is var expected && expected > servers.Count())
+                findings.Add(
+                    ImportRules.Todo,
+                    servers.First().Span,
+                    $"{servers.Key} expects {Quantity.Format(expected, "server")}, but the files describe only "
+                        + $"{servers.Count()}.",
+                    "Add the other servers below `servers`."
+                );
+    }
+
+    /// <summary>
+    /// Resolves hosts that others join by name, and removes assumed addresses that belong to another datacenter.
+    /// </summary>
+    private ImmutableArray<ImportedHost> WithKnownNames(ImmutableArray<ImportedHost> hosts)
+    {
+        var shared = hosts
+            .Where(h => h.Address == h.Name)
+            .GroupBy(h => h.Name, StringComparer.Ordinal)
+            .Where(g => g.Select(h => h.Datacenter).Distinct(StringComparer.Ordinal).Skip(1).Any())
+            .Select(g => g.Key)
+            .ToHashSet(StringComparer.Ordinal);
+        hosts =
+        [
+            .. hosts.Select(h =>
+                h.Address == h.Name && shared.Contains(h.Name) ? h with { Address = $"{h.Datacenter}-{h.Name}" } : h
+            ),
+        ];
+        hosts = SeparateAgents(SeparateAgents(hosts, "unit", "consul-"), "config_dir", "/etc/consul-");
+        var addresses = hosts
+            .Where(h => Core.Address.IsIP(h.Address))
+            .ToLookup(h => (h.Datacenter, h.Name), h => h.Address);
+        return
+        [
+            .. hosts.Select(h =>
+                h.Agent["retry_join"] is ListValue joins ? h with { Agent = Merge.Maps(h.Agent, Joined(h, joins)) } : h
+            ),
+        ];
+
+        MapValue Joined(ImportedHost host, ListValue joins) =>
+            MapValue.Derived(
+                (
+                    "retry_join",
+                    joins.With([
+                        .. joins.Items.Select(j =>
+                            j is ScalarValue name
+                            && addresses[(host.Datacenter, name.Text)].FirstOrDefault() is { } address
+                                ? new ScalarValue(ScalarKind.String, address) { Origin = name.Origin }
+                                : j
+                        ),
+                    ])
+                )
+            );
+    }
+
+    /// <summary>Agents on the same machine need their own units and directories.</summary>
+    /// <param name="key">A key of the inventory's <c>consul</c> block.</param>
+    /// <param name="prefix">The new value is this text and the host's name.</param>
+    private ImmutableArray<ImportedHost> SeparateAgents(ImmutableArray<ImportedHost> hosts, string key, string prefix)
+    {
+        var sharing = hosts.ToLookup(h => (h.Address, h.Consul.Text(key)));
+        return [.. hosts.Select(h => sharing[(h.Address, h.Consul.Text(key))].Skip(1).Any() ? Separate(h) : h)];
+
+        ImportedHost Separate(ImportedHost host)
+        {
+            Assume(
+                host.Name,
+                $"Agents on one machine can't share `consul.{key}`. The inventory has a new one for",
+                "Stop the old agent before you start the new one."
+            );
+            var own = MapValue.Derived((key, ScalarValue.From(prefix + host.Name)));
+            return host with { Consul = Merge.Maps(host.Consul, own) };
+        }
+    }
+
+    private void Assume(string host, string message, string help) =>
+        _hostNotes.Add((ImportRules.Assumed, message, help, host));
+
+    private void ReportUnknown(string host, string what, string help) =>
+        _hostNotes.Add((ImportRules.Todo, $"The imported files don't show the {what} of", help, host));
+
+    /// <returns>Null if the same agent is in two places, such as a file and the template that it came from.</returns>
+    private ImportedHost? Read(FoundAgent agent, MapValue config, List<ImportedHost> known)
+    {
+        var span = new SourceSpan(agent.Main, 1, 1, 1);
+        var isServer = config.Flag("server") is true;
+        var datacenter = DatacenterOf(config);
+        if (
+            config.Text("node_name") is { } own
+            && known.FindIndex(h => h.Agent.Text("node_name") == own && h.Datacenter == datacenter) is >= 0 and var at
+            && known[at] is var twin
+            && ValueComparison.AreEqual(twin.Agent, config.Without("services"))
+        )
+        {
+            known[at] = twin with { Found = twin.Found with { Files = [.. twin.Found.Files, .. agent.Files] } };
+            findings.Add(ImportRules.OtherFile, span, $"This file duplicates the settings of {twin.Name}.");
+            return null;
+        }
+
+        var name = NameOf(agent, config, datacenter, span);
+        if (config["data_dir"] is null)
+            ReportUnknown(name, "data directory", "Set `agent.data_dir`, or the agent starts without its data.");
+        // Consul needs a data directory, so files or flags are missing. They can make the agent a server.
+        if (config["data_dir"] is null && config["server"] is null && !agent.Files.Any(f => f.IsFromVariables))
+            ReportUnknown(name, "role", "The inventory has a client. If the host is a server, move it to `servers`.");
+        foreach (var (secret, kind, source) in agent.Host?.Sources ?? [])
+            Secrets.AddSource(secret, kind, source, name);
+        var services = config["services"] is ListValue list ? ServiceDefinitions.ById(list, findings) : MapValue.Empty;
+        var host = new ImportedHost(name, datacenter, isServer, AddressOf(config, agent.Launch?.Address, name), span)
+        {
+            Found = agent,
+            WanAddress = config.Text("advertise_addr_wan") is { } wan && Address.IsIP(wan) ? wan : null,
+            NodeId = config["node_id"] as ScalarValue,
+            Agent = config.Without("services"),
+            Services = services,
+            Consul = InstallOf(agent),
+            Systemd = agent.Launch?.Systemd ?? MapValue.Empty,
+            Supervisor = agent.Launch?.Supervisor ?? MapValue.Empty,
+        };
+        ReportAssumptions(host);
+        return host;
+    }
+
+    private void ReportAssumptions(ImportedHost host)
+    {
+        var (agent, name, span) = (host.Found, host.Name, host.Span);
+        if (agent.Launch?.Command.IsDev is true)
+            findings.Add(
+                ImportRules.Assumed,
+                agent.Launch.Span,
+                $"{name} runs with `-dev`, so it loses its data when it stops. In the inventory, it keeps its data.",
+                "If you need it only for tests, don't import it."
+            );
+        // Units and Ansible roles name the user.
+        if (!host.IsWindows && agent.Launch?.Name is null)
+            Assume(
+                name,
+                "The inventory assumes systemd and the user consul, because import found no unit for",
+                "Check `consul.user`, `consul.binary` and `consul.config_dir`."
+            );
+        if (host.IsWindows)
+            findings.Add(
+                ImportRules.SetHere,
+                span,
+                $"{name} runs Windows. The inventory contains it with `managed: false`, so ConsulGen writes no files "
+                    + "for it.",
+                null
+            );
+    }
+
+    private static MapValue InstallOf(FoundAgent agent)
+    {
+        var install = new List<(string, Value)>();
+        var directory = agent
+            .Launch?.Command.Paths.Select(p => IsFile(p) ? ImportPath.ParentOf(p) : p)
+            .FirstOrDefault()
+            ?? agent.Place.OnHost;
+        if (directory is not null and not "/etc/consul.d" && NamePatterns.IsAbsolutePath(directory))
+            install.Add(("config_dir", ScalarValue.From(directory)));
+        if (!agent.Files.IsEmpty && agent.Files.All(f => f.Path.EndsWith(".json", StringComparison.OrdinalIgnoreCase)))
+            install.Add(("config_format", ScalarValue.From("json")));
+        if (agent.Host?.Version is { } version)
+            install.Add(("version", ScalarValue.From(version.ToString())));
+        var binary = agent.Launch?.Command.Binary ?? "";
+        if (binary != "/usr/local/bin/consul" && NamePatterns.IsAbsolutePath(binary))
+            install.Add(("binary", ScalarValue.From(binary)));
+        return Merge.Maps(MapValue.Derived(install), agent.Launch?.Consul ?? MapValue.Empty);
+    }
+
+    private static bool IsFile(string path) =>
+        path.EndsWith(".json", StringComparison.Ordinal) || path.EndsWith(".hcl", StringComparison.Ordinal);
+
+    private string DatacenterOf(MapValue config)
+    {
+        if (config["datacenter"] is not ScalarValue { Text.Length: > 0 } written)
+            return "dc1";
+        // Consul converts it to lower case.
+        var name = written.Text.ToLowerInvariant();
+        if (NamePatterns.IsDatacenter(name))
+            return name;
+        findings.Add(
+            ImportRules.Todo,
+            written.Span,
+            $"\"{TruncatedText.Truncate(name)}\" isn't a valid datacenter name. The inventory has dc1.",
+            "Correct the name of the datacenter."
+        );
+        return "dc1";
+    }
+
+    private string NameOf(FoundAgent agent, MapValue config, string datacenter, SourceSpan span)
+    {
+        if (config.Text("node_name") is { } own && NamePatterns.IsNode(own))
+            return Unique(datacenter, own, span);
+        var found = new[] { agent.Name, agent.Launch?.Name }.FirstOrDefault(n =>
+            n is not (null or "consul") && NamePatterns.IsNode(n)
+        );
+        var name = Unique(datacenter, found ?? (config.Flag("server") is true ? "server" : "client"), span);
+        const string help = "Use the name in `consul members`. Another name makes a host a new member of the cluster.";
+        // Containers and one directory per host usually have the agent's name. Files and units often don't.
+        var isDirectoryPerHost = found == agent.Place.Name && _hasSeveralAgents;
+        if (found is not null && (agent.Launch?.IsNamed is true || (isDirectoryPerHost && !IsGeneral(found))))
+            Assume(name, "No file sets `node_name`, so the inventory assumes", help);
+        else
+            ReportUnknown(name, "real name", help);
+        return name;
+    }
+
+    /// <summary>Such as <c>consul-server</c>: the name of a file, unit or directory that many hosts have.</summary>
+    private static bool IsGeneral(string name) =>
+        name.ToLowerInvariant().Split('-', '_', '.').All(GeneralWords.Contains);
+
+    private string Unique(string datacenter, string name, SourceSpan span)
+    {
+        var key = (datacenter, name.ToLowerInvariant());
+        var (unique, count) = (name, _names.GetValueOrDefault(key) + 1);
+        for (; count > 1 && _names.ContainsKey((datacenter, unique.ToLowerInvariant())); count++)
+            unique = string.Create(CultureInfo.InvariantCulture, $"{name}-{count}");
+        _names[key] = Math.Max(1, count - 1);
+        _names.TryAdd((datacenter, unique.ToLowerInvariant()), 1);
+        if (unique != name)
+            findings.Add(
+                ImportRules.Todo,
+                span,
+                $"Another agent in {datacenter} is called {TruncatedText.Truncate(name)} too. This one is "
+                    + $"{TruncatedText.Truncate(unique)} in the inventory.",
+                "Name the hosts as `hostname` prints it, or remove one of them."
+            );
+        return unique;
+    }
+
+    /// <summary>The address for others: the advertised one, or the one that the agent is bound to.</summary>
+    /// <param name="given">The address from the container's network or from Ansible.</param>
+    private string AddressOf(MapValue config, string? given, string name)
+    {
+        foreach (var key in new[] { "advertise_addr", "bind_addr", "serf_lan" })
+            if (config.Text(key) is { } address && Address.IsIP(address) && !Address.IsAny(address))
+                return address;
+        if (given is not null && Address.IsValid(given))
+        {
+            if ((config.Text("advertise_addr") ?? config.Text("bind_addr")) is ['{', ..])
+                Assume(name, "An address template may choose another address than the inventory has for", AddressHelp);
+            return given;
+        }
+
+        if (Address.IsIP(name))
+            return name;
+        // All agents are on one machine.
+        if (
+            config["retry_join"] is ListValue { Items.IsEmpty: false } joins
+            && joins.Items.All(j =>
+                j is ScalarValue { Text: var text } && text.StartsWith("127.0.0.1:", StringComparison.Ordinal)
+            )
+        )
+            return "127.0.0.1";
+        ReportUnknown(name, "address", AddressHelp);
+        return Address.IsName(name) ? name : "unknown";
+    }
+}

@@ -1,0 +1,56 @@
+namespace ConsulGen.Import;
+
+/// <summary>An imported agent, with the blocks of an inventory.</summary>
+/// <param name="Name">Unique in its datacenter.</param>
+/// <param name="Address">The address that others use.</param>
+/// <param name="Span">The file with most of its settings.</param>
+public sealed record ImportedHost(string Name, string Datacenter, bool IsServer, string Address, SourceSpan Span)
+{
+    /// <summary>The files and the command that it comes from.</summary>
+    public required FoundAgent Found { get; init; }
+
+    public string? WanAddress { get; init; }
+
+    public ScalarValue? NodeId { get; init; }
+
+    /// <summary>All settings except services. Secrets are references.</summary>
+    public MapValue Agent { get; init; } = MapValue.Empty;
+
+    /// <summary>By id.</summary>
+    public MapValue Services { get; init; } = MapValue.Empty;
+
+    /// <summary>ConsulGen can't configure such a host.</summary>
+    public bool IsWindows => Agent.Text("data_dir") is [_, ':', '\\' or '/', ..];
+
+    /// <summary>The inventory's <c>consul</c> block.</summary>
+    public MapValue Consul { get; init; } = MapValue.Empty;
+
+    public MapValue Systemd { get; init; } = MapValue.Empty;
+
+    public MapValue Supervisor { get; init; } = MapValue.Empty;
+}
+
+/// <summary>An agent's files and start command, as far as they were found.</summary>
+/// <param name="Name">The name that its path contains. Null if there is none.</param>
+public sealed record FoundAgent(ImportPath Place, string? Name, ImmutableArray<ConfigFile> Files)
+{
+    public Launch? Launch { get; init; }
+
+    /// <summary>What install.sh writes in addition to a bundle's files.</summary>
+    public BundledHost? Host { get; init; }
+
+    /// <summary>The file with the most settings.</summary>
+    public SourceText Main =>
+        (Files.FirstOrDefault(f => f.IsComplete) ?? Files.FirstOrDefault())?.Source
+        ?? Launch?.Source
+        ?? throw new InvalidOperationException("The agent has no file and no command.");
+
+    /// <summary>Lists from flags come first, and other flags override the files (agent/config/builder.go).</summary>
+    public MapValue Config =>
+        ConfigMerge.Merge([
+            Launch?.Command.Lists ?? MapValue.Empty,
+            .. Files.Select(f => f.Config),
+            Host?.Secrets ?? MapValue.Empty,
+            Launch?.Command.Values ?? MapValue.Empty,
+        ]);
+}

@@ -1,0 +1,207 @@
+namespace ConsulGen.Import;
+
+/// <summary>A configuration file of an agent, after decoding.</summary>
+public sealed record ConfigFile(SourceText Source, MapValue Config)
+{
+    private static readonly ImmutableHashSet<string> DefinitionKeys = ["check", "checks", "service", "services"];
+
+    /// <summary>Keys that an agent's main file usually has.</summary>
+    private static readonly ImmutableHashSet<string> MainFileKeys =
+    [
+        "advertise_addr",
+        "bind_addr",
+        "bootstrap_expect",
+        "client_addr",
+        "data_dir",
+        "datacenter",
+        "node_id",
+        "node_name",
+        "retry_join",
+        "server",
+        "start_join",
+    ];
+
+    /// <summary>Keys that Nomad's configuration has too, or that other JSON files have.</summary>
+    private static readonly ImmutableHashSet<string> Common = ["data_dir", "datacenter", "bind_addr", "server"];
+
+    /// <summary>Blocks in the configuration of Nomad, Vault or consul-template.</summary>
+    private static readonly ImmutableArray<string> OtherBlocks =
+    [
+        "advertise",
+        "client",
+        "plugin",
+        "server",
+        "template",
+        "vault",
+    ];
+
+    private static readonly ImmutableArray<string> AclRules =
+    [
+        "agent_prefix",
+        "key",
+        "key_prefix",
+        "node",
+        "node_prefix",
+        "operator",
+        "service_prefix",
+        "session_prefix",
+    ];
+
+    /// <summary>All that the file sets, also what Consul doesn't know.</summary>
+    public ImmutableArray<Setting> Settings { get; init; } = [];
+
+    /// <summary>An Ansible role writes the real file. This one has the variables that the role uses.</summary>
+    public bool IsFromVariables { get; init; }
+
+    public string Path => Source.Path;
+
+    /// <summary>Empty for the current directory.</summary>
+    public string DirectoryPath => ImportPath.ParentOf(Path);
+
+    /// <summary>The file's name without its extension.</summary>
+    public string Stem => Path[(Path.LastIndexOf('/') + 1)..Path.LastIndexOf('.')];
+
+    public bool HasOnlyServices => Config.Entries.All(e => DefinitionKeys.Contains(e.Key));
+
+    /// <summary>Whether it can be an agent's only file.</summary>
+    public bool IsComplete => Config.Entries.Count(e => MainFileKeys.Contains(e.Key)) > 1;
+
+    /// <summary>Null if the file isn't for Consul agents, which is reported.</summary>
+    public static ConfigFile? Read(SourceText source, FindingBag findings)
+    {
+        if (source.Text.AsSpan().TrimStart().StartsWith("["))
+            return Other("contains a list, such as peers.json, and not an agent's configuration");
+        var unread = new FindingBag();
+        if (ConfigText.Read(source, unread) is not { } raw)
+        {
+            if (!LooksLikeConfig(source))
+                return Other("isn't valid HCL or JSON, and doesn't look like an agent's configuration");
+            ReportSyntax(source, unread, findings);
+            return null;
+        }
+
+        findings.Add(unread);
+        if (raw.IsEmpty)
+            return Other("is empty");
+        if (IsOfAnotherProgram(raw, source.Path))
+            return Other("configures another program, not Consul");
+
+        var decoder = new ConfigDecoder(findings);
+        if (IsConfig(raw))
+            return new ConfigFile(source, decoder.Decode(raw, "")) { Settings = [.. Setting.FindAll(raw)] };
+        if (IsService(raw))
+            return new ConfigFile(
+                source,
+                MapValue.Sorted(
+                    [new Entry("services", raw.Span, new ListValue([decoder.Decode(raw, "service.")]))],
+                    raw.Origin
+                )
+            )
+            {
+                Settings = [.. Setting.FindAll(raw)],
+            };
+        if (raw.Entries.Any(e => e.Key is "Kind" or "kind") && raw.Entries.Any(e => e.Key is "Name" or "name"))
+            return NotImported("a configuration entry", "Add it to `config_entries`.");
+        if (AclRules.Any(k => raw[k] is not null))
+            return NotImported("an ACL policy", "If a service needs it, look at the policies in `acl/` after a build.");
+        UnreadFiles.Report(source, findings);
+        return null;
+
+        ConfigFile? Other(string what)
+        {
+            findings.Add(ImportRules.OtherFile, new SourceSpan(source, 1, 1, 1), $"This file {what}.");
+            return null;
+        }
+
+        ConfigFile? NotImported(string what, string help)
+        {
+            findings.Add(
+                ImportRules.NotCarriedOver,
+                new SourceSpan(source, 1, 1, 1),
+                $"This file contains {what}, which isn't part of an agent's configuration.",
+                help
+            );
+            return null;
+        }
+    }
+
+    private static bool LooksLikeConfig(SourceText source) =>
+        source.Path.Contains("consul.d/", StringComparison.Ordinal)
+        || MainFileKeys.Except(Common).Add("encrypt").Any(k => source.Text.Contains(k, StringComparison.Ordinal));
+
+    private static void ReportSyntax(SourceText source, FindingBag unread, FindingBag findings)
+    {
+        if (TemplateText.IsIn(source.Text))
+        {
+            findings.Add(
+                ImportRules.Todo,
+                new SourceSpan(source, 1, 1, 1),
+                "Import doesn't run this template, so the agent's role and settings may be wrong.",
+                "Import the rendered file from a host."
+            );
+            return;
+        }
+
+        findings.Add(unread);
+        if (UnreadFiles.FindServerValue(source.Text) is "true")
+            findings.Add(
+                ImportRules.Todo,
+                new SourceSpan(source, 1, 1, 1),
+                "Import can't read this file of a server. The inventory lacks that server, or has it as a client.",
+                "Correct the file, and import again."
+            );
+    }
+
+    /// <summary>
+    /// Consul's own <c>server</c> is true or false. Nomad also reads files that have only keys of both programs.
+    /// </summary>
+    private static bool IsOfAnotherProgram(MapValue raw, string path) =>
+        OtherBlocks.Any(k => Maps(raw[k] ?? ScalarValue.From("")).Any())
+        || Maps(raw["consul"] ?? ScalarValue.From(""))
+            .Any(m => AgentKeys.Instance.GetChildren("consul.").All(k => m[k.Name] is null))
+        || (
+            path.Split('/') is [.. var directories, var name]
+            && (
+                name.StartsWith("nomad", StringComparison.OrdinalIgnoreCase)
+                || directories.Contains("nomad.d")
+                || directories is [.., "etc", "nomad"]
+            )
+            && !raw.Entries.Any(e => MainFileKeys.Contains(e.Key) && !Common.Contains(e.Key))
+        );
+
+    /// <summary>
+    /// Whether most keys are an agent's. ACL policies also have <c>service</c> and <c>acl</c>, with another meaning.
+    /// </summary>
+    private static bool IsConfig(MapValue raw) => raw.Entries.Count(IsAgentKey) * 2 >= raw.Entries.Length;
+
+    private static bool IsAgentKey(Entry entry) =>
+        ConfigDecoder.KeyOf("", entry.Key) is { } key
+        && (
+            AgentKeys.PrefixOf(key) is not { } prefix
+            || AgentKeys.Instance.GetChildren(prefix).IsEmpty
+            || Maps(entry.Value)
+                .Any(m =>
+                    m.IsEmpty
+                    || m.Entries.Any(e =>
+                        ConfigDecoder.KeyOf(prefix, e.Key) is not null || key.Type == "map<string,object>"
+                    )
+                )
+        );
+
+    /// <summary>Whether it is a service for the API, as people send it with <c>curl</c>.</summary>
+    private static bool IsService(MapValue raw) =>
+        raw.Entries.Any(e => ConfigDecoder.KeyOf("service.", e.Key) is { Name: "name" or "id" })
+        && raw.Entries.Any(e =>
+            ConfigDecoder.KeyOf("service.", e.Key) is { Name: "port" or "address" or "check" or "checks" or "tags" }
+        )
+        && raw.Entries.All(e => ConfigDecoder.KeyOf("service.", e.Key) is not null);
+
+    private static IEnumerable<MapValue> Maps(Value value) =>
+        value switch
+        {
+            MapValue map => [map],
+            ListValue { Items.IsEmpty: true } => [MapValue.Empty],
+            ListValue list => list.Items.OfType<MapValue>(),
+            _ => [],
+        };
+}

@@ -1,0 +1,60 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// Merges an agent's files as Consul does (agent/config/merge.go): later scalars win, lists are appended, and blocks
+/// are merged key by key.
+/// </summary>
+internal static class ConfigMerge
+{
+    /// <param name="configs">In the order of their file names, as Consul reads them.</param>
+    public static MapValue Merge(IEnumerable<MapValue> configs) =>
+        configs.Select(CollectDefinitions).Aggregate(MapValue.Empty, (first, second) => MergeOver(first, second, ""));
+
+    /// <summary>
+    /// Moves <c>service</c> and <c>check</c> into the lists, because later files don't replace them
+    /// (agent/config/builder.go).
+    /// </summary>
+    private static MapValue CollectDefinitions(MapValue config) =>
+        CollectDefinitions(CollectDefinitions(config, "check", "checks"), "service", "services");
+
+    private static MapValue CollectDefinitions(MapValue config, string one, string many)
+    {
+        if (config.Find(one) is not { Value: { } single } entry)
+            return config;
+        var list = new ListValue([.. (config[many] as ListValue)?.Items ?? [], single]) { Origin = single.Origin };
+        return MapValue.Sorted(
+            config.Without(one, many).Entries.Add(new Entry(many, entry.KeySpan, list)),
+            config.Origin
+        );
+    }
+
+    private static MapValue MergeOver(MapValue first, MapValue second, string prefix)
+    {
+        if (first.IsEmpty)
+            return second;
+        var entries = first.Entries.ToDictionary(e => e.Key, StringComparer.Ordinal);
+        foreach (var entry in second.Entries)
+            entries[entry.Key] = !entries.TryGetValue(entry.Key, out var known)
+                ? entry
+                : entry with
+                {
+                    Value = MergeOver(known.Value, entry.Value, prefix, entry.Key),
+                };
+        return MapValue.Sorted(entries.Values, first.Origin);
+    }
+
+    private static Value MergeOver(Value first, Value second, string prefix, string name)
+    {
+        if (first is ListValue a && second is ListValue b)
+            return new ListValue([.. a.Items, .. b.Items]) { Origin = a.Origin };
+        if (first is not MapValue above || second is not MapValue below)
+            return second;
+        var inner =
+            AgentKeys.Instance.Find(prefix, name) is { } key && !key.Type.StartsWith("map<", StringComparison.Ordinal)
+                ? AgentKeys.PrefixOf(key)
+                : null;
+        if (inner is not null)
+            return MergeOver(above, below, inner);
+        return MapValue.Sorted(below.Entries.Concat(above.Without([.. below.Entries.Select(e => e.Key)]).Entries));
+    }
+}

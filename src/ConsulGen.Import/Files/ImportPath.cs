@@ -1,0 +1,82 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// The machine that a directory was copied from: <c>old/server1/etc/consul.d</c> is <c>/etc/consul.d</c> of
+/// <c>old/server1</c>.
+/// </summary>
+/// <param name="Host">The machine's directory. Empty if the path is on this machine.</param>
+/// <param name="OnHost">The path on the machine. Null if it is unknown.</param>
+public readonly record struct ImportPath(string Host, string? OnHost)
+{
+    private static readonly ImmutableHashSet<string> SystemDirectories =
+    [
+        "conf",
+        "conf.d",
+        "config",
+        "config.d",
+        "configs",
+        "consul",
+        "consul.d",
+        "data",
+        "files",
+        "home",
+        "lib",
+        "opt",
+        "srv",
+        "supervisor",
+        "supervisord.d",
+        "system",
+        "systemd",
+        "usr",
+        "var",
+    ];
+
+    /// <summary>The last part of the directory. Null if it isn't a host's name.</summary>
+    public string? Name =>
+        Host[(Host.LastIndexOf('/') + 1)..] is { Length: > 0 } name and not ("." or "..") && !IsScript(name)
+            ? name
+            : null;
+
+    /// <summary>The parent directory. Empty for the current one.</summary>
+    public static string ParentOf(string path) => path.LastIndexOf('/') is > 0 and var end ? path[..end] : "";
+
+    /// <summary>All directories above a path, nearest first, without the current one.</summary>
+    public static IEnumerable<string> ListParents(string path)
+    {
+        while ((path = ParentOf(path)).Length > 0)
+            yield return path;
+    }
+
+    /// <summary>
+    /// Resolves a relative path: <c>./conf/../server.json</c> next to <c>old/compose.yml</c> is <c>old/server.json</c>.
+    /// </summary>
+    public static string Combine(string directory, string path)
+    {
+        var parts = new List<string>(directory.Split('/', StringSplitOptions.RemoveEmptyEntries));
+        foreach (var part in path.Split('/'))
+            if (part == ".." && parts is [.., not ".."])
+                parts.RemoveAt(parts.Count - 1);
+            else if (part is not ("" or "."))
+                parts.Add(part);
+        return (directory.StartsWith('/') ? "/" : "") + string.Join('/', parts);
+    }
+
+    public static ImportPath FromPath(string directory)
+    {
+        var parts = directory.Split('/');
+        // In a bundle, this directory contains the host's files.
+        if (Array.IndexOf(parts, "rootfs") is >= 0 and var root)
+            return new(string.Join('/', parts[..root]), "/" + string.Join('/', parts[(root + 1)..]));
+        // A script writes files on its own machine.
+        if (Array.FindIndex(parts, IsScript) is >= 0 and var script)
+            return new(string.Join('/', parts[..(script + 1)]), "/" + string.Join('/', parts[(script + 1)..]));
+        if (Array.IndexOf(parts, "etc") is >= 0 and var etc)
+            return new(string.Join('/', parts[..etc]), "/" + string.Join('/', parts[etc..]));
+        var end = parts.Length;
+        while (end > 0 && SystemDirectories.Contains(parts[end - 1]))
+            end--;
+        return new(string.Join('/', parts[..end]), null);
+    }
+
+    private static bool IsScript(string part) => part == "Vagrantfile" || Path.GetExtension(part) is ".sh" or ".bash";
+}

@@ -1,0 +1,39 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// The names of an import's messages. <see cref="ConfigText"/> has those for syntax errors.
+/// </summary>
+public static class ImportRules
+{
+    /// <summary>A setting that the inventory doesn't contain.</summary>
+    public const string NotCarriedOver = "not-carried-over";
+
+    /// <summary>An unknown value or unread configuration. Lint reports it until the user deletes its comment.</summary>
+    public const string Todo = "todo";
+
+    /// <summary>A value that follows from other files.</summary>
+    public const string Assumed = "assumed";
+
+    /// <summary>A secret that was replaced by a reference.</summary>
+    public const string Secret = "secret-by-reference";
+
+    /// <summary>A setting that ConsulGen creates itself.</summary>
+    public const string SetHere = "set-by-consulgen";
+
+    /// <summary>A file that no Consul agent reads.</summary>
+    public const string OtherFile = "other-file";
+
+    /// <summary>A setting that has no effect, because the agent reads another value later.</summary>
+    public const string Overridden = "overridden";
+
+    /// <summary>An agent that runs with <c>-dev</c>.</summary>
+    public const string DevAgent = "dev-agent";
+
+    public static Severity SeverityOf(string rule) =>
+        rule switch
+        {
+            ConfigText.SyntaxRule or Limits.Rule => Severity.Error,
+            Secret or Assumed or SetHere or OtherFile or Overridden => Severity.Info,
+            _ => Severity.Warning,
+        };
+}

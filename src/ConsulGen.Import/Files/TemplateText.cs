@@ -1,0 +1,54 @@
+namespace ConsulGen.Import;
+
+/// <summary>Finds what another program fills in before Consul reads a file.</summary>
+internal static partial class TemplateText
+{
+    public static bool IsIn(string text) => Expression().IsMatch(text);
+
+    /// <summary>
+    /// The first expression of a template or a shell in a value, such as <c>{{ datacenter }}</c> or <c>$(hostname)</c>;
+    /// null if there is none. Consul itself evaluates <c>{{ GetPrivateIP }}</c> and similar functions (go-sockaddr).
+    /// </summary>
+    public static string? FirstIn(string value) =>
+        !AddressLoop().IsMatch(value) && Expression().Match(value) is { Success: true } found ? found.Value : null;
+
+    /// <summary>Such as <c>${zone}</c>, but not <c>${zone:-north}</c>.</summary>
+    public static bool IsName(string expression) => PlainName().IsMatch(expression);
+
+    /// <summary>For messages. Shows only plain names, because arguments and defaults can be secrets.</summary>
+    public static string Describe(string expression) =>
+        IsName(expression) ? TruncatedText.Truncate(expression) : "an expression";
+
+    /// <summary>
+    /// A word in capitals that <c>sed</c> replaces, such as <c>DATACENTER</c> at that key; or else null.
+    /// </summary>
+    public static string? NameIn(string value, string key) =>
+        value.Length > 3
+        && value.All(c => char.IsAsciiLetterUpper(c) || c == '_')
+        && (
+            key.EndsWith("_addr", StringComparison.Ordinal)
+            || key.Contains("_join", StringComparison.Ordinal)
+            || string.Equals(
+                value.Replace("_", "", StringComparison.Ordinal),
+                key.Replace("_", "", StringComparison.Ordinal),
+                StringComparison.OrdinalIgnoreCase
+            )
+        )
+            ? value
+            : null;
+
+    [GeneratedRegex(
+        @"\{\{(?!-?\s*Get[A-Z])[^}]*\}\}|\{%[^%]*%\}|<%[^%]*%>" // Jinja, Go and ERB
+            + @"|\$\([^)]*\)?|[$#]\{[^}]*\}|\$[\w@]+|(?<!\()`[^`()]+`(?![,)])|%\(\w+\)s" // shells, Ruby and supervisor
+            + @"|^<[^<>]+>$|^\[[A-Za-z][^\]:]*\]$|__[A-Z_]+__|^[@%]+\w+[@%]+$", // marks for sed, or for a person
+        RegexOptions.CultureInvariant
+    )]
+    private static partial Regex Expression();
+
+    /// <summary>A longer go-sockaddr template, which has variables and expressions of its own.</summary>
+    [GeneratedRegex(@"\{\{-? *(?:range|with|\$\w+ *:=)[^{}]*\bGet[A-Z]", RegexOptions.CultureInvariant)]
+    private static partial Regex AddressLoop();
+
+    [GeneratedRegex(@"^[^\w'""]*(?:\w[\w.]*|@)[\s})\]>%@`]*$|^[\[<][A-Za-z ]+[\]>]$")]
+    private static partial Regex PlainName();
+}

@@ -1,0 +1,150 @@
+namespace ConsulGen.Import;
+
+/// <summary>What became of the settings that an import read.</summary>
+/// <param name="Settings">In configuration files, in commands and in variables of Ansible roles.</param>
+/// <param name="Files">With at least one of these settings.</param>
+/// <param name="ToCheck">Settings that the inventory doesn't have. A note names each of them, or its file.</param>
+public sealed record ImportCount(int Settings, int Files, int ToCheck)
+{
+    /// <summary>Also adds a finding for each setting that is neither in a host nor in another finding.</summary>
+    public static ImportCount Create(
+        IReadOnlyCollection<ConfigFile> files,
+        IReadOnlyCollection<Launch> launches,
+        ImmutableArray<ImportedHost> hosts,
+        FindingBag findings
+    )
+    {
+        var imported = new HashSet<(string, int, int)>();
+        foreach (var host in hosts)
+        {
+            AddPlaces(host.Agent, imported);
+            AddPlaces(host.Services, imported);
+        }
+
+        var reported = findings
+            .Findings.Where(f => ImportRules.SeverityOf(f.Rule) > Severity.Info)
+            .Select(f => Place(f.Span))
+            .ToHashSet();
+        var owners = hosts
+            .SelectMany(h => h.Found.Files.Select(f => (File: f, Host: h)))
+            .ToLookup(o => o.File, o => o.Host, (IEqualityComparer<ConfigFile>)ReferenceEqualityComparer.Instance);
+        var counted = new HashSet<(string, int, int)>();
+        var toCheck = 0;
+        foreach (var file in files)
+            foreach (var setting in file.Settings)
+            {
+                // Several hosts of a group have the same variable.
+                if (!counted.Add(Place(setting.Key)))
+                    continue;
+                if (setting.Values.Append(setting.Key).Any(p => imported.Contains(Place(p))))
+                    continue;
+                if (IsRepeated(file, setting, owners[file]))
+                    continue;
+                toCheck++;
+                if (
+                    !setting.Around.Concat(setting.Values).Append(setting.Key).Any(p => reported.Contains(Place(p)))
+                    && owners[file].Any()
+                )
+                    findings.Add(
+                        ImportRules.Overridden,
+                        setting.Key,
+                        $"This `{TruncatedText.Truncate(setting.Name)}` has no effect, because another file or the "
+                            + "command sets it again. The inventory doesn't have it.",
+                        "If the files configure different agents, move each to its own directory."
+                    );
+            }
+
+        var (flags, lostFlags) = CountFlags(launches, hosts);
+        return new ImportCount(
+            counted.Count + flags,
+            counted.Select(c => c.Item1).Concat(launches.Select(l => l.Source.Path)).Distinct().Count(),
+            toCheck + lostFlags
+        );
+    }
+
+    private static (int All, int Lost) CountFlags(IEnumerable<Launch> launches, ImmutableArray<ImportedHost> hosts)
+    {
+        var (flags, lost) = (0, 0);
+        var started = hosts
+            .Where(h => h.Found.Launch is not null)
+            .ToLookup(h => h.Found.Launch!, (IEqualityComparer<Launch>)ReferenceEqualityComparer.Instance);
+        foreach (var launch in launches)
+        {
+            var host = started[launch].FirstOrDefault();
+            foreach (var flag in Setting.FindAll(launch.Command.Lists).Concat(Setting.FindAll(launch.Command.Values)))
+            {
+                if (!flag.Key.Exists)
+                    continue;
+                flags++;
+                if (host?.Agent.At(flag.Name.Split('.')) is null)
+                    lost++;
+            }
+        }
+
+        return (flags, lost);
+    }
+
+    private static (string Path, int Line, int Column) Place(SourceSpan span) => (span.Path, span.Line, span.Column);
+
+    private static void AddPlaces(Value value, HashSet<(string, int, int)> places)
+    {
+        if (value.Span.Exists && value is not MapValue)
+            places.Add(Place(value.Span));
+        switch (value)
+        {
+            case MapValue map:
+                foreach (var entry in map.Entries)
+                {
+                    if (entry.KeySpan.Exists && entry.Value is not MapValue { IsEmpty: false })
+                        places.Add(Place(entry.KeySpan));
+                    AddPlaces(entry.Value, places);
+                }
+
+                break;
+            case ListValue list:
+                foreach (var item in list.Items)
+                    AddPlaces(item, places);
+                break;
+        }
+    }
+
+    /// <summary>The host has the same value from another place, or a service has it as its key.</summary>
+    private static bool IsRepeated(ConfigFile file, Setting setting, IEnumerable<ImportedHost> hosts)
+    {
+        var found = Find(file.Config, Place(setting.Key), []);
+        if (found is not var (path, value))
+            return false;
+        return hosts.Any(h =>
+            ValueComparison.AreEqual(value, h.Agent.At([.. path]))
+            || (
+                path is ["services" or "service", "id" or "name"]
+                && value is ScalarValue { Text: var name }
+                && h.Services.Entries.Any(s => s.Key == name || s.Key == name.TrimEnd('+'))
+            )
+        );
+    }
+
+    private static (ImmutableArray<string> Path, Value Value)? Find(
+        MapValue map,
+        (string, int, int) place,
+        ImmutableArray<string> around
+    )
+    {
+        foreach (var entry in map.Entries)
+        {
+            if (Place(entry.KeySpan) == place)
+                return ([.. around, entry.Key], entry.Value);
+            IEnumerable<MapValue> inner = entry.Value switch
+            {
+                MapValue block => [block],
+                ListValue list => list.Items.OfType<MapValue>(),
+                _ => [],
+            };
+            foreach (var block in inner)
+                if (Find(block, place, [.. around, entry.Key]) is { } found)
+                    return found;
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,77 @@
+namespace ConsulGen.Import;
+
+/// <summary>A message about an import. Equal messages for several hosts are combined.</summary>
+/// <param name="Finding">The message at its first position.</param>
+/// <param name="Others">The number of other positions.</param>
+public sealed record ImportNote(Finding Finding, int Others)
+{
+    /// <summary>Further notes are only on standard error.</summary>
+    private const int MaxInComment = 30;
+
+    /// <summary>The other files with the same message.</summary>
+    public ImmutableArray<string> OtherFiles { get; private init; } = [];
+
+    public static ImmutableArray<ImportNote> FromFindings(FindingBag findings) =>
+        [
+            .. findings
+                .Findings.Concat(findings.FirstOmitted is { } first ? [TooManyNotes(first)] : [])
+                .Select(f => f with { Severity = ImportRules.SeverityOf(f.Rule) })
+                .GroupBy(f => (f.Rule, f.Message, f.Help))
+                .Select(g => g.Order(Comparer<Finding>.Create(Finding.Compare)).ToList())
+                .Select(g => new ImportNote(g[0], g.Select(f => f.Span).Distinct().Count() - 1)
+                {
+                    OtherFiles = [.. g.Select(f => f.Span.Path).Distinct(StringComparer.Ordinal).Skip(1)],
+                })
+                .OrderBy(n => n.Finding, Comparer<Finding>.Create(Finding.Compare)),
+        ];
+
+    /// <summary>The notes that didn't fit can include to-dos, so this one stops the build.</summary>
+    private static Finding TooManyNotes(Finding firstLeftOut) =>
+        firstLeftOut with
+        {
+            Rule = ImportRules.Todo,
+            Message = "Import has too many notes, and left out the rest.",
+            Help = "Import fewer files at a time.",
+        };
+
+    /// <summary>The notes as a comment at the start of the inventory.</summary>
+    public static string Comment(ImmutableArray<ImportNote> notes)
+    {
+        var todos = notes.Where(n => n.Finding is { Rule: ImportRules.Todo } or { Severity: Severity.Error }).ToList();
+        var open = notes
+            .Except(todos)
+            .Where(n => n.Finding.Rule is not (ImportRules.Secret or ImportRules.SetHere or ImportRules.OtherFile))
+            .ToList();
+        var text = new TextBuilder().Line(
+            "Imported by consulgen." + (todos.Count > 0 ? " Before you build, resolve and delete each to-do:" : "")
+        );
+        foreach (var todo in todos)
+            text.Line(SafeText.Sanitize($"{TodoComments.Mark} {todo.Text} {todo.Finding.Help}".TrimEnd()));
+        if (open.Count > 0)
+            text.Line("To check:");
+        foreach (var note in open.Take(MaxInComment))
+            text.Line("- " + SafeText.Sanitize(note.Text));
+        if (open.Count > MaxInComment)
+            text.Line(
+                FormattableString.Invariant(
+                    $"- and {open.Count - MaxInComment} more. Run consulgen import again to see them."
+                )
+            );
+        return text.ToString();
+    }
+
+    /// <summary>Such as <c>old/server1.json:3:5 and 2 other places: </c>. Empty without a position.</summary>
+    public string Place
+    {
+        get
+        {
+            var span = Finding.Span;
+            if (!span.Exists)
+                return "";
+            var place = string.Create(CultureInfo.InvariantCulture, $"{span.Path}:{span.Line}:{span.Column}");
+            return Others == 0 ? place + ": " : $"{place} and {Quantity.Format(Others, "other place")}: ";
+        }
+    }
+
+    private string Text => Place + Finding.Message;
+}

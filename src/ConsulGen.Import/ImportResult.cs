@@ -1,0 +1,75 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// Creates an inventory from the configuration files of agents. It reads them as Consul does, and writes short text
+/// with inheritance, ranges and derived values.
+/// </summary>
+public sealed class ImportResult
+{
+    private ImportResult(
+        IReadOnlyCollection<SourceText> files,
+        ImmutableArray<ImportedHost> agents,
+        string inventory,
+        ImmutableArray<ImportNote> notes,
+        ImportCount count
+    ) => (Files, Agents, Inventory, Notes, Count) = (files, agents, inventory, notes, count);
+
+    public IReadOnlyCollection<SourceText> Files { get; }
+
+    /// <summary>Without what was assumed.</summary>
+    public ImmutableArray<ImportedHost> Agents { get; }
+
+    /// <summary>Empty if no agent was found.</summary>
+    public string Inventory { get; }
+
+    /// <summary>What couldn't be imported, and what was assumed.</summary>
+    public ImmutableArray<ImportNote> Notes { get; }
+
+    public ImportCount Count { get; }
+
+    /// <summary>The secrets that the files contain.</summary>
+    public IReadOnlySet<string> Secrets { get; private init; } = ImmutableHashSet<string>.Empty;
+
+    public int Hosts => Agents.Length;
+
+    /// <summary>Whether a file in any format has settings or a command of an agent.</summary>
+    public static bool MentionsAgent(string text) => UnreadFiles.MentionsAgent(text);
+
+    /// <param name="files">In ordinal order of their paths.</param>
+    public static ImportResult FromFiles(IReadOnlyCollection<SourceText> files)
+    {
+        var findings = new FindingBag();
+        // Git on Windows adds carriage returns, which would end a continued line.
+        files = [.. files.Select(f => new SourceText(f.Path, f.Text.Replace("\r\n", "\n", StringComparison.Ordinal)))];
+        var found = FoundFiles.Read(files, findings);
+        var reader = new HostReader(findings);
+        var hosts = reader.Read(AgentFinder.Find(found, findings));
+        if (hosts.Length > Limits.Hosts || hosts.Count(h => h.IsServer) > Limits.Servers)
+        {
+            Limits.Report(
+                findings,
+                hosts[0].Span,
+                $"{Limits.Count(Limits.Hosts)} hosts, or {Limits.Count(Limits.Servers)} servers",
+                "Import one cluster at a time."
+            );
+            hosts = [];
+        }
+
+        var count = ImportCount.Create(
+            [.. found.Configs, .. found.AnsibleAgents.Select(d => d.Config)],
+            found.Launches,
+            hosts,
+            findings
+        );
+        if (hosts.IsEmpty)
+            return new ImportResult(files, hosts, "", ImportNote.FromFindings(findings), count);
+
+        // Assumptions must not count as differences to another inventory.
+        var known = hosts;
+        hosts = Assumptions.AddReleases(hosts, found.Releases, findings);
+        var notes = ImportNote.FromFindings(findings);
+        var federation = Assumptions.InferFederation(hosts);
+        var inventory = InventoryWriter.Write(hosts, federation, reader.Secrets.Sources, ImportNote.Comment(notes));
+        return new ImportResult(files, known, inventory, notes, count) { Secrets = reader.Secrets.Texts };
+    }
+}

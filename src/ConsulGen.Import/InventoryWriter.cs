@@ -1,0 +1,54 @@
+namespace ConsulGen.Import;
+
+/// <summary>Writes the inventory of imported hosts.</summary>
+internal static class InventoryWriter
+{
+    /// <param name="secrets">The source of each secret on the host, by name.</param>
+    public static string Write(
+        ImmutableArray<ImportedHost> hosts,
+        Federation federation,
+        IReadOnlyDictionary<string, (string Kind, string Source)> secrets,
+        string comment
+    )
+    {
+        var agents = DerivedValues.Without(hosts, federation);
+        var levels = HostPlaceholders.In(hosts, [.. hosts.Select((host, i) => Level(host, agents[i]))]);
+        var top = new List<(string Key, Value Value)>(InventoryTree.Create(hosts, levels));
+        var behind = top.FindIndex(b => b.Key == "consul") + 1;
+        if (federation != Federation.Wan)
+            top.Insert(
+                behind,
+                ("federation", ScalarValue.From(federation == Federation.None ? "none" : "mesh_gateways"))
+            );
+        var sources = secrets.Select(s =>
+            (s.Key, (Value)MapValue.InOrder((s.Value.Kind, ScalarValue.From(s.Value.Source))))
+        );
+        if (secrets.Count > 0)
+            top.Insert(behind, ("secrets", MapValue.InOrder(sources)));
+        return PlainYaml
+            .Write((MapValue)Written(MapValue.InOrder(top.Prepend(("consulgen", ScalarValue.From(1))))), comment)
+            .ToString();
+    }
+
+    private static MapValue Level(ImportedHost host, MapValue agent) =>
+        MapValue.Derived(
+            new[]
+            {
+                ("agent", EscapedPlaceholders.Escape(agent)),
+                ("consul", host.Consul),
+                ("services", EscapedPlaceholders.Escape(host.Services)),
+                ("supervisor", EscapedPlaceholders.Escape(host.Supervisor)),
+                ("systemd", EscapedPlaceholders.Escape(host.Systemd)),
+            }.Where(b => b.Item2 is MapValue { IsEmpty: false })
+        );
+
+    /// <summary>Secret references in the inventory's form.</summary>
+    private static Value Written(Value value) =>
+        value switch
+        {
+            SecretValue secret => MapValue.InOrder(("secret", ScalarValue.From(secret.Name))),
+            ListValue { HoldsSecret: true } list => new ListValue([.. list.Items.Select(Written)]),
+            MapValue { HoldsSecret: true } map => map.Select(e => Written(e.Value)),
+            _ => value,
+        };
+}

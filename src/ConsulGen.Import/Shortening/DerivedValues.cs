@@ -1,0 +1,110 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// Removes values that the inventory derives anyway, and adds null for derived values that the files don't have. It
+/// asks <see cref="TopologyResolver"/> what is derived.
+/// </summary>
+internal static class DerivedValues
+{
+    public static readonly ImmutableSortedSet<string> Keys =
+    [
+        "advertise_addr_wan",
+        "bind_addr",
+        "bootstrap_expect",
+        "connect",
+        "data_dir",
+        "datacenter",
+        "node_id",
+        "node_name",
+        "primary_datacenter",
+        "primary_gateways",
+        "retry_join",
+        "retry_join_wan",
+        "server",
+    ];
+
+    /// <summary>Blocks that are only partly derived, so the files' values stay.</summary>
+    private static readonly ImmutableArray<string> Merged = ["connect"];
+
+    private static readonly string[] Replaced = [.. Keys.Except(Merged)];
+
+    /// <returns>The <c>agent</c> block of each host.</returns>
+    public static ImmutableArray<MapValue> Without(ImmutableArray<ImportedHost> hosts, Federation federation)
+    {
+        var agents = Resolve(hosts, federation).Agents.ToDictionary(a => (a.Datacenter, a.Name));
+        // A datacenter that is added later must not become the primary.
+        var isFederated = hosts.Select(h => h.Datacenter).Distinct(StringComparer.Ordinal).Skip(1).Any();
+        return [.. hosts.Select(host => Rest(host, agents[(host.Datacenter, host.Name)], isFederated))];
+    }
+
+    private static MapValue Rest(ImportedHost host, Agent derived, bool isFederated)
+    {
+        var entries = ImmutableArray.CreateBuilder<Entry>();
+        foreach (var entry in host.Agent.Entries)
+            if (
+                !Keys.Contains(entry.Key)
+                || Merged.Contains(entry.Key)
+                || (isFederated && entry.Key == "primary_datacenter")
+                || !SettingComparison.IsSame(entry.Key, entry.Value, derived.Config[entry.Key], derived)
+            )
+                entries.Add(entry);
+        foreach (var key in Keys)
+            if (host.Agent[key] is null && !SettingComparison.IsSame(key, null, derived.Config[key], derived))
+                entries.Add(new Entry(key, SourceSpan.None, new ScalarValue(ScalarKind.Null, "null")));
+        return MapValue.Sorted(entries.ToImmutable());
+    }
+
+    private static Topology Resolve(ImmutableArray<ImportedHost> hosts, Federation federation)
+    {
+        var root = new Level("inventory", null, MapValue.Empty);
+        var inventory = new Inventory("inventory")
+        {
+            Root = root,
+            Federation = new FederationChoice(federation, SourceSpan.None),
+            Datacenters =
+            [
+                .. hosts
+                    .GroupBy(h => h.Datacenter, StringComparer.Ordinal)
+                    .OrderBy(g => g.Key, StringComparer.Ordinal)
+                    .Select(g => new DatacenterEntry(
+                        g.Key,
+                        SourceSpan.None,
+                        [
+                            .. g.Select(h => Entry(h, root))
+                                .OrderBy(h => h.Role)
+                                .ThenBy(h => h.Name, NaturalOrder.Instance),
+                        ]
+                    )),
+            ],
+        };
+        // Findings are reported for the inventory that is written.
+        return TopologyResolver.Resolve(inventory, new FindingBag());
+    }
+
+    /// <summary>The defaults of releases before the oldest one that is known are those of the oldest.</summary>
+    private static MapValue WithKnownRelease(MapValue consul) =>
+        consul.Text("version") is { } version && ConsulVersion.Parse(version) < ConsulVersion.Oldest
+            ? Merge.Maps(consul, MapValue.Derived(("version", ScalarValue.From(ConsulVersion.Oldest.ToString()))))
+            : consul;
+
+    private static HostEntry Entry(ImportedHost host, Level root) =>
+        new(
+            host.Name,
+            host.Span,
+            host.IsServer ? Role.Server : Role.Client,
+            new Level(
+                "host " + host.Name,
+                root,
+                MapValue.Derived(
+                    ("agent", EscapedPlaceholders.Escape(host.Agent.Without(Replaced))),
+                    ("consul", WithKnownRelease(host.Consul)),
+                    ("services", EscapedPlaceholders.Escape(host.Services))
+                )
+            )
+        )
+        {
+            Address = ScalarValue.From(host.Address),
+            WanAddress = host.WanAddress is { } wan ? ScalarValue.From(wan) : null,
+            NodeId = host.NodeId is { } id ? (ScalarValue)EscapedPlaceholders.Escape(id) : null,
+        };
+}

@@ -1,0 +1,117 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// Two texts that differ only in a number, such as <c>web01</c> and <c>web02</c>, or <c>10.0.0.9</c> and
+/// <c>10.0.0.10</c>.
+/// </summary>
+/// <param name="Step">The difference of the numbers. 0 for equal texts.</param>
+internal readonly record struct NumberedText(string Before, string Behind, long Step)
+{
+    private const int MaxDigits = 9;
+
+    /// <summary>Null if no range contains both.</summary>
+    public static NumberedText? Between(string first, string second)
+    {
+        if (first == second)
+            return new(first, "", 0);
+        var at = first.AsSpan().CommonPrefixLength(second);
+        while (at > 0 && char.IsAsciiDigit(first[at - 1]))
+            at--;
+        var (a, b) = (Digits(first, at), Digits(second, at));
+        if (a.Length is 0 or > MaxDigits || b.Length is 0 or > MaxDigits)
+            return null;
+        if (!first.AsSpan(at + a.Length).SequenceEqual(second.AsSpan(at + b.Length)))
+            return null;
+        // Both numbers have the same width, or no leading zeros.
+        if (a.Length > 1 && a[0] == '0' ? b.Length != a.Length : b[0] == '0')
+            return null;
+        var step = long.Parse(b, CultureInfo.InvariantCulture) - long.Parse(a, CultureInfo.InvariantCulture);
+        return step > 0 ? new(first[..at], first[(at + a.Length)..], step) : null;
+    }
+
+    /// <summary>The range from one text to another, such as <c>web[01:50]</c>.</summary>
+    public string Range(string first, string last)
+    {
+        if (Step == 0)
+            return first;
+        var (from, to) = (first[Before.Length..^Behind.Length], last[Before.Length..^Behind.Length]);
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{Before}[{from}:{to}{(Step == 1 ? "" : $":{Step}")}]{Behind}"
+        );
+    }
+
+    private static string Digits(string text, int from)
+    {
+        var end = from;
+        while (end < text.Length && char.IsAsciiDigit(text[end]))
+            end++;
+        return text[from..end];
+    }
+}
+
+/// <summary>
+/// Combines hosts into a range if their names and addresses count up together and they have no other settings.
+/// </summary>
+internal static class HostRanges
+{
+    /// <param name="hosts">In natural order of names, with their own settings.</param>
+    public static IEnumerable<(string Key, MapValue Entry)> Find(IReadOnlyList<(ImportedHost Host, MapValue Own)> hosts)
+    {
+        for (int from = 0, to; from < hosts.Count; from = to + 1)
+        {
+            to = from;
+            (NumberedText Name, NumberedText Address, NumberedText Wan)? step = null;
+            while (to + 1 < hosts.Count && Step(hosts[to], hosts[to + 1]) is { } next && (step is null || step == next))
+            {
+                step = next;
+                to++;
+            }
+
+            var (first, last) = (hosts[from].Host, hosts[to].Host);
+            var entry = new List<(string, Value)>
+            {
+                ("address", ScalarValue.From(step?.Address.Range(first.Address, last.Address) ?? first.Address)),
+            };
+            if (first.IsWindows)
+                entry.Add(("managed", ScalarValue.From(false)));
+            if (first.WanAddress is { } wan)
+                entry.Add(("wan_address", ScalarValue.From(step?.Wan.Range(wan, last.WanAddress ?? wan) ?? wan)));
+            if (first.NodeId is { } id)
+                entry.Add(("node_id", EscapedPlaceholders.Escape(id)));
+            entry.AddRange(hosts[from].Own.Entries.Select(e => (e.Key, e.Value)));
+            yield return (step?.Name.Range(first.Name, last.Name) ?? first.Name, MapValue.InOrder(entry));
+        }
+    }
+
+    private static (NumberedText Name, NumberedText Address, NumberedText Wan)? Step(
+        (ImportedHost Host, MapValue Own) a,
+        (ImportedHost Host, MapValue Own) b
+    )
+    {
+        if (
+            a.Host.NodeId is not null
+            || b.Host.NodeId is not null
+            || a.Host.IsWindows != b.Host.IsWindows
+            || !ValueComparison.AreEqual(a.Own, b.Own)
+            || HasRange(a.Own)
+        )
+            return null;
+        return
+            NumberedText.Between(a.Host.Name, b.Host.Name) is { } name
+            && NumberedText.Between(a.Host.Address, b.Host.Address) is { } address
+            && NumberedText.Between(a.Host.WanAddress ?? "", b.Host.WanAddress ?? "") is { } wan
+            ? (name, address, wan)
+            : null;
+    }
+
+    /// <summary>Within a host range, the text would be read as a range too.</summary>
+    private static bool HasRange(Value value) =>
+        value switch
+        {
+            ScalarValue scalar => HostRange.Parse(scalar.Text) is not null,
+            ListValue list => list.Items.Any(HasRange),
+            MapValue map => map.Entries.Any(e => HasRange(e.Value)),
+            _ => false,
+        };
+}

@@ -1,0 +1,126 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// The levels of the imported inventory: datacenters, roles, groups of hosts with the same services, and hosts. Shared
+/// values are on the highest possible level.
+/// </summary>
+internal sealed class InventoryTree
+{
+    /// <summary>In the order in which they are written.</summary>
+    private static readonly ImmutableArray<string> Blocks = ["consul", "systemd", "supervisor", "agent", "services"];
+
+    private readonly ImmutableArray<InventoryTree> _below;
+    private readonly ImportedHost? _host;
+
+    /// <summary>The blocks of this level itself.</summary>
+    private MapValue _own;
+
+    private InventoryTree(string name, ImmutableArray<InventoryTree> below, ImportedHost? host, MapValue own) =>
+        (Name, _below, _host, _own) = (name, below, host, own);
+
+    private string Name { get; }
+
+    /// <param name="levels">The blocks of each host.</param>
+    /// <returns>The top level of the inventory: its blocks, and <c>datacenters</c>.</returns>
+    public static IEnumerable<(string Key, Value Value)> Create(
+        ImmutableArray<ImportedHost> hosts,
+        ImmutableArray<MapValue> levels
+    )
+    {
+        var leaves = hosts.Select((host, i) => new InventoryTree(host.Name, [], host, levels[i]));
+        var datacenters = leaves
+            .GroupBy(l => l._host?.Datacenter ?? "", StringComparer.Ordinal)
+            .OrderBy(g => g.Key, StringComparer.Ordinal)
+            .Select(datacenter =>
+                Level(
+                    datacenter.Key,
+                    [
+                        .. datacenter
+                            .GroupBy(l => l._host?.IsServer is true)
+                            .OrderByDescending(g => g.Key)
+                            .Select(role =>
+                                Level(
+                                    role.Key ? "servers" : "clients",
+                                    Grouped([.. role.OrderBy(l => l.Name, NaturalOrder.Instance)])
+                                )
+                            ),
+                    ]
+                )
+            );
+        var root = Level("", [.. datacenters]);
+        return root.OwnEntries()
+            .Append(("datacenters", MapValue.InOrder(root._below.Select(d => (d.Name, (Value)d.Datacenter())))));
+    }
+
+    private static InventoryTree Level(string name, ImmutableArray<InventoryTree> below)
+    {
+        var (common, rests) = CommonValues.Find([.. below.Select(b => b._own)]);
+        for (var i = 0; i < below.Length; i++)
+            below[i]._own = rests[i];
+        return new InventoryTree(name, below, null, common);
+    }
+
+    /// <summary>Hosts with the same services become a group, unless all hosts have them.</summary>
+    private static ImmutableArray<InventoryTree> Grouped(ImmutableArray<InventoryTree> hosts)
+    {
+        var kinds = hosts
+            .GroupBy(h => string.Join('\n', h._own.Map("services").Entries.Select(e => e.Key)), StringComparer.Ordinal)
+            .ToList();
+        if (kinds.Count == 1 || kinds.Count * 2 > hosts.Length)
+            return hosts;
+        var everywhere = kinds
+            .Select(k => k.Key.Split('\n'))
+            .Aggregate((a, b) => [.. a.Intersect(b, StringComparer.Ordinal)]);
+        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        return
+        [
+            .. kinds.SelectMany(kind =>
+                kind.Skip(1).Any() && kind.Key.Length > 0
+                    ? [Level(NameOf(kind.Key.Split('\n').Except(everywhere, StringComparer.Ordinal), names), [.. kind])]
+                    : kind.AsEnumerable()
+            ),
+        ];
+    }
+
+    private static string NameOf(IEnumerable<string> services, HashSet<string> taken)
+    {
+        var joined = string.Join('-', services.Take(3));
+        var name = NamePatterns.IsNode(joined) && joined.Length <= 60 ? joined : "group";
+        var unique = name;
+        for (var i = 2; !taken.Add(unique); i++)
+            unique = string.Create(CultureInfo.InvariantCulture, $"{name}-{i}");
+        return unique;
+    }
+
+    private IEnumerable<(string Key, Value Value)> OwnEntries()
+    {
+        foreach (var block in Blocks)
+            if (_own[block] is { } value)
+                yield return (block, block == "consul" && value is MapValue install ? ReleaseFirst(install) : value);
+    }
+
+    private static MapValue ReleaseFirst(MapValue install) =>
+        MapValue.InOrder(install.Entries.OrderBy(e => e.Key != "version").Select(e => (e.Key, e.Value)));
+
+    private MapValue Datacenter() =>
+        MapValue.InOrder(OwnEntries().Concat(_below.Select(role => (role.Name, (Value)role.Group()))));
+
+    private IEnumerable<(ImportedHost Host, MapValue Own)> Hosts()
+    {
+        foreach (var level in _below)
+            if (level._host is { } host)
+                yield return (host, level._own);
+    }
+
+    private MapValue Group()
+    {
+        var hosts = HostRanges.Find([.. Hosts()]).ToList();
+        var groups = _below.Where(b => b._host is null).Select(g => (g.Name, (Value)g.Group())).ToList();
+        var entries = OwnEntries().ToList();
+        if (hosts.Count > 0)
+            entries.Add(("hosts", MapValue.InOrder(hosts.Select(h => (h.Key, (Value)h.Entry)))));
+        if (groups.Count > 0)
+            entries.Add(("groups", MapValue.InOrder(groups)));
+        return MapValue.InOrder(entries);
+    }
+}

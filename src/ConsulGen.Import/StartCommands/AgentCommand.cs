@@ -1,0 +1,201 @@
+namespace ConsulGen.Import;
+
+/// <summary>An agent's command line, converted to configuration keys.</summary>
+/// <param name="Binary">The path or name. Empty in a container, whose image contains it.</param>
+/// <param name="Lists">Values that come before the lists of files.</param>
+/// <param name="Values">Values that override files (agent/config/builder.go).</param>
+/// <param name="Paths">The values of <c>-config-dir</c> and <c>-config-file</c>.</param>
+public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values, ImmutableArray<string> Paths)
+{
+    /// <summary>Longer than any real command.</summary>
+    private const int MaxWords = 10_000;
+
+    /// <summary>With <c>-dev</c>, an agent is a server that keeps its data in memory.</summary>
+    public bool IsDev { get; init; }
+
+    /// <summary>Whether it names files, or has a variable that could name them.</summary>
+    public bool MayReadFiles { get; private init; }
+
+    /// <summary>Whether it contains the agent's role or addresses.</summary>
+    public bool IsComplete =>
+        Values.Entries.Length > 0
+        && (Values["server"] ?? Values["data_dir"] ?? Values["bind_addr"] ?? Values["node_name"]) is not null;
+
+    /// <summary>Finds a command that starts an agent, also within a shell command. Null if there is none.</summary>
+    public static AgentCommand? Find(ImmutableArray<string> words, SourceSpan span, FindingBag findings)
+    {
+        if (words.Length > MaxWords)
+            return null;
+        for (var i = 0; i < words.Length; i++)
+        {
+            // The image's entrypoint adds its directory before the other flags.
+            if (i == 0 && words[i] == "agent")
+                return Read("", ["-data-dir=/consul/data", .. words[1..]], span, findings);
+            if (i > 0 && words[i] == "agent" && IsConsul(words[i - 1]))
+            {
+                ReportContainer(words[..i], span, findings);
+                return Read(words[i - 1].TrimStart(Prefixes), words[(i + 1)..], span, findings);
+            }
+
+            if (
+                words[i].Contains("consul agent ", StringComparison.Ordinal)
+                && FindInShellLine(words[i], span, findings) is { } inner
+            )
+                return inner;
+        }
+
+        return null;
+    }
+
+    /// <param name="words">The words of a command before <c>agent</c>.</param>
+    public static void ReportContainer(IEnumerable<string> words, SourceSpan span, FindingBag findings)
+    {
+        if (words.Any(w => Path.GetFileName(w) is "docker" or "podman"))
+            findings.Add(
+                ImportRules.Todo,
+                span,
+                "This command starts a container. The inventory runs its agent directly on a machine.",
+                "Check the image's settings, and the container's ports and volumes."
+            );
+    }
+
+    /// <summary>Looks at each command of a line such as <c>sleep 5; consul agent …</c>.</summary>
+    private static AgentCommand? FindInShellLine(string line, SourceSpan span, FindingBag findings)
+    {
+        for (var at = 0; at < line.Length; at++)
+            if (Find(ShellWords.Split(line, ref at).Remove(line), span, findings) is { } command)
+                return command;
+        return null;
+    }
+
+    /// <summary>Prefixes of programs in systemd units.</summary>
+    private static readonly char[] Prefixes = ['-', '@', ':', '+', '!'];
+
+    /// <summary>Such as <c>/usr/bin/consul</c> or <c>consul-1.20</c>, but not <c>consul-esm</c>.</summary>
+    private static bool IsConsul(string word) =>
+        word[(word.LastIndexOf('/') + 1)..].TrimStart(Prefixes).Split(':')[0] is var name
+        && name.StartsWith("consul", StringComparison.Ordinal)
+        && name["consul".Length..].TrimStart('-', '_', 'v')
+            is ""
+                or "ent"
+                or "exe"
+                or ".exe"
+                or [>= '0' and <= '9', ..];
+
+    private static AgentCommand Read(string binary, ImmutableArray<string> words, SourceSpan span, FindingBag findings)
+    {
+        var (lists, values, paths) = (
+            new List<MapValue>(),
+            new List<MapValue>(),
+            ImmutableArray.CreateBuilder<string>()
+        );
+        // Flags are text, so the key determines the type.
+        var decoder = new ConfigDecoder(new FindingBag());
+        var isDev = false;
+        for (var i = 0; i < words.Length; i++)
+        {
+            if (!words[i].StartsWith('-'))
+            {
+                // An unknown flag can contain a secret. The last word can be the start of 2>&1.
+                if (i < words.Length - 1 || words[i] is not ("1" or "2"))
+                    ReportArgument(ShellWords.VariableIn(words[i]) is null ? "" : words[i], span, findings);
+                continue;
+            }
+
+            var (name, value) = words[i].TrimStart('-').Split('=', 2) is [var flag, var text]
+                ? (flag, text)
+                : (words[i].TrimStart('-'), null);
+            var key = AgentFlags.KeyOf(name);
+            var takesNext = value is null && key?.Type != "bool" && name != "dev" && i + 1 < words.Length;
+            if (takesNext && (key is not null || !words[i + 1].StartsWith('-')))
+                value = words[++i];
+            if (name is "config-dir" or "config-file")
+                paths.Add(WithoutDoubleSlashes(value ?? "").TrimEnd('/'));
+            else if (name == "hcl" && ConfigText.Read(new SourceText(span.Path, value ?? ""), findings) is { } fragment)
+                values.Add(new ConfigDecoder(findings).Decode(fragment, ""));
+            else if (key is not null)
+                (key.Type == "list<string>" ? lists : values).Add(decoder.Decode(At(key, value ?? "true", span), ""));
+            else if (name == "dev")
+                isDev = true;
+            else if (name != "config-format")
+                ReportArgument("-" + name, span, findings);
+        }
+
+        // What it adds before all files (agent/config/default.go, DevSource), as far as a cluster needs it.
+        if (isDev)
+            lists.Insert(
+                0,
+                MapValue.Derived(("bootstrap_expect", ScalarValue.From(1)), ("server", ScalarValue.From(true)))
+            );
+        binary = WithoutDoubleSlashes(binary);
+        return new AgentCommand(binary, ConfigMerge.Merge(lists), ConfigMerge.Merge(values), paths.ToImmutable())
+        {
+            IsDev = isDev,
+            MayReadFiles = paths.Count > 0 || words.Any(w => w.StartsWith('$')),
+        };
+    }
+
+    /// <summary>An inventory rejects such paths.</summary>
+    public static string WithoutDoubleSlashes(string path) => path.Replace("//", "/", StringComparison.Ordinal);
+
+    /// <summary>Names only the flag or variable, because the rest of the argument can be a secret.</summary>
+    private static void ReportArgument(string argument, SourceSpan span, FindingBag findings) =>
+        findings.Add(
+            argument.StartsWith('-') ? ImportRules.NotCarriedOver : ImportRules.Todo,
+            span,
+            argument switch
+            {
+                "" => "The command has an argument that belongs to no flag.",
+                ['-', ..] => $"Import can't convert the flag {TruncatedText.Truncate(argument.Split()[0])}.",
+                _ => $"The command contains {TemplateText.Describe(argument)}, whose value isn't in these files.",
+            },
+            "Add its settings to the inventory."
+        );
+
+    /// <summary>Creates nested maps for the key's path, with the value as text.</summary>
+    private static MapValue At(AgentKey key, string text, SourceSpan span)
+    {
+        var origin = new Origin(span, "");
+        Value value = new ScalarValue(ScalarKind.String, text) { Origin = origin };
+        if (key.Type == "map<string,string>" && text.Split(':', 2) is [var name, var content])
+            value = MapValue.Sorted(
+                [new Entry(name, span, new ScalarValue(ScalarKind.String, content) { Origin = origin })],
+                origin
+            );
+        foreach (var part in key.Path.Split('.').Reverse())
+            value = MapValue.Sorted([new Entry(part, span, value)], origin);
+        return (MapValue)value;
+    }
+}
+
+/// <summary>A command that starts an agent, with the settings of its unit, program or container.</summary>
+/// <param name="Name">The name of the unit, program or container. Null for a script.</param>
+public sealed record Launch(SourceSpan Span, string? Name, AgentCommand Command)
+{
+    public SourceText Source => Span.Source ?? throw new InvalidOperationException("The command has no file.");
+
+    /// <summary>The inventory's <c>consul</c> block.</summary>
+    public MapValue Consul { get; init; } = MapValue.Empty;
+
+    public MapValue Systemd { get; init; } = MapValue.Empty;
+
+    public MapValue Supervisor { get; init; } = MapValue.Empty;
+
+    /// <summary>Whether the name identifies the agent. Units have the same name on all machines.</summary>
+    public bool IsNamed { get; init; }
+
+    /// <summary>The service in a Compose file, with its aliases resolved.</summary>
+    public YamlMapping? Container { get; init; }
+
+    /// <summary>A systemd unit and its drop-ins, in the order in which systemd reads them.</summary>
+    public ImmutableArray<SourceText> UnitFiles { get; init; } = [];
+
+    /// <summary>The address in the container's network.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>The local paths of mounted files and directories.</summary>
+    public ImmutableArray<string> Mounted { get; init; } = [];
+
+    /// <summary>The files that a script copies or moves before it starts the agent.</summary>
+    public ImmutableArray<(string From, string To)> Copies { get; init; } = [];
+}

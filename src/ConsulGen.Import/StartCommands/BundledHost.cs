@@ -1,0 +1,58 @@
+namespace ConsulGen.Import;
+
+/// <summary>What a bundle contains about a host besides its files.</summary>
+/// <param name="Secrets">The keys with secret references.</param>
+/// <param name="Sources">The source of each secret, by name: <c>env</c> and a variable, or <c>file</c> and a path on
+/// the host.</param>
+public sealed record BundledHost(
+    string Role,
+    ConsulVersion? Version,
+    MapValue Secrets,
+    ImmutableArray<(string Name, string Kind, string Source)> Sources
+)
+{
+    /// <summary>Units that run beside the agent, such as that of the backup.</summary>
+    public ImmutableArray<string> Helpers { get; private init; } = [];
+
+    public const string ConfPath = "/install.conf";
+
+    /// <param name="template">The host's <c>secrets.json</c>, if it has one.</param>
+    public static BundledHost Read(SourceText conf, SourceText? template, FindingBag findings)
+    {
+        var settings = conf
+            .Text.Split('\n')
+            .Select(l => l.Split('=', 2))
+            .Where(l => l.Length == 2)
+            .ToLookup(l => l[0], l => l[1]);
+        return new BundledHost(
+            settings["role"].FirstOrDefault(""),
+            settings["version"].Select(ConsulVersion.Parse).FirstOrDefault(),
+            template is null ? MapValue.Empty : (MapValue)Named(ConfigText.Read(template, findings) ?? MapValue.Empty),
+            // Bundles don't contain the names of variables.
+            [
+                .. settings["secret"]
+                    .Select(s => s.Split(' ', 2))
+                    .Select(s =>
+                        s is [var name, var path]
+                            ? (name, "file", path)
+                            : (s[0], "env", "CONSUL_" + s[0].ToUpperInvariant())
+                    ),
+            ]
+        )
+        {
+            Helpers = [.. settings["helper"].Select(h => h.Split(' ')[0])],
+        };
+    }
+
+    private static Value Named(Value value) =>
+        value switch
+        {
+            ScalarValue { Text: ['@', .., '@'] } scalar => new SecretValue(scalar.Text[1..^1])
+            {
+                Origin = scalar.Origin,
+            },
+            ListValue list => list.With([.. list.Items.Select(Named)]),
+            MapValue map => map.Select(e => Named(e.Value)),
+            _ => value,
+        };
+}

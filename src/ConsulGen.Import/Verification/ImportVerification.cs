@@ -1,0 +1,321 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// Compares what each imported agent runs with today with the files that a build writes for it. Both are read by
+/// <see cref="EffectiveConfig"/>, so that a mistake of the import shows up as a difference.
+/// </summary>
+public sealed class ImportVerification
+{
+    private static readonly ImmutableArray<string> ComparedContainerKeys =
+    [
+        "command",
+        "container_name",
+        "entrypoint",
+        "environment",
+        "hostname",
+        "image",
+        "user",
+    ];
+
+    /// <summary>The image turns these into flags and files, which are compared instead.</summary>
+    private static readonly ImmutableArray<string> ImageVariables =
+    [
+        "CONSUL_BIND_INTERFACE",
+        "CONSUL_CLIENT_INTERFACE",
+        "CONSUL_LOCAL_CONFIG",
+    ];
+
+    private readonly List<(string Host, string Reason)> _gaps = [];
+    private readonly List<(string Datacenter, string Host, string Key, Value? Before, Value? After)> _found = [];
+
+    private readonly IReadOnlyCollection<SourceText> _imported;
+    private readonly IReadOnlySet<string> _secrets;
+    private readonly ILookup<(string Datacenter, string Name), string> _addresses;
+
+    private ImportVerification(ImportResult import, Topology topology)
+    {
+        (_imported, _secrets) = (import.Files, import.Secrets);
+        _addresses = topology.Agents.ToLookup(a => (a.Datacenter, a.Name), a => a.Address);
+    }
+
+    /// <summary>In the order of datacenters and hosts. Hosts with the same difference share one.</summary>
+    public ImmutableArray<ImportDifference> Differences { get; private init; } = [];
+
+    /// <summary>What couldn't be compared, and why. Each starts with the names of hosts or files.</summary>
+    public ImmutableArray<string> Gaps { get; private init; } = [];
+
+    public static ImportVerification Run(ImportResult import, Topology topology)
+    {
+        var verification = new ImportVerification(import, topology);
+        var old = import.Agents.ToDictionary(h => (h.Datacenter, h.Name));
+        var agents = topology.Agents.ToDictionary(a => a.BundlePath, StringComparer.Ordinal);
+        var bundle = BundleBuilder.Build(topology);
+        for (var part = 0; part < bundle.Parts; part++)
+        {
+            var files = bundle.Part(part);
+            // The parts between the first and the last one are those of hosts.
+            if (
+                files.FirstOrDefault(f => f.Path.EndsWith("/install.conf", StringComparison.Ordinal)) is not { } conf
+                || !agents.Remove(conf.Path[..^"/install.conf".Length], out var agent)
+            )
+                continue;
+            if (!old.Remove((agent.Datacenter, agent.Name), out var host))
+            {
+                verification.Add(agent, "", null, ScalarValue.From(agent.Role));
+                continue;
+            }
+
+            if (host.Found.Files.Any(f => f.IsFromVariables))
+                verification._gaps.Add((host.Name, "Ansible writes the files. Import them from the hosts."));
+            verification.Compare(host, agent, files);
+        }
+
+        foreach (var agent in agents.Values)
+            if (old.Remove((agent.Datacenter, agent.Name)))
+                verification._gaps.Add((agent.Name, "A build writes no files, because of `managed: false`."));
+            else
+                verification.Add(agent, "", null, ScalarValue.From(agent.Role));
+        foreach (var host in old.Values)
+            verification._found.Add(
+                (host.Datacenter, host.Name, "", ScalarValue.From(host.IsServer ? "server" : "client"), null)
+            );
+        return new ImportVerification(import, topology)
+        {
+            Differences = verification.Grouped(),
+            Gaps = [.. verification.DescribeGaps(import)],
+        };
+    }
+
+    private IEnumerable<string> DescribeGaps(ImportResult import)
+    {
+        foreach (var hosts in _gaps.GroupBy(g => g.Reason, g => g.Host))
+            yield return $"{HostNames.Short(hosts.Distinct().Order(NaturalOrder.Instance))}: {hosts.Key}";
+        // Deleting a to-do doesn't make its file readable.
+        var files = import
+            .Notes.Where(n => n.Finding.Span.Exists)
+            .Where(n => n.Finding is { Rule: ImportRules.Todo or ImportRules.DevAgent } or { Severity: Severity.Error })
+            .SelectMany(n => n.OtherFiles.Prepend(n.Finding.Span.Path));
+        foreach (var file in files.Distinct())
+            yield return $"{file}: Import skipped or guessed some settings. Compare them by hand.";
+    }
+
+    private void Add(Agent agent, string key, Value? before, Value? after) =>
+        _found.Add((agent.Datacenter, agent.Name, key, Masked(before, key), after));
+
+    /// <summary>A difference is printed, and the old files contain secrets.</summary>
+    private Value? Masked(Value? value, string key) =>
+        value switch
+        {
+            MapValue map => map.Select(e => Masked(e.Value, e.Key) ?? e.Value),
+            ListValue list => new ListValue([.. list.Items.Select(i => Masked(i, key) ?? i)]),
+            ScalarValue scalar
+                when SecretNames.IsOption(key[(key.LastIndexOf('.') + 1)..])
+                    || SecretNames.ContainsSecret(scalar.Text)
+                    || _secrets.Any(s => scalar.Text.Contains(s, StringComparison.Ordinal)) => ScalarValue.From(
+                "(secret)"
+            ),
+            ScalarValue scalar when TemplateText.FirstIn(scalar.Text) is { } found && !TemplateText.IsName(found) =>
+                ScalarValue.From("(expression)"),
+            _ => value,
+        };
+
+    private void Compare(ImportedHost host, Agent agent, IReadOnlyList<BundleFile> files)
+    {
+        var (before, after) = (Old(host), New(agent, files));
+        Compare("agent.", "", WithAddresses(before.Config, agent), after.Config, agent);
+        foreach (
+            var id in before
+                .Services.Entries.Concat(after.Services.Entries)
+                .Select(e => e.Key)
+                .Distinct(StringComparer.Ordinal)
+        )
+            if (before.Services[id] is MapValue was && after.Services[id] is MapValue becomes)
+                Compare($"services.{id}.", "service.", was, becomes, agent);
+            else
+                Add(agent, "services." + id, before.Services[id], after.Services[id]);
+        if (host.Found.Launch?.Container is { } container)
+            CompareContainer(container, after, agent);
+        else if (before.Directives.ContainsKey("ExecStart"))
+            CompareUnits(before, after, agent);
+        else if (before.Directives.ContainsKey("command"))
+            CompareUser(before.Directives.GetValueOrDefault("user", "root").Split(' ')[0], agent);
+        if (before.Binary is { } binary && binary != agent.Install.Binary)
+            Add(agent, "consul.binary", ScalarValue.From(binary), ScalarValue.From(agent.Install.Binary));
+        if (host.Consul.Text("version") is { } version && version != agent.Version.ToString())
+            Add(agent, "consul.version", ScalarValue.From(version), ScalarValue.From(agent.Version.ToString()));
+    }
+
+    /// <summary>Compares the old unit's <c>[Service]</c>, except for directives that ConsulGen sets itself.</summary>
+    private void CompareUnits(EffectiveConfig before, EffectiveConfig after, Agent agent)
+    {
+        var directives = before.Directives.Keys.Append("User").Except(UnitReader.Replaced);
+        foreach (var directive in directives.Where(d => d is not ("ExecStart" or "Environment")))
+        {
+            var was = before.Directives.GetValueOrDefault(directive, "root");
+            var becomes = after.Directives.TryGetValue(directive, out var text) ? ScalarValue.From(text) : null;
+            if (was == becomes?.Text || (was, becomes?.Text) is ("true" or "on", "yes") or ("false" or "off", "no"))
+                continue;
+            // Any argument of another program can be a password.
+            if (directive.StartsWith("Exec", StringComparison.Ordinal) && was.Split() is [var program, _, ..])
+                was = program + " ...";
+            Add(agent, "systemd.Service." + directive, ScalarValue.From(was), becomes);
+        }
+
+        var inCommand = before.StartLine.Split(' ', '$', '{', '}', '"', '\'');
+        CompareEnvironment(ReadEnvironment(before), inCommand, after, agent);
+    }
+
+    private void CompareContainer(YamlMapping container, EffectiveConfig after, Agent agent)
+    {
+        if (container["user"] is YamlScalar user)
+            CompareUser(user.Text.Split(':')[0], agent);
+        CompareEnvironment(CommandText.ReadItems(container["environment"]), ImageVariables, after, agent);
+        var others = container.Entries.Select(e => TruncatedText.Truncate(e.Key.Text)).Except(ComparedContainerKeys);
+        if (string.Join(", ", others.Order(StringComparer.Ordinal)) is { Length: > 0 } keys)
+            _gaps.Add((agent.Name, $"Check these container settings by hand: {keys}."));
+    }
+
+    private void CompareUser(string user, Agent agent)
+    {
+        if (user != agent.Install.User)
+            Add(agent, "consul.user", ScalarValue.From(user), ScalarValue.From(agent.Install.User));
+    }
+
+    /// <summary>Hides the values, because any variable can be a secret.</summary>
+    private void CompareEnvironment(
+        IEnumerable<string> assignments,
+        IEnumerable<string> ignoredNames,
+        EffectiveConfig after,
+        Agent agent
+    )
+    {
+        var was = assignments.Where(a => a.Contains('=', StringComparison.Ordinal)).ToLookup(a => a.Split('=')[0]);
+        var becomes = ReadEnvironment(after).ToLookup(a => a.Split('=')[0]);
+        foreach (var name in was.Select(v => v.Key).Except(ignoredNames))
+            if (becomes[name].LastOrDefault() is var value && value != was[name].Last())
+            {
+                var shown = value is null ? null : ScalarValue.From("(another value)");
+                Add(agent, "environment." + name, ScalarValue.From("(hidden)"), shown);
+            }
+    }
+
+    private static ImmutableArray<string> ReadEnvironment(EffectiveConfig unit) =>
+        ShellWords.Split(unit.Directives.GetValueOrDefault("Environment", ""));
+
+    private EffectiveConfig Old(ImportedHost host)
+    {
+        if (host.Found.Files.Any(f => f.IsFromVariables))
+            return EffectiveConfig.Read(host.Found.Files.Select(f => f.Config), "", []);
+        var files = host.Found.Files.Select(f => f.Source);
+        if (host.Found.Host is not null)
+            files = files.Concat(_imported.Where(f => f.Path == host.Found.Place.Host + "/secrets.json"));
+        // Each host can have its own value for a variable.
+        var start = host.Found.Launch?.Source.Path ?? "";
+        var nearestFirst = _imported.OrderByDescending(f => f.Path.AsSpan().CommonPrefixLength(start));
+        var dropIns = (host.Found.Launch?.UnitFiles ?? []).Skip(1).Reverse();
+        return EffectiveConfig.Read(files, CommandText.Extract(host.Found.Launch), dropIns.Concat(nearestFirst));
+    }
+
+    /// <summary>A build joins agents by address, and old files often by name.</summary>
+    private MapValue WithAddresses(MapValue config, Agent agent) =>
+        config.Select(e =>
+            e is { Key: "retry_join", Value: ListValue list }
+                ? new ListValue([
+                    .. list.Items.Select(i =>
+                        _addresses[(agent.Datacenter, i.ToString() ?? "")].FirstOrDefault() is { } address
+                            ? ScalarValue.From(address)
+                            : i
+                    ),
+                ])
+                : e.Value
+        );
+
+    private static EffectiveConfig New(Agent agent, IReadOnlyList<BundleFile> files)
+    {
+        var configs = files.Where(f =>
+            f.Path.EndsWith("/secrets.json", StringComparison.Ordinal)
+            || ImportPath.ParentOf(f.Path).EndsWith("rootfs" + agent.Install.ConfigDir, StringComparison.Ordinal)
+        );
+        var command = files.FirstOrDefault(f =>
+            f.Text.Contains("ExecStart=", StringComparison.Ordinal)
+            || f.Text.Contains("[program:", StringComparison.Ordinal)
+        );
+        return EffectiveConfig.Read(configs.Select(f => new SourceText(f.Path, f.Text)), command?.Text ?? "", []);
+    }
+
+    /// <param name="name">Before the keys, as an inventory has them.</param>
+    /// <param name="path">The same, as Consul's table has them.</param>
+    private void Compare(string name, string path, MapValue before, MapValue after, Agent agent)
+    {
+        foreach (var key in before.Entries.Concat(after.Entries).Select(e => e.Key).Distinct(StringComparer.Ordinal))
+        {
+            var (was, becomes) = (before[key], after[key]);
+            if (IsSame(path + key, was, becomes, agent))
+                continue;
+            if (Block(was) is { } a && Block(becomes) is { } b)
+                Compare($"{name}{key}.", $"{path}{key}.", a, b, agent);
+            else
+                Add(agent, name + key, was, becomes);
+        }
+    }
+
+    /// <summary>HCL has a block as a list of one, or of several that Consul should have joined.</summary>
+    private static MapValue? Block(Value? value) =>
+        value as MapValue
+        ?? (
+            value is ListValue { Items.IsEmpty: false } list && list.Items.All(i => i is MapValue)
+                ? list.Items.Cast<MapValue>().Aggregate(EffectiveConfig.Joined)
+                : null
+        );
+
+    private static bool IsSame(string path, Value? before, Value? after, Agent agent) =>
+        // The value of a secret isn't in the bundle.
+        (before is not null && after is ScalarValue { Text: ['@', .., '@'] })
+        || SettingComparison.IsSame(path, before, after, agent)
+        || (
+            before is ListValue a
+            && after is ListValue b
+            && a.Items.Length == b.Items.Length
+            && a.Items.Zip(b.Items).All(i => IsSame(path, i.First, i.Second, agent))
+        )
+        || (
+            before is MapValue { IsEmpty: false } c
+            && after is MapValue d
+            && c.Entries.Length == d.Entries.Length
+            && c.Entries.All(e => d[e.Key] is { } other && IsSame($"{path}.{e.Key}", e.Value, other, agent))
+        )
+        || (before is ScalarValue && after is ListValue { Items: [var only] } && IsSame(path, before, only, agent))
+        || (before is ListValue { Items: [var first] } && after is ScalarValue && IsSame(path, first, after, agent));
+
+    private ImmutableArray<ImportDifference> Grouped() =>
+        [
+            .. _found
+                .GroupBy(f => (f.Datacenter, f.Key, Text(f.Before), Text(f.After)))
+                .Select(g => new ImportDifference(
+                    g.Key.Datacenter,
+                    [.. g.Select(f => f.Host).Order(NaturalOrder.Instance)],
+                    g.Key.Key,
+                    g.First().Before,
+                    g.First().After
+                ))
+                .OrderBy(d => d.Datacenter, StringComparer.Ordinal)
+                .ThenBy(d => d.Hosts[0], NaturalOrder.Instance)
+                .ThenBy(d => d.Key, StringComparer.Ordinal),
+        ];
+
+    private static string Text(Value? value) =>
+        value is null ? "" : JsonWriter.Write(MapValue.Derived(("value", value))).ToString();
+}
+
+/// <summary>A setting that differs between the files and the inventory.</summary>
+/// <param name="Hosts">All hosts with this difference, in natural order.</param>
+/// <param name="Key">Such as <c>agent.ports.http</c>. Empty for the host itself.</param>
+/// <param name="Before">The value in the files. Null if it isn't set.</param>
+/// <param name="After">The value in the inventory.</param>
+public sealed record ImportDifference(
+    string Datacenter,
+    ImmutableArray<string> Hosts,
+    string Key,
+    Value? Before,
+    Value? After
+);

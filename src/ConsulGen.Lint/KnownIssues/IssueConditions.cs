@@ -1,0 +1,125 @@
+namespace ConsulGen.Lint;
+
+/// <summary>What an inventory uses, for the conditions of known bugs.</summary>
+public static class IssueConditions
+{
+    public static bool HasEntry(Topology topology, string kind, Func<EntryFields, bool> affects) =>
+        topology.AllConfigEntries.Any(e => e.Kind == kind && affects(new EntryFields(e.Body)));
+
+    public static IEnumerable<EntryFields> Services(EntryFields parent) => parent.Items("services");
+
+    public static bool HasLinkedService(Topology topology, Func<EntryFields, bool> affects) =>
+        HasEntry(topology, "terminating-gateway", e => Services(e).Any(affects));
+
+    public static bool HasResolver(Topology topology, EntryFields service, Func<EntryFields, bool> affects) =>
+        HasEntry(topology, "service-resolver", e => e.Text("name") == service.Text("name") && affects(e));
+
+    public static bool HasTransparentProxies(Topology topology) =>
+        HasEntry(topology, "proxy-defaults", e => e.Text("mode") == "transparent")
+        || HasEntry(topology, "service-defaults", e => e.Text("mode") == "transparent")
+        || topology.DistinctAgents.Any(a => a.Services.Any(s => DefinitionKeys.IsTransparentProxy(s.Definition)));
+
+    public static bool FailsOverToPeer(EntryFields resolver) =>
+        resolver
+            .In("failover")
+            .Map.Entries.Any(f => f.Value is MapValue map && new EntryFields(map).Items("targets").Any(IsPeer));
+
+    public static bool IsPeer(EntryFields target) => target.Has("peer");
+
+    /// <summary>service-defaults replace the protocol of proxy-defaults, even if they set none.</summary>
+    public static bool UsesHttp(Topology topology, EntryFields service) =>
+        HasEntry(topology, "service-defaults", e => e.Text("name") == service.Text("name"))
+            ? SetsHttp(topology, service)
+            : HasEntry(topology, "proxy-defaults", e => e.In("config").Text("protocol") is not ("" or "tcp"));
+
+    public static bool SetsHttp(Topology topology, EntryFields service) =>
+        HasEntry(topology, "service-defaults", e =>
+            e.Text("name") == service.Text("name") && e.Text("protocol") is not ("" or "tcp")
+        );
+
+    public static bool HasPermissions(Topology topology, Func<List<EntryFields>, bool> affects) =>
+        HasEntry(topology, "service-intentions", e =>
+            e.Items("sources").Any(s => affects(s.Items("permissions").ToList()))
+        );
+
+    public static bool HasPermissionsForRequests(Topology topology) =>
+        HasPermissions(topology, all =>
+            all.Exists(p => p.In("http").Count("path_exact", "path_prefix", "path_regex", "header") > 0)
+        );
+
+    public static ImmutableArray<MapValue> ServicesOf(Agent agent) => AgentDefinitions.FromAgent(agent).Services;
+
+    public static IEnumerable<MapValue> UpstreamsOf(Agent agent) =>
+        ServicesOf(agent).SelectMany(DefinitionKeys.UpstreamsOf);
+
+    /// <summary>
+    /// Whether the agent has a gateway. Gateways often register themselves, so servers stand for them in a datacenter
+    /// that defines none. Use it with a condition for the cluster that shows such a gateway.
+    /// </summary>
+    public static bool RunsGateway(Agent agent, Datacenter datacenter, params string[] kinds) =>
+        HasKind(agent, kinds) || agent.IsServer && !datacenter.Agents.Any(a => HasKind(a, kinds));
+
+    /// <summary>Like <see cref="RunsGateway"/>, for services in the mesh.</summary>
+    public static bool RunsProxies(Agent agent, Datacenter datacenter) =>
+        agent.Mesh.HasServices || agent.IsServer && !datacenter.Agents.Any(a => a.Mesh.HasServices);
+
+    /// <summary>Whether a service or a configuration entry shows such a gateway.</summary>
+    public static bool HasGateway(Topology topology, params string[] kinds) =>
+        topology.AllConfigEntries.Any(e => kinds.Contains(e.Kind))
+        || topology.DistinctAgents.Any(a => HasKind(a, kinds));
+
+    private static bool HasKind(Agent agent, string[] kinds) =>
+        ServicesOf(agent).Any(s => kinds.Contains(s.Text("kind")));
+
+    public static bool HasMeshGatewayWithHostName(Topology topology) =>
+        topology
+            .DistinctAgents.SelectMany(a => ServicesOf(a))
+            .Any(s =>
+                s.Text("kind") == "mesh-gateway"
+                && IsHostName(s.Map("tagged_addresses").Map("wan").Text("address") ?? s.Text("address"))
+            );
+
+    /// <summary>Whether an instance of the service has a host name as its address.</summary>
+    public static bool HasHostName(Topology topology, EntryFields service) =>
+        topology.ExternalServices.Any(e => e.Service.Name == service.Text("name") && IsHostName(e.Address))
+        || topology
+            .DistinctAgents.SelectMany(a => ServicesOf(a))
+            .Any(s => s.Text("name") == service.Text("name") && IsHostName(s.Text("address")));
+
+    public static bool IsHostName(string? address) => Uri.CheckHostName(address) == UriHostNameType.Dns;
+
+    public static bool IsFederated(Topology topology) => topology.Datacenters.Length > 1 && !topology.AreSeparate;
+
+    public static bool HasOwnWanAddress(Agent agent) =>
+        agent.Ports["serf_wan"] > 0
+        && agent.Config.Text("advertise_addr_wan") is { Length: > 0 } wan
+        && wan != agent.AdvertisedAddress
+        && wan != agent.Address;
+
+    /// <summary>A template probably returns the host's address.</summary>
+    public static bool AdvertisesIPv6(Agent agent) =>
+        Address.IsIPv6(Address.IsIP(agent.AdvertisedAddress) ? agent.AdvertisedAddress : agent.Address);
+
+    public static bool HasDefaults(Topology topology, Func<EntryFields, bool> affects) =>
+        HasEntry(topology, "proxy-defaults", affects) || HasEntry(topology, "service-defaults", affects);
+
+    /// <summary>The mode can be in configuration entries, in a proxy, or in one of its upstreams.</summary>
+    public static bool HasGatewayMode(Topology topology, params string[] modes) =>
+        HasDefaults(topology, e => modes.Contains(e.In("mesh_gateway").Text("mode")))
+        || topology
+            .DistinctAgents.SelectMany(a => ServicesOf(a))
+            .SelectMany(s => DefinitionKeys.UpstreamsOf(s).Append(DefinitionKeys.SidecarOf(s)?.Proxy ?? s.Map("proxy")))
+            .Any(owner => modes.Contains(owner.Map("mesh_gateway").Text("mode")));
+
+    /// <summary>Peerings are data of the servers, so only settings that need one can show it.</summary>
+    public static bool UsesPeering(Topology topology) =>
+        HasEntry(topology, "exported-services", e => Services(e).Any(s => s.Items("consumers").Any(IsPeer)))
+        || HasEntry(topology, "service-resolver", LeadsToPeer)
+        || topology.DistinctAgents.Any(a =>
+            a.Config.Map("peering").Flag("enabled") is true
+            || UpstreamsOf(a).Any(u => DefinitionKeys.IsSet(u, "destination_peer"))
+        );
+
+    public static bool LeadsToPeer(EntryFields resolver) =>
+        IsPeer(resolver.In("redirect")) || FailsOverToPeer(resolver);
+}

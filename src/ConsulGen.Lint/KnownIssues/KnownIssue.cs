@@ -1,0 +1,106 @@
+namespace ConsulGen.Lint;
+
+/// <summary>A bug of some Consul releases that later ones fix, if an inventory can show that it is affected.</summary>
+public sealed class KnownIssue
+{
+    private static readonly Lazy<ImmutableArray<KnownIssue>> Table = new(() =>
+        [
+            .. GeneralIssues.Rows,
+            .. AclIssues.Rows,
+            .. TlsIssues.Rows,
+            .. RpcIssues.Rows,
+            .. DnsIssues.Rows,
+            .. ServiceIssues.Rows,
+            .. CaIssues.Rows,
+            .. MeshIssues.Rows,
+            .. ConfigEntryIssues.Rows,
+            .. GatewayIssues.Rows,
+            .. ApiGatewayIssues.Rows,
+            .. PeeringIssues.Rows,
+        ]
+    );
+
+    private readonly Func<Agent, Datacenter, bool> _affects;
+
+    /// <param name="since">The first releases with the bug, or the oldest known release.</param>
+    /// <param name="fixedIn">The first releases without it.</param>
+    /// <param name="condition">What an affected inventory has, in Markdown.</param>
+    /// <param name="effect">What happens, as sentences.</param>
+    public KnownIssue(
+        string since,
+        string fixedIn,
+        string condition,
+        Func<Agent, Datacenter, bool> affects,
+        string effect,
+        string source
+    )
+    {
+        (Since, FixedIn) = (FirstReleases.Parse(since), FirstReleases.Parse(fixedIn));
+        (Condition, _affects, Effect, Source) = (condition, affects, effect, source);
+    }
+
+    /// <summary>By subject, and in each the oldest first.</summary>
+    public static ImmutableArray<KnownIssue> All => Table.Value;
+
+    public FirstReleases Since { get; }
+
+    public FirstReleases FixedIn { get; }
+
+    public string Condition { get; }
+
+    /// <summary>What else the cluster needs to be affected.</summary>
+    public Func<Topology, bool> AffectsCluster { get; init; } = _ => true;
+
+    public string Effect { get; }
+
+    public string Source { get; }
+
+    /// <summary>What to do without another release, as a sentence; null if nothing helps.</summary>
+    public string? Workaround { get; init; }
+
+    /// <summary>Whether the bug does harm only if someone exploits it. A crash needs no attacker.</summary>
+    public bool NeedsAttacker { get; init; }
+
+    /// <summary>Whether the bug needs older clients, which every upgrade has while it upgrades the servers.</summary>
+    public bool NeedsOlderClients { get; init; }
+
+    public bool IsIn(ConsulVersion version) => Since.Include(version) && !FixedIn.Include(version);
+
+    public bool Affects(Agent agent, Datacenter datacenter, Topology topology) =>
+        AffectsAgent(agent, datacenter) && AffectsCluster(topology);
+
+    /// <summary>Without <see cref="AffectsCluster"/>, which is the same for all agents.</summary>
+    public bool AffectsAgent(Agent agent, Datacenter datacenter) => _affects(agent, datacenter);
+
+    /// <summary>
+    /// All known bugs of a release. Those that need no attacker come first, and among them those that a patch of the
+    /// same line fixes.
+    /// </summary>
+    public static ImmutableArray<KnownIssue> In(ConsulVersion version) =>
+        [
+            .. All.Where(i => i.IsIn(version))
+                .OrderBy(i => i.NeedsAttacker)
+                .ThenBy(i => i.FixedIn.FirstAfter(version).IsSameLine(version) ? 0 : 1),
+        ];
+
+    /// <summary>The next release that fixes this bug, and has no other one that affects the agent.</summary>
+    public string Fix(Agent agent, Datacenter datacenter, Topology topology)
+    {
+        var to = FixedIn.FirstAfter(agent.Version) with { Edition = agent.Version.Edition };
+        while (Next() is { } next)
+            to = next with { Edition = agent.Version.Edition };
+        var upgrade = to.IsSameLine(agent.Version)
+            ? $"Use Consul {to} or a later patch."
+            : $"Use Consul {to}, which doesn't have this bug.";
+        return Workaround is null ? upgrade : $"{upgrade} Workaround: {Workaround}";
+
+        ConsulVersion? Next()
+        {
+            var then = agent with { Install = agent.Install with { Version = to } };
+            foreach (var issue in In(to))
+                if (!issue.IsIn(agent.Version) && issue.Affects(then, datacenter, topology))
+                    return issue.FixedIn.FirstAfter(to);
+            return null;
+        }
+    }
+}

@@ -1,0 +1,187 @@
+using static ConsulGen.Lint.IssueConditions;
+
+namespace ConsulGen.Lint;
+
+/// <summary>Bugs of cluster peering.</summary>
+internal static class PeeringIssues
+{
+    public static readonly ImmutableArray<KnownIssue> Rows =
+    [
+        new(
+            "1.13.0",
+            "1.13.4",
+            "peering, and servers with another address in `advertise_addr_wan`",
+            (a, _) => a.IsServer && HasOwnWanAddress(a),
+            "Peering tokens contain the LAN addresses of servers instead of `advertise_addr_wan`, so peers in other "
+                + "networks can't connect.",
+            "CHANGELOG 1.13.4 (15065, 15108)"
+        )
+        {
+            AffectsCluster = UsesPeering,
+        },
+        new(
+            "1.13.0",
+            "1.13.8, 1.14.6, 1.15.2",
+            "servers with peering",
+            (a, _) => a.IsServer,
+            "When a peer removes a service, a local service with the same name can lose its links to gateways.",
+            "CHANGELOG 1.15.2 (16570)"
+        )
+        {
+            AffectsCluster = UsesPeering,
+        },
+        new(
+            "1.13.0",
+            "1.14.7, 1.15.3",
+            "servers with peering",
+            (a, _) => a.IsServer,
+            "Servers can remove instances that a peer still exports.",
+            "CHANGELOG 1.15.3 (17235)"
+        )
+        {
+            AffectsCluster = UsesPeering,
+        },
+        new(
+            "1.13.0",
+            "1.22.0",
+            "peering, and servers with IPv6 addresses",
+            (a, _) => a.IsServer && AdvertisesIPv6(a),
+            "Peering tokens contain the IPv6 addresses of servers without brackets, so peers can't connect.",
+            "agent/consul/peering_backend.go of 1.21.4 and 1.22.7; run with 1.21.4"
+        )
+        {
+            AffectsCluster = UsesPeering,
+            Workaround = "Create the token with `-server-external-addresses`, and put the addresses in brackets.",
+        },
+        new(
+            "1.14.0",
+            "1.14.3",
+            "a service-resolver entry that fails over to a peer, with `mesh_gateway.mode: local`",
+            (a, d) => RunsProxies(a, d),
+            "Proxies bypass the local mesh gateway when they fail over to a peer.",
+            "CHANGELOG 1.14.3 (15690)"
+        )
+        {
+            AffectsCluster = t => HasEntry(t, "service-resolver", FailsOverToPeer) && HasGatewayMode(t, "local"),
+        },
+        new(
+            "1.14.0",
+            "1.14.4",
+            "a service-resolver entry that fails over to a peer, where `service-defaults` sets an HTTP "
+                + "protocol",
+            (a, _) => a.IsServer,
+            "Servers can reject a failover to a peer with an error about inconsistent protocols.",
+            "CHANGELOG 1.14.4 (15833); agent/consul/discoverychain/compile.go"
+        )
+        {
+            AffectsCluster = t => HasEntry(t, "service-resolver", e => FailsOverToPeer(e) && SetsHttp(t, e)),
+        },
+        new(
+            "1.14.0",
+            "1.15.7, 1.16.3",
+            "an HTTP service of a terminating gateway that is exported to a peer",
+            (a, d) => RunsGateway(a, d, "mesh-gateway", "terminating-gateway"),
+            "Peers can't reach an exported HTTP service behind a terminating gateway.",
+            "CHANGELOG 1.16.3 (18959)"
+        )
+        {
+            AffectsCluster = t => HasLinkedService(t, s => IsExportedToPeer(t, s) && UsesHttp(t, s)),
+        },
+        new(
+            "1.14.0",
+            "1.15.12+ent, 1.16.8+ent, 1.17.5+ent, 1.18.2",
+            "a TCP service of a terminating gateway that is exported to a peer",
+            (a, d) => RunsGateway(a, d, "mesh-gateway", "terminating-gateway"),
+            "Peers can't reach an exported TCP service behind a terminating gateway.",
+            "CHANGELOG 1.18.2 (19881)"
+        )
+        {
+            AffectsCluster = t => HasLinkedService(t, s => IsExportedToPeer(t, s) && !UsesHttp(t, s)),
+        },
+        new(
+            "1.14.0",
+            "1.18.17+ent, 1.20.13+ent, 1.21.7+ent, 1.22.1",
+            "a service-intentions entry with sources of the same name from several peers",
+            (a, d) => RunsProxies(a, d),
+            "Proxies can deny calls that an intention allows, if services of several peers have the same name.",
+            "CHANGELOG 1.22.1 (23049)"
+        )
+        {
+            AffectsCluster = t => HasEntry(t, "service-intentions", HasNamesakesInPeers),
+        },
+        new(
+            "1.14.0",
+            "1.14.5",
+            "peering, and servers with ACLs whose primary is another datacenter",
+            (a, _) => a.IsServer && a.Acl is { IsOn: true, IsInPrimary: false },
+            "A secondary datacenter with ACLs can't accept a peering.",
+            "CHANGELOG 1.14.5 (16230)"
+        )
+        {
+            AffectsCluster = UsesPeering,
+            Workaround = "Create the peering token in the other cluster.",
+        },
+        new(
+            "1.14.0",
+            "1.14.11, 1.15.7, 1.16.3, 1.17.1",
+            "`peer_through_mesh_gateways`, and a mesh gateway with a host name as its WAN address",
+            (a, d) => RunsGateway(a, d, "mesh-gateway"),
+            "Mesh gateways don't start if several mesh gateways of a peer have a host name as their WAN address.",
+            "CHANGELOG 1.17.1 (19268); agent/xds/clusters.go"
+        )
+        {
+            AffectsCluster = t =>
+                HasEntry(t, "mesh", e => e.In("peering").Text("peer_through_mesh_gateways") == "true")
+                && HasMeshGatewayWithHostName(t),
+        },
+        new(
+            "1.14.0",
+            "1.15.16+ent, 1.18.6+ent, 1.19.4+ent, 1.20.2",
+            "a service-resolver entry that redirects or fails over to a peer",
+            (a, d) => RunsProxies(a, d),
+            "If a proxy no longer needs one target in a peer, it can also stop getting updates for other upstreams "
+                + "that use this peer.",
+            "CHANGELOG 1.20.2 (21871)"
+        )
+        {
+            AffectsCluster = t => HasEntry(t, "service-resolver", LeadsToPeer),
+        },
+        new(
+            "1.14.0",
+            "1.14.5",
+            "an ingress gateway, and a service-resolver entry that leads to a peer, with `mesh_gateway.mode: local`",
+            (a, d) => RunsGateway(a, d, "ingress-gateway"),
+            "Agents crash if their ingress gateway calls a service of a peer through the local mesh gateway.",
+            "github.com/hashicorp/consul pull requests 16277 and 16280"
+        )
+        {
+            AffectsCluster = t =>
+                HasGateway(t, "ingress-gateway")
+                && HasEntry(t, "service-resolver", LeadsToPeer)
+                && HasGatewayMode(t, "local"),
+        },
+        new(
+            "1.14.0",
+            "1.14.5",
+            "peering with `mesh_gateway.mode: local`, in a datacenter with the default name dc1",
+            (a, d) => d.Name == "dc1" && RunsGateway(a, d, "mesh-gateway"),
+            "If a peer's datacenter has the same name, mesh gateways call its gateways at their LAN address.",
+            "CHANGELOG 1.14.5 (16257)"
+        )
+        {
+            AffectsCluster = t => UsesPeering(t) && HasGatewayMode(t, "local"),
+        },
+    ];
+
+    private static bool IsExportedToPeer(Topology topology, EntryFields service) =>
+        HasEntry(topology, "exported-services", e =>
+            Services(e).Any(s => s.Text("name") == service.Text("name") && s.Items("consumers").Any(IsPeer))
+        );
+
+    private static bool HasNamesakesInPeers(EntryFields intentions) =>
+        intentions
+            .Items("sources")
+            .Where(IsPeer)
+            .GroupBy(s => s.Text("name"), s => s.Text("peer"), StringComparer.Ordinal)
+            .Any(peers => peers.Distinct(StringComparer.Ordinal).Skip(1).Any());
+}

@@ -1,0 +1,163 @@
+namespace ConsulGen.Lint;
+
+/// <summary>The inventory's <c>lint</c> block: ignored rules with their reasons, and other severities.</summary>
+public sealed class LintSettings(Profile profile)
+{
+    private readonly Dictionary<string, SourceSpan> _ignored = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _used = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Severity> _severities = new(StringComparer.Ordinal);
+
+    public static LintSettings Read(MapValue lint, Profile profile, FindingBag findings)
+    {
+        var settings = new LintSettings(profile);
+        foreach (var entry in lint.Map("ignore").Entries)
+            if (Find(entry.Key, entry.KeySpan, findings) is { } rule)
+                settings._ignored[rule] = entry.KeySpan;
+        foreach (var entry in lint.Map("severity").Entries)
+            if (Find(entry.Key, entry.KeySpan, findings) is { } rule && Parse(entry.Value) is { } severity)
+                settings._severities[rule] = severity;
+        return settings;
+    }
+
+    /// <summary>Whether the inventory ignores the rule, which then counts as used.</summary>
+    public bool Ignores(string rule)
+    {
+        if (!_ignored.ContainsKey(rule))
+            return false;
+        _used.Add(rule);
+        return true;
+    }
+
+    public IEnumerable<(SourceSpan Span, string Rule)> Unused =>
+        _ignored.Where(i => !_used.Contains(i.Key)).Select(i => (i.Value, i.Key));
+
+    /// <summary>Null if the rule is off.</summary>
+    public Severity? SeverityOf(RuleDescriptor rule) =>
+        _severities.TryGetValue(rule.Name, out var own) ? own : ProfileCatalog.SeverityOf(rule, profile);
+
+    /// <summary>Finds a rule by its current or old name.</summary>
+    /// <returns>Null, with a finding, if there is no such rule or it can't be changed.</returns>
+    public static string? Find(string name, SourceSpan span, FindingBag findings)
+    {
+        if (RuleCatalog.All.GetValueOrDefault(RenamedRules.Current(name)) is { } rule)
+        {
+            if (rule.IsConfigurable)
+                return rule.Name;
+            findings.Add(
+                "unknown-rule",
+                span,
+                $"The rule {name} can't be ignored or changed, because no bundle can be built with this mistake.",
+                "Remove this line, and fix what the rule reports."
+            );
+            return null;
+        }
+
+        var close = Suggestion.For(name, RuleCatalog.All.Keys);
+        findings.Add(
+            "unknown-rule",
+            span,
+            $"There is no lint rule with the name `{name}`.",
+            close is null ? "To list all rules, run `consulgen rules`." : $"Did you mean `{close}`?"
+        );
+        return null;
+    }
+
+    private static Severity? Parse(Value value) =>
+        (value as ScalarValue)?.Text switch
+        {
+            "error" => Severity.Error,
+            "warning" => Severity.Warning,
+            "info" => Severity.Info,
+            _ => null,
+        };
+}
+
+/// <summary>
+/// Comments such as <c># consulgen:ignore RULE reason</c>. They hide findings on their own line, or on the next line if
+/// they are alone on theirs. A reason is required, and unused comments are reported.
+/// </summary>
+public sealed class Suppressions
+{
+    /// <summary>The start of such a comment.</summary>
+    public const string Mark = "consulgen:ignore";
+
+    /// <summary>Longer series of comments aren't searched.</summary>
+    private const int MaxComments = 50;
+
+    /// <summary>The positions of comments, by what they hide.</summary>
+    private readonly Dictionary<(SourceText? Source, int Line, string Rule), SourceSpan> _comments = [];
+    private readonly HashSet<SourceSpan> _used = [];
+
+    /// <summary>Reports comments without a known rule or a reason.</summary>
+    public static Suppressions Read(IEnumerable<SourceSpan> comments, FindingBag findings)
+    {
+        var suppressions = new Suppressions();
+        foreach (var comment in comments)
+            suppressions.Read(comment, findings);
+        return suppressions;
+    }
+
+    /// <summary>Whether a comment hides the finding. The comment counts as used then.</summary>
+    public bool Hides(Finding finding)
+    {
+        if (!_comments.TryGetValue((finding.Span.Source, finding.Span.Line, finding.Rule), out var comment))
+            return false;
+        _used.Add(comment);
+        return true;
+    }
+
+    public IEnumerable<(SourceSpan Span, string Rule)> Unused =>
+        _comments.Where(c => !_used.Contains(c.Value)).Select(c => (c.Value, c.Key.Rule));
+
+    private void Read(SourceSpan comment, FindingBag findings)
+    {
+        if (comment.Source is not { } source)
+            return;
+        var text = comment.Text[1..].TrimStart();
+        if (!text.StartsWith(Mark, StringComparison.Ordinal))
+            return;
+        var words = text[Mark.Length..]
+            .Split((char[])[' ', '\t'], 2, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var line = comment.Line;
+        var span = new SourceSpan(source, line, comment.Column + comment.Text.Length - text.Length, Mark.Length);
+        if (words.Length < 2)
+        {
+            findings.Add(
+                "suppression-without-reason",
+                span,
+                words.Length == 0
+                    ? "This comment needs the name of a rule, and a reason to ignore it."
+                    : $"This comment ignores the rule {words[0]}, but gives no reason.",
+                "Write the reason after the name of the rule: `# consulgen:ignore "
+                    + $"{words.FirstOrDefault() ?? "single-server"} your reason`."
+            );
+            return;
+        }
+
+        if (LintSettings.Find(words[0], span, findings) is not { } rule)
+            return;
+        var about = (
+            source,
+            source.Line(line).AsSpan(0, comment.Column - 1).IsWhiteSpace() ? NextLine(source, line) : line,
+            rule
+        );
+        if (_comments.TryGetValue(about, out var first))
+            findings.Add(
+                "unused-suppression",
+                span,
+                $"The comment at {first.Describe(span)} already ignores {words[0]} here.",
+                "Remove one of the comments."
+            );
+        else
+            _comments.Add(about, span);
+    }
+
+    /// <summary>Skips further comment lines.</summary>
+    private static int NextLine(SourceText source, int line)
+    {
+        var next = line + 1;
+        while (next - line < MaxComments && source.Line(next).AsSpan().TrimStart().StartsWith("#"))
+            next++;
+        return next;
+    }
+}

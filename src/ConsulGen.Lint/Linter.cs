@@ -1,0 +1,134 @@
+namespace ConsulGen.Lint;
+
+/// <summary>Runs all rules, and combines their findings with those of earlier stages.</summary>
+public static class Linter
+{
+    /// <summary>
+    /// The largest number of findings by one rule at one position, because a range can have thousands of hosts.
+    /// </summary>
+    private const int MaxPerPlace = 3;
+
+    /// <summary>
+    /// With fewer agents, starting a second thread takes longer than the rules. With 10,000, it saves a third of the
+    /// time.
+    /// </summary>
+    private const int WorthThreads = 200;
+
+    private const string UnusedSuppression = "unused-suppression";
+
+    public static void Run(Topology topology, FindingBag findings)
+    {
+        topology = topology.AsRegistered();
+        var rules = RuleCatalog.Rules;
+        var found = rules.Select(_ => new FindingBag()).ToArray();
+        var ofKeys = Enumerable.Range(0, rules.Length).Where(i => rules[i] is AgentKeyRule).ToList();
+        // The walk takes longest, so it starts first.
+        Action[] work =
+        [
+            CheckKeys,
+            .. Enumerable
+                .Range(0, rules.Length)
+                .Except(ofKeys)
+                .Select(i => (Action)(() => rules[i].Check(topology, ReportOf(i)))),
+        ];
+        ParallelWork.For(work.Length, i => work[i](), topology.Agents.Length < WorthThreads ? work.Length : 1);
+        foreach (var bag in found)
+            findings.Add(bag);
+
+        LintRule.Report ReportOf(int i) =>
+            (span, message, help, fix) =>
+                found[i].Add(rules[i].Descriptor.Name, span, message.ToString(), help, fix, message.Shared);
+
+        void CheckKeys()
+        {
+            var checks = ofKeys.Select(i => new { Rule = (AgentKeyRule)rules[i], Report = ReportOf(i) }).ToArray();
+            AgentKeyWalk.WalkEffective(topology, (agent, in visit) =>
+            {
+                foreach (var check in checks)
+                    check.Rule.Check(agent, visit, check.Report);
+            });
+        }
+    }
+
+    /// <summary>The visible findings with their severities, sorted, without duplicates.</summary>
+    public static ImmutableArray<Finding> Finish(FindingBag findings, LintSettings settings, Suppressions suppressions)
+    {
+        var shown = findings
+            .Findings.Where(f =>
+                !suppressions.Hides(f)
+                && !settings.Ignores(f.Rule)
+                && settings.SeverityOf(RuleCatalog.All[f.Rule]) is not null
+            )
+            .ToList();
+        foreach (
+            var (span, rule) in suppressions.Unused.Concat(settings.Unused.Where(u => u.Rule != UnusedSuppression))
+        )
+            if (!settings.Ignores(UnusedSuppression))
+                shown.Add(
+                    new Finding(
+                        UnusedSuppression,
+                        Severity.Warning,
+                        span,
+                        $"You ignore the rule `{rule}` here, but it has nothing to report. This could hide a future "
+                            + $"mistake.",
+                        "Remove this entry from `lint.ignore`, or this `# consulgen:ignore` comment."
+                    )
+                );
+        var all = shown
+            .Select(f => f with { Severity = settings.SeverityOf(RuleCatalog.All[f.Rule]) ?? f.Severity })
+            .GroupBy(f => f with { Message = f.Shared ?? f.Message, Shared = null, Help = "", Fix = null })
+            .Select(Combine)
+            .ToList();
+        ImmutableArray<Finding> sorted =
+        [
+            .. all.GroupBy(f => (f.Rule, f.Span))
+                .SelectMany(LimitPerPosition)
+                .OrderBy(f => f, Comparer<Finding>.Create(Compare)),
+        ];
+        return sorted.Length <= Limits.Findings && findings.FirstOmitted is null
+            ? sorted
+            : Limit(sorted, findings.FirstOmitted);
+    }
+
+    /// <summary>The findings of a list count as equal, so that they keep their order.</summary>
+    private static int Compare(Finding a, Finding b) =>
+        a.Span == b.Span && a.Rule == b.Rule && RuleCatalog.All[a.Rule].ReportsList ? 0 : Finding.Compare(a, b);
+
+    /// <summary>
+    /// Limits the number of findings. The dropped ones can be errors, so this is reported as an error.
+    /// </summary>
+    private static ImmutableArray<Finding> Limit(ImmutableArray<Finding> findings, Finding? leftOut)
+    {
+        ImmutableArray<Finding> shown = [.. findings.Take(Limits.Findings)];
+        var span = findings.Length > shown.Length ? findings[shown.Length].Span : leftOut?.Span ?? SourceSpan.None;
+        return shown.Add(
+            new Finding(
+                Limits.Rule,
+                Severity.Error,
+                span,
+                $"The inventory has more than {Limits.Count(Limits.Findings)} findings. The rest is not shown.",
+                "Fix the findings above, and run the command again."
+            )
+        );
+    }
+
+    /// <summary>
+    /// Combines equal findings of hosts that share a value. It keeps the fix only if all have the same.
+    /// </summary>
+    private static Finding Combine(IGrouping<Finding, Finding> same) =>
+        same.First() is var first && same.All(f => f.Fix == first.Fix) ? first : first with { Fix = null };
+
+    private static IEnumerable<Finding> LimitPerPosition(IGrouping<(string Rule, SourceSpan Span), Finding> place)
+    {
+        var findings = place.ToList();
+        if (findings.Count <= MaxPerPlace || RuleCatalog.All[place.Key.Rule].ReportsList)
+            return findings;
+        var last = findings[MaxPerPlace - 1];
+        var more = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{last.Message} {Quantity.Format(findings.Count - MaxPerPlace, "more finding")} like this "
+                + $"{(findings.Count - MaxPerPlace == 1 ? "is" : "are")} not shown."
+        );
+        return [.. findings.Take(MaxPerPlace - 1), last with { Message = more }];
+    }
+}

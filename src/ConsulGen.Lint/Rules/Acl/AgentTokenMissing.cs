@@ -1,0 +1,34 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// For its node, an agent uses acl.tokens.agent or else the default token: agent/token/store.go. <see
+/// cref="AgentWithoutAcl"/> reports agents that have neither ACLs nor a token.
+/// </remarks>
+internal sealed class AgentTokenMissing()
+    : LintRule("agent-token-missing", Severity.Info, "Agents have no ACL token to update their node")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+        {
+            if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
+                continue;
+            var bare = datacenter
+                .Servers.Concat(datacenter.Clients)
+                .Where(a =>
+                    a.Acl is { IsOn: true, HasToken: false, PersistsTokens: false }
+                    && !a.Automatic.RequestsConfiguration
+                )
+                .ToList();
+            if (bare is not [var first, ..])
+                continue;
+            report(
+                first.Config.At("acl", "enabled")?.Span.PlaceOr(first) ?? first.Span,
+                $"No agent token is set for {HostList.Summarize(bare)}. Servers in {datacenter.Name} reject node "
+                    + $"updates without it, so addresses and health checks are missing in the catalog.",
+                $"Create a token with `node:write`. Set `{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}`, and "
+                    + $"add `agent_token: {{ env: AGENT_TOKEN }}` to `secrets`."
+            );
+        }
+    }
+}

@@ -1,0 +1,56 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>Servers check registrations even if ACLs are off on the agent (all versions).</remarks>
+internal sealed class AgentWithoutAcl()
+    : LintRule("agent-without-acl", Severity.Warning, "Agents have no ACL settings, but the servers require a token")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+        {
+            if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
+            {
+                CheckAllowing(datacenter, report);
+                continue;
+            }
+
+            var bare = datacenter
+                .Servers.Concat(datacenter.Clients)
+                .Where(a => !a.Acl.IsOn && !a.Acl.HasToken && !a.Automatic.RequestsConfiguration)
+                .ToList();
+            if (bare is not [var first, ..])
+                continue;
+            report(
+                first.Span,
+                $"Servers in {datacenter.Name} reject registrations from {HostList.Summarize(bare)}, because ACLs "
+                    + $"are not configured on {(bare.Count == 1 ? "this host" : "these hosts")}.",
+                $"Set `{EnablingSetting(first, datacenter)}` and "
+                    + $"`{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}` in the datacenter's `agent` section. "
+                    + $"Define `agent_token` in `secrets`."
+            );
+        }
+    }
+
+    private static string EnablingSetting(Agent agent, Datacenter datacenter) =>
+        agent.Version.Has(Feature.AclStanza)
+            ? "acl.enabled: true"
+            : "acl_datacenter: " + datacenter.Servers.First(s => s.Acl.IsOn).Acl.Primary;
+
+    /// <remarks>Each agent's own setting decides: agent/acl_endpoint.go and agent/acl.go, all versions.</remarks>
+    private static void CheckAllowing(Datacenter datacenter, Report report)
+    {
+        if (!datacenter.Servers.Any(s => s.Acl.IsOn))
+            return;
+        var bare = datacenter.Clients.Where(c => !c.Acl.IsOn && !c.Automatic.RequestsConfiguration).ToList();
+        if (bare is not [var first, ..])
+            return;
+        report(
+            first.Span,
+            $"ACLs are on for the servers in {datacenter.Name}, but off for {HostList.Summarize(bare)}. "
+                + $"On {(bare.Count == 1 ? "this client" : "these clients")}, `consul acl` and the web UI answer "
+                + $"\"ACL support disabled\".",
+            $"Set `{EnablingSetting(first, datacenter)}` in the datacenter's `agent` section. This turns on ACLs for "
+                + $"its clients too."
+        );
+    }
+}

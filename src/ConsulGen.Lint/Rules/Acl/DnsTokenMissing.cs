@@ -1,0 +1,42 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// DNS uses acl.tokens.dns (since 1.17.0) or else the default token; github.com/hashicorp/consul issue 10723.
+/// </remarks>
+internal sealed class DnsTokenMissing()
+    : LintRule("dns-token-missing", Severity.Info, "Agents have no ACL token for DNS queries")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+        {
+            if (datacenter.Servers.FirstOrDefault(s => s.Acl.DeniesByDefault) is not { } server)
+                continue;
+            var agents = datacenter.Servers.Concat(datacenter.Clients).ToList();
+            if (
+                !agents.Exists(a => a.Ports["dns"] > 0 && (server.Acl.DnsTokenKey is not null || IsDnsUsed(a)))
+                || agents.Exists(a => a.Acl.HasDnsToken || a.Acl.GetsTokensFromApi)
+            )
+                continue;
+            report(
+                server.Acl.DefaultPolicy?.Span.PlaceOr(server) ?? server.Span,
+                $"Agents in {datacenter.Name} have no ACL token for DNS. All DNS lookups return NXDOMAIN, unless the "
+                    + $"anonymous token can read nodes and services.",
+                server.Acl.DnsTokenKey is { } key
+                    ? $"Create a token that can read all nodes and services. Set `{key}: {{ secret: dns_token }}`, and "
+                        + $"add `dns_token: {{ env: DNS_TOKEN }}` to `secrets`."
+                    : $"Let the anonymous token read all nodes and services. Or set `{server.Acl.KeyOf("default")}` "
+                        + $"to a token with only these rights."
+            );
+        }
+    }
+
+    /// <summary>
+    /// Before 1.17.0, most clusters use the anonymous token for DNS, which the inventory doesn't show. So these are
+    /// reported only if they surely depend on DNS.
+    /// </summary>
+    private static bool IsDnsUsed(Agent agent) =>
+        agent.DnsForward is not null
+        || agent.Ports["dns"] == DnsService.StandardPort
+        || DefinitionKeys.IsSet(agent.Config, "recursors");
+}

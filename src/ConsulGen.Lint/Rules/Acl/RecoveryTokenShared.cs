@@ -1,0 +1,30 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>github.com/hashicorp/consul issue 20711.</remarks>
+internal sealed class RecoveryTokenShared()
+    : LintRule("recovery-token-shared", Severity.Error, "The recovery token is also used for other purposes")
+{
+    private static readonly ImmutableArray<string> RecoveryNames = ["agent_recovery", "agent_master"];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Acl.IsOn))
+        {
+            var recovery = RecoveryNames.Select(agent.Acl.TokenFor).FirstOrDefault(t => t is not null);
+            if (recovery is null)
+                continue;
+            if (
+                AclSettings.TokensToCreate.FirstOrDefault(p =>
+                    agent.Acl.TokenFor(p) is { } other && TokensToCreate.IsSame(other, recovery)
+                ) is
+                { } purpose
+            )
+                report(
+                    agent.PlaceOf(recovery),
+                    $"The {purpose} token and the recovery token have the same value. Servers reject requests with "
+                        + $"this value, because a recovery token works only for the agent's own API.",
+                    "Give the recovery token its own secret, with a new value from `uuidgen`."
+                );
+        }
+    }
+}

@@ -1,0 +1,62 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// For a service in a file, an agent uses the service's token, then config_file_service_registration (since 1.15.0),
+/// then the default token, but never acl.tokens.agent: agent/local/state.go, agent/agent.go.
+/// </remarks>
+internal sealed class ServiceTokenMissing()
+    : LintRule("service-token-missing", Severity.Warning, "Services in configuration files have no ACL token")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+        {
+            if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
+                continue;
+            var bare = datacenter
+                .Servers.Concat(datacenter.Clients)
+                .Where(a =>
+                    a.Acl is { HasServiceToken: false, GetsTokensFromApi: false } acl && (acl.IsOn || acl.HasToken)
+                )
+                .Select(a =>
+                    (
+                        Agent: a,
+                        Definitions: ListRegistrations(a)
+                            .Where(d => !DefinitionKeys.IsSet(d.Definition, "token"))
+                            .ToList()
+                    )
+                )
+                .Where(a => a.Definitions.Count > 0)
+                .ToList();
+            if (bare is not [var (agent, definitions), ..])
+                continue;
+            var areServices = definitions[0].What == "services";
+            var names =
+                string.Join(", ", definitions.Select(d => d.Id).Take(3)) + (definitions.Count > 3 ? " and others" : "");
+            report(
+                definitions[0].Definition.Span.PlaceOr(agent),
+                $"Servers in {datacenter.Name} reject the registration of {(areServices ? "" : "checks ")}{names} on "
+                    + $"{HostList.Summarize([.. bare.Select(b => b.Agent)])}, because the ACL token is missing.",
+                $"Create a token with `{(areServices ? "service" : "node")}:write`. Set "
+                    + $"`{agent.Acl.KeyOf(TokenKey(agent))}: {{ secret: service_token }}`, and add "
+                    + $"`service_token: {{ env: SERVICE_TOKEN }}` to `secrets`."
+            );
+        }
+    }
+
+    /// <summary>Services, and checks of the node, which need the same token.</summary>
+    private static IEnumerable<(string What, string Id, MapValue Definition)> ListRegistrations(Agent agent)
+    {
+        foreach (var service in agent.Services)
+            yield return ("services", service.Id, service.Definition);
+        foreach (var check in AgentDefinitions.FromAgent(agent).OwnChecks)
+            yield return (
+                "checks",
+                TruncatedText.Truncate(check.Text("id") ?? check.Text("name") ?? "without a name"),
+                check
+            );
+    }
+
+    private static string TokenKey(Agent agent) =>
+        agent.Version.Has(Feature.FileServiceToken) ? AgentToken.ServiceRegistration : "default";
+}

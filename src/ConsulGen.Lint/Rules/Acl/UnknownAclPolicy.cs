@@ -1,0 +1,52 @@
+namespace ConsulGen.Lint;
+
+internal sealed class UnknownAclPolicy()
+    : LintRule("unknown-acl-policy", Severity.Error, "This Consul release doesn't support the ACL policy")
+{
+    private const string IntentionPolicy = "default_intention_policy";
+
+    private static readonly ImmutableArray<string> Policies = ["allow", "deny"];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.Agents)
+        {
+            var acl = agent.Config.Map("acl");
+            Check(agent, "acl.default_policy", acl["default_policy"], Policies, report);
+            Check(agent, "acl_default_policy", agent.Config["acl_default_policy"], Policies, report);
+            Check(agent, IntentionPolicy, agent.Config[IntentionPolicy], Policies, report);
+            var down = AllowedValues.DownPolicies.KnownTo(agent.Version);
+            Check(agent, "acl.down_policy", acl["down_policy"], down, report);
+            Check(agent, "acl_down_policy", agent.Config["acl_down_policy"], down, report);
+        }
+    }
+
+    private static void Check(Agent agent, string key, Value? value, IEnumerable<string> known, Report report)
+    {
+        // An empty value means the default.
+        if (
+            value is ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } word
+            && !known.Contains(word.Text, StringComparer.Ordinal)
+        )
+            ReportUnknown(agent, key, word, known, report);
+    }
+
+    private static void ReportUnknown(
+        Agent agent,
+        string key,
+        ScalarValue word,
+        IEnumerable<string> known,
+        Report report
+    ) =>
+        report(
+            agent.PlaceOf(word),
+            key == IntentionPolicy
+                ? $"Consul ignores `{key}: {TruncatedText.Truncate(word.Text)}`, and uses `acl.default_policy` instead."
+                : $"Consul {agent.Version} refuses to start, because it doesn't support `{key}: "
+                    + $"{TruncatedText.Truncate(word.Text)}`.",
+            $"Use one of {string.Join(", ", known.Select(k => $"`{k}`"))}.",
+            known.FirstOrDefault(w => string.Equals(w, word.Text, StringComparison.OrdinalIgnoreCase)) is { } meant
+                ? Fix.Word(word.Span, word.Text, meant)
+                : null
+        );
+}

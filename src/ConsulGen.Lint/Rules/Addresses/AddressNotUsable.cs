@@ -1,0 +1,165 @@
+namespace ConsulGen.Lint;
+
+internal sealed class AddressNotUsable()
+    : LintRule("address-not-usable", Severity.Error, "An agent can't bind or advertise its address")
+{
+    private enum Family
+    {
+        Any,
+        IPv4,
+        IPv6,
+    }
+
+    /// <summary>Keys for a single address. An advertised address can't be 0.0.0.0 or ::.</summary>
+    private static readonly ImmutableArray<(string Key, bool Advertised, Family Family)> Single =
+    [
+        ("advertise_addr", true, Family.Any),
+        ("advertise_addr_ipv4", true, Family.IPv4),
+        ("advertise_addr_ipv6", true, Family.IPv6),
+        ("advertise_addr_wan", true, Family.Any),
+        ("advertise_addr_wan_ipv4", true, Family.IPv4),
+        ("advertise_addr_wan_ipv6", true, Family.IPv6),
+        ("bind_addr", false, Family.Any),
+        ("serf_lan", false, Family.Any),
+        ("serf_wan", false, Family.Any),
+    ];
+
+    private static readonly char[] Blanks = [' ', '\t', '\n', '\r'];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.Agents)
+        {
+            foreach (var (key, advertised, family) in Single)
+                if (
+                    agent.Config[key] is ScalarValue value
+                    && (value.Text.Length > 0 || key == "bind_addr")
+                    && !IsOpen(value)
+                    && OfSingle(value.Text, advertised, family) is var (message, help)
+                    && IsKnown(key, agent.Version)
+                )
+                    report(agent.PlaceOf(value), $"`{key}` {message}", help);
+            if (
+                agent.Config["client_addr"] is ScalarValue client
+                && !IsOpen(client)
+                && OfList(client.Text, sockets: false) is var (problem, fix)
+            )
+                report(agent.PlaceOf(client), $"`client_addr` {problem}", fix);
+            foreach (var entry in agent.Config.Map("addresses").Entries)
+                if (
+                    entry.Value is ScalarValue value
+                    && !IsOpen(value)
+                    && OfList(value.Text, sockets: entry.Key != "dns") is var (message, help)
+                )
+                    report(agent.PlaceOf(value), $"`addresses.{entry.Key}` {message}", help);
+        }
+    }
+
+    /// <summary>Looks like a template without its braces: github.com/hashicorp/go-sockaddr/template.</summary>
+    private static bool IsTemplate(string text) =>
+        text.StartsWith("Get", StringComparison.Ordinal) || text.Contains(" | ", StringComparison.Ordinal);
+
+    /// <summary>Characters around a template of another program.</summary>
+    private static readonly char[] Wrapping = ['{', '}', '$', '%', '(', ')', '<', '>', ' '];
+
+    private static (string Message, string Help)? OfSingle(string text, bool advertised, Family family)
+    {
+        if (text.Length == 0)
+            return ("is empty, so Consul refuses to start.", "Remove it. The default is the host's address.");
+        if (text.Trim(Wrapping) is var inner && IsTemplate(inner))
+            return (
+                "looks like a template, but has no `{{ }}` around it, so Consul refuses to start.",
+                "Write it as `{{ " + TruncatedText.Truncate(inner) + " }}`."
+            );
+        if (Parts(text) is not [var address])
+            return ("must contain exactly one address. Consul refuses to start.", "Use only one address.");
+        if (OfAddress(address) is { } problem)
+            return problem;
+        if (advertised && Address.IsAny(address))
+            return (
+                $"is {address}, so other hosts can't reach this agent.",
+                "Write `\"${address}\"`, which ConsulGen replaces with the host's own address."
+            );
+        return family switch
+        {
+            Family.IPv4 when !Address.IsIPv4(Address.Canonical(address)) => (
+                $"is the IPv6 address {address}, but must be an IPv4 address. Consul refuses to start.",
+                "Use an IPv4 address."
+            ),
+            Family.IPv6 when Address.IsIPv4(Address.Canonical(address)) => (
+                $"is the IPv4 address {Address.Canonical(address)}"
+                    + (Address.IsIPv4(address) ? "" : " in IPv6 notation")
+                    + ", but must be an IPv6 address. Consul refuses to start.",
+                "Use an IPv6 address."
+            ),
+            _ => null,
+        };
+    }
+
+    private static (string Message, string Help)? OfList(string text, bool sockets)
+    {
+        // The usual case.
+        if (Address.IsIPv4(text))
+            return null;
+        if (text.Contains(',', StringComparison.Ordinal))
+            return ("contains commas, so Consul refuses to start.", "Separate the addresses with spaces.");
+        var parts = Parts(text);
+        foreach (var part in parts)
+            if (!(sockets && IsSocket(part)) && OfAddress(part) is { } problem)
+                return problem;
+        // Go listens on all addresses of both IP versions for 0.0.0.0 and for :: (tried with 1.8.4 and 1.21.4).
+        if (parts.Count(Address.IsIP) > 1 && parts.FirstOrDefault(Address.IsAny) is { } any)
+            return (
+                $"contains {any}, which includes the other addresses. Consul opens its ports twice, and refuses to "
+                    + $"start.",
+                $"Write only `{any}`."
+            );
+        // Consul opens each one, so the second fails (tried with 1.1.0 to 1.10.11).
+        var opened = new HashSet<string>(StringComparer.Ordinal);
+        var twice = parts.Select(Address.Canonical).Where(part => !opened.Add(part)).ToHashSet(StringComparer.Ordinal);
+        return parts.FirstOrDefault(part => twice.Contains(Address.Canonical(part))) is { } repeated
+            ? ($"contains {TruncatedText.Truncate(repeated)} twice, so Consul refuses to start.", "Remove one of them.")
+            : null;
+    }
+
+    private static (string Message, string Help)? OfAddress(string text)
+    {
+        if (Address.IsLinkLocal(text.Split('%')[0]))
+            return (
+                $"is {TruncatedText.Truncate(text)}, but Consul doesn't support link-local addresses.",
+                "Use an address of the host that isn't link-local."
+            );
+        // The only address in brackets that Consul accepts (all versions).
+        if (Address.IsIP(text) || text == "[::]")
+            return null;
+        var shown = TruncatedText.Truncate(text);
+        if (IsSocket(text))
+            return ("is a Unix socket, but must be an IP address. Consul refuses to start.", "Use an IP address.");
+        if (text.StartsWith('[') && text.EndsWith(']') && Address.IsIPv6(text[1..^1]))
+            return (
+                "has brackets around the address, so Consul refuses to start.",
+                $"Remove the brackets: `{text[1..^1]}`."
+            );
+        if (Address.IsName(text))
+            return (
+                $"is the name {shown}, but must be an IP address. Consul refuses to start.",
+                "Use an IP address, or find it with a template, such as `{{ GetPrivateInterfaces | include \"network\" "
+                    + "\"10.0.0.0/8\" | attr \"address\" }}`."
+            );
+        return (
+            $"is \"{shown}\", but must be an IP address. Consul refuses to start.",
+            "Use an address such as 10.0.0.1 or fd00::1."
+        );
+    }
+
+    private static bool IsKnown(string key, ConsulVersion version) =>
+        AgentKeys.Instance.Find(key)?.IsKnownTo(version) is true;
+
+    /// <summary>Only the host can evaluate a template. Another rule reports placeholders that are left.</summary>
+    private static bool IsOpen(ScalarValue value) =>
+        value.HasPlaceholders || value.Text.Contains("{{", StringComparison.Ordinal);
+
+    private static bool IsSocket(string text) => text.StartsWith("unix://", StringComparison.Ordinal);
+
+    private static string[] Parts(string text) => text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries);
+}

@@ -1,0 +1,58 @@
+namespace ConsulGen.Lint;
+
+internal sealed class AddressTemplate()
+    : AgentKeyRule("address-template", Severity.Error, "An address template has a syntax error")
+{
+    /// <summary>Keys that Consul evaluates with go-sockaddr (tried with 1.1.0 and 1.10.11).</summary>
+    private static readonly ImmutableSortedSet<string> Keys = ImmutableSortedSet.Create(
+        StringComparer.Ordinal,
+        "addresses.dns",
+        "addresses.grpc",
+        "addresses.grpc_tls",
+        "addresses.http",
+        "addresses.https",
+        "advertise_addr",
+        "advertise_addr_ipv4",
+        "advertise_addr_ipv6",
+        "advertise_addr_wan",
+        "advertise_addr_wan_ipv4",
+        "advertise_addr_wan_ipv6",
+        "auto_config.server_addresses",
+        "bind_addr",
+        "client_addr",
+        "primary_gateways",
+        "recursors",
+        "retry_join",
+        "retry_join_wan",
+        "segments[].advertise",
+        "segments[].bind",
+        "serf_lan",
+        "serf_wan",
+        "start_join",
+        "start_join_wan"
+    );
+
+    public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
+    {
+        if (visit.Entry.Value is not ListValue list)
+            CheckOne(agent, visit, visit.Entry.Value, report);
+        else
+            foreach (var value in list.Items)
+                CheckOne(agent, visit, value, report);
+    }
+
+    private static void CheckOne(Agent agent, in AgentKeyWalk.Visit visit, Value value, Report report)
+    {
+        // Most values have no template.
+        if (
+            value is ScalarValue { HasPlaceholders: false } address
+            && GoTemplate.Problem(address.Text) is var (problem, help)
+            && Keys.Contains(visit.Path)
+        )
+            report(
+                agent.PlaceOf(address),
+                $"Consul refuses to start, because the template in `{visit.Name}` {problem}.",
+                help
+            );
+    }
+}

@@ -1,0 +1,42 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>github.com/hashicorp/consul issue 3252.</remarks>
+internal sealed class BlockedEndpointUsed()
+    : LintRule(
+        "blocked-endpoint-used",
+        Severity.Error,
+        "An agent blocks API endpoints that other parts of the deployment use"
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // Hosts of a group share the list.
+        var conflicts =
+            from purpose in Enum.GetValues<ConnectionPurpose>()
+            from connection in Connections.Find(topology, purpose)
+            from blocked in connection.FindBlockedPaths()
+            group (Connection: connection, blocked.Path) by blocked.Prefix;
+        foreach (var conflict in conflicts)
+        {
+            var (first, path) = conflict.First();
+            var (caller, effect) = Describe(first);
+            var hosts = conflict.Select(c => c.Connection.Agent).DistinctBy(a => a.BundlePath).ToList();
+            report(
+                first.Agent.PlaceOf(conflict.Key),
+                $"{HostList.Summarize(hosts)} {(hosts.Count == 1 ? "blocks" : "block")} the API path {path}, which "
+                    + $"{caller} needs. {effect}.",
+                $"Remove the prefix `{conflict.Key.Text}` from `block_endpoints`. Restrict access with ACLs instead."
+            );
+        }
+    }
+
+    private static (string Caller, string Effect) Describe(Connection connection) =>
+        connection.Purpose switch
+        {
+            ConnectionPurpose.Backup => ("the backup", "Backups fail"),
+            ConnectionPurpose.Scrape => ("Prometheus", "Prometheus gets no metrics"),
+            ConnectionPurpose.Discovery => ("Prometheus", "Prometheus finds no services"),
+            ConnectionPurpose.Deployment => ("the generated Ansible playbook", "Deployments fail"),
+            _ => ($"the load balancer {connection.Via?.Balancer.Name}", "Its health checks fail"),
+        };
+}

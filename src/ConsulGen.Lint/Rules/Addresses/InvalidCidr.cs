@@ -1,0 +1,57 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidCidr() : LintRule("invalid-cidr", Severity.Error, "A network is not in CIDR notation")
+{
+    private static readonly ImmutableArray<string> Lists = ["serf_lan_allowed_cidrs", "serf_wan_allowed_cidrs"];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+        {
+            if (agent.Config.At("http_config", "allow_write_http_from") is ListValue writers)
+                Check(agent, "http_config.allow_write_http_from", writers, report);
+            CheckVirtual(agent, "virtual_ip_cidr_v4", isIPv4: true, report);
+            CheckVirtual(agent, "virtual_ip_cidr_v6", isIPv4: false, report);
+            foreach (var key in Lists)
+                if (agent.Config[key] is ListValue list)
+                    Check(agent, key, list, report);
+        }
+    }
+
+    /// <summary>Consul needs a network of the right family with four addresses or more (run with 2.1).</summary>
+    private static void CheckVirtual(Agent agent, string key, bool isIPv4, Report report)
+    {
+        if (agent.Config.At("connect", key) is not ScalarValue { HasPlaceholders: false, Text.Length: > 0 } value)
+            return;
+        if (
+            Network.IsCidr(value.Text)
+            && Network.IsIPv4(value.Text) == isIPv4
+            && int.Parse(value.Text.Split('/')[1], CultureInfo.InvariantCulture) <= (isIPv4 ? 30 : 126)
+        )
+            return;
+        report(
+            agent.PlaceOf(value),
+            $"`connect.{key}` is \"{TruncatedText.Truncate(value.Text)}\", which is not an "
+                + $"{(isIPv4 ? "IPv4" : "IPv6")} network with at least 4 addresses. Consul refuses to start.",
+            $"Use a network such as `{(isIPv4 ? "240.0.0.0/4" : "2000::/3")}`."
+        );
+    }
+
+    private static void Check(Agent agent, string key, ListValue list, Report report)
+    {
+        foreach (
+            var item in list
+                .Items.OfType<ScalarValue>()
+                .Where(i => !i.HasPlaceholders && !Network.IsCidr(i.Text.Trim()))
+        )
+            report(
+                agent.PlaceOf(item),
+                $"`{key}` contains \"{TruncatedText.Truncate(item.Text)}\", which is not in CIDR notation. Consul "
+                    + $"refuses to start.",
+                Address.IsIP(item.Text.Trim())
+                    ? "For this single address, use "
+                        + $"`{item.Text.Trim()}/{(Address.IsIPv4(item.Text.Trim()) ? "32" : "128")}`."
+                    : "Use an address with a prefix length, such as `10.0.0.0/8`."
+            );
+    }
+}

@@ -1,0 +1,38 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidRecursor()
+    : LintRule("invalid-recursor", Severity.Error, "A recursor is not the address of a DNS server")
+{
+    private static readonly char[] Blanks = [' ', '\t', '\n'];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+            if (agent.Config["recursors"] is ListValue list)
+                foreach (
+                    var item in list
+                        .Items.OfType<ScalarValue>()
+                        .Where(i => !i.HasPlaceholders && !i.Text.Contains("{{", StringComparison.Ordinal))
+                )
+                    // An entry can contain several addresses.
+                    foreach (var part in item.Text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries))
+                        if (Problem(part) is { } problem)
+                            report(
+                                agent.PlaceOf(item),
+                                $"`recursors` contains {TruncatedText.Truncate(part)}, which is {problem}. Consul "
+                                    + $"refuses to start.",
+                                "Write one DNS server per entry, such as `10.0.0.53` or `10.0.0.53:5353`."
+                            );
+    }
+
+    /// <summary>Consul accepts everything else, even names (tried with 1.1.0 to 1.10.11).</summary>
+    private static string? Problem(string text) =>
+        text switch
+        {
+            "0.0.0.0" or "::" or "[::]" => "not the address of a server",
+            _ when text.StartsWith("unix://", StringComparison.Ordinal) => "a Unix socket",
+            // Tried with 1.7.3 and 1.21.4.
+            _ when text.AsSpan().ContainsAny("/,#@") => "not an address with an optional port",
+            _ => null,
+        };
+}

@@ -1,0 +1,65 @@
+namespace ConsulGen.Lint;
+
+internal sealed class LoopbackAddress()
+    : LintRule("loopback-address", Severity.Error, "An agent advertises a loopback address")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var reported = new HashSet<SourceSpan>();
+        foreach (var datacenter in topology.Datacenters)
+            Compare(datacenter.Agents, Lan, "other hosts", reported, report);
+        Compare(
+            topology.Agents.Where(a => a.IsServer && WanJoins.IsJoined(a)),
+            Wan,
+            "other " + "datacenters",
+            reported,
+            report
+        );
+    }
+
+    private static void Compare(
+        IEnumerable<Agent> agents,
+        Func<Agent, (string Address, SourceSpan Span)> advertised,
+        string others,
+        HashSet<SourceSpan> reported,
+        Report report
+    )
+    {
+        if (!agents.Any(a => Address.IsLoopback(advertised(a).Address)))
+            return;
+        var known = agents
+            .Select(a => new { Agent = a, Advertised = advertised(a) })
+            .Where(a => a.Advertised.Address.Length > 0)
+            .ToList();
+        var right = known.Find(a => !Address.IsLoopback(a.Advertised.Address))?.Agent;
+        // If all agents advertise a loopback address, the hosts' addresses show whether there are several machines.
+        var hosts = known
+            .Select(a => a.Agent)
+            .Where(a => a.Address.Length > 0 && !Address.IsLoopback(a.Address))
+            .DistinctBy(a => a.MachineId, StringComparer.Ordinal)
+            .Take(2)
+            .ToList();
+        foreach (var one in known.Where(a => Address.IsLoopback(a.Advertised.Address)))
+            if (
+                (right ?? hosts.Find(h => h.MachineId != one.Agent.MachineId)) is not null
+                && reported.Add(one.Advertised.Span)
+            )
+                report(
+                    one.Advertised.Span,
+                    $"{one.Agent.Name} advertises {one.Advertised.Address}, so {others} can't reach it.",
+                    $"Replace {one.Advertised.Address} with an address of this host that {others} can reach."
+                );
+    }
+
+    private static (string Address, SourceSpan Span) Lan(Agent agent) =>
+        PlaceOfAddress(agent, AdvertisedAddress.SettingOf(agent));
+
+    private static (string Address, SourceSpan Span) Wan(Agent agent) =>
+        PlaceOfAddress(agent, AdvertisedAddress.WanSettingOf(agent));
+
+    /// <summary>Empty for a template. A derived address has the position of the host's address.</summary>
+    private static (string Address, SourceSpan Span) PlaceOfAddress(Agent agent, ScalarValue? setting) =>
+        setting is null ? (agent.Address, agent.AddressSpan)
+        : setting.HasPlaceholders || setting.Text.Contains("{{", StringComparison.Ordinal) ? ("", setting.Span)
+        : (setting.Text, setting.Span.Exists ? setting.Span : agent.AddressSpan);
+}

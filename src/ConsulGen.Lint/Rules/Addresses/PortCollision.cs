@@ -1,0 +1,231 @@
+namespace ConsulGen.Lint;
+
+internal sealed class PortCollision() : LintRule("port-collision", Severity.Error, "Two listeners use the same port")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // Most machines have one agent with different ports.
+        var suspects = topology
+            .Hosts.Where(h =>
+                h.Address.Length > 0
+                && (h is not Agent { Ports.AreDistinct: true } agent || ProxyPorts.List(agent).Any())
+            )
+            .Select(topology.MachineOf)
+            .Where(m => m.Hosts.Length == 1)
+            .Concat(topology.SharedMachines);
+        foreach (var machine in suspects)
+        {
+            var hosts = machine
+                .Hosts.OrderBy(h => h.Span, SourceOrder.Instance)
+                .ThenBy(h => h.Name, NaturalOrder.Instance)
+                .ToList();
+            CheckMachine([.. hosts.SelectMany(PortBinding.Find)], report);
+            CheckSidecars(
+                hosts.OfType<Agent>().Where(a => a.Services.Any(s => PortRange.IsChosenByConsul(s.Definition))),
+                report
+            );
+        }
+
+        foreach (var client in topology.Agents)
+            if (!client.IsServer)
+                CheckUnopened(client, report);
+        foreach (var agent in topology.DistinctAgents)
+            CheckServices(agent, report);
+        CheckGateways(topology, report);
+    }
+
+    /// <summary>Envoy opens the listeners of a gateway's entry, and not the port of the gateway's service.</summary>
+    private static void CheckGateways(Topology topology, Report report)
+    {
+        foreach (var entry in topology.AllConfigEntries.Where(e => e.Kind is "ingress-gateway" or "api-gateway"))
+            foreach (var agent in topology.DistinctAgents)
+                if (agent.Services.Any(s => s.Name == entry.Name && ListensEverywhere(s.Definition)))
+                    foreach (var listener in new EntryFields(entry.Body).Items("listeners"))
+                        if (listener["port"] is ScalarValue port && FindUser(agent, port.Text) is { } user)
+                            report(
+                                agent.PlaceOf(port),
+                                $"Port {port.Text} is used twice on the same host, by a listener of the gateway "
+                                    + $"{entry.Name} and by {user}. Only one of them can start.",
+                                "Change one of the two ports."
+                            );
+
+        static bool ListensEverywhere(MapValue service) =>
+            DefinitionKeys.IsGateway(service)
+            && service["address"] is null
+            && service.Map("proxy").Map("config").Flag("envoy_gateway_no_default_bind") is not true;
+
+        static string? FindUser(Agent agent, string port) =>
+            agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is { } service ? $"the service {service.Id}"
+            : PortName.All.Any(p => agent.Ports[p.Name].ToString(CultureInfo.InvariantCulture) == port) ? "the agent"
+            : null;
+    }
+
+    private static bool IsAt(MapValue service, string port) =>
+        service.Text("kind") is null
+        && service["address"] is null
+        && service["port"] is ScalarValue own
+        && own.Text == port;
+
+    /// <summary>A proxy can't use the port of a service, unless the service is on another machine.</summary>
+    private static void CheckServices(Agent agent, Report report)
+    {
+        foreach (var (name, port, bind) in ProxyPorts.List(agent))
+            if (
+                bind is "0.0.0.0" or "127.0.0.1"
+                && agent.Services.FirstOrDefault(s => IsAt(s.Definition, port.Text)) is { } service
+            )
+                report(
+                    agent.PlaceOf(port),
+                    $"Port {port.Text} is used twice on the same host, by {name} and by the service {service.Id}. Only "
+                        + $"one of them can start.",
+                    "Change one of the two ports."
+                );
+    }
+
+    /// <summary>
+    /// Clients don't open the ports of servers. But Consul compares these ports with the client's own ones, on the
+    /// advertised addresses and without gRPC (agent/config/builder.go, tried with 1.1.0 to 1.10.11).
+    /// </summary>
+    private static void CheckUnopened(Agent client, Report report)
+    {
+        var declared = client.Config.Map("ports");
+        foreach (var server in PortName.All)
+        {
+            if (!server.ServerOnly)
+                continue;
+            var port = declared.Number(server.Name) ?? server.Default;
+            if (client.Ports.Has(port))
+                CheckUnopened(client, server.Name, port, report);
+        }
+    }
+
+    private static void CheckUnopened(Agent client, string name, int port, Report report)
+    {
+        // If Consul finds the address on the host, it is unknown here.
+        var lan = AdvertisedAddress.SettingOf(client)?.Text ?? "";
+        var address = name == "serf_wan" ? AdvertisedAddress.WanSettingOf(client)?.Text ?? "" : lan;
+        var opened = PortBinding.Find(client).Where(c => c.Name is "dns" or "http" or "https" or "serf_lan");
+        if (
+            opened.FirstOrDefault(c =>
+                c.Port == port && (c.Name == "serf_lan" ? lan == address : c.Binds.Contains(address))
+            ) is
+            { } claim
+        )
+            report(
+                claim.Span,
+                $"Consul refuses to start, because `ports.{claim.Name}` and `ports.{name}` both use port {port}. "
+                    + $"Clients don't open the `{name}` port, but Consul still checks it for conflicts.",
+                $"Change `ports.{claim.Name}`, or set `ports.{name}: -1` on the client."
+            );
+    }
+
+    private static void CheckMachine(List<PortBinding> claims, Report report)
+    {
+        var taken = new Dictionary<(int Port, string Bind), PortBinding>();
+        var collisions = new List<(PortBinding Later, PortBinding Earlier)>();
+        foreach (var claim in claims)
+        {
+            // Later claims for the same port would only repeat the finding.
+            if (
+                claim.ConflictingKeys.Select(key => taken.GetValueOrDefault(key)).FirstOrDefault(c => c is not null) is
+                { } earlier
+            )
+                collisions.Add((claim, earlier));
+            else
+                foreach (var key in claim.Keys)
+                    taken.TryAdd(key, claim);
+        }
+
+        foreach (var pair in collisions.GroupBy(c => (Later: c.Later.Host, Earlier: c.Earlier.Host)))
+        {
+            var list = pair.ToList();
+            var (later, earlier) = list[0];
+            if (ReferenceEquals(later.Host, earlier.Host))
+                foreach (var (a, b) in list)
+                    ReportWithin(a, b, report);
+            else if (!later.Host.IsDuplicateOf(earlier.Host))
+                ReportBetween(list, report);
+        }
+    }
+
+    /// <summary>
+    /// Each agent chooses free ports for its own sidecars, and doesn't know the sidecars of other agents.
+    /// </summary>
+    private static void CheckSidecars(IEnumerable<Agent> agents, Report report)
+    {
+        // Agents with the same gossip port are already reported.
+        var ranges = agents
+            .DistinctBy(a => a.Ports["serf_lan"])
+            .Where(a => PortRange.Sidecars.CountFor(a) > 0)
+            .Select(a => (Agent: a, Range: UsedSidecarPorts(a)))
+            .OrderBy(a => a.Range.First)
+            .ToList();
+        var highest = 0;
+        for (var i = 1; i < ranges.Count; i++)
+        {
+            if (ranges[i - 1].Range.Last > ranges[highest].Range.Last)
+                highest = i - 1;
+            var ((earlier, before), (later, range)) = (ranges[highest], ranges[i]);
+            if (range.First <= before.Last)
+                report(
+                    later.PlaceOf(later.Config.Map("ports")[PortRange.Sidecars.FirstKey]),
+                    $"{later.DescribeWith(earlier)} are on the same machine, and their port ranges for sidecars "
+                        + $"overlap at port {Math.Max(range.First, before.First)}. If two sidecars get the same port, "
+                        + $"only one can start.",
+                    "Give each host its own range with `ports.sidecar_min_port` and `ports.sidecar_max_port`."
+                );
+        }
+    }
+
+    private static (int First, int Last) UsedSidecarPorts(Agent agent)
+    {
+        var (first, last) = PortRange.Sidecars.Find(agent);
+        return (first, Math.Min(last, first + agent.Services.Count(s => PortRange.IsChosenByConsul(s.Definition)) - 1));
+    }
+
+    private static void ReportWithin(PortBinding later, PortBinding earlier, Report report)
+    {
+        // Prefer the port that the inventory sets, not a default.
+        if (later.Span == later.Host.Span)
+            (later, earlier) = (earlier, later);
+        report(
+            later.Span,
+            $"Port {later.Port} is used twice on the same host, by {Describe(later)} and by "
+                + $"{Describe(earlier)}{(earlier.Span == earlier.Host.Span ? "" : Place(earlier, later.Span))}. Only "
+                + $"one of them can start.",
+            "Change one of the two ports."
+        );
+    }
+
+    private static string Describe(PortBinding binding) =>
+        PortName.Find(binding.Name) is null ? binding.Name : $"`ports.{binding.Name}`";
+
+    private static void ReportBetween(List<(PortBinding Later, PortBinding Earlier)> collisions, Report report)
+    {
+        var (later, earlier) = collisions[0];
+        var areAtOnePlace = later.Host.Address == earlier.Host.Address;
+        // One finding for two agents on one machine without an offset.
+        var span = collisions.Count == 1 ? later.Span : later.Host.Span;
+        var ports = string.Join(
+            ", ",
+            collisions.Select(c => string.Create(CultureInfo.InvariantCulture, $"{c.Later.Port} ({c.Later.Name})"))
+        );
+        report(
+            span,
+            $"{later.Host.DescribeWith(earlier.Host)}{Place(earlier, span, collisions.Count > 1)} both use "
+                + $"port{(collisions.Count == 1 ? "" : "s")} {ports} on "
+                + $"{(areAtOnePlace ? later.Host.Address : "the same machine")}. Only one of them can start.",
+            areAtOnePlace
+                ? "Give one of them another address. Or set `port_offset: 10000` on one of them, which adds 10000 to "
+                    + "its ports."
+                : "Set `client_addr: \"${address}\"`, so that each host listens only on its own address. Or set "
+                    + "`port_offset: 10000` on one of them, which adds 10000 to its ports."
+        );
+    }
+
+    private static string Place(PortBinding claim, SourceSpan from, bool host = false)
+    {
+        var span = host ? claim.Host.Span : claim.Span;
+        return span == from ? "" : $" (see {span.Describe(from)})";
+    }
+}

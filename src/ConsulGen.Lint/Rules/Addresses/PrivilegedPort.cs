@@ -1,0 +1,20 @@
+namespace ConsulGen.Lint;
+
+internal sealed class PrivilegedPort()
+    : LintRule("privileged-port", Severity.Warning, "Under supervisord, Consul can't open ports below 1024")
+{
+    private const int FirstFree = 1024;
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.Agents.Where(a => a.Install is { Supervisor: true, User: not "root" }))
+            foreach (var name in PortName.All)
+                if (agent.Ports[name.Name] is > 0 and < FirstFree and var port)
+                    report(
+                        agent.Ports.SpanOf(name.Name).PlaceOr(agent),
+                        $"Consul refuses to start, because `ports.{name.Name}` is {port}. Ports below 1024 need a "
+                            + $"privilege that supervisord can't give the user `{agent.Install.User}`.",
+                        "Use a port above 1023 and forward requests to it, or run Consul with systemd."
+                    );
+    }
+}

@@ -1,0 +1,13 @@
+namespace ConsulGen.Lint;
+
+/// <summary>
+/// A rule for single keys of agents. All such rules share one <see cref="AgentKeyWalk.WalkEffective"/>.
+/// </summary>
+internal abstract class AgentKeyRule(string name, Severity severity, string title) : LintRule(name, severity, title)
+{
+    public sealed override void Check(Topology topology, Report report) =>
+        AgentKeyWalk.WalkEffective(topology, (agent, in visit) => Check(agent, visit, report));
+
+    /// <summary>Must depend on nothing of the agent except its role and release.</summary>
+    public abstract void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report);
+}

@@ -1,0 +1,22 @@
+namespace ConsulGen.Lint;
+
+internal sealed class BackupInterval()
+    : LintRule("backup-interval", Severity.Error, "Backups can't run at this interval")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var reported = new HashSet<SourceSpan>();
+        foreach (var server in topology.Agents.Where(a => a is { IsServer: true, Install.Supervisor: true }))
+            if (
+                server.Backup is { } backup
+                && CronTime.FromMinutes(backup.EveryMinutes) is null
+                && reported.Add(backup.SpanOf("every"))
+            )
+                report(
+                    backup.SpanOf("every"),
+                    $"Without systemd, cron runs the backups, and cron can't run a job every {backup.EveryMinutes} "
+                        + $"minutes.",
+                    "Use an interval that divides an hour or a day, such as 15m, 1h, 6h or 24h."
+                );
+    }
+}

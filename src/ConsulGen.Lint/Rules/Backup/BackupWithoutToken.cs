@@ -1,0 +1,18 @@
+namespace ConsulGen.Lint;
+
+internal sealed class BackupWithoutToken()
+    : LintRule("backup-without-token", Severity.Error, "Backups have no ACL token")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var reported = new HashSet<SourceSpan>();
+        foreach (var server in topology.Agents.Where(a => a.Acl.IsOn))
+            if (server.ActiveBackup is { TokenFile: null } backup && reported.Add(backup.Span))
+                report(
+                    backup.Span,
+                    $"Backups on {server.Name} fail, because they have no management token.",
+                    "Set `backup.token_file` to a file on the host that contains the token, such as "
+                        + "/etc/consul.d/backup.token."
+                );
+    }
+}

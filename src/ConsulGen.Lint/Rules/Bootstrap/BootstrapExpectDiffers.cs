@@ -1,0 +1,38 @@
+namespace ConsulGen.Lint;
+
+internal sealed class BootstrapExpectDiffers()
+    : LintRule(
+        "bootstrap-expect-differs",
+        Severity.Error,
+        "Servers in the same datacenter have different `bootstrap_expect` values"
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters.Where(BootstrapExpect.Differs))
+        {
+            // Servers without the key use the number of servers. So a different value is always a written one.
+            var right = BootstrapExpect.ExpectedCount(datacenter);
+            var expecting = BootstrapExpect
+                .ServersWithValue(datacenter)
+                .OrderBy(s => BootstrapExpect.ValueOf(s) != right)
+                .ToList();
+            foreach (var server in expecting.Where(s => BootstrapExpect.ValueOf(s) != right))
+            {
+                var other = expecting.First(s => BootstrapExpect.ValueOf(s) != BootstrapExpect.ValueOf(server));
+                var (span, place) = (
+                    server.PlaceOf(server.Config[BootstrapExpect.Key]),
+                    other.PlaceOf(other.Config[BootstrapExpect.Key])
+                );
+                report(
+                    span,
+                    $"`bootstrap_expect` is {BootstrapExpect.ValueOf(server)} on {server.Name}, but "
+                        + $"{BootstrapExpect.ValueOf(other)} on "
+                        + $"{other.Name}{(place == span ? "" : $" (see {place.Describe(span)})")}. The servers in "
+                        + $"{datacenter.Name} never elect a leader.",
+                    "Remove `bootstrap_expect`. ConsulGen then sets it to the number of servers."
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,28 @@
+namespace ConsulGen.Lint;
+
+internal sealed class OnlyReadReplicas()
+    : LintRule("only-read-replicas", Severity.Error, "All servers are read replicas, so none can be the leader")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (
+            var datacenter in topology.Datacenters.Where(d =>
+                !d.Servers.IsEmpty && BootstrapExpect.ExpectedCount(d) == 0
+            )
+        )
+        {
+            if (datacenter.Servers.Any(s => BootstrapExpect.SelfElectionKey(s) is not null))
+                continue;
+            // The voters can be outside the inventory.
+            var known = new JoinTargets(datacenter.Addresses, "serf_lan");
+            if (datacenter.Servers.Any(s => s.Config["retry_join"] is not null && known.Find(s) is null))
+                continue;
+            var first = datacenter.Servers[0];
+            report(
+                first.PlaceOf(first.Config["read_replica"] ?? first.Config["non_voting_server"]),
+                $"All servers in {datacenter.Name} are read replicas, so they never elect a leader.",
+                "Use 3 or 5 voters. Set `read_replica` only on additional servers."
+            );
+        }
+    }
+}

@@ -1,0 +1,30 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ImplicitPrimaryDatacenter()
+    : LintRule(
+        "implicit-primary-datacenter",
+        Severity.Warning,
+        "The primary datacenter depends on the names of the datacenters"
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // A derived value has no position. It is the same for all agents.
+        var derived = topology
+            .Agents.Where(a => NeedsPrimary(a) && a.Config["primary_datacenter"] is ScalarValue { Span.Exists: false })
+            .ToList();
+        if (derived.Count == 0)
+            return;
+        var primary = derived[0].Config.Text("primary_datacenter") ?? "";
+        report(
+            topology.Datacenters.First(d => d.Name == primary).Span,
+            $"`primary_datacenter` is not set, so ConsulGen uses {primary}, the first datacenter in alphabetical "
+                + $"order. A new datacenter that sorts before {primary} would become the primary, but wouldn't have "
+                + $"the existing ACLs and certificates.",
+            $"Set `agent.primary_datacenter: {primary}` at the top of the inventory."
+        );
+    }
+
+    /// <summary>The primary datacenter stores ACLs and the root certificate of the service mesh.</summary>
+    private static bool NeedsPrimary(Agent agent) => agent.Acl.IsOn || agent.Mesh.IsOn;
+}

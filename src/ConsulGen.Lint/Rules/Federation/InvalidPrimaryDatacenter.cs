@@ -1,0 +1,24 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidPrimaryDatacenter()
+    : AgentKeyRule(
+        "invalid-primary-datacenter",
+        Severity.Error,
+        "The name of the primary datacenter has unsupported characters"
+    )
+{
+    public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
+    {
+        if (
+            visit.Path is "acl_datacenter" or "primary_datacenter"
+            && visit.Entry.Value is ScalarValue { HasPlaceholders: false } name
+            && !DatacenterName.IsValid(name.Text)
+        )
+            report(
+                agent.PlaceOf(name),
+                $"Consul refuses to start, because `{visit.Name}` contains a character other than letters, digits, `-` "
+                    + $"and `_`.",
+                "Use the exact name of the primary datacenter."
+            );
+    }
+}

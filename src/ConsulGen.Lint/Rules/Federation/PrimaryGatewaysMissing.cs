@@ -1,0 +1,49 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>With mesh gateways, secondary datacenters ignore their join lists: agent/retry_join.go.</remarks>
+internal sealed class PrimaryGatewaysMissing()
+    : LintRule(
+        "primary-gateways-missing",
+        Severity.Error,
+        "A datacenter has no mesh gateways to reach its primary datacenter"
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+        {
+            var lost = datacenter.Servers.FirstOrDefault(s =>
+                s.Version.Has(Feature.MeshGatewayFederation)
+                && s.Mesh.FederatesThroughGateways
+                && !s.Acl.IsInPrimary
+                && !HasGateways(s)
+            );
+            if (lost is null)
+                continue;
+            var known = topology.Datacenters.FirstOrDefault(d =>
+                PrimaryDatacenter.IsPrimary(d.Name, lost.Acl.NamedPrimary)
+            );
+            var gateway = known
+                ?.Agents.SelectMany(a => a.Services)
+                .FirstOrDefault(s => s.Definition.Text("kind") == "mesh-gateway");
+            report(
+                lost.Config["primary_gateways"] is { Span.Exists: true } empty ? empty.Span : datacenter.ServersSpan,
+                $"{datacenter.Name} has no `primary_gateways`, so its servers can't reach the primary datacenter "
+                    + $"{lost.Acl.Primary}.",
+                gateway is null
+                    ? "Set `primary_gateways` on its servers to the addresses and ports of the primary's mesh gateways."
+                    : $"Add `meta: {{ {MeshGateways.FederationKey}: \"1\" }}` to the service `{gateway.Id}` in "
+                        + $"{known?.Name}. With `federation: mesh_gateways`, ConsulGen then lists this gateway in "
+                        + $"`primary_gateways`."
+            );
+        }
+    }
+
+    private static bool HasGateways(Agent server) =>
+        server.Config["primary_gateways"] switch
+        {
+            ListValue list => list.Items.Any(g => g is not ScalarValue { Text: "" }),
+            ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 } => true,
+            _ => false,
+        };
+}

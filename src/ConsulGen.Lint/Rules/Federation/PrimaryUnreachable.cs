@@ -1,0 +1,42 @@
+using Kind = ConsulGen.Core.Federation;
+
+namespace ConsulGen.Lint;
+
+internal sealed class PrimaryUnreachable()
+    : LintRule("primary-unreachable", Severity.Error, "A datacenter can't reach its primary datacenter")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // federation-conflict reports separate clusters with a primary datacenter.
+        if (topology.Federation.Kind == Kind.None)
+            return;
+        var reported = new HashSet<SourceSpan>();
+        foreach (var datacenter in topology.Datacenters)
+            foreach (var agent in datacenter.Agents.Where(a => !a.Acl.IsInPrimary))
+                if (
+                    topology.Datacenters.FirstOrDefault(d => IsPrimaryOf(agent, d)) is { } primary
+                    && (
+                        IsOff(datacenter) ? datacenter
+                        : IsOff(primary) ? primary
+                        : null
+                    )
+                        is { } off
+                    && agent.PlaceOf(agent.Acl.PrimaryValue) is var place
+                    && reported.Add(place)
+                )
+                    report(
+                        place,
+                        $"{datacenter.Name} can't reach its primary datacenter {primary.Name}, because "
+                            + $"`ports.serf_wan` is disabled in {off.Name}. Its agents get no certificates and no ACL "
+                            + $"tokens.",
+                        $"Set `ports.serf_wan` to a port such as 8302 on the servers in {off.Name}. If "
+                            + $"{datacenter.Name} should be independent, remove its `primary_datacenter`."
+                    );
+    }
+
+    private static bool IsPrimaryOf(Agent agent, Datacenter datacenter) =>
+        PrimaryDatacenter.IsPrimary(datacenter.Name, agent.Acl.Primary);
+
+    private static bool IsOff(Datacenter datacenter) =>
+        !datacenter.Servers.IsEmpty && datacenter.Servers.All(s => s.Ports["serf_wan"] == 0);
+}

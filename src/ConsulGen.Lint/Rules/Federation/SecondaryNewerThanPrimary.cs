@@ -1,0 +1,54 @@
+namespace ConsulGen.Lint;
+
+internal sealed class SecondaryNewerThanPrimary()
+    : LintRule(
+        "secondary-newer-than-primary",
+        Severity.Warning,
+        "A secondary datacenter runs a newer release than the primary one"
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+        {
+            if (
+                VersionRange.FromAgents(
+                    datacenter.Servers.Where(s => PinnedVersion.IsPinned(s) && WanJoins.IsJoined(s))
+                )
+                is not { Newest: var server }
+            )
+                continue;
+            // implicit-primary-datacenter reports a derived primary datacenter.
+            if (server.Acl.PrimaryValue is not { Span.Exists: true })
+                continue;
+            var oldest = VersionRange
+                .FromAgents(
+                    topology
+                        .Datacenters.Where(d =>
+                            d != datacenter && PrimaryDatacenter.IsPrimary(d.Name, server.Acl.NamedPrimary)
+                        )
+                        .SelectMany(d => d.Servers)
+                        .Where(PinnedVersion.IsPinned)
+                )
+                ?.Oldest;
+            // For an upgrade to 1.6, the ACL datacenter is the last one (docs: upgrade to 1.6.x).
+            if (oldest is null || !oldest.Version.Has(Feature.PrimaryUpgradedFirst))
+                continue;
+            if (
+                UpgradePath.MinorsAhead(server.Version, oldest.Version) <= 0
+                || UpgradePath.AreTooFarApart(oldest.Version, server.Version)
+            )
+                continue;
+            var place = PinnedVersion.PlaceOf(server);
+            var other = PinnedVersion.PlaceOf(oldest);
+            report(
+                place,
+                $"{server.Name} in {datacenter.Name} runs Consul {server.Version}, but {oldest.Name} in the primary "
+                    + $"datacenter {oldest.Datacenter} runs "
+                    + $"{oldest.Version}{(other == place ? "" : $" (see {other.Describe(place)})")}. Older servers "
+                    + $"can't answer all requests from newer servers.",
+                "Upgrade the primary datacenter first."
+            );
+        }
+    }
+}

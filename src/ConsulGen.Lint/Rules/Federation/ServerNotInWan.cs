@@ -1,0 +1,23 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ServerNotInWan()
+    : LintRule("server-not-in-wan", Severity.Warning, "A server can't reach other datacenters")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        if (!topology.Datacenters.SelectMany(d => d.Servers).Any(s => s.Ports["serf_wan"] > 0 && WanJoins.IsJoined(s)))
+            return;
+        var reported = new HashSet<SourceSpan>();
+        foreach (var server in topology.Datacenters.SelectMany(d => d.Servers).Where(s => s.Ports["serf_wan"] == 0))
+        {
+            var place = server.Ports.SpanOf("serf_wan").PlaceOr(server);
+            if (reported.Add(place))
+                report(
+                    place,
+                    $"{server.Name} can't forward requests to other datacenters, because its `ports.serf_wan` is "
+                        + $"disabled.",
+                    "Set `ports.serf_wan` to the same port as on the other servers."
+                );
+        }
+    }
+}

@@ -1,0 +1,21 @@
+namespace ConsulGen.Lint;
+
+internal sealed class WanTimeoutCrash()
+    : LintRule("wan-timeout-crash", Severity.Error, "Consul crashes because of `reconnect_timeout_wan`")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // Fixed in 1.2.3. Clients of 1.1.0 crash too.
+        foreach (var agent in topology.Agents.Where(a => !a.Version.Has(Feature.WanTimeoutWithoutWan)))
+            if (
+                agent.Config["reconnect_timeout_wan"] is ScalarValue { Kind: ScalarKind.String } timeout
+                && agent.Config.Map("ports").Number("serf_wan") <= 0
+            )
+                report(
+                    agent.PlaceOf(timeout),
+                    $"Consul {agent.Version} crashes at the start, because `reconnect_timeout_wan` is set and "
+                        + $"`ports.serf_wan` is disabled.",
+                    "Remove `reconnect_timeout_wan`. It has no effect without WAN gossip."
+                );
+    }
+}

@@ -1,0 +1,38 @@
+namespace ConsulGen.Lint;
+
+internal sealed class FirewallByName()
+    : LintRule("firewall-by-name", Severity.Error, "A firewall needs the IP address of a host")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var guarded = topology
+            .Hosts.Where(h => h.Firewall is not null)
+            .Select(h => h.Datacenter)
+            .ToHashSet(StringComparer.Ordinal);
+        if (guarded.Count == 0)
+            return;
+        var elsewhere = WanPool
+            .Find(topology)
+            .Where(p => p.Members.Any(d => guarded.Contains(d.Name)))
+            .SelectMany(p => p.Members)
+            .Select(d => d.Name)
+            .ToHashSet(StringComparer.Ordinal);
+        foreach (var host in topology.Hosts)
+        {
+            if (host.Address.Length == 0 || Address.IsIP(host.Address))
+                continue;
+            if (host is Agent agent && Address.IsIP(agent.AdvertisedAddress))
+                continue;
+            if (
+                guarded.Contains(host.Datacenter)
+                || (host is Agent { IsServer: true } && elsewhere.Contains(host.Datacenter))
+            )
+                report(
+                    host.AddressSpan,
+                    $"{host.Name} has only the DNS name {host.Address}. The firewall rules of other hosts need an IP "
+                        + $"address to allow its connections.",
+                    "Set `address` or `advertise_addr` to the IP address."
+                );
+        }
+    }
+}

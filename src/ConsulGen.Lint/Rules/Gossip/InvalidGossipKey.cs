@@ -1,0 +1,48 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidGossipKey()
+    : LintRule("invalid-gossip-key", Severity.Error, "A gossip key is not 16, 24 or 32 bytes in Base64")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.Agents)
+            if (FindPlaintextKey(agent, topology) is var (text, span) && Problem(text) is { } problem)
+                report(span, problem, "Create a key with `consulgen keygen`.");
+    }
+
+    /// <summary>The key, if the inventory contains its value.</summary>
+    private static (string Text, SourceSpan Span)? FindPlaintextKey(Agent agent, Topology topology) =>
+        agent.Config["encrypt"] switch
+        {
+            // An empty value means no key.
+            ScalarValue { Text.Length: > 0, HasPlaceholders: false } key => (key.Text, agent.PlaceOf(key)),
+            SecretValue reference
+                when topology.Secrets.GetValueOrDefault(reference.Name) is { Source: SecretSource.Literal } secret => (
+                secret.Text,
+                secret.Span
+            ),
+            _ => null,
+        };
+
+    /// <summary>Shows only the length of the key.</summary>
+    private static string? Problem(string text)
+    {
+        // Like Go's decoder, ignores line breaks.
+        var key = text.Replace("\n", "", StringComparison.Ordinal).Replace("\r", "", StringComparison.Ordinal);
+        var digits = key.AsSpan().TrimEnd('=');
+        var padding = key.Length - digits.Length;
+        if (key.Length % 4 != 0 || padding > 2 || digits.ContainsAnyExcept(Base64))
+            return "`encrypt` is not in standard Base64 with padding. Consul refuses to start.";
+        var bytes = (key.Length / 4 * 3) - padding;
+        return bytes is 16 or 24 or 32
+            ? null
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"`encrypt` has {bytes} bytes, but must have 16, 24 or 32. Consul refuses to start."
+            );
+    }
+
+    private static readonly System.Buffers.SearchValues<char> Base64 = System.Buffers.SearchValues.Create(
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
+    );
+}

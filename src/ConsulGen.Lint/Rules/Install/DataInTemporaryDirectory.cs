@@ -1,0 +1,35 @@
+namespace ConsulGen.Lint;
+
+internal sealed class DataInTemporaryDirectory()
+    : LintRule("data-in-temporary-directory", Severity.Warning, "Servers keep their data in a temporary directory")
+{
+    /// <summary>These are in memory, or systemd-tmpfiles cleans them: /tmp after 10 days, /var/tmp after 30.</summary>
+    private static readonly ImmutableArray<string> Directories = ["/dev/shm", "/run", "/tmp", "/var/run", "/var/tmp"];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var server in topology.Datacenters.SelectMany(d => d.Servers))
+            if (StartCommand(server) is { } command && command.Text.Split(' ').Any(w => w is "-dev" or "--dev"))
+                report(
+                    server.PlaceOf(command),
+                    "Servers lose the cluster's data at each restart, because `-dev` keeps it only in memory.",
+                    "Remove this line. ConsulGen's own command keeps the data in `data_dir`."
+                );
+        foreach (var server in topology.Agents.Where(a => a.IsServer))
+            if (
+                server.Config["data_dir"] is ScalarValue { Kind: ScalarKind.String } path
+                && Directories.FirstOrDefault(f => path.Text.StartsWith(f + "/", StringComparison.Ordinal))
+                    is { } directory
+            )
+                report(
+                    server.PlaceOf(path),
+                    $"`data_dir` is in {directory}, which a reboot or a cleanup can clear. Servers would lose the "
+                        + $"cluster's data.",
+                    "Use a directory on disk, such as /opt/consul."
+                );
+    }
+
+    private static ScalarValue? StartCommand(Agent agent) =>
+        (agent.Install.Supervisor ? agent.Supervisor["command"] : agent.Systemd.At("Service", "ExecStart"))
+        as ScalarValue;
+}

@@ -1,0 +1,23 @@
+namespace ConsulGen.Lint;
+
+internal sealed class FileInSystemDirectory()
+    : LintRule("file-in-system-directory", Severity.Error, "The agent's user can't create a file that it needs")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Install.User != "root"))
+            foreach (var written in WritableDirectory.UsedBy(agent))
+                if (
+                    StandardDirectories.OwnerOf(written.Path) == DirectoryOwner.Shared
+                    && !(written.File.Length > 0 && StandardDirectories.IsOpen(written.Path))
+                )
+                    report(
+                        agent.PlaceOf(written.Source),
+                        $"`{written.Key}` is "
+                            + $"{(written.File.Length > 1 ? "in " : "")}"
+                            + $"{(written.Path.Length == 0 ? "/" : written.Path)}, "
+                            + $"where the user `{agent.Install.User}` can't create files. Consul refuses to start.",
+                        $"Use {written.WithDirectory(written.Path + "/consul")}. install.sh creates the directory."
+                    );
+    }
+}

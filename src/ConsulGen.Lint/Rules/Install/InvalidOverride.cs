@@ -1,0 +1,104 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>Tries each value with the writer of its format, so that a build can't fail later.</remarks>
+internal sealed class InvalidOverride()
+    : LintRule(
+        "invalid-override",
+        Severity.Error,
+        "A value can't be written to its configuration file",
+        isConfigurable: false
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // Hosts of a group share their overrides, unless they contain placeholders.
+        var tried = new HashSet<MapValue>(ReferenceEqualityComparer.Instance);
+        foreach (var agent in topology.Agents)
+        {
+            if (tried.Add(agent.Systemd))
+                CheckSystemd(agent.Systemd, report);
+            if (tried.Add(agent.Supervisor))
+                CheckSupervisor(agent.Supervisor, report);
+        }
+
+        foreach (var balancer in topology.LoadBalancers)
+            if (tried.Add(balancer.Nginx))
+                CheckNginx(balancer.Nginx, report);
+    }
+
+    private static void CheckSystemd(MapValue overrides, Report report)
+    {
+        foreach (var section in overrides.Entries)
+            if (section.Value is MapValue keys)
+                foreach (var entry in keys.Entries)
+                    Try(entry, "systemd", report, () =>
+                        new UnitFile().Override(ToMap(section with { Value = ToMap(entry) }))
+                    );
+    }
+
+    private static void CheckSupervisor(MapValue overrides, Report report)
+    {
+        foreach (var entry in overrides.Entries)
+        {
+            if (entry.Key != "conf_dir")
+                Try(entry, "supervisor", report, () => new SupervisorProgram("consul").Override(ToMap(entry)));
+            else if (
+                entry.Value is ScalarValue { Kind: ScalarKind.String } directory
+                && !NamePatterns.IsAbsolutePath(directory.Text)
+            )
+                report(
+                    directory.Span,
+                    $"`supervisor.conf_dir` is {TruncatedText.Truncate(directory.Text)}, but must be an absolute path.",
+                    "Use a path such as /etc/supervisor/conf.d."
+                );
+        }
+    }
+
+    private static void CheckNginx(MapValue overrides, Report report)
+    {
+        foreach (var (directive, ofUpstream) in NginxOverrides.All(overrides))
+            Try(directive, "nginx", report, () => new NginxBlock("server").Override(ToMap(directive), ofUpstream));
+        foreach (var entry in overrides.Entries)
+            if (entry.Value is MapValue && entry.Key != NginxOverrides.Upstream && PortName.Find(entry.Key) is null)
+                report(
+                    entry.KeySpan,
+                    $"Load balancers have no listener `{entry.Key}`, so these directives have no effect.",
+                    $"Use one of {NginxOverrides.Upstream}, "
+                        + string.Join(", ", PortName.All.Select(p => p.Name).Order(StringComparer.Ordinal))
+                        + "."
+                );
+    }
+
+    private static void Try(Entry entry, string program, Report report, Action write)
+    {
+        if (IsReportedElsewhere(entry))
+            return;
+        try
+        {
+            write();
+        }
+        catch (FormatException e)
+        {
+            report(
+                entry.Value.Span,
+                $"Your setting `{entry.Key}` would break the syntax of the {program} configuration file.",
+                e.Message
+            );
+        }
+    }
+
+    /// <summary>The schema reports such names, and another rule reports forbidden characters.</summary>
+    private static bool IsReportedElsewhere(Entry entry) =>
+        !entry.Key.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-')
+        || Texts(entry.Value).Any(text => ForbiddenCharacters.IndexIn(text, allowLineFeed: false) >= 0);
+
+    private static IEnumerable<string> Texts(Value value) =>
+        value switch
+        {
+            ScalarValue scalar => [scalar.Text],
+            ListValue list => list.Items.SelectMany(Texts),
+            _ => [],
+        };
+
+    private static MapValue ToMap(Entry entry) => MapValue.Sorted([entry]);
+}

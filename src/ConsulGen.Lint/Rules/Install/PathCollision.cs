@@ -1,0 +1,80 @@
+namespace ConsulGen.Lint;
+
+/// <summary>
+/// Compares what two agents use while they run. The files that a bundle places on a machine are compared by
+/// <see cref="MachineFiles"/>.
+/// </summary>
+internal sealed class PathCollision()
+    : LintRule("path-collision", Severity.Error, "Hosts on one machine overwrite each other's files")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var machine in topology.SharedMachines)
+        {
+            var owners = new Dictionary<(string Kind, string Path), Agent>();
+            foreach (
+                var agent in machine
+                    .Agents.OrderBy(a => a.Span, SourceOrder.Instance)
+                    .ThenBy(a => a.Name, NaturalOrder.Instance)
+            )
+            {
+                var shared = new List<(string Kind, string Path, Agent Owner)>();
+                foreach (var (kind, path) in Paths(agent))
+                    if (!owners.TryAdd((kind, path), agent))
+                        shared.Add((kind, path, owners[(kind, path)]));
+                foreach (var pair in shared.GroupBy(s => s.Owner))
+                    if (!agent.IsDuplicateOf(pair.Key))
+                        ReportPair(agent, pair.Key, [.. pair], report);
+            }
+
+            CheckProxies(machine, report);
+        }
+    }
+
+    /// <summary>The load balancers of a machine share one proxy, which install.sh tests and reloads.</summary>
+    private static void CheckProxies(Machine machine, Report report)
+    {
+        if (machine.LoadBalancers.DistinctBy(b => b.Software).ToList() is [var first, var second, ..])
+            report(
+                second.Sources.Software?.Span ?? second.Span,
+                $"{second.Name} and {first.Name} are on one machine, but one uses {second.Software} and the other "
+                    + $"{first.Software}. Load balancers on one machine must use the same program.",
+                $"Set `software: {first.Software}` for both."
+            );
+    }
+
+    private static void ReportPair(
+        Agent agent,
+        Agent owner,
+        List<(string Kind, string Path, Agent Owner)> shared,
+        Report report
+    )
+    {
+        var (placeholder, meaning) =
+            agent.Name == owner.Name ? ("${datacenter}", "datacenter") : ("${node_name}", "name");
+        var paths = string.Join(", ", shared.Select(s => $"`{s.Kind}: {s.Path}`"));
+        report(
+            agent.Span,
+            $"{agent.DescribeWith(owner)}{(owner.Span == agent.Span ? "" : $" ({owner.Span.Describe(agent.Span)})")} "
+                + $"are on one machine, and overwrite each other's files. Both use {paths}.",
+            shared is [("unit", _, _)]
+                ? $"Give each host its own unit: `unit: consul-{placeholder}`."
+                : $"Put `{placeholder}`, which stands for each host's {meaning}, into "
+                    + $"{(shared.Count == 1 ? "the path" : "each of these settings")}"
+                    + (
+                        shared[0].Kind is "log_file" or "pid_file"
+                            ? "."
+                            : $", such as `{shared[0].Kind}: {shared[0].Path}-{placeholder}`."
+                    )
+        );
+    }
+
+    private static IEnumerable<(string Kind, string Path)> Paths(Agent agent)
+    {
+        yield return ("unit", agent.Install.Unit);
+        yield return ("config_dir", agent.Install.ConfigDir);
+        foreach (var key in new[] { "data_dir", "log_file", "pid_file" })
+            if (agent.Config.Text(key) is { Length: > 0 } path)
+                yield return (key, path.Length > 1 ? path.TrimEnd('/') : path);
+    }
+}

@@ -1,0 +1,101 @@
+namespace ConsulGen.Lint;
+
+internal sealed class PlaintextSecret()
+    : LintRule("plaintext-secret", Severity.Error, "A secret is in plain text in the inventory")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var secret in topology.Secrets.Values.Where(s => s.Source == SecretSource.Literal))
+            report(
+                secret.Span,
+                $"The secret {secret.Name} is in plain text, so it would also be in the generated files and in Git.",
+                "Use `env: VARIABLE`, which `consulgen secrets` reads, or `file: PATH` for a file on the host."
+            );
+        AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
+        {
+            if (
+                visit.Key is { IsSecret: true }
+                && visit.Entry.Value is ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 } value
+            )
+            {
+                if (!IsHarmlessHeader(visit.Map))
+                    report(
+                        value.Span,
+                        $"`{visit.Name}` is in plain text, so it would also be in the generated files and in Git.",
+                        $"Write `{visit.Entry.Key}: {{ secret: my_secret }}`, and add `my_secret: {{ env: MY_SECRET "
+                            + $"}}` to `secrets`. Put the value into this environment variable when you run `consulgen "
+                            + $"secrets`."
+                    );
+            }
+            else if (visit.Key is not { } key)
+            {
+                CheckFreeForm(visit.Entry.Value, SecretNames.IsName(visit.Entry.Key), visit.Name, report);
+            }
+            // If Consul defines the keys below this one, the walk visits them too.
+            else if (AgentKeys.Instance.In(key).IsEmpty)
+            {
+                CheckFreeForm(visit.Entry.Value, named: false, visit.Name, report);
+            }
+
+            return true;
+        });
+        var overrides = topology
+            .Agents.Select(a => (a.Systemd, Name: "systemd"))
+            .Concat(topology.Agents.Select(a => (a.Supervisor, Name: "supervisor")))
+            .Concat(topology.Datacenters.SelectMany(d => d.LoadBalancers).Select(b => (b.Nginx, Name: "nginx")));
+        var checkedMaps = new HashSet<MapValue>(ReferenceEqualityComparer.Instance);
+        foreach (var (map, name) in overrides)
+            if (!map.IsEmpty && checkedMaps.Add(map))
+                CheckFreeForm(map, named: false, name, report);
+    }
+
+    /// <summary>
+    /// Consul's table marks the value of every header as a secret, but the header's name shows whether it is one.
+    /// </summary>
+    private static bool IsHarmlessHeader(MapValue map) =>
+        map["name"] is ScalarValue name && map["value"] is not null && !SecretNames.IsName(name.Text);
+
+    /// <param name="named">The name of a parent key shows that the value is a secret.</param>
+    private static void CheckFreeForm(Value value, bool named, string where, Report report)
+    {
+        switch (value)
+        {
+            case ScalarValue { Kind: ScalarKind.String, Text.Length: > 0 } scalar
+                when named || SecretNames.ContainsSecret(scalar.Text):
+                report(
+                    scalar.Span,
+                    $"`{where}` contains a secret in plain text, so it would also be in the generated files and in "
+                        + $"Git.",
+                    where switch
+                    {
+                        "systemd" => "Use an `EnvironmentFile` on the host.",
+                        "supervisor" or "nginx" => "Use a file on the host.",
+                        _ =>
+                            "Replace the value with `{ secret: my_secret }`, and add `my_secret: { env: MY_SECRET }` "
+                                + "to `secrets`. Put the value into this environment variable when you run `consulgen "
+                                + "secrets`.",
+                    }
+                );
+                break;
+            case ListValue list:
+                var isValue = false;
+                foreach (var item in list.Items)
+                {
+                    CheckFreeForm(item, named || isValue, where, report);
+                    isValue = item is ScalarValue argument && SecretNames.IsFlag(argument.Text);
+                }
+
+                break;
+            case MapValue map:
+                // In a jwt-provider, the name of a cookie is not a secret.
+                foreach (var entry in map.Entries)
+                    CheckFreeForm(
+                        entry.Value,
+                        (named && entry.Key != "name") || SecretNames.IsName(entry.Key),
+                        where,
+                        report
+                    );
+                break;
+        }
+    }
+}

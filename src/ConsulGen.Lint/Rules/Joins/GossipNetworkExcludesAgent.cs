@@ -1,0 +1,46 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>The keys exist since Consul 1.8.0: github.com/hashicorp/consul issue 7628.</remarks>
+internal sealed class GossipNetworkExcludesAgent()
+    : LintRule(
+        "gossip-network-excludes-agent",
+        Severity.Error,
+        "The allowed gossip networks exclude members of the cluster"
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+            Check("serf_lan_allowed_cidrs", datacenter.Agents, AdvertisedAddress.Find, report);
+        foreach (var pool in WanPool.Find(topology))
+            Check(
+                "serf_wan_allowed_cidrs",
+                [.. pool.Members.SelectMany(d => d.Servers)],
+                AdvertisedAddress.FindWan,
+                report
+            );
+    }
+
+    private static void Check(string key, IReadOnlyList<Agent> members, Func<Agent, string> address, Report report)
+    {
+        // Agents share the list of their group.
+        foreach (var group in members.Where(a => a.Config[key] is ListValue).GroupBy(a => a.Config[key]))
+        {
+            var networks = ((ListValue?)group.Key)?.Items.OfType<ScalarValue>().Select(i => i.Text.Trim()).ToList()
+                ?? [];
+            // invalid-cidr reports the others.
+            if (networks.Count == 0 || !networks.TrueForAll(Network.IsCidr))
+                continue;
+            var excluded = members
+                .Where(a => Address.IsIP(address(a)) && !networks.Exists(n => Network.Contains(n, address(a))))
+                .ToList();
+            if (excluded.Count > 0)
+                report(
+                    group.First().PlaceOf(group.Key),
+                    $"`{key}` doesn't contain the address of {HostList.Summarize(excluded)}. Consul ignores gossip "
+                        + $"from other addresses, so {(excluded.Count == 1 ? "this host" : "these hosts")} can't join.",
+                    $"Add a network that contains {address(excluded[0])} to `{key}`, in CIDR notation."
+                );
+        }
+    }
+}

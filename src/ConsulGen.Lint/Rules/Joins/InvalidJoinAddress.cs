@@ -1,0 +1,45 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidJoinAddress()
+    : AgentKeyRule("invalid-join-address", Severity.Error, "Agents can't join through an entry of a join list")
+{
+    public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
+    {
+        if (
+            visit.Path
+            is not ("retry_join" or "retry_join_wan" or "start_join" or "start_join_wan" or "primary_gateways")
+        )
+            return;
+        if (visit.Entry.Value is not ListValue list)
+            return;
+        foreach (var item in list.Items)
+            if (
+                item is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } text }
+                && Problem(text, item, agent.Version) is var (why, help)
+            )
+                report(item.Span, $"Agents can't join through this entry of `{visit.Path}`. {why}.", help);
+    }
+
+    private static (string Why, string Help)? Problem(string text, Value item, ConsulVersion version)
+    {
+        if (text.Contains("{{", StringComparison.Ordinal))
+            return null;
+        if (CloudJoin.IsCloudJoin(text))
+            return CloudJoin.Problem(text, version);
+        if (text.Contains('=', StringComparison.Ordinal))
+            return ("The entry has no cloud provider", "Start it with the provider, such as `provider=aws`.");
+        if (text.Contains("://", StringComparison.Ordinal))
+            return (
+                "The entry is a URL",
+                "Write only the IP address or DNS name, such as `10.0.0.1` or `10.0.0.1:8301`."
+            );
+        if (text.StartsWith('[') && !(JoinEntry.Parse(item) is { } entry && Address.IsValid(entry.Host)))
+            return (
+                "The entry has brackets, but is not a valid IPv6 address with a port",
+                "Write `[fd00::1]:8301` with a port, or `fd00::1` without a port."
+            );
+        return text.AsSpan().Trim().IndexOfAny(", ;\t") >= 0
+            ? ("The entry contains several addresses", "Add a separate entry for each address.")
+            : null;
+    }
+}

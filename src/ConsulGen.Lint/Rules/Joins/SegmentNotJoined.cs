@@ -1,0 +1,42 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>Consul's documentation "Create network segments" and "Admin partitions" (Enterprise).</remarks>
+internal sealed class SegmentNotJoined()
+    : LintRule("segment-not-joined", Severity.Warning, "Clients can't join their network segment")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var client in topology.DistinctConfigs.Where(a => !a.IsServer && a.Version.IsEnterprise))
+            if (
+                client.Config.Text("segment") is { Length: > 0 } name
+                && topology.Datacenters.First(d => d.Name == client.Datacenter).Servers is [var server, ..]
+                && server.IsManaged
+                && FindProblem(client, name, server) is var (problem, help)
+            )
+                report(
+                    client.PlaceOf(client.Config["segment"]),
+                    $"Clients can't join the segment `{TruncatedText.Truncate(name)}`, because {problem}.",
+                    help
+                );
+    }
+
+    private static (string Problem, string Help)? FindProblem(Agent client, string name, Agent server)
+    {
+        if (client.Config.Text("partition") is not (null or "" or "default"))
+            return ("they also have a `partition`", "Remove one of the two keys.");
+        var segments = (server.Config["segments"] as ListValue)?.Items.OfType<MapValue>() ?? [];
+        if (segments.FirstOrDefault(s => s.Text("name") == name) is not { } segment)
+            return ("the servers don't define it", "Add its name and port to `segments` on the servers.");
+        if (
+            segment.Number("port") is { } port
+            && client.Config["retry_join"] is ListValue { Items.IsEmpty: false } list
+            && list.Items.All(i => JoinEntry.Parse(i) is { } entry && (entry.Port ?? client.Ports["serf_lan"]) != port)
+        )
+            return (
+                $"they don't join its port {port}",
+                $"Set `retry_join` on these clients to the servers with this port, such as "
+                    + $"`{Address.WithPort(server.Address, port)}`."
+            );
+        return null;
+    }
+}

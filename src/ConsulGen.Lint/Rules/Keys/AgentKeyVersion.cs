@@ -1,0 +1,59 @@
+namespace ConsulGen.Lint;
+
+internal sealed class AgentKeyVersion()
+    : LintRule("agent-key-version", Severity.Error, "This Consul release doesn't support the key")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var renames = KeyRenames.Find(topology);
+        AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, renames, report));
+    }
+
+    private static bool Check(AgentKeyWalk.Visit visit, IReadOnlyDictionary<SourceSpan, Fix> renames, Report report)
+    {
+        // The keys of older releases are not known: unsupported-version.
+        if (visit.Key is not { } key || visit.Version < ConsulVersion.Oldest || key.IsKnownTo(visit.Version))
+            return visit.Key is not null;
+        // deprecated-agent-key reports keys that only cause a warning.
+        if (key.ToleratedFrom is { } tolerated && visit.Version >= tolerated)
+            return false;
+        if (!key.IsIntroducedAtOrBefore(visit.Version))
+            report(
+                visit.Entry.KeySpan,
+                $"Consul {visit.Version} refuses to start, because `{visit.Name}` needs Consul "
+                    + $"{key.Since.FirstAfter(visit.Version)}.",
+                OlderSpelling(key, visit.Entry.Value, visit.Version),
+                renames.GetValueOrDefault(visit.Entry.KeySpan)
+            );
+        else
+            report(
+                visit.Entry.KeySpan,
+                $"Consul {visit.Version} refuses to start, because `{visit.Name}` was removed in Consul {key.Removed}.",
+                key.ReplacementFor(visit.Version)?.Advice ?? "Remove it."
+            );
+        return false;
+    }
+
+    /// <summary>The older key, or for a block the older keys for its content.</summary>
+    private static string OlderSpelling(AgentKey key, Value value, ConsulVersion version)
+    {
+        var older = Leaves(key.Path, value).SelectMany(path => Older(path, version)).Distinct().ToList();
+        return older.Count > 0
+            ? $"Use {string.Join(", ", older.Select(k => $"`{k}`"))} instead."
+            : $"Remove the key, or upgrade the host to Consul {key.Since.FirstAfter(version)}.";
+    }
+
+    private static IEnumerable<string> Older(string path, ConsulVersion version)
+    {
+        var known = AgentKeys
+            .Instance.All.Where(k => k.IsKnownTo(version) && k.Replacements.Any(r => r.Key == path))
+            .ToList();
+        var current = known.Where(k => k.Deprecated is not { } deprecated || version < deprecated).ToList();
+        return (current.Count > 0 ? current : known).Select(k => k.Path);
+    }
+
+    private static IEnumerable<string> Leaves(string path, Value value) =>
+        value is MapValue { IsEmpty: false } map
+            ? map.Entries.SelectMany(e => Leaves($"{path}.{e.Key}", e.Value))
+            : [path];
+}

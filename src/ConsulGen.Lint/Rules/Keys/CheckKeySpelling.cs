@@ -1,0 +1,25 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// Consul accepts the keys of checks in any case, and its API's names for them (agent/structs/check_definition.go).
+/// </remarks>
+internal sealed class CheckKeySpelling()
+    : LintRule("check-key-spelling", Severity.Warning, "A check's key is not spelled as in Consul's documentation")
+{
+    public override void Check(Topology topology, Report report) => AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
+        {
+            if (
+                visit.Key is not null
+                || AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not { Name: var name }
+            )
+                return true;
+            report(
+                visit.Entry.KeySpan,
+                $"`{visit.Entry.Key}` works in Consul, but ConsulGen can find mistakes in this health check only if "
+                    + $"you write `{name}`.",
+                $"Rename the key to `{name}`.",
+                visit.Rename(name)
+            );
+            return false;
+        });
+}

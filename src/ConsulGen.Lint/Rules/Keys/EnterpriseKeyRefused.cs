@@ -1,0 +1,21 @@
+namespace ConsulGen.Lint;
+
+internal sealed class EnterpriseKeyRefused()
+    : LintRule("enterprise-key-refused", Severity.Error, "Only Consul Enterprise supports this key")
+{
+    public override void Check(Topology topology, Report report) => AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
+        {
+            if (visit.Key is not { } key || visit.Version.IsEnterprise || !key.IsKnownTo(visit.Version))
+                return false;
+            if (!key.IsRefusedByCommunity)
+                return true;
+            // With an empty value, Consul only logs a warning.
+            if (visit.Entry.Value is not (ScalarValue { Text: "" } or ListValue { Items.IsEmpty: true }))
+                report(
+                    visit.Entry.KeySpan,
+                    $"`{visit.Name}` needs Consul Enterprise. The community edition refuses to start with it.",
+                    $"Remove it. If you run Enterprise, set `consul.version: \"{visit.Version}+ent\"`."
+                );
+            return false;
+        });
+}

@@ -1,0 +1,146 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidUiSetting()
+    : LintRule("invalid-ui-setting", Severity.Error, "Consul rejects a setting of the web UI")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.Agents)
+        {
+            var ui = agent.Config.Map("ui_config");
+            var directory = ui["dir"] ?? agent.Config["ui_dir"];
+            if (agent.UiSetting is not null && directory is ScalarValue { Text.Length: > 0 })
+                report(
+                    agent.PlaceOf(directory),
+                    "Consul refuses to start, because the built-in UI is enabled, and a directory with a custom UI is "
+                        + "also set.",
+                    "Remove the setting for the directory (`ui_config.dir` or `ui_dir`), or disable the built-in UI."
+                );
+            // Consul 1.6.5 ignores a path in a file.
+            if (agent.Version.Has(Feature.UiContentPathInFile))
+                CheckEach(
+                    agent,
+                    "content_path",
+                    ui["content_path"] ?? agent.Config["ui_content_path"],
+                    PathProblem,
+                    "Use a path such as /consul/.",
+                    report
+                );
+            CheckEach(
+                agent,
+                "metrics_provider",
+                ui["metrics_provider"],
+                NameProblem,
+                "Use only lower-case letters, digits, `_` and `-` in the name.",
+                report
+            );
+            CheckEach(
+                agent,
+                "metrics_provider_options_json",
+                ui["metrics_provider_options_json"],
+                JsonProblem,
+                "Use a value such as `{ \"key\": \"value\" }`.",
+                report
+            );
+            CheckEach(
+                agent,
+                "metrics_proxy.base_url",
+                ui.At("metrics_proxy", "base_url"),
+                UrlProblem,
+                "Start it with http:// or https://.",
+                report
+            );
+            CheckEach(
+                agent,
+                "metrics_proxy.path_allowlist",
+                ui.At("metrics_proxy", "path_allowlist"),
+                text =>
+                    text.StartsWith('/')
+                    && !text.StartsWith("//", StringComparison.Ordinal)
+                    && text.AsSpan().IndexOfAny("?#%") < 0
+                        ? null
+                        : "must contain only absolute paths without a query",
+                "Write a path such as `/api/v1/query`, without a host and without `?`.",
+                report
+            );
+            foreach (var template in ui.Map("dashboard_url_templates").Entries)
+            {
+                if (NameProblem(template.Key) is { } problem)
+                    report(
+                        template.KeySpan.PlaceOr(agent),
+                        $"Consul refuses to start, because the name `{TruncatedText.Truncate(template.Key)}` in "
+                            + $"`ui_config.dashboard_url_templates` {problem}.",
+                        "Use only lower-case letters, digits, `_` and `-` in the name."
+                    );
+                CheckEach(
+                    agent,
+                    "dashboard_url_templates." + template.Key,
+                    template.Value,
+                    UrlProblem,
+                    "Start it with http:// or https://.",
+                    report
+                );
+            }
+        }
+    }
+
+    private static void CheckEach(
+        Agent agent,
+        string key,
+        Value? setting,
+        Func<string, string?> findProblem,
+        string help,
+        Report report
+    )
+    {
+        var prefix = AgentKeys.Instance.Find("ui_config")?.IsKnownTo(agent.Version) == true ? "ui_config." : "ui_";
+        foreach (
+            var value in (setting as ListValue)?.Items.OfType<ScalarValue>()
+                ?? (setting is ScalarValue one ? [one] : [])
+        )
+            if (
+                value is { Kind: ScalarKind.String, HasPlaceholders: false }
+                // An empty text in a list is a path too. Tried with 1.10.11.
+                && (value.Text.Length > 0 || setting is ListValue)
+                && findProblem(value.Text) is { } problem
+            )
+                report(agent.PlaceOf(value), $"Consul refuses to start, because `{prefix}{key}` {problem}.", help);
+    }
+
+    /// <summary>
+    /// Consul adds a slash on both sides. It rejects <c>/v1/</c>, but not <c>/v1/ui/</c> (tried with 1.8.4 and
+    /// 1.10.11).
+    /// </summary>
+    private static string? PathProblem(string text)
+    {
+        if (!text.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-'))
+            return "contains a character other than letters, digits, `/`, `_` and `-`";
+        return text.Trim('/') is ['v', _, ..] version && version[1..].All(char.IsAsciiDigit)
+            ? "conflicts with the path of the HTTP API"
+            : null;
+    }
+
+    private static string? NameProblem(string text) =>
+        text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '_' or '-')
+            ? null
+            : "contains a character other than lowercase letters, digits, `_` and `-`";
+
+    private static string? UrlProblem(string text) =>
+        text.StartsWith("http://", StringComparison.OrdinalIgnoreCase)
+        || text.StartsWith("https://", StringComparison.OrdinalIgnoreCase)
+            ? null
+            : "is not an HTTP or HTTPS URL";
+
+    private static string? JsonProblem(string text)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(text);
+            return document.RootElement.ValueKind == JsonValueKind.Object ? null : "is not a JSON object";
+        }
+        catch (JsonException)
+        {
+            return "is not valid JSON";
+        }
+    }
+}

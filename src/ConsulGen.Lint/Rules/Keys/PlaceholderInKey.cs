@@ -1,0 +1,58 @@
+namespace ConsulGen.Lint;
+
+internal sealed class PlaceholderInKey()
+    : LintRule("placeholder-in-key", Severity.Error, "A key contains a placeholder")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var services = new HashSet<MapValue>(ReferenceEqualityComparer.Instance);
+        foreach (var agent in topology.Agents)
+            if (services.Add(agent.DeclaredServices))
+                ReportKeys(
+                    agent.DeclaredServices,
+                    "Use a fixed key for the service, and put the `${…}` placeholder into its `name` or `id`.",
+                    report
+                );
+        // If Consul defines the keys, unknown-agent-key reports them.
+        AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
+        {
+            if (visit.Key is not { } key)
+                return false;
+            if (visit.Entry.Value is MapValue map && key.Type == "map<string,object>")
+                ReportKeys(map, Elsewhere, report);
+            else if (AgentKeys.Instance.In(key).IsEmpty)
+                ReportAllKeys(visit.Entry.Value, report);
+            return true;
+        });
+    }
+
+    private const string Elsewhere =
+        "Write the key without `${…}`. If hosts need different keys, set the key on each host.";
+
+    private static void ReportAllKeys(Value value, Report report)
+    {
+        switch (value)
+        {
+            case MapValue map:
+                ReportKeys(map, Elsewhere, report);
+                foreach (var entry in map.Entries)
+                    ReportAllKeys(entry.Value, report);
+                break;
+            case ListValue list:
+                foreach (var item in list.Items)
+                    ReportAllKeys(item, report);
+                break;
+        }
+    }
+
+    private static void ReportKeys(MapValue map, string help, Report report)
+    {
+        foreach (var entry in map.Entries.Where(e => KeyPlaceholder.IsIn(e.Key)))
+            report(
+                entry.KeySpan,
+                $"The key `{TruncatedText.Truncate(entry.Key)}` stays as it is written, because ConsulGen replaces "
+                    + $"`${{…}}` placeholders only in values, not in keys.",
+                help
+            );
+    }
+}

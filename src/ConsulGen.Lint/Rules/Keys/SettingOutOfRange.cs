@@ -1,0 +1,82 @@
+namespace ConsulGen.Lint;
+
+internal sealed class SettingOutOfRange()
+    : AgentKeyRule("setting-out-of-range", Severity.Error, "A number is outside the supported range")
+{
+    private const double Unlimited = double.MaxValue;
+
+    /// <summary>This key is required, and has no default.</summary>
+    private const string ListenerPort = "service.proxy.expose.paths[].listener_port";
+
+    public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
+    {
+        if (visit.Entry.Value is not ScalarValue value || Problem(agent, visit.Path, value) is not { } expected)
+            return;
+        report(
+            agent.PlaceOf(value),
+            $"`{visit.Name}` is {TruncatedText.Truncate(value.Text)}, but must be {expected}. Consul {agent.Version} "
+                + $"refuses to start.",
+            visit.Path == ListenerPort
+                ? $"Set it to {expected}."
+                : $"Set it to {expected}, or remove the key to use the default."
+        );
+    }
+
+    /// <summary>The supported range, or null if the value is in it or is not a number.</summary>
+    private static string? Problem(Agent agent, string path, ScalarValue value)
+    {
+        if (LeastTime(path) is var (seconds, words))
+            return GoDuration.Seconds(value.Text) < seconds ? words + " or more" : null;
+        if (
+            value.Kind is not (ScalarKind.Integer or ScalarKind.Float)
+            || !double.TryParse(value.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
+        )
+            return null;
+        if (path == "cache.entry_fetch_rate")
+            return number > 0 || (number < 0 && agent.Version.Has(Feature.UnlimitedFetchRate)) ? null : "more than 0";
+        return Range(agent, path, number) is var (min, max) && (number < min || number > max)
+            ? Words(min, max)
+            : null;
+    }
+
+    /// <summary>For both protocol keys, 0 means the default (tried with 1.1.0 and 1.8.4).</summary>
+    private static (double Least, double Most)? Range(Agent agent, string path, double number) =>
+        path switch
+        {
+            "autopilot.max_trailing_logs"
+            or "bootstrap_expect"
+            or "check.output_max_size"
+            or "dns_config.a_record_limit"
+            or "dns_config.udp_answer_limit" => (0, Unlimited),
+            "cache.entry_fetch_max_burst" or "check_output_max_size" => (1, Unlimited),
+            "performance.raft_multiplier" => (1, 10),
+            "protocol" when number != 0 => (2, 3),
+            "raft_logstore.wal.segment_size_mb" when agent.IsServer => (1, 1024),
+            // 1.9.0 and later reject older protocols on clients too. Earlier releases check only servers.
+            "raft_protocol" when agent.Version.Has(Feature.RaftProtocolThreeOnly) => (3, 3),
+            "raft_protocol" when agent.IsServer && number != 0 => (1, 3),
+            ListenerPort or "service.weights.passing" => (1, 65535),
+            "service.weights.warning" => (0, 65535),
+            _ when AgentKeys.Instance.Find(path)?.Type == "uint" => (0, Unlimited),
+            _ => null,
+        };
+
+    private static (double Seconds, string Words)? LeastTime(string path) =>
+        path switch
+        {
+            // Contrary to the documentation, 0 doesn't disable the timeout (agent/config/builder.go before 2.0.0).
+            "http_config.idle_timeout" => (10, "10s"),
+            "http_config.read_header_timeout" or "http_config.read_timeout" or "http_config.write_timeout" => (1, "1s"),
+            "performance.grpc_keepalive_interval" or "performance.grpc_keepalive_timeout" => (1, "1s"),
+            "server_rejoin_age_max" => (6 * 60 * 60, "6h"),
+            _ => null,
+        };
+
+    private static string Words(double min, double max) =>
+        max switch
+        {
+            Unlimited => string.Create(CultureInfo.InvariantCulture, $"at least {min}"),
+            _ when min == max => string.Create(CultureInfo.InvariantCulture, $"{min}"),
+            _ => string.Create(CultureInfo.InvariantCulture, $"a number from {min} to {max}"),
+        };
+}

@@ -1,0 +1,80 @@
+namespace ConsulGen.Lint;
+
+internal sealed class UnknownAgentKey() : LintRule("unknown-agent-key", Severity.Error, "Consul has no such key")
+{
+    public override void Check(Topology topology, Report report) => AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
+        {
+            if (visit.Key is not null)
+                return true;
+            // Only the community edition rejects these keys (all versions).
+            if (
+                visit is
+                { Version.IsEnterprise: true, Prefix: "service." or "check.", Entry.Key: "namespace" or "partition" }
+            )
+                return false;
+            if (AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not null)
+                return false;
+            var siblings = AgentKeys.Instance.GetChildren(visit.Prefix);
+            var close = Suggestion.For(visit.Entry.Key, siblings.Select(k => k.Name));
+            if (close is not null && string.Equals(close, visit.Entry.Key, StringComparison.OrdinalIgnoreCase))
+                report(
+                    visit.Entry.KeySpan,
+                    $"`{visit.Name}` should be `{close}`. Consul accepts both, but if both are set, it ignores "
+                        + $"`{visit.Name}`.",
+                    $"Rename the key to `{close}`.",
+                    visit.Rename(close)
+                );
+            else
+                report(
+                    visit.Entry.KeySpan,
+                    $"Consul refuses to start, because `{visit.Name}` is not a configuration key.",
+                    ReplacedKeys.ReplacementFor(visit.Name)
+                        ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit))
+                );
+            return false;
+        });
+
+    /// <summary>Suggests another place or a longer name for the key.</summary>
+    private static string SuggestOtherPath(AgentKeyWalk.Visit visit)
+    {
+        if (visit.Prefix.Length == 0 && visit.Entry.Key is "Kind" or "kind")
+            return "If this is a configuration entry, move all its keys to `config_entries`, outside `agent`.";
+        if (visit is { Prefix: "service." or "check.", Entry.Key: "namespace" or "partition" })
+            return "Remove it. Only Consul Enterprise has this key.";
+        if (visit.Prefix == "config_entries.")
+            return "Put each configuration entry into the list `config_entries.bootstrap`.";
+        if (AgentKeys.Instance.Find(visit.Prefix, "enable_" + visit.Entry.Key) is { } flag)
+            return $"Did you mean `{flag.Name}`?";
+        var paths = AgentKeys
+            .Instance.All.Where(k =>
+                k.Name == visit.Entry.Key
+                && !k.IsInternal
+                && k.Deprecated is null
+                && k.IsKnownTo(visit.Version)
+                && !k.Path.Contains('[', StringComparison.Ordinal)
+                && !k.Path.Contains('*', StringComparison.Ordinal)
+            )
+            .Select(k => k.Path)
+            .ToList();
+        if (paths.Count == 0 && FindLongerName(visit) is { } longer)
+            return $"Did you mean `{longer}`?";
+        return paths.Count switch
+        {
+            0 or > 4 => "Remove it.",
+            1 => $"Move it to `{paths[0]}`.",
+            _ => $"Move it to one of {string.Join(", ", paths.Select(p => $"`{p}`"))}.",
+        };
+    }
+
+    /// <summary>The only key in the same block that has more words before or after the unknown one.</summary>
+    private static string? FindLongerName(AgentKeyWalk.Visit visit) =>
+        AgentKeys
+            .Instance.GetChildren(visit.Prefix)
+            .Where(k => !k.IsInternal && k.Deprecated is null && k.IsKnownTo(visit.Version))
+            .Select(k => k.Name)
+            .Where(name => $"_{name}_".Contains($"_{visit.Entry.Key}_", StringComparison.Ordinal))
+            .ToList()
+            is [var only]
+            ? only
+            : null;
+}

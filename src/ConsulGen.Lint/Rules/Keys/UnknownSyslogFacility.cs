@@ -1,0 +1,28 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>github.com/hashicorp/go-syslog, <c>facilityPriority</c>. Tried with 1.7.3.</remarks>
+internal sealed class UnknownSyslogFacility()
+    : LintRule("unknown-syslog-facility", Severity.Error, "Consul doesn't know the syslog facility")
+{
+    private static readonly ImmutableArray<string> Facilities =
+    [
+        .. "AUTH AUTHPRIV CRON DAEMON FTP KERN LPR MAIL NEWS SYSLOG USER UUCP".Split(' '),
+        .. "LOCAL0 LOCAL1 LOCAL2 LOCAL3 LOCAL4 LOCAL5 LOCAL6 LOCAL7".Split(' '),
+    ];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+            if (
+                agent.Config.Flag("enable_syslog") is true
+                && agent.Config["syslog_facility"] is ScalarValue { HasPlaceholders: false } facility
+                && !Facilities.Contains(facility.Text, StringComparer.OrdinalIgnoreCase)
+            )
+                report(
+                    agent.PlaceOf(facility),
+                    $"The agent doesn't start, because `{TruncatedText.Truncate(facility.Text)}` is not a syslog "
+                        + $"facility.",
+                    "Use `DAEMON`, or one of `LOCAL0` to `LOCAL7`."
+                );
+    }
+}

@@ -1,0 +1,107 @@
+using System.Runtime.CompilerServices;
+
+namespace ConsulGen.Lint;
+
+/// <summary>
+/// A check of the topology. Rules have no state. The linter adds name and severity to their findings.
+/// </summary>
+public abstract class LintRule(
+    string name,
+    Severity severity,
+    string title,
+    bool isConfigurable = true,
+    bool isForProduction = false,
+    bool reportsList = false
+)
+{
+    public RuleDescriptor Descriptor { get; } =
+        new(name, severity, title, isConfigurable, isForProduction, reportsList);
+
+    public abstract void Check(Topology topology, Report report);
+
+    /// <summary>Reports a finding: position, message, help, and an exact fix if there is one.</summary>
+    public delegate void Report(SourceSpan span, RuleMessage message, string help, Fix? fix = null);
+}
+
+/// <summary>A rule's name, severity and title. Its page, which is beside the class, has the rest.</summary>
+/// <param name="Name">In kebab-case. It names the problem, and is never reused.</param>
+/// <param name="Title">One line for <c>consulgen rules</c>.</param>
+/// <param name="IsConfigurable">False if the inventory can't be built with such a finding.</param>
+/// <param name="IsForProduction">Whether the rule is off except in the production profile or with an explicit
+/// severity.</param>
+/// <param name="ReportsList">Whether its findings at one position are different problems. Reports then show all of
+/// them, in the rule's order.</param>
+public sealed record RuleDescriptor(
+    string Name,
+    Severity Severity,
+    string Title,
+    bool IsConfigurable = true,
+    bool IsForProduction = false,
+    bool ReportsList = false
+);
+
+/// <summary>
+/// The message of a finding. During an upgrade, hosts with several releases can share a value. If their messages differ
+/// only in the release, only one is reported. So parts of a sum must all be interpolated ($"..."), or all plain.
+/// </summary>
+[InterpolatedStringHandler]
+public sealed class RuleMessage
+{
+    private readonly StringBuilder _text;
+    private StringBuilder? _shared;
+
+    public RuleMessage(int literalLength, int formattedCount) =>
+        _text = new StringBuilder(literalLength + (formattedCount * 16));
+
+    /// <summary>The message without releases.</summary>
+    public string Shared => (_shared ?? _text).ToString();
+
+    public static implicit operator RuleMessage(string text)
+    {
+        var message = new RuleMessage(text.Length, 0);
+        message.AppendLiteral(text);
+        return message;
+    }
+
+    public void AppendLiteral(string value)
+    {
+        _text.Append(value);
+        _shared?.Append(value);
+    }
+
+    public void AppendFormatted(ConsulVersion value)
+    {
+        _shared ??= new StringBuilder().Append(_text);
+        _text.Append(value.ToString());
+    }
+
+    public void AppendFormatted<T>(T value) =>
+        AppendLiteral(
+            value is IFormattable number ? number.ToString(null, CultureInfo.InvariantCulture) : value?.ToString() ?? ""
+        );
+
+    public override string ToString() => _text.ToString();
+}
+
+public static class AgentSpans
+{
+    /// <summary>The position of a value, or of the host if the value is derived or missing.</summary>
+    public static SourceSpan PlaceOf(this Agent agent, Value? value) => (value?.Span ?? SourceSpan.None).PlaceOr(agent);
+
+    /// <summary>The position, or that of the host if there is none.</summary>
+    public static SourceSpan PlaceOr(this SourceSpan span, Agent agent) => span.Exists ? span : agent.Span;
+}
+
+public static class PinnedVersion
+{
+    public static bool IsPinned(Agent agent) => agent.Install.IsPinned;
+
+    /// <summary>The position of the agent's version in the inventory.</summary>
+    public static SourceSpan PlaceOf(Agent agent) => agent.PlaceOf(agent.Install.Source["version"]);
+}
+
+public static class KeyPlaceholder
+{
+    /// <summary>Whether a key contains <c>${</c>. One rule reports these keys, and the others skip them.</summary>
+    public static bool IsIn(string key) => key.Contains("${", StringComparison.Ordinal);
+}

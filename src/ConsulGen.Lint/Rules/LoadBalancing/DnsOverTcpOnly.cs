@@ -1,0 +1,18 @@
+namespace ConsulGen.Lint;
+
+internal sealed class DnsOverTcpOnly()
+    : LintRule("dns-over-tcp-only", Severity.Warning, "A load balancer for DNS doesn't support UDP")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // Load balancers of a group share the list.
+        var reported = new HashSet<SourceSpan>();
+        foreach (var balancer in topology.LoadBalancers.Where(b => b.IsHaproxy))
+            foreach (var listener in balancer.Listeners.Where(l => l.Name.Name == "dns" && reported.Add(l.Span)))
+                report(
+                    listener.Span,
+                    "Most DNS queries to this load balancer fail, because they use UDP, which haproxy doesn't forward.",
+                    "Set `software: nginx` for this load balancer, or send DNS queries directly to agents."
+                );
+    }
+}

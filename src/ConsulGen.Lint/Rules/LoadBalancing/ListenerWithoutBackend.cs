@@ -1,0 +1,19 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ListenerWithoutBackend()
+    : LintRule("listener-without-backend", Severity.Error, "A load balancer offers a port that no agent opens")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var balancer in topology.LoadBalancers)
+            foreach (var listener in balancer.Listeners.Where(l => l.Backends.IsEmpty))
+                report(
+                    listener.Span,
+                    $"This listener has no backend, because the port `{listener.Name.Name}` is off on all "
+                        + $"{listener.Role} in {balancer.Datacenter}. "
+                        + $"{(balancer.IsHaproxy ? "haproxy rejects its connections" : "nginx doesn't start")}.",
+                    $"Set `ports.{listener.Name.Name}: {listener.Name.Standard}` on the {listener.Role}, or remove "
+                        + $"the listener."
+                );
+    }
+}

@@ -1,0 +1,15 @@
+namespace ConsulGen.Lint;
+
+internal sealed class LoadBalancerWithoutListeners()
+    : LintRule("load-balancer-without-listeners", Severity.Warning, "A load balancer has no listeners")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var balancer in topology.Managed.LoadBalancers.Where(b => b.Listeners.IsEmpty))
+            report(
+                balancer.Span,
+                $"{balancer.Name} forwards nothing, because it has no listeners.",
+                "Add the ports to forward, such as `listeners: { servers: [http], clients: [dns] }`."
+            );
+    }
+}

@@ -1,0 +1,17 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ConfigEntryBody()
+    : LintRule("config-entry-body", Severity.Error, "A configuration entry is incomplete or contradictory")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var (agent, entry, refusal) in WrittenEntry.In(topology))
+            EntryBody.Check(entry, agent.Version, (place, message, help) =>
+                report(
+                    place is { Span.Exists: true } ? place.Span : entry.Map.Span.PlaceOr(agent),
+                    $"{refusal}, because the {entry.Kind} entry {message}.",
+                    help
+                )
+            );
+    }
+}

@@ -1,0 +1,255 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// agent/consul/state/config_entry.go. A new leader creates the entries of its configuration one after the other, and
+/// gives up leadership if one is rejected: github.com/hashicorp/consul issue 8228. Tested with 1.6.5 to 1.21.
+/// </remarks>
+public sealed class ConfigEntryConflict()
+    : LintRule("config-entry-conflict", Severity.Error, "A configuration entry conflicts with other entries")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // Consul ignores the entries of secondary datacenters.
+        foreach (var server in topology.DistinctAgents.Where(a => a.IsServer && a.Acl.IsInPrimary))
+            if (server.Config.At("config_entries", "bootstrap") is ListValue list)
+                Check(
+                    list.Items.OfType<MapValue>(),
+                    server,
+                    "The datacenter gets no leader until you fix this entry of `config_entries.bootstrap`. Servers "
+                        + "reject it",
+                    isWhole: true,
+                    saysProtocols: true,
+                    report
+                );
+        CheckAgainstBootstrap(topology, report);
+        if (!topology.ConfigEntries.IsEmpty && PrimaryDatacenter.FindAuthoritative(topology) is [var datacenter, ..])
+            Check(
+                topology.ConfigEntries.OrderBy(e => e.Order).Select(e => e.Body),
+                datacenter.Agents[0],
+                "Consul rejects this entry",
+                isWhole: false,
+                // Entries in the files of servers may set protocols too.
+                saysProtocols: datacenter.Servers.All(s => s.Config.At("config_entries", "bootstrap") is null),
+                report
+            );
+    }
+
+    /// <summary>The entries that Consul rejects in a cluster that has exactly these.</summary>
+    public static IEnumerable<ConfigEntry> FindRejected(IReadOnlyList<ConfigEntry> entries, Agent server)
+    {
+        var set = new EntrySet([.. entries.Select(e => new EntryFields(e.Body))], isWhole: true, saysProtocols: true);
+        return entries.Where(e =>
+            new EntryFields(e.Body) is var entry
+            && !EntrySet.IsElsewhere(entry)
+            && FindProblem(entry, set, server) is not null
+        );
+    }
+
+    /// <summary>Reports entries that servers create first, and that the playbook then changes.</summary>
+    private static void CheckAgainstBootstrap(Topology topology, Report report)
+    {
+        if (topology.ConfigEntries.IsEmpty)
+            return;
+        var created = new Dictionary<(string, string, string), (MapValue Entry, Agent Server)>();
+        foreach (var server in topology.DistinctAgents.Where(a => a.IsServer && a.Acl.IsInPrimary))
+            if (server.Config.At("config_entries", "bootstrap") is ListValue list)
+                foreach (var entry in list.Items.OfType<MapValue>())
+                    created.TryAdd(EntrySet.IdentityOf(new EntryFields(entry)), (entry, server));
+        var reported = topology.ConfigEntries.Select(e => new EntryFields(e.Body));
+        foreach (var entry in reported.DistinctBy(EntrySet.IdentityOf))
+        {
+            if (!created.TryGetValue(EntrySet.IdentityOf(entry), out var other))
+                continue;
+            if (ValueComparison.AreEqual(entry.Map, other.Entry))
+                continue;
+            var place = other.Entry.Span.PlaceOr(other.Server).Describe(entry.Map.Span);
+            report(
+                entry.Map.Span,
+                $"The {Describe(entry)} is also defined in `config_entries.bootstrap` at {place}, with different "
+                    + $"settings. This entry overwrites the bootstrap entry.",
+                "Remove one of the two definitions."
+            );
+        }
+    }
+
+    private static void Check(
+        IEnumerable<MapValue> maps,
+        Agent agent,
+        string refusal,
+        bool isWhole,
+        bool saysProtocols,
+        Report report
+    )
+    {
+        var entries = maps.Select(m => new EntryFields(m)).ToList();
+        var set = new EntrySet(entries, isWhole, saysProtocols);
+        var written = new Dictionary<(string, string, string), EntryFields>();
+        var chains = new HashSet<string>(StringComparer.Ordinal);
+        for (var i = 0; i < entries.Count; i++)
+        {
+            var entry = entries[i];
+            var place = entry.Map.Span.PlaceOr(agent);
+            var what = Describe(entry);
+            if (entry["name"] is not SecretValue && !written.TryAdd(EntrySet.IdentityOf(entry), entry))
+            {
+                var former = written[EntrySet.IdentityOf(entry)];
+                if (entry.Kind.Length > 0)
+                    report(
+                        place,
+                        $"Consul ignores this {what}, because it is already defined at "
+                            + $"{former.Map.Span.PlaceOr(agent).Describe(place)}.",
+                        "Merge the two entries into one."
+                    );
+                continue;
+            }
+
+            if (EntrySet.IsElsewhere(entry) || !EntryBody.IsValid(entry, agent.Version))
+                continue;
+            set.Place = place;
+            if (OtherGateway(entry) is { } other && set.FindEarlier(i, other) is { } gateway)
+            {
+                report(
+                    place,
+                    $"{refusal}, because the {what} and the {other} at "
+                        + $"{gateway.Map.Span.PlaceOr(agent).Describe(place)} have the same name.",
+                    "Rename one of them."
+                );
+                continue;
+            }
+
+            set.WrittenCount = entries.Count;
+            if (FindProblem(entry, set, agent) is var (problem, help))
+            {
+                // One finding for all entries of a service.
+                if (!IsInDiscoveryChain(entry) || chains.Add(entry.Text("name")))
+                    report(place, $"{refusal}, because {problem}.", help);
+                continue;
+            }
+
+            set.WrittenCount = i + 1;
+            if (FindProblem(entry, set, agent) is not null)
+                report(
+                    place,
+                    $"{refusal}, because the {what} comes before entries that it needs.",
+                    "Write proxy-defaults and service-defaults first, then resolvers, splitters and routers."
+                );
+        }
+    }
+
+    private static string Describe(EntryFields entry) =>
+        entry.Text("name") is { Length: > 0 } name
+            ? $"{entry.Kind} entry `{TruncatedText.Truncate(name)}`"
+            : entry.Kind + " entry";
+
+    private static bool IsInDiscoveryChain(EntryFields entry) =>
+        entry.Kind is "service-router" or "service-splitter" or "service-resolver";
+
+    private static (string Problem, string Help)? FindProblem(EntryFields entry, EntrySet set, Agent agent)
+    {
+        switch (entry.Kind)
+        {
+            case var _ when IsInDiscoveryChain(entry):
+                return DiscoveryChain.Resolve(set, entry.Text("name")) is { Problem: { } problem } chain
+                    ? (problem, chain.Help)
+                    : null;
+            case "ingress-gateway":
+                return FaultOfIngress(entry, set);
+            case "exported-services":
+                return FindExportProblem(entry, set, agent);
+            case "service-intentions":
+                return FaultOfIntentions(entry, set, agent);
+            case "proxy-defaults"
+            or "service-defaults"
+                when entry.Text("mutual_tls_mode") == "permissive"
+                    && (
+                        set.IsMissing("mesh", "mesh")
+                        || set.Find("mesh", "mesh")?.Has("allow_enabling_permissive_mutual_tls") is false
+                    ):
+                return (
+                    "the mesh doesn't allow `mutual_tls_mode: permissive`",
+                    "Set `allow_enabling_permissive_mutual_tls: true` in an entry of the kind `mesh`."
+                );
+            default:
+                return null;
+        }
+    }
+
+    private static (string Problem, string Help)? FindExportProblem(EntryFields entry, EntrySet set, Agent agent)
+    {
+        foreach (var service in entry.Items("services").Where(s => s.Items("consumers").Any(c => c.Has("peer"))))
+            if (
+                !EntrySet.IsElsewhere(service)
+                && set.Find("service-resolver", service.Text("name")) is { } resolver
+                && (
+                    resolver.In("redirect").Has("datacenter")
+                    || (resolver.In("redirect").Has("peer") && agent.Version.Has(Feature.ExportsStayLocal))
+                    || resolver.In("failover").In("*").Has("datacenters")
+                )
+            )
+                return (
+                    $"the exported service {TruncatedText.Truncate(service.Text("name"))} has a service-resolver that "
+                        + $"leads out of its datacenter",
+                    "Move the redirect or failover to a service-resolver with another name, which you don't export."
+                );
+        return null;
+    }
+
+    private static string? OtherGateway(EntryFields entry) =>
+        entry.Kind switch
+        {
+            "ingress-gateway" => "terminating-gateway",
+            "terminating-gateway" => "ingress-gateway",
+            _ => null,
+        };
+
+    private static (string Problem, string Help)? FaultOfIngress(EntryFields entry, EntrySet set)
+    {
+        foreach (var listener in entry.Items("listeners"))
+        {
+            var expected = listener.Text("protocol") is { Length: > 0 } protocol ? protocol.ToLowerInvariant() : "tcp";
+            foreach (var service in listener.Items("services"))
+            {
+                if (service.Text("name") is "" or "*" || EntrySet.IsElsewhere(service))
+                    continue;
+                if (DiscoveryChain.Resolve(set, service.Text("name")).Protocol is { } actual && actual != expected)
+                    return (
+                        $"the service {TruncatedText.Truncate(service.Text("name"))} uses the protocol "
+                            + $"{TruncatedText.Truncate(actual)}, but the gateway's listener uses "
+                            + $"{TruncatedText.Truncate(expected)}",
+                        actual == "tcp"
+                            ? set.ProtocolHelp(service.Text("name"), expected)
+                                + " Otherwise, set `protocol: tcp` for the listener."
+                            : $"Set `protocol: {TruncatedText.Truncate(actual)}` for the listener."
+                    );
+            }
+        }
+
+        return null;
+    }
+
+    private static (string Problem, string Help)? FaultOfIntentions(EntryFields entry, EntrySet set, Agent agent)
+    {
+        if (agent.IsServer && !agent.Mesh.IsOn)
+            return ("intentions need the service mesh, which is off", "Set `connect.enabled: true` for the servers.");
+        var permissions = entry.Items("sources").SelectMany(s => s.Items("permissions"));
+        foreach (var provider in permissions.Prepend(entry).SelectMany(p => p.In("jwt").Items("providers")))
+            if (set.IsMissing("jwt-provider", provider.Text("name")))
+                return (
+                    $"there is no jwt-provider {TruncatedText.Truncate(provider.Text("name"))}",
+                    "Add it before this entry."
+                );
+        var name = entry.Text("name");
+        if (
+            name != "*"
+            && entry.Items("sources").Any(s => s.Has("permissions"))
+            && DiscoveryChain.Resolve(set, name).Protocol is { } actual
+            && !DiscoveryChain.IsHttp(actual)
+        )
+            return (
+                $"the service {TruncatedText.Truncate(name)} uses the protocol {TruncatedText.Truncate(actual)}, but "
+                    + $"permissions work only with http, http2 and grpc",
+                set.ProtocolHelp(name, "http")
+            );
+        return null;
+    }
+}

@@ -1,0 +1,50 @@
+namespace ConsulGen.Lint;
+
+internal static class DefaultsBody
+{
+    public static void Check(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    {
+        if (entry.Text("name") == "*" && version.Has(Feature.DefaultsForOneService))
+            reportProblem(
+                entry["name"],
+                "has the name `*`",
+                "Use the name of one service. For all services, use `proxy-defaults`."
+            );
+        var protocol = entry.Text("protocol").ToLowerInvariant();
+        if (
+            version.Has(Feature.ServiceProtocolsChecked) && protocol is not ("" or "grpc" or "http" or "http2" or "tcp")
+        )
+            reportProblem(
+                entry["protocol"],
+                $"has the unknown protocol `{TruncatedText.Truncate(protocol)}`",
+                "Use one of grpc, http, http2, tcp."
+            );
+        if (entry["destination"] is MapValue place)
+        {
+            var destination = entry.In("destination");
+            if (!destination.Has("addresses"))
+                reportProblem(place, "has a destination without addresses", "Add an address.");
+            foreach (var address in destination.Scalars("addresses"))
+                if (address.Text.Contains('*', StringComparison.Ordinal))
+                    reportProblem(address, "has a destination with a wildcard", "List each host name or IP address.");
+            if (entry.Has("upstream_config"))
+                reportProblem(place, "has both `destination` and `upstream_config`", "Remove `upstream_config`.");
+            if (destination["port"] is not ScalarValue { HasPlaceholders: true } && !IsPort(destination.Text("port")))
+                reportProblem(destination["port"] ?? place, "has a destination without a port", "Set `port`.");
+        }
+
+        var upstreams = entry.In("upstream_config");
+        if (upstreams.In("defaults").Has("name"))
+            reportProblem(
+                upstreams.In("defaults")["name"],
+                "has a `name` in `upstream_config.defaults`",
+                "Remove it. Settings for one upstream belong in `overrides`."
+            );
+        foreach (var upstream in upstreams.Items("overrides"))
+            if (!upstream.Has("name"))
+                reportProblem(upstream.Map, "has an upstream override without a name", "Set `name` to the service.");
+    }
+
+    private static bool IsPort(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port is > 0 and <= 65535;
+}

@@ -1,0 +1,243 @@
+namespace ConsulGen.Lint;
+
+/// <summary>
+/// Follows requests for a service through its router, splitters and resolvers, and finds mistakes that Consul rejects.
+/// The source is agent/consul/discoverychain/compile.go. Tested with 1.6.5, 1.8.4, 1.10.11, 1.18.2 and 1.21.
+/// </summary>
+internal sealed class DiscoveryChain
+{
+    /// <summary>The search ends after this number of services. Real chains have a few.</summary>
+    private const int Longest = 100;
+
+    private readonly EntrySet _entries;
+    private readonly string _service;
+    private readonly HashSet<(string Service, string Subset)> _resolved = [];
+    private readonly HashSet<string> _open = new(StringComparer.Ordinal);
+    private string? _speaker;
+    private bool _needsHttp;
+
+    private DiscoveryChain(EntrySet entries, string service) => (_entries, _service) = (entries, service);
+
+    /// <summary>The protocol of all services in the chain; null if it is unknown.</summary>
+    public string? Protocol { get; private set; }
+
+    /// <summary>Why Consul rejects it, as a part of a sentence; null if it is valid.</summary>
+    public string? Problem { get; private set; }
+
+    public string Help { get; private set; } = "";
+
+    public static DiscoveryChain Resolve(EntrySet entries, string service)
+    {
+        var chain = new DiscoveryChain(entries, service);
+        chain.Route();
+        if (chain._needsHttp && chain.Protocol is { } protocol && !IsHttp(protocol))
+            chain.Refuse(
+                $"the service {TruncatedText.Truncate(service)} uses the protocol {TruncatedText.Truncate(protocol)}. "
+                    + $"Routers and splitters need http, http2 or grpc",
+                entries.ProtocolHelp(service, "http")
+            );
+        return chain;
+    }
+
+    /// <summary>
+    /// The services of this datacenter that get the requests for a service, without those for failover. As in Consul,
+    /// only the first service's router counts.
+    /// </summary>
+    public static IEnumerable<string> FindTargets(EntrySet entries, string service)
+    {
+        var routes = entries.Find("service-router", service)?.Items("routes").ToList() ?? [];
+        var routed = routes.Select(r => r.In("destination"));
+        if (!routes.Exists(r => HttpMatch.MatchesAll(r.In("match").In("http"))))
+            routed = routed.Append(new EntryFields(MapValue.Empty));
+        return routed
+            .Where(d => !EntrySet.IsElsewhere(d))
+            .SelectMany(d => d.Has("service_subset") ? [NameIn(d, service)] : Split(NameIn(d, service)))
+            .Select(Redirect)
+            .OfType<string>()
+            .Distinct(StringComparer.Ordinal);
+
+        IEnumerable<string> Split(string name) =>
+            entries
+                .Find("service-splitter", name)
+                ?.Items("splits")
+                .Where(s => s.Has("weight") && !EntrySet.IsElsewhere(s))
+                .Select(s => NameIn(s, name))
+            ?? [name];
+
+        string? Redirect(string name)
+        {
+            for (var i = 0; i < Longest; i++)
+            {
+                if (entries.Find("service-resolver", name)?.In("redirect") is not { } redirect)
+                    return name;
+                if (EntrySet.IsElsewhere(redirect) || redirect.Has("datacenter"))
+                    return null;
+                if (NameIn(redirect, name) == name)
+                    return name;
+                name = NameIn(redirect, name);
+            }
+
+            return null;
+        }
+
+        static string NameIn(EntryFields target, string fallback) =>
+            target.Has("service") ? target.Text("service") : fallback;
+    }
+
+    public static bool IsHttp(string protocol) => protocol is "http" or "http2" or "grpc";
+
+    /// <summary>The finding for a protocol that proxies don't know. Null for a known or empty one.</summary>
+    public static (string Message, string Help)? FindProtocolProblem(string protocol) =>
+        protocol.ToLowerInvariant() is var name && (name is "" or "tcp" || IsHttp(name))
+            ? null
+            : (
+                $"Proxies use tcp, because they don't support the protocol `{TruncatedText.Truncate(protocol)}`.",
+                "Use tcp, http, http2 or grpc. A service that expects TLS needs tcp."
+            );
+
+    private void Route()
+    {
+        if (_entries.Find("service-router", _service) is { } router)
+        {
+            _needsHttp = true;
+            CheckProtocol(_service);
+            foreach (var route in router.Items("routes"))
+            {
+                var destination = route.In("destination");
+                if (EntrySet.IsElsewhere(destination))
+                    continue;
+                var to = destination.Text("service") is { Length: > 0 } named ? named : _service;
+                if (destination.Text("service_subset") is { Length: > 0 } subset)
+                    Resolve(to, subset, isFailover: false);
+                else
+                    SplitOrResolve(to);
+            }
+        }
+
+        SplitOrResolve(_service);
+    }
+
+    private void SplitOrResolve(string service)
+    {
+        if (_entries.Find("service-splitter", service) is not { } splitter)
+        {
+            Resolve(service, "", isFailover: false);
+            return;
+        }
+
+        _needsHttp = true;
+        if (_open.Count > Longest)
+            return;
+        if (!_open.Add(service))
+        {
+            Refuse($"the splits of {TruncatedText.Truncate(service)} form a loop", "Change one of the splits.");
+            return;
+        }
+
+        foreach (var split in splitter.Items("splits"))
+        {
+            if (EntrySet.IsElsewhere(split))
+                continue;
+            var to = split.Text("service") is { Length: > 0 } named ? named : service;
+            if (to != service && split.Text("service_subset").Length == 0)
+                SplitOrResolve(to);
+            else
+                Resolve(to, split.Text("service_subset"), isFailover: false);
+        }
+
+        _open.Remove(service);
+    }
+
+    private void Resolve(string service, string subset, bool isFailover)
+    {
+        var passed = new HashSet<(string, string)>();
+        while (_resolved.Count <= Longest && !_resolved.Contains((service, subset)))
+        {
+            CheckProtocol(service);
+            if (!passed.Add((service, subset)))
+            {
+                Refuse(
+                    $"the redirects of {TruncatedText.Truncate(service)} form a loop",
+                    "Change one of the redirects."
+                );
+                return;
+            }
+
+            var resolver = _entries.Find("service-resolver", service) ?? new EntryFields(MapValue.Empty);
+            if (EntrySet.IsElsewhere(resolver.In("redirect")))
+                return;
+            var to = Redirected(resolver.In("redirect"), service, subset);
+            if (
+                to == (service, subset)
+                && subset.Length == 0
+                && resolver.Text("default_subset") is { Length: > 0 } usual
+            )
+                to = (service, usual);
+            if (to != (service, subset))
+            {
+                (service, subset) = to;
+                continue;
+            }
+
+            if (subset.Length > 0 && !_entries.HasSubset(service, subset))
+                Refuse(
+                    $"the service {TruncatedText.Truncate(service)} has no subset `{TruncatedText.Truncate(subset)}`",
+                    $"Add the subset to `subsets` in the service-resolver entry for {TruncatedText.Truncate(service)}."
+                );
+            if (
+                _entries.Find("service-defaults", service)?.Has("external_sni") is true
+                && resolver.Count("redirect", "subsets", "failover") > 0
+            )
+                Refuse(
+                    $"{TruncatedText.Truncate(service)} has an `external_sni`, which doesn't work with redirects, "
+                        + $"subsets or failover",
+                    "Remove these settings from the service-resolver, or remove `external_sni` from its "
+                        + "service-defaults."
+                );
+            if (!isFailover && _resolved.Add((service, subset)))
+                FailOver(resolver, service, subset);
+            return;
+        }
+    }
+
+    private static (string Service, string Subset) Redirected(EntryFields redirect, string service, string subset)
+    {
+        if (redirect.Text("service") is { Length: > 0 } other && other != service)
+            (service, subset) = (other, "");
+        return (service, redirect.Text("service_subset") is { Length: > 0 } part ? part : subset);
+    }
+
+    private void FailOver(EntryFields resolver, string service, string subset)
+    {
+        var all = resolver.In("failover");
+        var failover = all.Map[subset] is MapValue own ? new EntryFields(own) : all.In("*");
+        foreach (var target in failover.Items("targets").Append(failover))
+        {
+            if (EntrySet.IsElsewhere(target) || target.Count("service", "service_subset") == 0)
+                continue;
+            var (to, part) = Redirected(target, service, subset);
+            Resolve(to, part, isFailover: true);
+        }
+    }
+
+    /// <summary>All services in a chain need the same protocol as the first one.</summary>
+    private void CheckProtocol(string service)
+    {
+        if (_entries.ProtocolOf(service) is not { } protocol)
+            return;
+        if (Protocol is null)
+            (Protocol, _speaker) = (protocol, service);
+        else if (Protocol != protocol)
+            Refuse(
+                $"{TruncatedText.Truncate(service)} uses {TruncatedText.Truncate(protocol)}, but "
+                    + $"{TruncatedText.Truncate(_speaker!)} uses {TruncatedText.Truncate(Protocol)}",
+                _entries.ProtocolHelp(service, Protocol)
+            );
+    }
+
+    private void Refuse(string problem, string help)
+    {
+        if (Problem is null)
+            (Problem, Help) = (problem, help);
+    }
+}

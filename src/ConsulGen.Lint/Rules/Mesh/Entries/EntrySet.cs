@@ -1,0 +1,127 @@
+namespace ConsulGen.Lint;
+
+/// <summary>Configuration entries that Consul creates one after the other, when some of them exist.</summary>
+/// <param name="isWhole">True if the cluster has no other entries, because it is new.</param>
+/// <param name="saysProtocols">True if no other entries can set the protocol of services.</param>
+internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole, bool saysProtocols)
+{
+    private readonly Dictionary<(string Kind, string Name), int> _turns = TurnsOf(entries);
+
+    /// <summary>Number of entries that exist.</summary>
+    public int WrittenCount { get; set; } = entries.Count;
+
+    /// <summary>The entry that is checked, from which help points to others.</summary>
+    public SourceSpan Place { get; set; }
+
+    /// <summary>
+    /// All entries of the inventory. Without <c>config_entries</c> at the top, something else can set protocols.
+    /// </summary>
+    public static EntrySet FromTopology(Topology topology) =>
+        new(
+            [.. topology.AllConfigEntries.Select(e => new EntryFields(e.Body))],
+            isWhole: false,
+            saysProtocols: !topology.ConfigEntries.IsEmpty
+        );
+
+    /// <summary>
+    /// True for entries of other Enterprise namespaces and peers, which the inventory doesn't contain.
+    /// </summary>
+    public static bool IsElsewhere(EntryFields fields) =>
+        fields.Count("namespace", "partition", "peer", "sameness_group") > 0;
+
+    /// <summary>An earlier entry with the same name, and the same kind or another one; null if there is none.</summary>
+    public EntryFields? FindEarlier(int turn, string? kind = null) =>
+        _turns.TryGetValue(kind is null ? KeyOf(entries[turn]) : (kind, KeyOf(entries[turn]).Name), out var first)
+        && first < turn
+            ? entries[first]
+            : null;
+
+    public EntryFields? Find(string kind, string name) =>
+        _turns.TryGetValue(KeyOf(kind, name), out var turn) && turn < WrittenCount ? entries[turn] : null;
+
+    public IEnumerable<EntryFields> FindAll(params string[] kinds) =>
+        entries.Where(e => kinds.Contains(e.Kind) && !IsElsewhere(e));
+
+    /// <summary>
+    /// The protocol of a service's sidecar, whose own setting wins (agent/configentry/merge_service_config.go). Unlike
+    /// routes, sidecars use that of proxy-defaults if the service-defaults has none.
+    /// </summary>
+    public string? ProtocolOfSidecar(string service, MapValue proxy) =>
+        FindSidecarProtocol(service, proxy) is { } written
+            ? (written as ScalarValue)?.Text.ToLowerInvariant()
+            : ProtocolOf(service);
+
+    public Value? FindSidecarProtocol(string service, MapValue proxy) =>
+        new[]
+        {
+            new EntryFields(proxy).In("config")["protocol"],
+            Find("service-defaults", service)?["protocol"],
+            Find("proxy-defaults", "global")?.In("config")["protocol"],
+        }.FirstOrDefault(v => v is not (null or ScalarValue { Text: "" }));
+
+    /// <summary>False if the running cluster may have it.</summary>
+    public bool IsMissing(string kind, string name) => isWhole && Find(kind, name) is null;
+
+    /// <summary>
+    /// The protocol from the service-defaults, or else from the proxy-defaults. The default is tcp. Null if other
+    /// entries in the running cluster may set it.
+    /// </summary>
+    public string? ProtocolOf(string service)
+    {
+        var written =
+            Find("service-defaults", service) is { } defaults ? defaults["protocol"]
+            : Find("proxy-defaults", "global") is { } proxies ? proxies.In("config")["protocol"]
+            : null;
+        return written switch
+        {
+            ScalarValue { Text: { Length: > 0 } protocol } => protocol.ToLowerInvariant(),
+            SecretValue => null,
+            _ => saysProtocols || Find("service-defaults", service) is not null ? "tcp" : null,
+        };
+    }
+
+    /// <summary>How to give a service a protocol: in the entry that sets it now, or in a new one.</summary>
+    public string ProtocolHelp(string service, string protocol)
+    {
+        var (name, word) = (TruncatedText.Truncate(service), TruncatedText.Truncate(protocol));
+        if (Find("service-defaults", service) is { Map.Span: { Exists: true } place })
+            return $"If {name} uses {word}, set `protocol: {word}` in its service-defaults at {place.Describe(Place)}.";
+        return $"If {name} uses {word}, add `{{ kind: service-defaults, name: {name}, protocol: {word} }}` before this "
+            + "entry.";
+    }
+
+    /// <summary>Also true if the running cluster may have its resolver.</summary>
+    public bool HasSubset(string service, string subset) =>
+        Find("service-resolver", service) is { } resolver
+            ? resolver.In("subsets").Map.Entries.Any(s => s.Key == subset)
+            : !isWhole;
+
+    private static Dictionary<(string Kind, string Name), int> TurnsOf(IReadOnlyList<EntryFields> entries)
+    {
+        var turns = new Dictionary<(string, string), int>();
+        for (var i = 0; i < entries.Count; i++)
+            if (!IsElsewhere(entries[i]))
+                turns.TryAdd(KeyOf(entries[i]), i);
+        return turns;
+    }
+
+    /// <summary>Consul keeps one entry for each of these.</summary>
+    public static (string Kind, string Name, string Tenancy) IdentityOf(EntryFields entry)
+    {
+        var (kind, name) = KeyOf(entry);
+        var tenancy = string.Join(' ', Tenancy.Options(entry.Map).Order(StringComparer.Ordinal));
+        return (kind, name, tenancy.ToLowerInvariant());
+    }
+
+    private static (string Kind, string Name) KeyOf(EntryFields entry) =>
+        entry.Kind switch
+        {
+            // There is only one of each, with any name.
+            "proxy-defaults" => (entry.Kind, "global"),
+            "mesh" => (entry.Kind, "mesh"),
+            var kind => KeyOf(kind, entry.Text("name")),
+        };
+
+    /// <summary>Consul ignores the case of names: agent/consul/state/config_entry_oss.go.</summary>
+    private static (string Kind, string Name) KeyOf(string kind, string name) => (kind, name.ToLowerInvariant());
+}

@@ -1,0 +1,207 @@
+namespace ConsulGen.Lint;
+
+internal static partial class GatewayBody
+{
+    private static readonly ImmutableArray<string> Protocols = ["tcp", "http", "http2", "grpc"];
+
+    public static void CheckIngress(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    {
+        TlsBody.Check(entry.In("tls"), reportProblem);
+        var hasSdsCluster = CheckSds(entry, false, reportProblem);
+        var ports = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var listener in entry.Items("listeners"))
+        {
+            TlsBody.Check(listener.In("tls"), reportProblem);
+            CheckSds(listener, hasSdsCluster, reportProblem);
+            if (!ports.Add(listener.Text("port")))
+                reportProblem(
+                    listener["port"] ?? listener.Map,
+                    "has two listeners with the same port",
+                    "Use another port for one of them."
+                );
+            var protocol = listener.Text("protocol");
+            if (version.Has(Feature.EntriesNormalized))
+                protocol = protocol.Length > 0 ? protocol.ToLowerInvariant() : "tcp";
+            if (!Protocols.Contains(protocol))
+                reportProblem(
+                    listener["protocol"] ?? listener.Map,
+                    $"has a listener with the unknown protocol `{TruncatedText.Truncate(protocol)}`",
+                    $"Use one of {string.Join(", ", Protocols)}."
+                );
+            CheckServices(listener, protocol, version, reportProblem);
+            foreach (var service in listener.Items("services"))
+                CheckRequests(service, protocol, entry.In("tls").Has("enabled"), reportProblem);
+        }
+    }
+
+    public static void CheckApi(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    {
+        if (version.Has(Feature.ApiGatewaysNeedListener) && !entry.Has("listeners"))
+            reportProblem(entry.Map, "has no listeners", "Add `listeners` with `name`, `port` and `protocol`.");
+        var names = new HashSet<string>(StringComparer.Ordinal);
+        var ports = new Dictionary<string, (string, string)>(StringComparer.Ordinal);
+        foreach (var listener in entry.Items("listeners"))
+        {
+            if (!ListenerName().IsMatch(listener.Text("name")))
+                reportProblem(
+                    listener["name"] ?? listener.Map,
+                    "has a listener without a valid name",
+                    "Use lower-case letters, digits and hyphens, such as `name: http`."
+                );
+            else if (!names.Add(listener.Text("name")))
+                reportProblem(
+                    listener["name"],
+                    $"has two listeners with the name `{TruncatedText.Truncate(listener.Text("name"))}`",
+                    "Rename one of them."
+                );
+            if (listener.Text("protocol").ToLowerInvariant() is not ("http" or "tcp"))
+                reportProblem(
+                    listener["protocol"] ?? listener.Map,
+                    "has a listener whose `protocol` is neither `http` nor `tcp`",
+                    "Use `http` or `tcp`."
+                );
+            else if (listener.Text("protocol") == "tcp" && listener.Has("hostname"))
+                reportProblem(listener["hostname"], "has a tcp listener with a `hostname`", "Remove `hostname`.");
+            var settings = (listener.Text("protocol").ToLowerInvariant(), listener.Text("hostname"));
+            if (!listener.Has("port"))
+                reportProblem(listener.Map, "has a listener without a port", "Set `port`.");
+            else if (!ports.TryAdd(listener.Text("port"), settings) && ports[listener.Text("port")] != settings)
+                reportProblem(
+                    listener["port"],
+                    "has two listeners on one port with different host names or protocols",
+                    "Use one listener without `hostname`, and set `hostnames` in the routes."
+                );
+            foreach (var certificate in listener.In("tls").Items("certificates"))
+                if (certificate.Text("kind") is not ("" or "inline-certificate" or "file-system-certificate"))
+                    reportProblem(
+                        certificate["kind"],
+                        "refers to a certificate of an unknown kind",
+                        "Use inline-certificate or file-system-certificate."
+                    );
+        }
+    }
+
+    private static void CheckRequests(
+        EntryFields service,
+        string protocol,
+        bool usesTls,
+        EntryBody.ReportProblem reportProblem
+    )
+    {
+        foreach (var host in service.Scalars("hosts"))
+            if (host.Text == "*" && usesTls)
+                reportProblem(host, "has the host `*`, which TLS doesn't allow", "List the host names.");
+            else if (host.Text is not ("*" or ['*', '.', ..]) && host.Text.Contains('*', StringComparison.Ordinal))
+                reportProblem(
+                    host,
+                    $"has the host `{TruncatedText.Truncate(host.Text)}`, but `*` must be the first label",
+                    "Write a host such as `*.example.com`. Consul adds the listener's port itself."
+                );
+        foreach (var key in (ReadOnlySpan<string>)["request_headers", "response_headers"])
+            if (protocol == "tcp" && service.In(key).Count("add", "set", "remove") > 0)
+                reportProblem(service[key], $"has a tcp listener with `{key}`", "Remove it, or set `protocol: http`.");
+        if (service.In("tls").In("sds").Has("cert_resource") && !service.Has("hosts"))
+            reportProblem(service["tls"], "has a service with its own certificate, but no `hosts`", "Set `hosts`.");
+    }
+
+    public static void CheckTerminating(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    {
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var service in entry.Items("services"))
+        {
+            CheckName(service, seen, reportProblem);
+            if (service.Count("cert_file", "key_file") > 0 && service.Count("ca_file", "cert_file", "key_file") < 3)
+                reportProblem(
+                    service.Map,
+                    "has a service with only some of its TLS files",
+                    "Set `ca_file`, `cert_file` and `key_file`, or only `ca_file`."
+                );
+        }
+    }
+
+    private static void CheckServices(
+        EntryFields listener,
+        string protocol,
+        ConsulVersion version,
+        EntryBody.ReportProblem reportProblem
+    )
+    {
+        var services = listener.Items("services").ToList();
+        if (services.Count == 0 && listener["services"] is null or ListValue { Items.IsEmpty: true })
+            reportProblem(
+                listener.Map,
+                "has a listener without services",
+                "Add `services` to the listener, such as `services: [{ name: web }]`."
+            );
+        if (
+            services.Count > 1
+            && (protocol == "tcp" || (protocol != "http" && !version.Has(Feature.IngressSharesHttp2)))
+        )
+            reportProblem(
+                listener["services"],
+                $"has a {protocol} listener with two services",
+                "Use a separate port for each service, or set `protocol: http`."
+            );
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        var hosts = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var service in services)
+        {
+            CheckName(service, version.Has(Feature.IngressServiceOnce) ? seen : [], reportProblem);
+            if (protocol == "tcp" && service.Text("name") == "*")
+                reportProblem(
+                    service["name"],
+                    "has a tcp listener for the wildcard service `*`",
+                    "Replace `*` with the name of one service, or set `protocol: http`."
+                );
+            if (!service.Has("hosts"))
+                continue;
+            if (protocol == "tcp")
+                reportProblem(
+                    service["hosts"],
+                    "has a tcp listener with `hosts`",
+                    "Remove `hosts`, or set `protocol: http`."
+                );
+            if (service.Text("name") == "*")
+                reportProblem(
+                    service["hosts"],
+                    "sets `hosts` for the wildcard service `*`",
+                    "Remove `hosts`, or replace `*` with the name of one service."
+                );
+            if (service["hosts"] is ListValue list)
+                foreach (var host in list.Items.OfType<ScalarValue>())
+                    if (!hosts.Add(host.Text))
+                        reportProblem(
+                            host,
+                            $"has the host `{TruncatedText.Truncate(host.Text)}` twice in one listener",
+                            "Remove one of them."
+                        );
+        }
+    }
+
+    private static void CheckName(EntryFields service, HashSet<string> seen, EntryBody.ReportProblem reportProblem)
+    {
+        if (service["name"] is SecretValue)
+            return;
+        if (!service.Has("name"))
+            reportProblem(service.Map, "has a service without a name", "Set `name`.");
+        else if (!seen.Add((service.Text("name"), service.Text("namespace")).ToString()))
+            reportProblem(
+                service["name"],
+                $"lists the service `{TruncatedText.Truncate(service.Text("name"))}` twice",
+                "Remove one of them."
+            );
+    }
+
+    [GeneratedRegex(@"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\z")]
+    private static partial Regex ListenerName();
+
+    /// <summary>Returns whether the certificates have a cluster. Listeners use the gateway's by default.</summary>
+    private static bool CheckSds(EntryFields parent, bool isInherited, EntryBody.ReportProblem reportProblem)
+    {
+        var sds = parent.In("tls").In("sds");
+        var hasCluster = isInherited || sds.Has("cluster_name");
+        if (sds.Has("cert_resource") && !hasCluster)
+            reportProblem(sds["cert_resource"], "has a `cert_resource`, but no `cluster_name`", "Set `cluster_name`.");
+        return hasCluster;
+    }
+}

@@ -1,0 +1,112 @@
+namespace ConsulGen.Lint;
+
+internal static class IntentionsBody
+{
+    private static readonly ImmutableArray<string> Identity =
+    [
+        "name",
+        "namespace",
+        "partition",
+        "peer",
+        "sameness_group",
+    ];
+
+    public static void Check(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    {
+        CheckWildcard(entry, reportProblem);
+        var sources = entry.Items("sources").ToList();
+        // Since 1.16.0, an intention can have only a JWT requirement.
+        if (
+            sources.Count == 0
+            && entry["sources"] is null or ListValue { Items.IsEmpty: true }
+            && !entry.Has("jwt")
+        )
+            reportProblem(
+                entry["sources"],
+                "has no `sources`",
+                "Add the calling services, such as `sources: [{ name: web, action: allow }]`."
+            );
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var source in sources)
+        {
+            if (source["name"] is not SecretValue && !source.Has("name"))
+                reportProblem(source.Map, "has a source without a name", "Set `name` to the service that connects.");
+            else if (!seen.Add(string.Join('\n', Identity.Select(k => source.Text(k)))))
+                reportProblem(
+                    source.Map,
+                    $"lists the source `{TruncatedText.Truncate(source.Text("name"))}` twice",
+                    "Remove one of them."
+                );
+            CheckWildcard(source, reportProblem);
+            CheckAction(entry, source, version, reportProblem);
+        }
+    }
+
+    private static void CheckAction(
+        EntryFields entry,
+        EntryFields source,
+        ConsulVersion version,
+        EntryBody.ReportProblem reportProblem
+    )
+    {
+        if (source.Text("type") is { Length: > 0 } type && type != "consul")
+            reportProblem(
+                source["type"],
+                $"has a source with the unknown type `{TruncatedText.Truncate(type)}`",
+                "Remove `type`."
+            );
+        if (!source.Has("permissions"))
+        {
+            if (source["action"] is not SecretValue && source.Text("action") is not ("allow" or "deny"))
+                reportProblem(
+                    source["action"] ?? source.Map,
+                    "has a source without a valid action",
+                    "Set `action: allow` or `action: deny`."
+                );
+            return;
+        }
+
+        if (source.Has("action"))
+            reportProblem(
+                source["action"],
+                "has a source with both `action` and `permissions`",
+                "Remove `action` from the source. Each permission has its own `action`."
+            );
+        if (entry.Text("name") == "*")
+            reportProblem(
+                source["permissions"],
+                "has `permissions` for the wildcard service `*`",
+                "Use `action` instead of `permissions`, or replace `*` with the name of one service."
+            );
+        foreach (var permission in source.Items("permissions"))
+        {
+            if (permission.Text("action") is not ("allow" or "deny"))
+                reportProblem(
+                    permission["action"] ?? permission.Map,
+                    "has a permission without a valid action",
+                    "Set `action: allow` or `action: deny`."
+                );
+            var http = permission.In("http");
+            HttpMatch.Check(http, version, reportProblem);
+            if (
+                http.Count("path_exact", "path_prefix", "path_regex", "header", "methods") == 0
+                && !permission.Has("jwt")
+            )
+                reportProblem(
+                    permission["http"] ?? permission.Map,
+                    "has a permission without conditions",
+                    "Add a path, header or method in `http`."
+                );
+        }
+    }
+
+    private static void CheckWildcard(EntryFields fields, EntryBody.ReportProblem reportProblem)
+    {
+        if (fields.Text("name") is { Length: > 1 } name && name.Contains('*', StringComparison.Ordinal))
+            reportProblem(
+                fields["name"],
+                $"has the name `{TruncatedText.Truncate(name)}`, but `*` can't be a part of a name",
+                "Use the full name of a service, or `*` for all services."
+            );
+    }
+}

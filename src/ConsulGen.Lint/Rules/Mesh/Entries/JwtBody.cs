@@ -1,0 +1,76 @@
+namespace ConsulGen.Lint;
+
+internal static class JwtBody
+{
+    private static readonly ImmutableArray<string> Places = ["header", "query_param", "cookie"];
+
+    public static void Check(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    {
+        CheckKeys(entry, reportProblem);
+        foreach (var location in entry.Items("locations"))
+        {
+            var places = Places.Where(p => location[p] is MapValue).ToList();
+            if (places.Count != 1)
+                reportProblem(
+                    location.Map,
+                    places.Count == 0
+                        ? $"has a token location without {string.Join(" or ", Places)}"
+                        : $"has a token location with both {string.Join(" and ", places)}",
+                    "Set exactly one of them in each item of `locations`."
+                );
+            else if (!location.In(places[0]).Has("name"))
+                reportProblem(location[places[0]], $"has a `{places[0]}` without a name", "Set `name`.");
+        }
+
+        if (entry["forwarding"] is MapValue forwarding && !entry.In("forwarding").Has("header_name"))
+            reportProblem(forwarding, "has `forwarding` without a `header_name`", "Set `header_name`.");
+    }
+
+    private static void CheckKeys(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    {
+        if (entry["json_web_key_set"] is not MapValue set)
+        {
+            reportProblem(
+                entry.Map,
+                "has no `json_web_key_set`",
+                "Add `json_web_key_set: { remote: { uri: https://… } }`."
+            );
+            return;
+        }
+
+        var keys = entry.In("json_web_key_set");
+        var (isLocal, isRemote) = (keys["local"] is MapValue, keys["remote"] is MapValue);
+        if (isLocal == isRemote)
+            reportProblem(
+                set,
+                isLocal ? "has both local and remote keys" : "has neither local nor remote keys",
+                "Set either `local` or `remote`."
+            );
+        else if (isRemote && !keys.In("remote").Has("uri"))
+            reportProblem(keys["remote"], "has no `uri` in `json_web_key_set.remote`", "Set `uri`.");
+        else if (isRemote && keys.In("remote")["uri"] is ScalarValue { HasPlaceholders: false } uri)
+        {
+            if (!Uri.TryCreate(uri.Text, UriKind.Absolute, out _))
+                reportProblem(
+                    uri,
+                    $"has the URI `{TruncatedText.Truncate(uri.Text)}` without a scheme",
+                    "Begin it with https://."
+                );
+        }
+        else if (isLocal && keys.In("local").Count("filename", "jwks") != 1)
+            reportProblem(
+                keys["local"],
+                keys.In("local").Count("filename", "jwks") == 0
+                    ? "has neither `filename` nor `jwks` in `json_web_key_set.local`"
+                    : "has both `filename` and `jwks` in `json_web_key_set.local`",
+                "Set either `filename` or `jwks`."
+            );
+        else if (
+            keys.In("local")["jwks"] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } jwks
+            && !IsBase64(jwks.Text)
+        )
+            reportProblem(jwks, "has a `jwks` value that isn't in Base64", "Encode the value with `base64 -w0`.");
+    }
+
+    private static bool IsBase64(string text) => Convert.TryFromBase64String(text, new byte[text.Length], out _);
+}

@@ -1,0 +1,212 @@
+namespace ConsulGen.Lint;
+
+internal static class ResolverBody
+{
+    private static readonly ImmutableArray<string> Policies =
+    [
+        "",
+        "random",
+        "round_robin",
+        "least_request",
+        "ring_hash",
+        "maglev",
+    ];
+
+    public static void Check(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    {
+        if (version.Has(Feature.SubsetFiltersChecked))
+            CheckFilters(entry, reportProblem);
+        foreach (var subset in entry.In("subsets").Map.Entries.Where(s => !IsSubsetName(s.Key)))
+            reportProblem(
+                subset.Value,
+                $"has a subset `{TruncatedText.Truncate(subset.Key)}`, whose name isn't a DNS label in lower case",
+                "Use lower-case letters, digits and hyphens, such as `v1-2`."
+            );
+        CheckDefault(entry, reportProblem);
+        CheckRedirect(entry, version, reportProblem);
+        CheckFailover(entry, reportProblem);
+        CheckBalancer(entry.In("load_balancer"), reportProblem);
+    }
+
+    private static bool IsSubsetName(string name) =>
+        KeyPlaceholder.IsIn(name)
+        || (
+            name is [not '-', ..] and [.., not '-']
+            && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-')
+        );
+
+    private static void CheckPeer(EntryFields target, EntryBody.ReportProblem reportProblem)
+    {
+        foreach (var key in (ReadOnlySpan<string>)["datacenter", "service_subset"])
+            if (target.Has("peer") && target.Has(key))
+                reportProblem(target[key], $"has a target with both `peer` and `{key}`", $"Remove `{key}`.");
+    }
+
+    private static void CheckHashPolicy(EntryFields policy, EntryBody.ReportProblem reportProblem)
+    {
+        if (policy.Text("field") is not ("" or "header" or "cookie" or "query_parameter"))
+            reportProblem(
+                policy["field"],
+                "has a hash policy with an unknown `field`",
+                "Use header, cookie or query_parameter. For the caller's address, write `source_ip: true` instead."
+            );
+        else if (policy.Has("source_ip") && policy.Count("field", "field_value") > 0)
+            reportProblem(policy.Map, "has a hash policy with both `source_ip` and a field", "Write two policies.");
+        else if (policy.Count("field", "field_value") == 1)
+            reportProblem(policy.Map, "has a hash policy with only one of `field` and `field_value`", "Set both.");
+        var cookie = policy.In("cookie_config");
+        if (cookie.Has("session") && GoDuration.Seconds(cookie.Text("ttl")) > 0)
+            reportProblem(cookie["ttl"], "has a session cookie with a `ttl`", "Remove `session` or `ttl`.");
+    }
+
+    private static void CheckFilters(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    {
+        foreach (var subset in entry.In("subsets").Map.Entries)
+            if (
+                subset.Value is MapValue map
+                && new EntryFields(map)["filter"]
+                    is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } filter
+                && !FilterExpression.IsValid(filter.Text)
+            )
+                reportProblem(
+                    filter,
+                    $"has a subset `{TruncatedText.Truncate(subset.Key)}` with a syntax error in its `filter`",
+                    "Write an expression such as `Service.Meta.version == \"1.2\"`."
+                );
+    }
+
+    private static void CheckDefault(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    {
+        if (entry.Text("default_subset") is { Length: > 0 } subset)
+            CheckSubset(entry, subset, entry["default_subset"], reportProblem);
+    }
+
+    private static void CheckRedirect(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    {
+        if (entry["redirect"] is not MapValue)
+            return;
+        var redirect = entry.In("redirect");
+        CheckPeer(redirect, reportProblem);
+        if (entry.Has("failover"))
+            reportProblem(entry["redirect"], "has both a redirect and a failover", "Remove one of them.");
+        if (version.Has(Feature.ResolverTenancyChecked) && !version.IsEnterprise)
+            foreach (var key in (ReadOnlySpan<string>)["namespace", "partition"])
+                if (redirect.Has(key))
+                    reportProblem(
+                        redirect[key],
+                        $"redirects to a {key}, which needs Consul Enterprise",
+                        $"Remove `{key}`."
+                    );
+        if (
+            redirect.Count("service", "service_subset", "namespace", "partition", "datacenter", "peer", "SamenessGroup")
+            == 0
+        )
+            reportProblem(
+                entry["redirect"],
+                "has a redirect without a target",
+                "Add `service` or `datacenter` to `redirect`."
+            );
+        else if (!redirect.Has("service") && redirect.Has("service_subset"))
+            reportProblem(
+                redirect["service_subset"],
+                "has a redirect with `service_subset`, but without `service`",
+                "Add `service` to `redirect`."
+            );
+        else if (!redirect.Has("service") && redirect.Has("peer"))
+            reportProblem(
+                redirect["peer"],
+                "has a redirect with `peer`, but without `service`",
+                "Add `service` to `redirect`."
+            );
+        else if (
+            redirect.Text("service") == entry.Text("name")
+            && redirect.Text("service_subset") is { Length: > 0 } subset
+        )
+            CheckSubset(entry, subset, redirect["service_subset"], reportProblem);
+    }
+
+    private static void CheckFailover(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    {
+        foreach (var failover in entry.In("failover").Map.Entries)
+        {
+            if (failover.Key != "*")
+                CheckSubset(entry, failover.Key, failover.Value, reportProblem);
+            if (failover.Value is not MapValue map)
+                continue;
+            var fields = new EntryFields(map);
+            foreach (var target in fields.Items("targets"))
+                CheckPeer(target, reportProblem);
+            if (fields.Count("service", "service_subset", "namespace", "datacenters", "targets", "SamenessGroup") == 0)
+                reportProblem(
+                    map,
+                    "has a failover without a target",
+                    "Add `service`, `service_subset` or `datacenters` to the failover."
+                );
+            if (fields.Has("targets") && fields.Count("service", "service_subset", "datacenters") > 0)
+                reportProblem(
+                    fields["targets"],
+                    "has a failover with both `targets` and another target",
+                    "Move everything to `targets`."
+                );
+            if (
+                fields.Text("service_subset") is { Length: > 0 } subset
+                && (!fields.Has("service") || fields.Text("service") == entry.Text("name"))
+            )
+                CheckSubset(entry, subset, fields["service_subset"], reportProblem);
+        }
+    }
+
+    private static void CheckBalancer(EntryFields balancer, EntryBody.ReportProblem reportProblem)
+    {
+        var policy = balancer.Text("policy");
+        if (!Policies.Contains(policy))
+        {
+            reportProblem(
+                balancer["policy"],
+                $"has the unknown load balancing policy `{TruncatedText.Truncate(policy)}`",
+                $"Use one of {string.Join(", ", Policies[1..])}."
+            );
+            return;
+        }
+
+        foreach (var hash in balancer.Items("hash_policies"))
+            CheckHashPolicy(hash, reportProblem);
+        if (balancer["ring_hash_config"] is MapValue ring && policy != "ring_hash")
+            reportProblem(
+                ring,
+                "has a `ring_hash_config`, but its `policy` is not `ring_hash`",
+                "Set `policy: ring_hash`, or remove `ring_hash_config`."
+            );
+        if (balancer["least_request_config"] is MapValue least && policy != "least_request")
+            reportProblem(
+                least,
+                "has a `least_request_config`, but its `policy` is not `least_request`",
+                "Set `policy: least_request`, or remove `least_request_config`."
+            );
+        if (balancer.Has("hash_policies") && policy is not ("ring_hash" or "maglev"))
+            reportProblem(
+                balancer["hash_policies"],
+                "has `hash_policies`, but its `policy` doesn't use hashes",
+                "Set `policy` to ring_hash or maglev, or remove `hash_policies`."
+            );
+    }
+
+    private static void CheckSubset(
+        EntryFields entry,
+        string subset,
+        Value? place,
+        EntryBody.ReportProblem reportProblem
+    )
+    {
+        var subsets = entry.In("subsets").Map.Entries;
+        if (subsets.Any(s => s.Key == subset))
+            return;
+        reportProblem(
+            place,
+            $"uses the subset `{TruncatedText.Truncate(subset)}`, but doesn't define it",
+            Suggestion.For(subset, subsets.Select(s => s.Key)) is { } close
+                ? $"Did you mean `{TruncatedText.Truncate(close)}`?"
+                : "Define it in `subsets`."
+        );
+    }
+}

@@ -1,0 +1,59 @@
+namespace ConsulGen.Lint;
+
+/// <summary>An http-route or tcp-route: <c>Validate</c> in agent/structs/config_entry_routes.go.</summary>
+internal static class RouteBody
+{
+    private static readonly ImmutableArray<(string Place, ImmutableArray<string> Kinds)> Places =
+    [
+        ("headers", ["exact", "prefix", "present", "regex", "suffix"]),
+        ("query", ["exact", "present", "regex"]),
+    ];
+
+    private static readonly ImmutableArray<string> PathKinds = ["exact", "prefix", "regex"];
+
+    public static void Check(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    {
+        foreach (var host in entry.Scalars("hostnames").Where(h => h.Text.Contains('*', StringComparison.Ordinal)))
+            reportProblem(
+                host,
+                "has a wildcard in `hostnames`",
+                "List the host names. Or remove `hostnames`, and set the wildcard as `hostname` of the listener."
+            );
+        if (entry.Items("services").Skip(1).Any())
+            reportProblem(entry["services"], "has several services", "Use a listener and a route for each service.");
+        foreach (var match in entry.Items("rules").SelectMany(r => r.Items("matches")))
+        {
+            if (match.Text("method") is { Length: > 0 } method && !HttpMatch.IsMethod(method))
+                reportProblem(
+                    match["method"],
+                    $"matches the unknown method `{TruncatedText.Truncate(method)}`",
+                    "Use a method such as GET."
+                );
+            CheckKind(match.In("path"), "path", PathKinds, reportProblem);
+            if (match.In("path") is var path && path.Text("match") != "regex" && path.Text("value") is [not '/', ..])
+                reportProblem(path["value"], "matches a path that doesn't begin with `/`", "Add the slash.");
+            foreach (var (place, kinds) in Places)
+                foreach (var item in match.Items(place))
+                {
+                    if (!item.Has("name"))
+                        reportProblem(item.Map, $"has a match in `{place}` without a name", "Set `name`.");
+                    CheckKind(item, place, kinds, reportProblem);
+                }
+        }
+    }
+
+    private static void CheckKind(
+        EntryFields match,
+        string place,
+        ImmutableArray<string> kinds,
+        EntryBody.ReportProblem reportProblem
+    )
+    {
+        if (match.Text("match") is { Length: > 0 } kind && !kinds.Contains(kind))
+            reportProblem(
+                match["match"],
+                $"has the unknown match type `{TruncatedText.Truncate(kind)}` in `{place}`",
+                $"Use one of {string.Join(", ", kinds)}."
+            );
+    }
+}

@@ -1,0 +1,53 @@
+namespace ConsulGen.Lint;
+
+/// <summary>
+/// TLS versions of proxies and gateways: <c>validateTLSConfig</c> in agent/structs/config_entry_mesh.go.
+/// </summary>
+internal static class TlsBody
+{
+    private static readonly ImmutableArray<string> Versions = AgentKeys
+        .Instance.Find("tls.defaults.tls_min_version")
+        ?.Values
+        ?? [];
+
+    /// <summary>Those of Envoy. Source: types/tls.go.</summary>
+    private static readonly ImmutableArray<string> CipherSuites =
+    [
+        "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA",
+        "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+        "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA",
+        "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+        "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+        "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA",
+        "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+        "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA",
+        "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
+        "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256",
+        "TLS_RSA_WITH_AES_128_CBC_SHA",
+        "TLS_RSA_WITH_AES_128_GCM_SHA256",
+        "TLS_RSA_WITH_AES_256_CBC_SHA",
+        "TLS_RSA_WITH_AES_256_GCM_SHA384",
+    ];
+
+    public static void Check(EntryFields tls, EntryBody.ReportProblem reportProblem)
+    {
+        if (tls["cipher_suites"] is ListValue suites)
+            foreach (var suite in suites.Items.OfType<ScalarValue>())
+                if (!suite.HasPlaceholders && !CipherSuites.Contains(suite.Text))
+                    reportProblem(
+                        suite,
+                        $"has the unknown cipher suite `{TruncatedText.Truncate(suite.Text)}`",
+                        "Use a suite such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256."
+                    );
+        foreach (var key in (ReadOnlySpan<string>)["tls_min_version", "tls_max_version"])
+            if (
+                tls[key] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } version
+                && !Versions.Contains(version.Text)
+            )
+                reportProblem(
+                    version,
+                    $"has the unknown value `{TruncatedText.Truncate(version.Text)}` in `{key}`",
+                    $"Use one of {string.Join(", ", Versions)}."
+                );
+    }
+}

@@ -1,0 +1,24 @@
+namespace ConsulGen.Lint;
+
+/// <summary>A configuration entry, and the agent that reads it.</summary>
+/// <param name="Refusal">The effect of a mistake, as the beginning of a sentence.</param>
+internal sealed record WrittenEntry(Agent Agent, EntryFields Fields, string Refusal)
+{
+    /// <summary>Entries in the files of agents, and entries for the API of the running cluster.</summary>
+    public static IEnumerable<WrittenEntry> In(Topology topology)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+            if (agent.Config.At("config_entries", "bootstrap") is ListValue entries)
+                foreach (var entry in entries.Items.OfType<MapValue>())
+                    yield return new WrittenEntry(agent, new EntryFields(entry), "The agent doesn't start");
+        if (topology.ConfigEntries.IsEmpty)
+            yield break;
+        foreach (var datacenter in PrimaryDatacenter.FindAuthoritative(topology))
+        {
+            // Any server can become leader, so all of them must support the entry.
+            var oldest = (datacenter.Servers.IsEmpty ? datacenter.Clients : datacenter.Servers).MinBy(a => a.Version)!;
+            foreach (var entry in topology.ConfigEntries)
+                yield return new WrittenEntry(oldest, new EntryFields(entry.Body), "Consul rejects this entry");
+        }
+    }
+}

@@ -1,0 +1,85 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidConfigEntry()
+    : LintRule("invalid-config-entry", Severity.Error, "A configuration entry has no name or an unknown kind")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var written in WrittenEntry.In(topology))
+            Check(written, report);
+    }
+
+    private static void Check(WrittenEntry written, Report report)
+    {
+        var (agent, entry, refusal) = written;
+        var place = entry.Map.Span.PlaceOr(agent);
+        var kind = entry["kind"];
+        var known = AllowedValues.ConfigEntryKinds.KnownTo(agent.Version).ToList();
+        if (kind is not ScalarValue { Text: { Length: > 0 } word })
+            report(
+                place,
+                $"{refusal}, because a configuration entry has no kind.",
+                $"Set `kind` to one of {string.Join(", ", known)}."
+            );
+        else if (!known.Contains(word, StringComparer.Ordinal))
+            report(
+                agent.PlaceOf(kind),
+                $"{refusal}, because Consul {agent.Version} doesn't support the configuration entry kind "
+                    + $"`{TruncatedText.Truncate(word)}`.",
+                AllowedValues.ConfigEntryKinds.NextWith(word, agent.Version) is { } next
+                        ? $"Use Consul {(next.IsEnterprise ? "Enterprise " : "")}{next} or later, or remove this entry."
+                    : Suggestion.For(word, known) is { } close ? $"Did you mean `{close}`?"
+                    : $"Use one of {string.Join(", ", known)}."
+            );
+        else if (NeedsName(word, agent.Version) && entry["name"] is null or ScalarValue { Text: "" })
+            report(
+                place,
+                $"{refusal}, because the {word} entry has no name.",
+                "Set `name` to the name of the service."
+            );
+        else if (word == "proxy-defaults" && !TakesName(entry["name"], agent.Version))
+            report(
+                place,
+                $"{refusal}, because Consul {agent.Version} needs the name `global` for a proxy-defaults entry.",
+                "Write `name: global`."
+            );
+        else if (
+            word == "exported-services"
+            && !agent.Version.IsEnterprise
+            && !agent.Version.Has(Feature.ExportedServicesWithoutEnterprise)
+        )
+            report(
+                agent.PlaceOf(kind),
+                $"{refusal}, because Consul {agent.Version} supports exported-services entries only in the Enterprise "
+                    + $"edition.",
+                "Use Consul 1.13 or later, or remove this entry."
+            );
+        else if (
+            word == "exported-services"
+            && !agent.Version.IsEnterprise
+            && entry["name"] is not (ScalarValue { Text: "default" } or SecretValue)
+        )
+            report(
+                place,
+                $"{refusal}, because the community edition needs the name `default` for an exported-services entry.",
+                "Write `name: default`."
+            );
+    }
+
+    private static bool TakesName(Value? name, ConsulVersion version) =>
+        name switch
+        {
+            null or ScalarValue { Text: "" } => version.Has(Feature.ProxyDefaultsNameOptional),
+            ScalarValue { Text: "global" } => true,
+            _ => version.Has(Feature.ProxyDefaultsNameForced),
+        };
+
+    /// <summary>1.6.5 and 1.8.4 accept service-defaults without a name. 1.10.11 doesn't.</summary>
+    private static bool NeedsName(string kind, ConsulVersion version) =>
+        kind switch
+        {
+            "service-intentions" or "service-resolver" or "service-router" or "service-splitter" => true,
+            "service-defaults" => version.Has(Feature.ServiceDefaultsNeedName),
+            _ => false,
+        };
+}

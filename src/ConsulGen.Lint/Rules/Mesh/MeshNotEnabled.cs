@@ -1,0 +1,46 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// Servers issue the certificates, so the setting of a client has no effect: agent/consul/connect_ca_endpoint.go, 1.3.0
+/// to 1.10.11.
+/// </remarks>
+internal sealed class MeshNotEnabled()
+    : MeshRule("mesh-not-enabled", Severity.Warning, "The service mesh is off on the servers")
+{
+    protected override void CheckMesh(Topology topology, Report report)
+    {
+        var reported = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var datacenter in topology.Datacenters)
+        {
+            // The rule server-settings-differ reports differences between servers.
+            if (datacenter.Servers.IsEmpty || FindWithoutMesh(topology, datacenter) is not { } off)
+                continue;
+            var (agent, services) = topology
+                .Definitions.Where(d =>
+                    d.Agent.Datacenter == datacenter.Name && d.Agent.Version.Has(Feature.ConnectInServices)
+                )
+                .Select(d => (d.Agent, Services: d.Services.Where(DefinitionKeys.IsInMesh).ToList()))
+                .FirstOrDefault(d => d.Services.Count > 0);
+            if (services is null || !reported.Add(off.Name))
+                continue;
+            var first = services[0];
+            report(
+                first.Span.PlaceOr(agent),
+                $"The proxy of {DefinitionKeys.Describe(first)} gets no certificate, because the service mesh is off "
+                    + $"on the servers of {(off == datacenter ? "" : "the primary ")}datacenter {off.Name}.",
+                "Set `connect.enabled: true` for these servers."
+            );
+        }
+    }
+
+    /// <summary>The primary datacenter signs the CA of the others (agent/consul/leader_connect_ca.go).</summary>
+    private static Datacenter? FindWithoutMesh(Topology topology, Datacenter datacenter)
+    {
+        var server = datacenter.Servers[0];
+        var primary = server.Version.Has(Feature.MeshAcrossDatacenters) ? server.Acl.NamedPrimary : null;
+        return topology
+            .Datacenters.Where(d => d.Name == primary && d.Servers.All(s => s.IsManaged))
+            .Prepend(datacenter)
+            .FirstOrDefault(d => !d.Servers.IsEmpty && !d.Servers.Any(s => s.Mesh.IsOn));
+    }
+}

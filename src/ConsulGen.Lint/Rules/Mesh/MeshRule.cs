@@ -1,0 +1,13 @@
+namespace ConsulGen.Lint;
+
+/// <summary>A rule about proxies or configuration entries. It is skipped for inventories that have neither.</summary>
+internal abstract class MeshRule(string name, Severity severity, string title) : LintRule(name, severity, title)
+{
+    public sealed override void Check(Topology topology, Report report)
+    {
+        if (topology.UsesMesh)
+            CheckMesh(topology, report);
+    }
+
+    protected abstract void CheckMesh(Topology topology, Report report);
+}

@@ -1,0 +1,28 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>agent/sidecar_service.go. Tested with 1.6.5, 1.10.11, 1.18.2 and 1.21.</remarks>
+internal sealed class TooManySidecars()
+    : MeshRule("too-many-sidecars", Severity.Error, "An agent has more sidecar proxies than ports for them")
+{
+    protected override void CheckMesh(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctAgents)
+        {
+            var room = PortRange.Sidecars.CountFor(agent);
+            var sidecars = agent.Services.Where(s => PortRange.IsChosenByConsul(s.Definition)).ToList();
+            if (sidecars.Count <= room)
+                continue;
+            var first = sidecars[room].Definition;
+            report(
+                first.Span.PlaceOr(agent),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The agent on {agent.Name} doesn't start, because it has "
+                        + $"{Quantity.Format(sidecars.Count, "sidecar")}, but the port range for sidecars "
+                        + $"{(room == 0 ? "is empty" : "has only " + Quantity.Format(room, "port"))}."
+                ),
+                "Increase `ports.sidecar_max_port`, or set `port` in each `sidecar_service`."
+            );
+        }
+    }
+}

@@ -1,0 +1,74 @@
+namespace ConsulGen.Lint;
+
+internal sealed class AlertWithoutMetric()
+    : LintRule("alert-without-metric", Severity.Warning, "Alerts need metrics that Prometheus doesn't have")
+{
+    /// <summary>Metrics of the alert rules, with their names in <c>telemetry.prefix_filter</c>.</summary>
+    private static readonly ImmutableArray<string> Metrics =
+    [
+        "consul.autopilot.healthy",
+        "consul.autopilot.failure_tolerance",
+        "consul.raft.commitTime",
+        "consul.raft.leader.lastContact",
+    ];
+
+    public override void Check(Topology topology, Report report)
+    {
+        if (topology.Monitoring is not { Alerts: true } monitoring)
+            return;
+        if (!monitoring.ScrapeAgents)
+        {
+            report(
+                monitoring.AlertsSpan,
+                "No alert ever fires, because Prometheus doesn't scrape the agents.",
+                "Set `prometheus.scrape_agents: true`, or remove `alerts`."
+            );
+            return;
+        }
+
+        // The default of Prometheus's --query.lookback-delta is 5 minutes.
+        if (GoDuration.Seconds(monitoring.ScrapeInterval ?? "") is >= 300)
+            report(
+                monitoring.AlertsSpan,
+                $"Alerts are unreliable, because `scrape_interval` is {monitoring.ScrapeInterval}, and Prometheus "
+                    + $"ignores values that are older than 5 minutes.",
+                "Set `scrape_interval` to 1 minute or less."
+            );
+        foreach (var agent in topology.DistinctAgents)
+            if (agent.Config.Map("telemetry").Map("certificate") is var watch && watch.Flag("enabled") is false)
+                report(
+                    agent.PlaceOf(watch["enabled"]),
+                    "`telemetry.certificate` is off, so no alert warns you before certificates expire.",
+                    "Remove `enabled: false`."
+                );
+        foreach (var server in topology.DistinctAgents.Where(a => a.IsServer))
+        {
+            if (server.Install.IsPinned && server.Version.Has(Feature.RaftMetricsMissing))
+                report(
+                    PinnedVersion.PlaceOf(server),
+                    $"Consul {server.Version} has no Raft metrics, so the alerts ConsulSlowLeaderContact and "
+                        + $"ConsulSlowCommit never fire.",
+                    $"Use a Consul release before {Feature.RaftMetricsMissing.Since}, or test whether "
+                        + $"{Feature.RaftMetricsMissing.Until} has the metrics again. If you don't need these alerts, "
+                        + $"add `alert-without-metric: \"your reason\"` to `lint.ignore`."
+                );
+            var metrics = server.Metrics;
+            if (metrics.OtherPrefix is { } prefix)
+                report(
+                    server.PlaceOf(prefix),
+                    $"Alerts don't work, because they need metrics that begin with `consul`, but `metrics_prefix` is "
+                        + $"`{TruncatedText.Truncate(prefix.Text)}`.",
+                    "Remove `metrics_prefix`."
+                );
+            else if (MetricsOf(server).FirstOrDefault(m => !metrics.Allows(m)) is { } metric)
+                report(
+                    server.PlaceOf(metrics.Filter),
+                    $"Some alerts never fire, because `telemetry` filters out `{metric}`.",
+                    $"Add `+{metric}` to `telemetry.prefix_filter`."
+                );
+        }
+    }
+
+    private static IEnumerable<string> MetricsOf(Agent server) =>
+        server.Version.Has(Feature.LeaderGauge) ? Metrics.Append("consul.server.isLeader") : Metrics;
+}

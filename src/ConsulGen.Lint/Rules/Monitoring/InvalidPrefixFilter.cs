@@ -1,0 +1,38 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidPrefixFilter()
+    : LintRule("invalid-prefix-filter", Severity.Warning, "Consul ignores a metrics filter")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+            CheckNames(agent, report);
+        foreach (var agent in topology.Agents)
+            if (agent.Config.At("telemetry", "prefix_filter") is ListValue filters)
+                foreach (var filter in filters.Items.OfType<ScalarValue>().Where(f => f.Text is not ['+' or '-', ..]))
+                    report(
+                        agent.PlaceOf(filter),
+                        $"Consul ignores the filter `{TruncatedText.Truncate(filter.Text)}`, because it doesn't begin "
+                            + $"with `+` or `-`.",
+                        filter.Text.Length == 0
+                            ? "Remove it."
+                            : $"Write `+{TruncatedText.Truncate(filter.Text)}` to keep these metrics, or "
+                                + $"`-{TruncatedText.Truncate(filter.Text)}` to drop them."
+                    );
+    }
+
+    /// <remarks>go-metrics filters the names with dots, before its sink for Prometheus renames them.</remarks>
+    private static void CheckNames(Agent agent, Report report)
+    {
+        if (agent.Metrics.OtherPrefix is not null || agent.Metrics.Filter is not ListValue filters)
+            return;
+        foreach (var filter in filters.Items.OfType<ScalarValue>())
+            if (filter.Text is ['+' or '-', .. var name] && name.StartsWith("consul_", StringComparison.Ordinal))
+                report(
+                    agent.PlaceOf(filter),
+                    $"The filter `{TruncatedText.Truncate(filter.Text)}` matches no metric, because it has the "
+                        + $"spelling of Prometheus.",
+                    "Use Consul's names with dots, such as `consul.rpc.server.call`."
+                );
+    }
+}

@@ -1,0 +1,30 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>github.com/hashicorp/consul issue 3419; fixed by telemetry.retry_failed_connection.</remarks>
+internal sealed class MetricsNeedConsulDns()
+    : LintRule("metrics-need-consul-dns", Severity.Error, "The agent needs its own DNS to start")
+{
+    private static readonly ImmutableArray<string> Keys = ["dogstatsd_addr", "statsd_address", "statsite_address"];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+            foreach (var key in Keys)
+                if (
+                    agent.Config.At("telemetry", key) is ScalarValue { Text: { Length: > 0 } address } value
+                    && DnsService.IsConsulName(agent, address.Split(':')[0])
+                    && !Retries(agent)
+                )
+                    report(
+                        agent.PlaceOf(value),
+                        $"The agent doesn't start, because it must resolve {TruncatedText.Truncate(address)} before "
+                            + $"its own DNS server runs.",
+                        "Use an IP address, or a name outside Consul."
+                    );
+    }
+
+    /// <summary>Consul 1.12.1 and later retry by default.</summary>
+    private static bool Retries(Agent agent) =>
+        AgentKeys.Instance.Find("telemetry.retry_failed_connection")?.IsKnownTo(agent.Version) is true
+        && agent.Config.Map("telemetry").Flag("retry_failed_connection") is not false;
+}

@@ -1,0 +1,30 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ScrapeUnreachableAgent()
+    : LintRule("scrape-unreachable-agent", Severity.Warning, "Prometheus can't reach the HTTP API of agents")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        if (topology.Monitoring is not { } monitoring)
+            return;
+        // backend-on-loopback reports agents behind a load balancer.
+        var local = Connections
+            .Find(topology, monitoring.ScrapeAgents ? ConnectionPurpose.Scrape : ConnectionPurpose.Discovery)
+            .Where(c => c is { Via: null, IsUnreachable: true } && ClientAddress.FindEmpty(c.Agent) is null)
+            .ToList();
+        if (local.Count == 0)
+            return;
+        // One finding for all agents, because one setting causes all of them.
+        var (first, name) = (local[0].Agent, local[0].Port);
+
+        report(
+            Listening.SpanOf(first, name).PlaceOr(first),
+            $"Prometheus can't {(monitoring.ScrapeAgents ? "scrape" : "discover services from")} "
+                + $"{HostList.Summarize([.. local.Select(c => c.Agent)])}, because {name.ToUpperInvariant()} listens "
+                + $"on {Listening.Describe(first, name)}.",
+            $"Set `client_addr` (or `addresses.{name}`) to `\"127.0.0.1 ${{address}}\"`. This opens the whole API to "
+                + $"the network, so protect it with ACLs or a firewall."
+                + (monitoring.ScrapeAgents ? "" : $" You can also add `{name}` to a load balancer.")
+        );
+    }
+}

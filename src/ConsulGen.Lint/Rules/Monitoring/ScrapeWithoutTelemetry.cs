@@ -1,0 +1,63 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ScrapeWithoutTelemetry()
+    : LintRule("scrape-without-telemetry", Severity.Warning, "Telemetry settings don't work with Prometheus")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        if (topology.Monitoring is not { ScrapeAgents: true } monitoring)
+        {
+            CheckHostNames(topology, report);
+            return;
+        }
+
+        var interval = GoDuration.Seconds(monitoring.ScrapeInterval ?? "15s");
+        foreach (var agent in topology.DistinctConfigs)
+        {
+            if (!agent.Metrics.AreForPrometheus)
+                report(
+                    Place(agent, "prometheus_retention_time"),
+                    "Prometheus can't scrape this agent, because `prometheus_retention_time` is 0 or `null`.",
+                    "Set `telemetry.prometheus_retention_time` to at least twice the scrape interval, such as `60s`."
+                );
+            else if (agent.Metrics.Retention is > 0 and var retention && retention < interval)
+                report(
+                    Place(agent, "prometheus_retention_time"),
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"Most metrics are missing, because the agent deletes them after {retention:0.###}s, but "
+                            + $"Prometheus scrapes every {interval:0}s."
+                    ),
+                    $"Set `prometheus_retention_time` to at least {interval * 2:0}s, twice the scrape interval."
+                );
+            if (agent.Metrics.HasHostNames)
+                report(
+                    Place(agent, "disable_hostname"),
+                    "Alerts and dashboards don't find metrics of this agent, because the metric names contain "
+                        + "the host name.",
+                    "Set `telemetry.disable_hostname: true`."
+                );
+        }
+    }
+
+    /// <summary>For a Prometheus outside the inventory. StatsD needs the host name, because it has no labels.</summary>
+    /// <remarks>github.com/hashicorp/consul issues 9181 and 10730.</remarks>
+    private static void CheckHostNames(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+            if (agent.Metrics is { Retention: > 0, HasHostNames: true, AreSent: false })
+                report(
+                    Place(agent, "prometheus_retention_time"),
+                    "Prometheus gets gauges with the host name in their names. The usual names, such as "
+                        + "`consul_autopilot_healthy`, are missing or have wrong values.",
+                    "Set `telemetry.disable_hostname: true`."
+                );
+    }
+
+    /// <summary>The value, or the null that removes it.</summary>
+    private static SourceSpan Place(Agent agent, string key)
+    {
+        var declared = agent.DeclaredConfig["telemetry"];
+        return (((declared as MapValue)?[key] ?? declared)?.Span ?? SourceSpan.None).PlaceOr(agent);
+    }
+}

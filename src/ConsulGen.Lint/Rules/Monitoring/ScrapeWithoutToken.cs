@@ -1,0 +1,31 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ScrapeWithoutToken()
+    : LintRule("scrape-without-token", Severity.Warning, "Prometheus has no valid ACL token")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        if (topology.Monitoring is not { } monitoring || (monitoring.Jobs.IsEmpty && !monitoring.ScrapeAgents))
+            return;
+        var domains = AclDomain.In(topology);
+        if (ScrapeToken.IsUnknownToSome(monitoring, domains))
+            report(
+                monitoring.TokenFileSpan,
+                $"One `token_file` can't work for both {domains[0].Primary} and {domains[1].Primary}, because each has "
+                    + $"its own ACL tokens.",
+                "Use `${datacenter}` in the path, so that each datacenter has its own file."
+            );
+        if (monitoring.TokenFile is not null)
+            return;
+        var denied = Connections
+            .Find(topology, monitoring.ScrapeAgents ? ConnectionPurpose.Scrape : ConnectionPurpose.Discovery)
+            .Where(c => c.DenyingPolicy is not null);
+        foreach (var connection in denied.DistinctBy(c => c.Agent.Datacenter))
+            report(
+                connection.Agent.PlaceOf(connection.DenyingPolicy),
+                $"Prometheus can't {(monitoring.ScrapeAgents ? "scrape agents" : "discover services")}, "
+                    + $"because it has no ACL token.",
+                "Set `prometheus.token_file`. The token needs `agent:read`, `node:read` and `service:read`."
+            );
+    }
+}

@@ -1,0 +1,31 @@
+namespace ConsulGen.Lint;
+
+internal sealed class DatacenterConflict()
+    : LintRule("datacenter-conflict", Severity.Error, "An agent's `datacenter` differs from its place in the inventory")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.Agents)
+            // Consul changes it to lower case.
+            if (
+                agent.Config["datacenter"] is ScalarValue { HasPlaceholders: false, Text: var name }
+                && !string.Equals(name, agent.Datacenter, StringComparison.OrdinalIgnoreCase)
+            )
+                report(
+                    agent.PlaceOf(agent.Config["datacenter"]),
+                    $"This host is listed under {agent.Datacenter}, but its `datacenter` is "
+                        + $"`{TruncatedText.Truncate(name)}`. "
+                        + (IsSecondCluster(topology, agent, name)
+                            ? "Two clusters with the same name can merge and lose data if one agent joins both."
+                            : $"The agents in {agent.Datacenter} reject it."),
+                    "Remove `datacenter`. ConsulGen sets it."
+                );
+    }
+
+    /// <remarks>github.com/hashicorp/consul issue 4074; agent/consul/merge.go tells clusters apart by name.</remarks>
+    private static bool IsSecondCluster(Topology topology, Agent agent, string name) =>
+        topology.Datacenters.Any(d => d.Name == name && !d.Servers.IsEmpty)
+        && topology.Datacenters.Any(d =>
+            d.Name == agent.Datacenter && !d.Servers.IsEmpty && d.Servers.All(s => s.Config.Text("datacenter") == name)
+        );
+}

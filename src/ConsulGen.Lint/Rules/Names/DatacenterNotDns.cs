@@ -1,0 +1,32 @@
+namespace ConsulGen.Lint;
+
+internal sealed class DatacenterNotDns()
+    : LintRule("datacenter-not-dns", Severity.Warning, "The name of a datacenter doesn't work in DNS")
+{
+    private const int LongestLabel = 63;
+
+    public override void Check(Topology topology, Report report)
+    {
+        // Consul warns about it since 1.21.2.
+        foreach (
+            var datacenter in topology.Datacenters.Where(d =>
+                d.Agents.Any(a => a.Version.Has(Feature.DatacenterNameWarned))
+            )
+        )
+            if (Problem(datacenter.Name) is { } problem)
+                report(
+                    datacenter.Span,
+                    $"Some DNS resolvers can't look up names in the datacenter "
+                        + $"{TruncatedText.Truncate(datacenter.Name)}, because its name {problem}.",
+                    "If the datacenter isn't deployed yet, use only lower-case letters, digits and hyphens in its "
+                        + "name. If it already runs, you can't rename it, so add `datacenter-not-dns: \"your reason\"` "
+                        + "to `lint.ignore`."
+                );
+    }
+
+    private static string? Problem(string name) =>
+        name.Length > LongestLabel ? "is longer than 63 characters"
+        : name.Contains('_', StringComparison.Ordinal) ? "contains `_`"
+        : name.StartsWith('-') || name.EndsWith('-') ? "begins or ends with a hyphen"
+        : null;
+}

@@ -1,0 +1,61 @@
+namespace ConsulGen.Lint;
+
+internal sealed class DuplicateNodeId()
+    : LintRule("duplicate-node-id", Severity.Error, "Two agents have the same node ID")
+{
+    private const string Random = "disable_host_node_id";
+
+    public override void Check(Topology topology, Report report)
+    {
+        CheckWritten(topology.Agents.Where(HasId).OrderBy(a => a.Span, SourceOrder.Instance), report);
+        CheckSharedMachines(
+            topology
+                .Agents.Where(a => a.Config.Flag(Random) is false && !HasId(a) && a.Address.Length > 0)
+                .OrderBy(a => a.Span, SourceOrder.Instance),
+            report
+        );
+    }
+
+    private static void CheckWritten(IEnumerable<Agent> agents, Report report)
+    {
+        var first = new Dictionary<string, Agent>(StringComparer.Ordinal);
+        var reported = new HashSet<SourceSpan>();
+        foreach (var agent in agents)
+        {
+            var id = agent.NodeId ?? "";
+            // One finding for an ID that is set for a group.
+            if (first.TryAdd(id, agent) || !reported.Add(Place(agent)))
+                continue;
+            var other = first[id];
+            report(
+                Place(agent),
+                $"{agent.Name} and {other.Name} reject each other, because both have the same `node_id` (at "
+                    + $"{Place(other).Describe(Place(agent))}).",
+                "Remove `node_id` from the host that hasn't joined yet. Consul then generates a unique ID."
+            );
+        }
+    }
+
+    /// <summary>Agents of one machine derive the same ID from it. Tested with 1.1.0 to 1.10.11.</summary>
+    private static void CheckSharedMachines(IEnumerable<Agent> agents, Report report)
+    {
+        var first = new Dictionary<(string Machine, string Datacenter), Agent>();
+        foreach (var agent in agents)
+        {
+            if (first.TryAdd((agent.MachineId, agent.Datacenter), agent))
+                continue;
+            var other = first[(agent.MachineId, agent.Datacenter)];
+            report(
+                agent.Span,
+                $"{agent.Name} and {other.Name} reject each other, because both derive their node ID from the same "
+                    + $"machine.",
+                $"Set `{Random}: true`, so that each agent gets a random ID."
+            );
+        }
+    }
+
+    /// <summary>False for an empty ID, which Consul ignores.</summary>
+    private static bool HasId(Agent agent) => agent.NodeId is not null;
+
+    private static SourceSpan Place(Agent agent) => agent.Config["node_id"]?.Span ?? agent.Span;
+}

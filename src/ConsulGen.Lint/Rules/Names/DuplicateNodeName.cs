@@ -1,0 +1,79 @@
+namespace ConsulGen.Lint;
+
+internal sealed class DuplicateNodeName()
+    : LintRule(
+        "duplicate-node-name",
+        Severity.Error,
+        "Two hosts of a datacenter have the same name",
+        isConfigurable: false
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+        {
+            if (AreUnique(datacenter))
+                continue;
+            // Consul ignores case in node names, and so do file systems of Windows and macOS.
+            var directories = new Dictionary<string, Host>(StringComparer.OrdinalIgnoreCase);
+            var nodes = new Dictionary<string, SourceSpan>(StringComparer.OrdinalIgnoreCase);
+            foreach (
+                var host in datacenter
+                    .Agents.Concat<Host>(datacenter.LoadBalancers)
+                    .OrderBy(h => h.Span, SourceOrder.Instance)
+            )
+            {
+                if (!directories.TryAdd(host.Name, host))
+                {
+                    var first = directories[host.Name];
+                    if (host.Address.Length == 0 || host.Address == first.Address)
+                        InSeveralGroups(host, first.Span, datacenter, report);
+                    else
+                        Duplicate(host.Name, host.Span, first.Span, datacenter, report);
+                    continue;
+                }
+
+                if (host is not Agent agent)
+                    continue;
+                var span = agent.Config["node_name"] is { Span.Exists: true } name ? name.Span : host.Span;
+                if (!nodes.TryAdd(agent.NodeName, span))
+                    Duplicate(agent.NodeName, span, nodes[agent.NodeName], datacenter, report);
+            }
+        }
+    }
+
+    /// <summary>A fast check for the usual case, without sorting.</summary>
+    private static bool AreUnique(Datacenter datacenter)
+    {
+        var directories = new HashSet<string>(datacenter.Agents.Length, StringComparer.OrdinalIgnoreCase);
+        var nodes = new HashSet<string>(datacenter.Agents.Length, StringComparer.OrdinalIgnoreCase);
+        return datacenter.Agents.All(a => directories.Add(a.Name) && nodes.Add(a.NodeName))
+            && datacenter.LoadBalancers.All(b => directories.Add(b.Name));
+    }
+
+    /// <summary>Ansible inventories allow this.</summary>
+    private static void InSeveralGroups(Host host, SourceSpan first, Datacenter datacenter, Report report) =>
+        report(
+            host.Span,
+            $"{host.Name} in {datacenter.Name} is already defined at {first.Describe(host.Span)}. A host can be in "
+                + $"only one group.",
+            "Keep the host in one group. To share settings between groups, define them under `traits` at the top of "
+                + "the inventory, and add `traits: [NAME]` to the hosts that need them."
+        );
+
+    private static void Duplicate(
+        string name,
+        SourceSpan span,
+        SourceSpan first,
+        Datacenter datacenter,
+        Report report
+    ) =>
+        report(
+            span,
+            span == first
+                ? $"Only one of these hosts in {datacenter.Name} can join, because all have the node name `{name}`."
+                : $"Another host in {datacenter.Name} already has the name {name} (at {first.Describe(span)}). Only "
+                    + "one of them can join.",
+            span == first ? "Remove `node_name`. Each host then uses its own name." : "Rename one of them."
+        );
+}

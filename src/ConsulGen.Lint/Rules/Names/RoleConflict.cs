@@ -1,0 +1,95 @@
+namespace ConsulGen.Lint;
+
+internal sealed class RoleConflict()
+    : LintRule("role-conflict", Severity.Error, "A setting of an agent contradicts its role")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+        {
+            foreach (var agent in datacenter.Agents)
+            {
+                // Another rule reports a wrong type.
+                if (agent.Config["server"] is not null && agent.Config.Flag("server") is null)
+                    continue;
+                if ((agent.Config.Flag("server") ?? false) != agent.IsServer)
+                    ReportServer(agent, report);
+                else if (!agent.IsServer)
+                    CheckClient(agent, report);
+                else
+                    CheckServer(agent, report);
+            }
+
+            CheckElection(datacenter, report);
+        }
+    }
+
+    private static void ReportServer(Agent agent, Report report) =>
+        report(
+            agent.PlaceOf(agent.Config["server"]),
+            agent.IsServer
+                ? "This host is listed under `servers`, but `server` is not true. It won't vote, and the other servers "
+                    + "can wait for it forever."
+                : "This host is listed under `clients`, but `server: true` makes it a server.",
+            $"Remove the key `server`. To change the role of the host, move it to "
+                + $"`{(agent.IsServer ? "clients" : "servers")}`."
+        );
+
+    private static void CheckClient(Agent agent, Report report)
+    {
+        if (agent.Config.Flag("bootstrap") is true)
+            report(
+                agent.PlaceOf(agent.Config["bootstrap"]),
+                "This client doesn't start, because `bootstrap` is only for servers.",
+                "Remove `bootstrap`."
+            );
+        if (BootstrapExpect.ValueOf(agent) > 0)
+            report(
+                agent.PlaceOf(agent.Config["bootstrap_expect"]),
+                "This client doesn't start, because `bootstrap_expect` is only for servers.",
+                "Remove `bootstrap_expect`. ConsulGen sets it for servers."
+            );
+    }
+
+    private static void CheckServer(Agent agent, Report report)
+    {
+        if (agent.Config.Flag("bootstrap") is not true || BootstrapExpect.ValueOf(agent) is not (> 1 and var expect))
+            return;
+        var derived = agent.Config["bootstrap_expect"] is { Span.Exists: true } ? "" : ", the number of servers";
+        report(
+            agent.PlaceOf(agent.Config["bootstrap"]),
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"The agent doesn't start, because both `bootstrap` and `bootstrap_expect` ({expect}{derived}) are set."
+            ),
+            "Remove `bootstrap`. The servers then elect a leader together."
+        );
+    }
+
+    /// <summary>A server with bootstrap: true or bootstrap_expect: 1 starts its own cluster.</summary>
+    private static void CheckElection(Datacenter datacenter, Report report)
+    {
+        var alone = datacenter
+            .Servers.Where(s => s.Config.Flag("server") is true && BootstrapExpect.SelfElectionKey(s) is not null)
+            .ToList();
+        if (alone.Count < 2)
+            return;
+        foreach (
+            var server in alone
+                .OrderBy(s => s.PlaceOf(s.Config[BootstrapExpect.SelfElectionKey(s) ?? ""]), SourceOrder.Instance)
+                .Skip(1)
+        )
+        {
+            var key = BootstrapExpect.SelfElectionKey(server) ?? "";
+            report(
+                server.PlaceOf(server.Config[key]),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{alone.Count} servers in {datacenter.Name} start separate clusters, because each one has "
+                        + $"`{key}: {server.Config[key]}`."
+                ),
+                $"Remove `{key}`. The servers then elect a leader together."
+            );
+        }
+    }
+}

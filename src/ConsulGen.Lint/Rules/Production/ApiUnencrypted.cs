@@ -1,0 +1,29 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ApiUnencrypted()
+    : LintRule(
+        "api-unencrypted",
+        Severity.Error,
+        "The API is available on the network without " + "TLS",
+        isForProduction: true
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (
+            var group in topology
+                .Agents.Where(a => Listening.IsOpen(a, "http"))
+                .GroupBy(a => Listening.SpanOf(a, "http").PlaceOr(a))
+        )
+        {
+            var first = group.First();
+            var binds = Listening.BindsOf(first, "http")?.Where(b => !Address.IsLoopback(b)) ?? [];
+            report(
+                group.Key,
+                $"The HTTP API of {HostList.Summarize([.. group])} listens on {string.Join(" and ", binds)}, port "
+                    + $"{first.Ports["http"]}, without TLS. Attackers on the network can read tokens and data.",
+                "Set `tls: { https: true }`. Plain HTTP is then available only on the host itself."
+            );
+        }
+    }
+}

@@ -1,0 +1,29 @@
+namespace ConsulGen.Lint;
+
+internal sealed class UnusedSecret()
+    : LintRule("unused-secret", Severity.Warning, "A secret is not used", isForProduction: true)
+{
+    public override void Check(Topology topology, Report report)
+    {
+        if (topology.Secrets.IsEmpty)
+            return;
+        var used = topology
+            .DistinctAgents.SelectMany(a =>
+                SecretValue.NamesIn(a.Config).Concat(a.Services.SelectMany(s => SecretValue.NamesIn(s.Definition)))
+            )
+            .ToHashSet(StringComparer.Ordinal);
+        if (topology.LoadBalancers.Any(b => b.Vip is not null))
+            used.Add(VipPassword.Name);
+        foreach (var secret in topology.Secrets.Values.Where(s => !used.Contains(s.Name)))
+            report(
+                secret.Span,
+                $"The secret {secret.Name} is defined, but no agent or service uses it.",
+                secret.Name switch
+                {
+                    "gossip_key" => "Set `gossip: { key: { secret: gossip_key } }`, or remove the secret.",
+                    "agent_token" => "Set `acl: {}`, which gives it to every agent, or remove the secret.",
+                    _ => "Use the secret, or remove it here and on the hosts.",
+                }
+            );
+    }
+}

@@ -1,0 +1,31 @@
+namespace ConsulGen.Lint;
+
+internal sealed class CheckForUnknownService()
+    : LintRule("check-for-unknown-service", Severity.Error, "A check belongs to a service that its agent doesn't have")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var defined in topology.Definitions)
+            if (defined.OwnChecks.Any(c => c["service_id"] is not null))
+                Check(defined, report);
+    }
+
+    private static void Check(AgentDefinitions defined, Report report)
+    {
+        var checks = defined
+            .OwnChecks.Select(c => c["service_id"])
+            .OfType<ScalarValue>()
+            .Where(s => s is { Kind: ScalarKind.String, Text.Length: > 0 })
+            .ToList();
+        if (defined.ServiceIds() is not { } known)
+            return;
+        foreach (var check in checks.Where(c => !known.Contains(c.Text)))
+            report(
+                check.Span.PlaceOr(defined.Agent),
+                $"The agent doesn't start, because this check belongs to the unknown service `{check.Text}`.",
+                Suggestion.For(check.Text, known) is { } close
+                    ? $"Did you mean `{close}`?"
+                    : "Use the ID of a service of the same agent. To check the host itself, remove `service_id`."
+            );
+    }
+}

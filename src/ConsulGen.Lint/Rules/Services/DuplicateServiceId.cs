@@ -1,0 +1,77 @@
+namespace ConsulGen.Lint;
+
+/// <summary>The catalog ignores case: <c>indexFromServiceNode</c> of agent/consul/state/catalog_schema.go.</summary>
+internal sealed class DuplicateServiceId()
+    : LintRule("duplicate-service-id", Severity.Error, "Two services of an agent have the same ID")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var ids = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var defined in topology.Definitions)
+        {
+            // agent/consul/leader.go, handleAliveMember. Tried with 1.21.4.
+            if (defined.Agent.IsServer && defined.Services.FirstOrDefault(IsConsul) is { } own)
+                report(
+                    Place(own, defined.Agent),
+                    "The leader registers each server with the service ID `consul`, and overwrites this service's "
+                        + "port and tags.",
+                    "Use another name, such as `consul-ui`."
+                );
+            ids.Clear();
+            foreach (var service in defined.Services)
+            {
+                if (DefinitionKeys.IdOf(service) is not { } id || ids.Add(id.Text))
+                    continue;
+                Check(defined, report);
+                break;
+            }
+        }
+    }
+
+    private static bool IsConsul(MapValue service) => DefinitionKeys.IdOf(service)?.Text == "consul";
+
+    private static void Check(AgentDefinitions defined, Report report)
+    {
+        var places = new Dictionary<string, (string Id, SourceSpan Span)>(StringComparer.OrdinalIgnoreCase);
+        foreach (
+            var (id, span) in defined
+                .Services.Select(d => (DefinitionKeys.IdOf(d), Place(d, defined.Agent)))
+                .Where(s => s.Item1 is not null)
+                .OrderBy(s => s.Item2, SourceOrder.Instance)
+        )
+        {
+            if (id is null || places.TryAdd(id.Text, (id.Text, span)))
+                continue;
+            var (other, first) = places[id.Text];
+            if (other != id.Text)
+            {
+                var place = first == span ? "" : " at " + first.Describe(span);
+                report(
+                    span,
+                    $"The service IDs `{id.Text}` and `{other}`{place} differ only in case. Consul's catalog keeps "
+                        + $"only one of them.",
+                    "Use another `id` for one of them. Both can have the same `name`."
+                );
+                continue;
+            }
+
+            report(
+                span,
+                $"Another service{(first == span ? "" : " at " + first.Describe(span))} already has the ID "
+                    + $"`{id.Text}`. The agent registers only one of them.",
+                "Use another `id` for one of them. Both can have the same `name`."
+            );
+        }
+    }
+
+    /// <summary>The position of the ID, or of the name that replaces it.</summary>
+    private static SourceSpan Place(MapValue service, Agent agent)
+    {
+        var id = DefinitionKeys.IdOf(service)?.Span ?? SourceSpan.None;
+        if (id.Exists)
+            return id;
+        if (service.Span.Exists)
+            return service.Span;
+        return service.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists).PlaceOr(agent);
+    }
+}

@@ -1,0 +1,112 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// Consul doesn't validate these values: agent/checks/check.go and grpc.go. Tested with 1.10.11 and 1.18.2.
+/// </remarks>
+internal sealed class InvalidCheckTarget()
+    : LintRule("invalid-check-target", Severity.Error, "A check can't connect to its target")
+{
+    private static readonly ImmutableArray<string> Sockets = ["tcp", "udp", "h2ping", "grpc"];
+
+    private static readonly ImmutableArray<string> Targets = ["http", .. Sockets];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var defined in topology.Definitions)
+            if (defined.Checks.Any(c => FindServiceTarget(c) is not null))
+                foreach (var service in defined.Services)
+                    CheckOwnName(defined.Agent, service, report);
+        foreach (var defined in topology.Definitions)
+            foreach (var check in defined.Checks)
+            {
+                if (FindLiteral(check, "http") is { } url && !url.Text.Contains("://", StringComparison.Ordinal))
+                    Say(
+                        url,
+                        "doesn't begin with `http://` or `https://`",
+                        $"Write `http://{TruncatedText.Truncate(url.Text)}`, or use `https://`."
+                    );
+                if (
+                    FindLiteral(check, "http") is not null
+                    && FindLiteral(check, "method") is { } method
+                    && method.Text.Any(char.IsAsciiLetterLower)
+                )
+                    Say(
+                        method,
+                        "must be in capital letters",
+                        $"Write `{TruncatedText.Truncate(method.Text).ToUpperInvariant()}`."
+                    );
+                foreach (var key in Targets)
+                    if (FindLiteral(check, key) is { } target && IsUnexpanded(target.Text))
+                        Say(
+                            target,
+                            "contains a template or variable, which Consul doesn't expand in checks",
+                            "Write `${address}`, which ConsulGen replaces with the host's address."
+                        );
+                foreach (var key in Sockets)
+                    if (FindLiteral(check, key) is { } target && FindProblem(key, target.Text) is var (problem, help))
+                        Say(target, problem, help);
+
+                void Say(ScalarValue value, string problem, string help) =>
+                    report(
+                        value.Span.PlaceOr(defined.Agent),
+                        $"This check always fails, because `{TruncatedText.Truncate(value.Text)}` {problem}.",
+                        help
+                    );
+            }
+    }
+
+    /// <summary>The check's target, if it can be the DNS name of a service.</summary>
+    private static ScalarValue? FindServiceTarget(MapValue check) =>
+        (FindLiteral(check, "http") ?? FindLiteral(check, "tcp")) is { } target
+        && target.Text.Contains(".service.", StringComparison.Ordinal)
+            ? target
+            : null;
+
+    /// <summary>Checks start as critical, and DNS returns only instances without critical checks.</summary>
+    private static void CheckOwnName(Agent agent, MapValue service, Report report)
+    {
+        foreach (var check in AgentDefinitions.ChecksOf(service))
+            if (
+                FindServiceTarget(check) is { } target
+                && check["status"] is null
+                && DnsService.IsNameOf(service, agent, HostOf(target.Text).Split(':')[0])
+            )
+                report(
+                    agent.PlaceOf(target),
+                    "This check never passes. It calls its own service by name, but DNS finds only healthy instances.",
+                    "Write `${address}` or `localhost` instead of the service's name."
+                );
+    }
+
+    private static (string Problem, string Help)? FindProblem(string key, string target)
+    {
+        var hasScheme = target.Contains("://", StringComparison.Ordinal);
+        // gRPC also allows sockets, and schemes of its own resolvers.
+        if (
+            key == "grpc"
+            && (
+                target.StartsWith("unix:", StringComparison.Ordinal)
+                || (hasScheme && !target.StartsWith("http", StringComparison.Ordinal))
+            )
+        )
+            return null;
+        if (key == "grpc" && !hasScheme && target.EndsWith("/grpc.health.v1.Health/Check", StringComparison.Ordinal))
+            return (
+                "ends with a method, which Consul uses as the name of the service to check",
+                $"Write `{target.Split('/')[0]}`. Consul calls this method anyway."
+            );
+        return DialAddress.FindProblem(hasScheme ? target : target.Split('/')[0]);
+    }
+
+    /// <summary>Looks only at the host, because paths and passwords can contain any character.</summary>
+    private static bool IsUnexpanded(string target) =>
+        target.AsSpan().ContainsAny('{', '$') && HostOf(target) is ['{', '{', ..] or ['$', ..];
+
+    /// <summary>The host of a URL or an address, with its port.</summary>
+    private static string HostOf(string target) => target.Split("://", 2)[^1].Split('/')[0].Split('@')[^1];
+
+    private static ScalarValue? FindLiteral(MapValue check, string key) =>
+        check[key] is ScalarValue { Kind: ScalarKind.String, HasPlaceholders: false, Text.Length: > 0 } value
+            ? value
+            : null;
+}

@@ -1,0 +1,117 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidDefinition()
+    : LintRule("invalid-definition", Severity.Error, "A service or check has no name, or contradictory settings")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var defined in topology.Definitions)
+        {
+            foreach (var service in defined.Services)
+                CheckService(defined.Agent, service, report);
+            foreach (var check in defined.OwnChecks)
+                if (!DefinitionKeys.IsSet(check, "id") && !DefinitionKeys.IsSet(check, "name"))
+                    report(
+                        PlaceOf(check, defined.Agent),
+                        "The agent doesn't start, because this check has no name.",
+                        "Set `name`."
+                    );
+            foreach (var check in defined.Checks)
+            {
+                CheckThresholds(defined.Agent, check, report);
+                CheckOsService(defined.Agent, check, report);
+            }
+        }
+    }
+
+    private static void CheckService(Agent agent, MapValue service, Report report)
+    {
+        // Consul also reads `Name`. unknown-agent-key reports the spelling.
+        if (!DefinitionKeys.IsSet(service, "name") && !DefinitionKeys.IsSet(service, "Name"))
+            report(
+                PlaceOf(service, agent),
+                "The agent doesn't start, because this service has no name.",
+                "Set `name`."
+            );
+        if (IsKnown("service.ports", agent))
+            ServicePortList.Check(agent, service, report);
+        if (
+            // Tried with 1.10.11, which refuses an empty path too.
+            service["socket_path"] is ScalarValue { Kind: not ScalarKind.Null }
+            && IsKnown("service.socket_path", agent)
+            && (DefinitionKeys.IsSet(service, "address") || service.Number("port") is not (null or 0))
+        )
+            report(
+                (service.Find("socket_path")?.KeySpan ?? SourceSpan.None).PlaceOr(agent),
+                "The agent doesn't start, because this service has both a `socket_path` and an address or port.",
+                "Remove `socket_path`, or remove `address` and `port`."
+            );
+        // Tested with 1.8.4 and 1.10.11. 1.6.5 accepts any text, and all releases accept any wan_ipv6.
+        if (!agent.Version.Has(Feature.TaggedAddressesChecked))
+            return;
+        foreach (var entry in service.Map("tagged_addresses").Entries)
+            if (
+                FamilyOf(entry.Key) is var (family, fits)
+                && entry.Value is MapValue tagged
+                && tagged["address"] is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } text } address
+                && !fits(text)
+            )
+                report(
+                    agent.PlaceOf(address),
+                    $"The agent doesn't start, because `{TruncatedText.Truncate(text)}` in "
+                        + $"`tagged_addresses.{entry.Key}` is not an {family} address.",
+                    $"Use an {family} address."
+                );
+    }
+
+    /// <remarks>agent/checks/os_service_unix.go; tried with 1.21.4. Unmanaged hosts can run Windows.</remarks>
+    private static void CheckOsService(Agent agent, MapValue check, Report report)
+    {
+        if (agent.IsManaged && DefinitionKeys.IsSet(check, "os_service") && IsKnown("check.os_service", agent))
+            report(
+                agent.PlaceOf(check["os_service"]),
+                "The agent doesn't start, because `os_service` checks work only on Windows.",
+                "Use `args: [systemctl, is-active, NAME]`, and set `enable_local_script_checks: true`."
+            );
+    }
+
+    /// <summary>The default of failures_before_critical is 0 (agent/structs/check_type.go, 1.11.0).</summary>
+    private static void CheckThresholds(Agent agent, MapValue check, Report report)
+    {
+        if (
+            check.Number("failures_before_warning") is not { } warning
+            || !IsKnown("check.failures_before_warning", agent)
+        )
+            return;
+        var critical = check.Number("failures_before_critical") ?? 0;
+        if (warning > critical)
+            report(
+                agent.PlaceOf(check["failures_before_warning"]),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The agent doesn't start, because `failures_before_warning` ({warning}) is higher than "
+                        + $"`failures_before_critical` "
+                        + $"({critical}{(check["failures_before_critical"] is null ? " by default" : "")})."
+                ),
+                $"Set `failures_before_critical` to at least {warning}."
+            );
+    }
+
+    private static (string Family, Func<string, bool> Fits)? FamilyOf(string tag) =>
+        tag switch
+        {
+            "lan_ipv4" or "wan_ipv4" => ("IPv4", Address.IsIPv4),
+            "lan_ipv6" => ("IPv6", Address.IsIPv6),
+            _ => null,
+        };
+
+    private static bool IsKnown(string path, Agent agent) =>
+        AgentKeys.Instance.Find(path)?.IsKnownTo(agent.Version.ClampedToNewest) == true;
+
+    private static SourceSpan PlaceOf(MapValue definition, Agent agent) =>
+        (
+            definition.Span.Exists
+                ? definition.Span
+                : definition.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists)
+        ).PlaceOr(agent);
+}

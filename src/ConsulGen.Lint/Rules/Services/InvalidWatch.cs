@@ -1,0 +1,200 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidWatch()
+    : LintRule("invalid-watch", Severity.Error, "A watch lacks a setting or has an unknown one")
+{
+    /// <summary>The keys of each type. Tested with 1.1.0, 1.6.5, 1.8.4 and 1.10.11.</summary>
+    private static readonly ImmutableArray<(string Type, string? Needs, ImmutableArray<string> Takes)> Types =
+    [
+        ("agent_service", null, ["service_id"]),
+        ("checks", null, ["service", "state"]),
+        ("event", null, ["name"]),
+        ("key", "key", []),
+        ("keyprefix", "prefix", []),
+        ("nodes", null, []),
+        ("service", "service", ["passingonly", "tag"]),
+        ("services", null, []),
+    ];
+
+    private static readonly ImmutableArray<string> Common =
+    [
+        "args",
+        "datacenter",
+        "handler",
+        "handler_type",
+        "http_handler_config",
+        "stale",
+        "token",
+        "type",
+    ];
+
+    /// <summary>Keys of Enterprise and of Consul 1.11 and later, which are accepted there for all types.</summary>
+    private static readonly ImmutableArray<string> Newer = ["filter", "namespace", "partition", "peer", "token_file"];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctAgents)
+            if (agent.WatchesSetting is { } watches)
+            {
+                if (agent.Ports["http"] <= 0 && agent.Ports["https"] <= 0)
+                    report(
+                        agent.PlaceOf(watches),
+                        "The agent doesn't start, because it has watches, but its HTTP API is disabled.",
+                        "Set `ports.http` or `ports.https`, or remove the watches."
+                    );
+                foreach (var watch in agent.Watches)
+                    Check(agent, watch.Definition, report);
+            }
+    }
+
+    private static void Check(Agent agent, MapValue watch, Report report)
+    {
+        var known = Types
+            .Where(t => t.Type != "agent_service" || agent.Version.Has(Feature.AgentServiceWatch))
+            .ToList();
+        if (!DefinitionKeys.IsSet(watch, "type"))
+        {
+            Tell(null, "has no `type`", $"Set `type` to one of {string.Join(", ", known.Select(t => t.Type))}.");
+            return;
+        }
+
+        if (watch["type"] is not ScalarValue { Text: var word })
+            return;
+        if (known.FirstOrDefault(t => t.Type == word) is not { Type: not null } type)
+        {
+            Tell(
+                "type",
+                $"has the unknown type `{TruncatedText.Truncate(word)}`",
+                Suggestion.For(word, known.Select(t => t.Type)) is { } close
+                    ? $"Did you mean `{close}`?"
+                    : $"Use one of {string.Join(", ", known.Select(t => t.Type))}."
+            );
+            return;
+        }
+
+        if (type.Needs is { } needed && !DefinitionKeys.IsSet(watch, needed))
+            Tell(null, $"has the type `{word}`, but no `{needed}`", $"Add `{needed}`.");
+        if (word == "checks" && DefinitionKeys.IsSet(watch, "service") && DefinitionKeys.IsSet(watch, "state"))
+            Tell("state", "has both a `service` and a `state`", "Remove one of them.");
+        foreach (var entry in watch.Entries.Where(e => !IsKnown(agent, e.Key, type)))
+            Tell(
+                entry.Key,
+                $"has `{TruncatedText.Truncate(entry.Key)}`, which doesn't work with the type `{word}`",
+                Suggestion.For(entry.Key, [.. Common, .. type.Takes]) is { } close
+                    ? $"Did you mean `{close}`?"
+                    : $"Remove `{TruncatedText.Truncate(entry.Key)}`."
+            );
+        CheckHandler(agent, watch, Tell);
+        CheckTypes(watch, Tell);
+        CheckValues(agent, watch, report);
+
+        void Tell(string? key, string problem, string help) =>
+            report(
+                ((key is null ? watch.Span : watch.Find(key)?.KeySpan) ?? SourceSpan.None).PlaceOr(agent),
+                $"The agent doesn't start, because this watch {problem}.",
+                help
+            );
+    }
+
+    /// <remarks>api/watch/watch.go converts no types. Tried with 1.7.3 and 1.21.4.</remarks>
+    private static void CheckTypes(MapValue watch, Action<string?, string, string> reportProblem)
+    {
+        const string Http = "http_handler_config";
+        foreach (var key in (ReadOnlySpan<string>)["passingonly", "stale"])
+            if (watch[key] is ScalarValue { Kind: not ScalarKind.Boolean })
+                reportProblem(key, $"has a `{key}` that is not a boolean", "Write `true` or `false`, without quotes.");
+        if (watch.Text("handler_type") != "http")
+            return;
+        if (watch.Map(Http).Map("header").Entries.Any(e => e.Value is not ListValue))
+            reportProblem(Http, "has a header whose value is not a list", "Write `header: { NAME: [VALUE] }`.");
+        if (watch.Map(Http)["timeout"] is ScalarValue timeout && GoDuration.Seconds(timeout.Text) is null)
+            reportProblem(Http, "has a `timeout` that is not a duration", "Write it with a unit, such as `10s`.");
+    }
+
+    /// <summary>Values with which the agent starts, but the watch fails. Tried with 1.21.4.</summary>
+    private static void CheckValues(Agent agent, MapValue watch, Report report)
+    {
+        if (watch.Text("state") is not (null or "" or "any" or "passing" or "warning" or "critical"))
+            report(
+                agent.PlaceOf(watch["state"]),
+                "This watch never runs, because checks have no such state.",
+                "Use `critical`, `warning`, `passing` or `any`."
+            );
+        if (
+            watch.At("http_handler_config", "path") is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } url
+            && !url.Text.Contains("://", StringComparison.Ordinal)
+        )
+            report(
+                agent.PlaceOf(url),
+                "This watch always fails, because `path` must be a whole URL.",
+                "Begin it with `http://` or `https://` and the host."
+            );
+    }
+
+    private static bool IsKnown(
+        Agent agent,
+        string key,
+        (string Type, string? Needs, ImmutableArray<string> Takes) type
+    ) =>
+        Common.Contains(key)
+        || key == type.Needs
+        || type.Takes.Contains(key)
+        || KeyPlaceholder.IsIn(key)
+        || (Newer.Contains(key) && (agent.Version.IsEnterprise || agent.Version.Has(Feature.PartitionInWatches)));
+
+    private static void CheckHandler(Agent agent, MapValue watch, Action<string?, string, string> reportProblem)
+    {
+        var (args, handler, http) = (
+            watch["args"] is not null,
+            DefinitionKeys.IsSet(watch, "handler"),
+            watch["http_handler_config"]
+        );
+        switch (watch.Text("handler_type"))
+        {
+            case "http" when http is null:
+                reportProblem(
+                    "handler_type",
+                    "has the handler type `http`, but no `http_handler_config`",
+                    "Add `http_handler_config: { path: \"http://…\" }`."
+                );
+                break;
+            case "http" when http is MapValue call && !DefinitionKeys.IsSet(call, "path"):
+                reportProblem(
+                    "http_handler_config",
+                    "has no `path` in `http_handler_config`",
+                    "Set `path` to the URL."
+                );
+                break;
+            case "http":
+                break;
+            case null or "" or "script" when !args && !handler:
+                reportProblem(null, "has nothing to run", "Add a command, such as `args: [/opt/reload.sh]`.");
+                break;
+            case null or "" or "script" when args && handler:
+                reportProblem("handler", "has both `args` and `handler`", "Remove `handler`, which is deprecated.");
+                break;
+            // 1.8.4 and 1.10.11 accept these.
+            case null
+            or ""
+            or "script"
+                when args
+                    && watch["args"] is not ListValue { Items.IsEmpty: false }
+                    && !agent.Version.Has(Feature.WatchArgsUnchecked):
+                reportProblem(
+                    "args",
+                    "has `args` that are not a list",
+                    "Write a list, such as `args: [/opt/reload.sh]`."
+                );
+                break;
+            case null or "" or "script":
+                break;
+            case { } other:
+                reportProblem(
+                    "handler_type",
+                    $"has the unknown handler type `{TruncatedText.Truncate(other)}`",
+                    "Use `http` or `script`."
+                );
+                break;
+        }
+    }
+}

@@ -1,0 +1,81 @@
+namespace ConsulGen.Lint;
+
+internal sealed class MetadataLimit()
+    : LintRule("metadata-limit", Severity.Error, "Consul rejects metadata of a node or service")
+{
+    private const int MaxPairs = 64;
+    private const int LongestKey = 128;
+    private const string Reserved = "consul-";
+    private const int LongestValue = 512;
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var defined in topology.Definitions)
+        {
+            Check("node_meta", defined.Agent.Config.Find("node_meta"), defined.Agent, report, null);
+            foreach (var service in defined.Services)
+                Check(
+                    "meta",
+                    service.Find("meta"),
+                    defined.Agent,
+                    report,
+                    service.Text("kind") == "mesh-gateway" ? MeshGateways.FederationKey : null
+                );
+        }
+    }
+
+    /// <param name="own">A key that Consul itself uses, and that is allowed.</param>
+    private static void Check(string name, Entry? entry, Agent agent, Report report, string? own)
+    {
+        if (entry is not { Value: MapValue meta } place)
+            return;
+        if (meta.Entries.Length > MaxPairs)
+            report(
+                place.KeySpan.PlaceOr(agent),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The agent doesn't start, because `{name}` has {meta.Entries.Length} keys. The limit is "
+                        + $"{MaxPairs}."
+                ),
+                "Remove some keys."
+            );
+        foreach (var pair in meta.Entries)
+        {
+            if (!KeyPlaceholder.IsIn(pair.Key) && pair.Key != own && Problem(pair.Key) is { } problem)
+                report(
+                    pair.KeySpan.PlaceOr(agent),
+                    $"The agent doesn't start, because the key `{TruncatedText.Truncate(pair.Key)}` in `{name}` "
+                        + $"{problem}.",
+                    pair.Key == MeshGateways.FederationKey
+                        ? "Remove the key. Consul allows it only for a service with `kind: mesh-gateway`."
+                    : pair.Key.StartsWith(Reserved, StringComparison.Ordinal)
+                        ? $"Use a key that doesn't begin with `{Reserved}`."
+                    : "Use up to 128 letters, digits, `-` and `_`."
+                );
+            if (
+                pair.Value is ScalarValue value
+                && System.Text.Encoding.UTF8.GetByteCount(value.Text) is var length
+                && length > LongestValue
+            )
+                report(
+                    value.Span.PlaceOr(agent),
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"The agent doesn't start, because `{name}.{pair.Key}` has {length} bytes. The limit is "
+                            + $"{LongestValue}."
+                    ),
+                    "Shorten the value, or store it in Consul's key-value store."
+                );
+        }
+    }
+
+    private static string? Problem(string key) =>
+        key switch
+        {
+            "" => "is empty",
+            { Length: > LongestKey } => "is longer than 128 characters",
+            _ when key.StartsWith(Reserved, StringComparison.Ordinal) => $"begins with `{Reserved}`, which is reserved",
+            _ when !key.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_') => "contains special characters",
+            _ => null,
+        };
+}

@@ -1,0 +1,73 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ScriptNeedsRoot()
+    : LintRule("script-needs-root", Severity.Warning, "A check or watch runs a command that systemd blocks")
+{
+    private const string NewPrivileges = "NoNewPrivileges";
+    private const string Processes = "ProtectProc";
+    private const string Capabilities = "CapabilityBoundingSet";
+    private const string Groups = "SupplementaryGroups";
+
+    /// <summary>
+    /// Commands that need another user, a capability, processes of other users or the socket of Docker.
+    /// </summary>
+    private static readonly Dictionary<string, (string Directive, string Why)> Commands = new(StringComparer.Ordinal)
+    {
+        ["sudo"] = (NewPrivileges, "can't change the user"),
+        ["su"] = (NewPrivileges, "can't change the user"),
+        ["doas"] = (NewPrivileges, "can't change the user"),
+        ["ping"] = (Capabilities, "can't open raw sockets"),
+        ["ping6"] = (Capabilities, "can't open raw sockets"),
+        ["pgrep"] = (Processes, "sees only processes of Consul's user"),
+        ["pidof"] = (Processes, "sees only processes of Consul's user"),
+        ["ps"] = (Processes, "sees only processes of Consul's user"),
+        ["docker"] = (Groups, "can't use Docker's socket"),
+    };
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Install is { Supervisor: false, User: not "root" }))
+            foreach (var watch in agent.Watches)
+                if (Forbidden(agent, watch.Definition) is var (command, directive, why))
+                    report(
+                        agent.PlaceOf(watch.Args),
+                        $"This watch always fails. systemd runs Consul in a sandbox without root rights, where "
+                            + $"`{command}` {why}.",
+                        $"Run `consul watch` as a service of its own. Or {Override(directive)}."
+                    );
+        foreach (var defined in topology.Definitions)
+            if (defined.Agent is { Install: { Supervisor: false, User: not "root" } } agent)
+                foreach (var check in defined.Checks)
+                    if (Forbidden(agent, check) is var (command, directive, why))
+                        report(
+                            agent.PlaceOf(check["docker_container_id"] ?? check["args"]),
+                            $"This check always fails. systemd runs Consul in a sandbox without root rights, where "
+                                + $"`{command}` {why}.",
+                            $"Use a `tcp` or `http` check instead. Or {Override(directive)}."
+                        );
+    }
+
+    private static string Override(string directive) =>
+        directive switch
+        {
+            Groups => $"set `systemd.Service.{Groups}: docker`, which gives Consul root access",
+            Processes => $"set `systemd.Service.{Processes}: default`, which lets Consul see all processes",
+            _ => $"override `systemd.Service.{directive}` in the inventory, which makes the host less secure",
+        };
+
+    private static (string Command, string Directive, string Why)? Forbidden(Agent agent, MapValue check)
+    {
+        // The agent runs Docker, and args run in the container.
+        foreach (
+            var word in DefinitionKeys.IsSet(check, "docker_container_id") ? ["docker"] : AgentCommands.FromCheck(check)
+        )
+        {
+            var name = word[(word.LastIndexOf('/') + 1)..];
+            // A directive in the inventory was set on purpose.
+            if (Commands.TryGetValue(name, out var found) && agent.Systemd.Map("Service").Find(found.Directive) is null)
+                return (name, found.Directive, found.Why);
+        }
+
+        return null;
+    }
+}

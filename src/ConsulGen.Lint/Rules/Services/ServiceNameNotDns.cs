@@ -1,0 +1,43 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ServiceNameNotDns()
+    : LintRule("service-name-not-dns", Severity.Warning, "DNS can't find a service by its name")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var defined in topology.Definitions)
+            foreach (var service in defined.Services)
+                if (
+                    service["name"] is ScalarValue { Text: { Length: > 0 } name } value
+                    && !KeyPlaceholder.IsIn(name)
+                    && DnsLabel.ProblemOf(name) is { } problem
+                )
+                    report(
+                        (
+                            value.Span.Exists
+                                ? value.Span
+                                : defined.Agent.DeclaredServices.Find(name)?.KeySpan ?? SourceSpan.None
+                        ).PlaceOr(defined.Agent),
+                        $"DNS can't find the service `{TruncatedText.Truncate(name)}`, because its name {problem}.",
+                        "Choose a name with up to 63 letters, digits and hyphens."
+                    );
+        CheckPorts(topology, report);
+    }
+
+    private static void CheckPorts(Topology topology, Report report)
+    {
+        foreach (var defined in topology.Definitions)
+            foreach (var service in defined.Services)
+                foreach (var port in (service["ports"] as ListValue)?.Items.OfType<MapValue>() ?? [])
+                    if (
+                        port["name"] is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } name } value
+                        && DnsLabel.ProblemOf(name) is { } problem
+                    )
+                        report(
+                            value.Span.PlaceOr(defined.Agent),
+                            $"DNS can't find the port `{TruncatedText.Truncate(name)}` of this service, because its "
+                                + $"name {problem}.",
+                            "Choose a name with up to 63 letters, digits and hyphens."
+                        );
+    }
+}

@@ -1,0 +1,91 @@
+namespace ConsulGen.Lint;
+
+internal sealed class AutoConfigIncomplete()
+    : LintRule("auto-config-incomplete", Severity.Error, "Automatic configuration lacks a required setting")
+{
+    private static readonly ImmutableArray<string> KeySources =
+    [
+        "jwks_url",
+        "jwt_validation_pub_keys",
+        "oidc_discovery_url",
+    ];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters.Where(d => d.Servers is [{ IsManaged: true }, ..]))
+            CheckServers(datacenter, report);
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.AutoConfig)))
+        {
+            var auto = agent.Config.Map("auto_config");
+            if (auto.Flag("enabled") is true && OfClient(agent, auto) is var (lacks, help))
+                report(
+                    agent.PlaceOf(auto["enabled"]),
+                    $"The agent doesn't start with `auto_config.enabled`, because {lacks}.",
+                    help
+                );
+            if (
+                auto.Map("authorization").Flag("enabled") is true
+                && OfServer(agent, auto.Map("authorization")) is var (needs, fix)
+            )
+                report(
+                    agent.PlaceOf(auto.Map("authorization")["enabled"]),
+                    $"The agent doesn't start with `auto_config.authorization.enabled`, because {needs}.",
+                    fix
+                );
+        }
+    }
+
+    /// <remarks>Clients ask the servers' RPC port until one answers: agent/auto-config/auto_config.go.</remarks>
+    private static void CheckServers(Datacenter datacenter, Report report)
+    {
+        if (datacenter.Clients.FirstOrDefault(c => c.Automatic.RequestsConfiguration) is not { } client)
+            return;
+        var auto = client.Config.Map("auto_config");
+        if (!datacenter.Servers.Any(s => s.Automatic.SendsConfiguration))
+            report(
+                client.PlaceOf(auto["enabled"]),
+                $"Clients with `auto_config.enabled` don't start, because no server in {datacenter.Name} sends them "
+                    + $"a configuration.",
+                "Set `auto_config.authorization` on the servers."
+            );
+        foreach (var item in (auto["server_addresses"] as ListValue)?.Items ?? [])
+            if (JoinEntry.Parse(item) is { Port: { } port } && datacenter.Servers[0].Ports["serf_lan"] == port)
+                report(
+                    client.PlaceOf(item),
+                    $"Clients can't get their configuration from this address, because {port} is the gossip port.",
+                    $"Use the servers' RPC port, {datacenter.Servers[0].Ports["server"]}."
+                );
+    }
+
+    /// <summary>
+    /// In the order in which Consul checks them. The host can have CONSUL_INTRO_TOKEN, so intro_token is not required.
+    /// </summary>
+    private static (string Lacks, string Help)? OfClient(Agent agent, MapValue auto) =>
+        agent.IsServer ? ("it is a server", "Set `auto_config.enabled` only for clients.")
+        : agent.Tls.VerifyOutgoing(TlsSettings.Rpc) is null
+            ? (
+                "`verify_outgoing` is off",
+                $"Set `{(agent.Version.Has(Feature.TlsStanza) ? "tls.defaults.verify_outgoing" : "verify_outgoing")}: "
+                    + $"true` and a `ca_file`."
+            )
+        : !DefinitionKeys.IsSet(auto, "server_addresses")
+            ? ("`auto_config.server_addresses` is empty", "Add the addresses of the servers.")
+        : null;
+
+    private static (string Lacks, string Help)? OfServer(Agent agent, MapValue authorization)
+    {
+        if (!agent.IsServer)
+            return ("it is a client", "Set `auto_config.authorization` only for servers.");
+        if (agent.Acl is { IsOn: true, IsInPrimary: false, ReplicatesTokens: false })
+            return ("this datacenter doesn't replicate ACL tokens", "Set `acl.enable_token_replication: true`.");
+        if (agent.Tls.Find(TlsSettings.Rpc, "cert_file") is not { IsSet: true })
+            return ("it has no certificate", "Set `cert_file` and `key_file`.");
+        var sources = KeySources.Count(k => DefinitionKeys.IsSet(authorization.Map("static"), k));
+        return sources == 1
+            ? null
+            : (
+                $"`static` has {(sources == 0 ? "none" : "more than one")} of {string.Join(", ", KeySources)}",
+                "Set exactly one of them."
+            );
+    }
+}

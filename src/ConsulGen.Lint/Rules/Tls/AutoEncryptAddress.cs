@@ -1,0 +1,41 @@
+namespace ConsulGen.Lint;
+
+internal sealed class AutoEncryptAddress()
+    : LintRule(
+        "auto-encrypt-address",
+        Severity.Warning,
+        "A client with `auto_encrypt` can't reach a server for its certificate"
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // agent/auto-config/auto_encrypt.go, joinHosts. Tried with 1.8.4.
+        foreach (var agent in topology.DistinctConfigs.Where(a => !a.IsServer && a.Automatic.RequestsCertificate))
+            if (agent.IsManaged && !LanJoins.HasJoinList(agent))
+                report(
+                    agent.PlaceOf(agent.Config.At("auto_encrypt", "tls")),
+                    "Clients with `auto_encrypt` don't start without `retry_join`, because they ask the addresses in "
+                        + "that list for their certificate.",
+                    "Remove `retry_join` from the inventory. ConsulGen then sets it to the addresses of the servers."
+                );
+        foreach (var agent in topology.DistinctAgents.Where(a => !a.IsServer && a.Automatic.RequestsCertificate))
+            if (
+                agent.Version.Has(Feature.AutoEncryptSplitsAddresses)
+                && agent.Config["retry_join"] is ListValue { Items.Length: > 0 } list
+                && list.Items.All(IsSplitWrongly)
+            )
+                report(
+                    agent.PlaceOf(agent.Config.At("auto_encrypt", "tls")),
+                    "Clients don't get certificates from `auto_encrypt`, because `retry_join` contains only IPv6 "
+                        + "addresses, which Consul misreads.",
+                    "Use DNS names or IPv4 addresses in `retry_join`, or install certificate files on clients."
+                );
+    }
+
+    /// <summary>
+    /// Consul removes brackets and port, and then reads the colons of the rest as a port. Names and cloud discovery
+    /// work.
+    /// </summary>
+    private static bool IsSplitWrongly(Value entry) =>
+        JoinEntry.Parse(entry) is { Host: var host } && Address.IsIPv6(host);
+}

@@ -1,0 +1,30 @@
+namespace ConsulGen.Lint;
+
+internal sealed class AutoEncryptRole()
+    : LintRule("auto-encrypt-role", Severity.Error, "An `auto_encrypt` setting is on the wrong role")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // 1.6.5 ignores them.
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.AutoEncryptRoleChecked)))
+        {
+            var (auto, wrong, owner) = (
+                agent.Config.Map("auto_encrypt"),
+                agent.IsServer ? "tls" : "allow_tls",
+                agent.IsServer ? "clients" : "servers"
+            );
+            if (auto.Flag(wrong) is true)
+                report(
+                    agent.PlaceOf(auto[wrong]),
+                    $"This {agent.Role} doesn't start, because `auto_encrypt.{wrong}` is only for {owner}.",
+                    $"Move it to `{owner}.agent`."
+                );
+            if (!agent.IsServer && auto.Flag("tls") is true && agent.Automatic.RequestsConfiguration)
+                report(
+                    agent.PlaceOf(auto["tls"]),
+                    "The agent doesn't start, because `auto_encrypt.tls` and `auto_config.enabled` are both on.",
+                    "Remove `auto_encrypt.tls`. With `auto_config`, the agent gets a certificate too."
+                );
+        }
+    }
+}

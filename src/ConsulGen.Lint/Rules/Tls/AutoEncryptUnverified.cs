@@ -1,0 +1,27 @@
+namespace ConsulGen.Lint;
+
+internal sealed class AutoEncryptUnverified()
+    : LintRule("auto-encrypt-unverified", Severity.Warning, "Servers issue client certificates, but don't require them")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.IsServer))
+        {
+            if (
+                agent.Config.At("auto_encrypt", "allow_tls")
+                is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } allow
+            )
+                continue;
+            if (agent.Tls.VerifyIncoming(TlsSettings.Rpc) is null && !Refuses(agent))
+                report(
+                    agent.PlaceOf(allow),
+                    "Servers issue certificates with `auto_encrypt.allow_tls`, but don't require clients to present "
+                        + "one. Anyone who can reach the RPC port can connect.",
+                    $"Set `{agent.Automatic.VerifyIncomingKey}: true` when all clients have certificates."
+                );
+        }
+    }
+
+    /// <summary><see cref="AutoEncryptRefused"/> reports these releases.</summary>
+    private static bool Refuses(Agent agent) => agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming);
+}

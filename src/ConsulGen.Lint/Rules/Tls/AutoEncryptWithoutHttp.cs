@@ -1,0 +1,61 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// The service mesh CA signs these certificates, and no file on the host contains it (tlsutil/config.go, 1.5.2 to
+/// 1.21).
+/// </remarks>
+internal sealed class AutoEncryptWithoutHttp()
+    : LintRule(
+        "auto-encrypt-without-http",
+        Severity.Warning,
+        "Local commands can't verify the certificate of their agent"
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        CheckWatches(topology, report);
+        var closed = topology
+            .DistinctAgents.Where(a =>
+                !a.IsServer
+                && a.Automatic.RequestsCertificate
+                && !a.Tls.HasCertificate(TlsSettings.Https)
+                && HttpApi.FromAgent(a) is { } api
+                && api.Address.StartsWith("https:", StringComparison.Ordinal)
+            )
+            .ToList();
+        if (closed is not [var client, ..])
+            return;
+        var ca = client.Tls.Find(TlsSettings.Https, "ca_file")?.Value.ToString() ?? "their CA file";
+        report(
+            client.PlaceOf(client.Config.Map("auto_encrypt")["tls"]!),
+            $"Commands such as `consul members` fail on {HostList.Summarize(closed)}. They must use HTTPS, "
+                + $"and trust only {ca}. But with `auto_encrypt`, another CA signs the agent's certificate.",
+            "Turn on plain HTTP for local commands: remove `ports.http: -1`. Or set `tls.clients: files`, which "
+                + "gives clients certificate files that the commands trust."
+        );
+    }
+
+    /// <remarks>
+    /// Watches prefer HTTPS, and verify its certificate if <c>verify_outgoing</c> is on: APIConfig in
+    /// agent/config/runtime.go. Tried with 1.8.4 and 1.21.4.
+    /// </remarks>
+    private static void CheckWatches(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctAgents)
+            if (
+                !agent.IsServer
+                && agent.WatchesSetting is { } watches
+                && agent.Ports["https"] > 0
+                && agent.Tls.GetsCertificate
+                && !agent.Tls.HasCertificate(TlsSettings.Https)
+                && agent.Tls.VerifyOutgoing(TlsSettings.Https) is not null
+            )
+                report(
+                    agent.PlaceOf(watches),
+                    "These watches never run. They connect to the agent's HTTPS port and trust only `ca_file`, but the "
+                        + "agent gets its certificate from the service mesh CA.",
+                    "Set `ports.https: -1` on these clients, so that watches use plain HTTP. Or set `tls.clients: "
+                        + "files` to use certificate files."
+                );
+    }
+}

@@ -1,0 +1,93 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// <c>CommonCAProviderConfig.Validate</c> in <c>agent/structs/connect_ca.go</c>. Tested with 1.6.5, 1.8.4 and 1.10.11.
+/// </remarks>
+internal sealed class CaConfigRange()
+    : LintRule("ca-config-range", Severity.Error, "Consul rejects the key or lifetime of mesh certificates")
+{
+    private const double Hour = 60 * 60;
+
+    private const double Year = 365 * 24 * Hour;
+
+    private const double DefaultLeaf = 72 * Hour;
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+        {
+            var connect = agent.Config.Map("connect");
+            // Consul checks these settings only if ca_provider is set.
+            if (!DefinitionKeys.IsSet(connect, "ca_provider"))
+                continue;
+            CheckKey(agent, connect.Map("ca_config"), report);
+            CheckTimes(agent, connect.Map("ca_config"), report);
+        }
+    }
+
+    private static void CheckKey(Agent agent, MapValue config, Report report)
+    {
+        var (type, bits) = (Find(config, "private_key_type"), Find(config, "private_key_bits"));
+        var kind = type?.Text ?? "ec";
+        if (kind is not ("ec" or "rsa"))
+        {
+            report(
+                agent.PlaceOf(type),
+                $"The agent doesn't start, because `{TruncatedText.Truncate(kind)}` is not a valid `private_key_type`.",
+                "Use `ec` or `rsa`."
+            );
+            return;
+        }
+
+        string[] lengths = kind == "rsa" ? ["2048", "4096"] : ["224", "256", "384", "521"];
+        if (lengths.Contains(bits?.Text ?? "256", StringComparer.Ordinal))
+            return;
+        report(
+            agent.PlaceOf(bits ?? type),
+            $"The agent doesn't start, because {kind} keys can't have {bits?.Text ?? "256"} "
+                + $"bits{(bits is null ? " (the default of `private_key_bits`)" : "")}.",
+            $"Set `private_key_bits` to one of {string.Join(", ", lengths)}."
+        );
+    }
+
+    private static void CheckTimes(Agent agent, MapValue config, Report report)
+    {
+        var (leaf, intermediate) = (Find(config, "leaf_cert_ttl"), Find(config, "intermediate_cert_ttl"));
+        var seconds = leaf is null ? DefaultLeaf : GoDuration.Seconds(leaf.Text);
+        var lifetime = intermediate is null ? Year : GoDuration.Seconds(intermediate.Text);
+        if (seconds is < Hour or > Year || (seconds is null && leaf?.Kind is ScalarKind.String))
+            report(
+                agent.PlaceOf(leaf),
+                $"The agent doesn't start, because `leaf_cert_ttl` is {TruncatedText.Truncate(leaf?.Text ?? "")}, "
+                    + $"which Consul doesn't allow.",
+                "Use a duration between 1h and 8760h (one year)."
+            );
+        else if (agent.Version.Has(Feature.IntermediateTtlBound) && lifetime < 3 * seconds)
+            report(
+                agent.PlaceOf(intermediate ?? leaf),
+                $"The agent doesn't start, because `intermediate_cert_ttl` is shorter than 3 times `leaf_cert_ttl`.",
+                string.Create(CultureInfo.InvariantCulture, $"Set it to {3 * seconds / Hour}h or more.")
+            );
+        else if (
+            agent.Version.Has(Feature.RootTtlBound)
+            && Find(config, "root_cert_ttl") is { } root
+            && GoDuration.Seconds(root.Text) < lifetime
+        )
+            report(
+                agent.PlaceOf(root),
+                "The agent doesn't start, because `root_cert_ttl` is shorter than `intermediate_cert_ttl`.",
+                "Raise `root_cert_ttl`, or lower `intermediate_cert_ttl`. Its default is 8760h."
+            );
+    }
+
+    /// <summary>The value of a key such as <c>leaf_cert_ttl</c>, or of its other name <c>LeafCertTTL</c>.</summary>
+    private static ScalarValue? Find(MapValue config, string key)
+    {
+        var other = key.Replace("_", "", StringComparison.Ordinal);
+        var found = config[key]
+            ?? config.Entries.FirstOrDefault(e => e.Key.Equals(other, StringComparison.OrdinalIgnoreCase)).Value;
+        return found is ScalarValue { Kind: not ScalarKind.Null, HasPlaceholders: false, Text.Length: > 0 } value
+            ? value
+            : null;
+    }
+}

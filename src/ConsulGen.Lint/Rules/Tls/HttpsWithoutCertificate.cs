@@ -1,0 +1,31 @@
+namespace ConsulGen.Lint;
+
+internal sealed class HttpsWithoutCertificate()
+    : LintRule("https-without-certificate", Severity.Warning, "HTTPS is on, but the agent has no certificate")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.Agents.Where(a => a.Ports["https"] is > 0 and <= 65535))
+        {
+            var settings = agent.Tls;
+            // The rule certificate-without-key reports half of a pair. From 1.8.0, HTTPS can use a certificate from
+            // auto_encrypt.
+            if (
+                settings.Find(TlsSettings.Https, "cert_file") is { IsSet: true }
+                || settings.Find(TlsSettings.Https, "key_file") is { IsSet: true }
+                || settings.GetsCertificate
+            )
+                continue;
+            if (settings.VerifyIncoming(TlsSettings.Https) is not null)
+                continue;
+            report(
+                agent.Ports.SpanOf("https").PlaceOr(agent),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"All HTTPS connections to port {agent.Ports["https"]} fail, because the agent has no certificate."
+                ),
+                "Set `cert_file` and `key_file`, or turn off HTTPS with `ports.https: -1`."
+            );
+        }
+    }
+}

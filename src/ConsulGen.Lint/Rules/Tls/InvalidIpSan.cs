@@ -1,0 +1,29 @@
+namespace ConsulGen.Lint;
+
+internal sealed class InvalidIpSan()
+    : LintRule("invalid-ip-san", Severity.Warning, "A certificate needs an IP address, but has other text")
+{
+    private static readonly ImmutableArray<(string Block, string Key)> Lists =
+    [
+        ("auto_config", "ip_sans"),
+        ("auto_encrypt", "ip_san"),
+    ];
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+            foreach (var (block, key) in Lists)
+                if (agent.Config.Map(block)[key] is ListValue list)
+                    foreach (var item in list.Items.OfType<ScalarValue>().Where(IsNoAddress))
+                        report(
+                            agent.PlaceOf(item),
+                            $"The agent's certificate won't contain `{TruncatedText.Truncate(item.Text)}`, because it "
+                                + $"isn't an IP address.",
+                            Address.IsName(item.Text)
+                                ? $"Move it to `{block}.{key.Replace("ip", "dns", StringComparison.Ordinal)}`."
+                                : "Use an IP address, or remove it."
+                        );
+    }
+
+    private static bool IsNoAddress(ScalarValue item) => !item.HasPlaceholders && !Address.IsIP(item.Text);
+}

@@ -1,0 +1,55 @@
+namespace ConsulGen.Lint;
+
+internal sealed class KeyExchangeGroup()
+    : LintRule("key-exchange-group", Severity.Error, "Consul rejects a TLS key exchange group")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var key = AgentKeys.Instance.Find($"tls.defaults.{TlsCurves.Key}");
+        foreach (var agent in topology.DistinctConfigs)
+        {
+            if (
+                key?.IsKnownTo(agent.Version.ClampedToNewest) is not true
+                || agent.Config["tls"] is not MapValue stanzas
+            )
+                continue;
+            foreach (var stanza in stanzas.Entries)
+                if (
+                    stanza.Value is MapValue settings
+                    && settings[TlsCurves.Key] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } groups
+                )
+                    CheckWords(agent, $"tls.{stanza.Key}.{TlsCurves.Key}", groups, report);
+            CheckVersions(agent, report);
+        }
+    }
+
+    private static void CheckWords(Agent agent, string key, ScalarValue groups, Report report)
+    {
+        foreach (var word in groups.Text.Split(',', StringSplitOptions.TrimEntries))
+            if (!TlsCurves.Groups.Contains(word, StringComparer.Ordinal))
+                report(
+                    agent.PlaceOf(groups),
+                    $"The agent doesn't start, because Consul {agent.Version} doesn't support "
+                        + $"`{TruncatedText.Truncate(word)}` in `{key}`.",
+                    Suggestion.For(word, TlsCurves.Groups) is { } close
+                        ? $"Did you mean `{close}`?"
+                        : $"Use one or more of {string.Join(", ", TlsCurves.Groups)}."
+                );
+    }
+
+    private static void CheckVersions(Agent agent, Report report)
+    {
+        var tls = agent.Tls;
+        foreach (var side in TlsSettings.Interfaces)
+            if (tls.Find(side, TlsCurves.Key) is { IsSet: true } groups && TlsCurves.TooLow(tls, side) is { } least)
+            {
+                report(
+                    agent.PlaceOf(groups.Value),
+                    $"The agent doesn't start, because `{groups.Key}` needs TLS 1.2 or later, but `{least.Key}` is "
+                        + $"{least.Value}.",
+                    $"Set `{least.Key}` to `TLSv1_2` or higher, or remove `{groups.Key}`."
+                );
+                return;
+            }
+    }
+}

@@ -1,0 +1,51 @@
+namespace ConsulGen.Lint;
+
+internal sealed class UnknownCaProvider()
+    : LintRule("unknown-ca-provider", Severity.Error, "The mesh CA provider is unknown or incomplete")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.DistinctConfigs)
+        {
+            var connect = agent.Config.Map("connect");
+            if (connect["ca_provider"] is not ScalarValue { Text.Length: > 0, HasPlaceholders: false } provider)
+                continue;
+            var known = AllowedValues.CaProviders.KnownTo(agent.Version);
+            if (!known.Contains(provider.Text, StringComparer.Ordinal))
+                report(
+                    agent.PlaceOf(provider),
+                    $"The agent doesn't start, because Consul {agent.Version} has no CA provider "
+                        + $"`{TruncatedText.Truncate(provider.Text)}`.",
+                    $"Use one of {string.Join(", ", known)}."
+                );
+            else if (FindProblem(agent, provider.Text, new(connect.Map("ca_config"))) is var (reason, help))
+                report(
+                    agent.PlaceOf(provider),
+                    $"The agent doesn't start, because the CA provider `{provider.Text}` {reason}.",
+                    help
+                );
+        }
+    }
+
+    /// <remarks>agent/connect/ca/provider_vault.go, provider_consul_config.go. Tested with 1.8.4 to 1.21.</remarks>
+    private static (string Reason, string Help)? FindProblem(Agent agent, string provider, EntryFields config)
+    {
+        if (provider == "consul" && config.Has("root_cert") && !config.Has("private_key"))
+            return Needs("private_key");
+        if (provider != "vault")
+            return null;
+        var logsIn = config.Has("auth_method") && agent.Version.Has(Feature.VaultAuthMethod);
+        if (logsIn && config.Has("token"))
+            return ("has both `token` and `auth_method`", "Remove one of them.");
+        var needsRoot =
+            !agent.Version.Has(Feature.VaultRootOnlyInPrimary)
+            || PrimaryDatacenter.NamedIn(agent.Config) == agent.Datacenter;
+        if (needsRoot && !config.Has("root_pki_path"))
+            return Needs("root_pki_path");
+        return !config.Has("intermediate_pki_path") ? Needs("intermediate_pki_path")
+            : !logsIn && !config.Has("token") ? Needs("token")
+            : null;
+
+        static (string, string) Needs(string key) => ($"needs `{key}`", $"Set `connect.ca_config.{key}`.");
+    }
+}

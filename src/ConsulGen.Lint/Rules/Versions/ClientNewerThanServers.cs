@@ -1,0 +1,45 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ClientNewerThanServers()
+    : LintRule("client-newer-than-servers", Severity.Warning, "A client runs a newer Consul release than a server")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+        {
+            if (VersionRange.FromAgents(datacenter.Servers.Where(PinnedVersion.IsPinned)) is not { Oldest: var server })
+                continue;
+            var reported = new HashSet<SourceSpan>();
+            foreach (var client in datacenter.Clients.Where(PinnedVersion.IsPinned))
+            {
+                // Patch releases don't matter, and versions-too-far-apart reports larger differences.
+                if (
+                    UpgradePath.MinorsAhead(client.Version, server.Version) <= 0
+                    || UpgradePath.AreTooFarApart(server.Version, client.Version)
+                )
+                    continue;
+                var place = PinnedVersion.PlaceOf(client);
+                if (!reported.Add(place))
+                    continue;
+                report(
+                    place,
+                    $"{client.Name} runs Consul {client.Version}, but the server {server.Name} runs the older release "
+                        + $"{server.Version}{At(server, place)}. {Consequence(client, server)}",
+                    "Upgrade the servers first, one at a time. Then upgrade the clients."
+                );
+            }
+        }
+    }
+
+    /// <summary>
+    /// Since 1.19.0, servers filter by health instead of clients (docs: upgrade, version-specific, 1.19).
+    /// </summary>
+    private static string Consequence(Agent client, Agent server) =>
+        Feature.ServersFilterByHealth.IsAddedBetween(server.Version, client.Version)
+            ? "Service lookups on this client can return unhealthy instances, because the client expects the server "
+                + "to filter them out."
+            : "The server may not support all requests of this client.";
+
+    private static string At(Agent server, SourceSpan from) =>
+        PinnedVersion.PlaceOf(server) is var place && place == from ? "" : $" (at {place.Describe(from)})";
+}

@@ -1,0 +1,25 @@
+namespace ConsulGen.Lint;
+
+internal sealed class EnterpriseWithoutLicense()
+    : LintRule("enterprise-without-license", Severity.Info, "Consul Enterprise servers have no license")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        // Clients can get the license from servers.
+        foreach (
+            var without in topology
+                .Agents.Where(a =>
+                    a is { IsServer: true, Version.IsEnterprise: true, HasLicense: false }
+                    && a.Version.Has(Feature.LicenseInFile)
+                )
+                .GroupBy(PinnedVersion.PlaceOf)
+        )
+            report(
+                without.Key,
+                $"Consul {without.First().Version} doesn't start without a license, and "
+                    + $"{HostList.Summarize([.. without])} {(without.Count() == 1 ? "has" : "have")} no license.",
+                "Set `license_path` to the license file on the host. Or add an `EnvironmentFile` with "
+                    + "`CONSUL_LICENSE` to the systemd unit."
+            );
+    }
+}

@@ -1,0 +1,20 @@
+namespace ConsulGen.Lint;
+
+internal sealed class NewerConsulVersion()
+    : LintRule("newer-consul-version", Severity.Info, "This Consul release is newer than ConsulGen")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var reported = new HashSet<SourceSpan>();
+        foreach (
+            var agent in topology.Agents.Where(a => a.Version > ConsulVersion.Newest && ReleaseLine.CanExist(a.Version))
+        )
+            if (agent.Install.Source["version"] is { } version && reported.Add(version.Span))
+                report(
+                    version.Span,
+                    $"ConsulGen doesn't know Consul {agent.Version}, so it checks and generates the configuration as "
+                        + $"for Consul {ConsulVersion.Newest}.",
+                    "Run `consul validate` on the files before you deploy."
+                );
+    }
+}

@@ -1,0 +1,119 @@
+namespace ConsulGen.Lint;
+
+/// <summary>Formats values on one line or as JSON, without secrets.</summary>
+public sealed class ValueText(params ImmutableArray<Compilation> compilations)
+{
+    public string Format(Value value) => SafeText.Sanitize(Write(value));
+
+    /// <summary>Removes secrets and control characters from any text.</summary>
+    public string Format(string text) => SafeText.Sanitize(Hide(text));
+
+    /// <summary>A secret reference is <c>{ "secret": name }</c>.</summary>
+    public void Write(Utf8JsonWriter json, Value value)
+    {
+        switch (value)
+        {
+            case var _ when IsHidden(value):
+                json.WriteStringValue(Hidden);
+                break;
+            case ScalarValue { Kind: ScalarKind.Boolean } scalar:
+                json.WriteBooleanValue(scalar.Text == "true");
+                break;
+            case ScalarValue { Kind: ScalarKind.Integer } scalar
+                when long.TryParse(Hide(scalar.Text), CultureInfo.InvariantCulture, out var whole):
+                json.WriteNumberValue(whole);
+                break;
+            case ScalarValue { Kind: ScalarKind.Float } scalar
+                when double.TryParse(Hide(scalar.Text), CultureInfo.InvariantCulture, out var number)
+                    && double.IsFinite(number):
+                json.WriteNumberValue(number);
+                break;
+            case ScalarValue { Kind: ScalarKind.Null }:
+                json.WriteNullValue();
+                break;
+            case ScalarValue scalar:
+                json.WriteStringValue(Hide(scalar.Text));
+                break;
+            case SecretValue secret:
+                json.WriteStartObject();
+                json.WriteString("secret", secret.Name);
+                json.WriteEndObject();
+                break;
+            case ListValue list:
+                json.WriteStartArray();
+                foreach (var item in list.Items)
+                    Write(json, item);
+                json.WriteEndArray();
+                break;
+            case MapValue map:
+                json.WriteStartObject();
+                foreach (var entry in map.Entries)
+                {
+                    json.WritePropertyName(Hide(entry.Key));
+                    Write(json, entry.Value);
+                }
+
+                json.WriteEndObject();
+                break;
+        }
+    }
+
+    private const string Hidden = "(hidden)";
+
+    private bool IsHidden(Value value) => compilations.Any(c => c.SecretPlaces.Contains(value.Span));
+
+    private string Write(Value value) =>
+        IsHidden(value)
+            ? Hidden
+            : value switch
+            {
+                ScalarValue { Kind: ScalarKind.String } scalar => JsonWriter.Quote(Hide(scalar.Text)),
+                ScalarValue scalar => Hide(scalar.Text),
+                SecretValue secret => $"{{ secret: {secret.Name} }}",
+                ListValue list => $"[{string.Join(", ", list.Items.Select(Write))}]",
+                MapValue map => $"{{{string.Join(", ", map.Entries.Select(e => $"{e.Key}: {Write(e.Value)}"))}}}",
+                _ => "",
+            };
+
+    private string Hide(string text)
+    {
+        foreach (var compilation in compilations)
+            text = compilation.WithoutSecrets(text);
+        return text;
+    }
+}
+
+/// <summary>Describes where a value comes from, such as <c>prod.yml:4:27 (inventory)</c> or <c>derived</c>.</summary>
+public static class OriginText
+{
+    public static string Describe(HostValue value)
+    {
+        if (value.Places is not [var nearest, .. var others])
+            return value.IsDefault ? "default" : "derived";
+        return others.IsEmpty
+            ? Place(nearest)
+            : $"{Place(nearest)}, added to {string.Join(" and ", others.Select(Place))}";
+    }
+
+    private static string Place(Origin origin) =>
+        FormattableString.Invariant($"{origin.Span.Path}:{origin.Span.Line}:{origin.Span.Column}")
+        + (origin.Level.Length > 0 ? $" ({origin.Level})" : "");
+}
+
+/// <summary>An effective value of a host, with its origin.</summary>
+/// <param name="Key">Such as <c>agent.log_level</c>.</param>
+public sealed record HostValue(string Key, Value Value)
+{
+    /// <summary>Whether the inventory doesn't set it, and it isn't derived from the topology.</summary>
+    public bool IsDefault { get; init; }
+
+    /// <summary>Whether the text needs no quotes, because it isn't a value of a configuration file.</summary>
+    public bool IsWord { get; init; }
+
+    /// <summary>
+    /// The positions in the inventory, the nearest first. A list can have several, because lists can be added. Empty
+    /// for derived values and defaults.
+    /// </summary>
+    public ImmutableArray<Origin> Places { get; } =
+    [.. ((Value as ListValue)?.AddedTo ?? []).Prepend(Value.Origin).Where(o => o.Span.Exists)];
+}

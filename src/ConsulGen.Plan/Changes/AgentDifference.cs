@@ -1,0 +1,316 @@
+using System.Collections.Concurrent;
+
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Compares the old and new settings of an agent: configuration, services, installation and unit.
+/// </summary>
+internal sealed class AgentDifference(Topology oldTopology, Topology newTopology, bool withFiles)
+{
+    private readonly Func<SecretValue, SecretValue, bool> _isSameSecret = (old, next) =>
+        old.Name == next.Name && Source(oldTopology, old) == Source(newTopology, next);
+
+    private const int FewServices = 16;
+
+    // Hosts of a group share the result, and several threads use it.
+    private readonly ConcurrentDictionary<ConsulInstall, MapValue> _installations = new(
+        ReferenceEqualityComparer.Instance
+    );
+
+    public ImmutableArray<KeyChange> Compare(Agent old, Agent next)
+    {
+        var pairs = new List<(string Path, Value? Old, Value? New)>();
+        Collect("", old.Config, next.Config, pairs);
+        CollectServices(old, next, pairs);
+        Collect("consul.", InstallationOf(old), InstallationOf(next), pairs);
+        Collect("", old.Settings, next.Settings, pairs);
+        if (withFiles && pairs.Exists(p => IsUnitSetting(p.Path)) && HostServiceFiles.HaveSameUnit(old, next))
+            pairs.RemoveAll(p => IsUnitSetting(p.Path));
+        if (oldTopology.HasCustomFiles || newTopology.HasCustomFiles)
+            Collect("files.", FilesOf(oldTopology, old), FilesOf(newTopology, next), pairs);
+        Collect("", ScalarHostKeys(old), ScalarHostKeys(next), pairs);
+        foreach (var (key, before, after) in HostServiceFiles.Compare(old, oldTopology.Deployed, next, newTopology))
+            pairs.Add((key, ValueOf(before), ValueOf(after)));
+        if (pairs.Count == 0)
+            return [];
+        // If the agent uses the host's address, bind_addr shows the same change.
+        if (pairs.Exists(p => p.Path == "bind_addr"))
+            pairs.RemoveAll(p => p.Path == "address");
+        if (pairs.Exists(p => p.Path == "advertise_addr_wan"))
+            pairs.RemoveAll(p => p.Path == "wan_address");
+        var renames = TakeRenames(pairs, old, next);
+        return
+        [
+            .. pairs
+                .Select(p => Judge(p.Path, p.Old, p.New))
+                .Concat(renames.Select(r => r.Rename.Change(r.Old, r.New, next, Judge)))
+                .OrderBy(k => k.Path, StringComparer.Ordinal),
+        ];
+
+        // If the value is equal, other hosts cause the change.
+        KeyChange Judge(string path, Value? before, Value? after) =>
+            path is not ("backup" or "dns_forward" or "firewall") && MeanTheSame(before, after)
+                ? new KeyChange(path, before, after, ChangeClass.NoEffect)
+                {
+                    KeepsValue = true,
+                    Note = "the same secret with another name",
+                }
+                : KeyEffects.Classify(path, before, after, old, next);
+    }
+
+    private static bool IsUnitSetting(string path) =>
+        path.StartsWith("systemd.", StringComparison.Ordinal)
+        || path.StartsWith("supervisor.", StringComparison.Ordinal);
+
+    private void CollectServices(Agent old, Agent next, List<(string, Value?, Value?)> pairs)
+    {
+        if (HaveSameIds(old.Services, next.Services))
+        {
+            for (var i = 0; i < old.Services.Length; i++)
+                if (!IsSame(old.Services[i].Definition, next.Services[i].Definition))
+                    Collect(
+                        $"services.{old.Services[i].Id}.",
+                        old.Services[i].Definition,
+                        next.Services[i].Definition,
+                        pairs
+                    );
+            return;
+        }
+
+        // Duplicate ids are an error. Consul keeps the last one.
+        var before = old
+            .Services.GroupBy(s => s.Id, StringComparer.Ordinal)
+            .ToDictionary(g => g.Key, g => g.Last().Definition, StringComparer.Ordinal);
+        foreach (var service in next.Services.GroupBy(s => s.Id, StringComparer.Ordinal).Select(g => g.Last()))
+            if (before.Remove(service.Id, out var definition))
+                Collect($"services.{service.Id}.", definition, service.Definition, pairs);
+            else
+                pairs.Add(($"services.{service.Id}", null, service.Definition));
+        foreach (var (id, definition) in before)
+            pairs.Add(($"services.{id}", definition, null));
+    }
+
+    /// <summary>Whether both have a few services with the same ids in the same order.</summary>
+    private static bool HaveSameIds(ImmutableArray<Service> old, ImmutableArray<Service> next)
+    {
+        if (old.Length != next.Length || old.Length > FewServices)
+            return false;
+        for (var i = 0; i < old.Length; i++)
+        {
+            if (old[i].Id != next[i].Id)
+                return false;
+            for (var j = 0; j < i; j++)
+                if (old[i].Id == old[j].Id)
+                    return false;
+        }
+
+        return true;
+    }
+
+    private void Collect(string prefix, MapValue old, MapValue next, List<(string Path, Value? Old, Value? New)> pairs)
+    {
+        if (ReferenceEquals(old, next))
+            return;
+        int i = 0,
+            j = 0;
+        while (i < old.Entries.Length || j < next.Entries.Length)
+        {
+            var order =
+                i == old.Entries.Length ? 1
+                : j == next.Entries.Length ? -1
+                : string.CompareOrdinal(old.Entries[i].Key, next.Entries[j].Key);
+            var before = order <= 0 ? old.Entries[i++] : default;
+            var after = order >= 0 ? next.Entries[j++] : default;
+            // Most values are equal, and need no path.
+            if (!IsSame(before.Value, after.Value))
+                Collect(prefix + (order <= 0 ? before.Key : after.Key), before.Value, after.Value, pairs);
+        }
+    }
+
+    /// <param name="old">Differs from <paramref name="next"/>.</param>
+    private void Collect(string path, Value? old, Value? next, List<(string Path, Value? Old, Value? New)> pairs)
+    {
+        // If a whole map is added or removed, report each of its values.
+        if (
+            old is null or MapValue
+            && next is null or MapValue
+            && (old is MapValue { IsEmpty: false } || next is MapValue { IsEmpty: false })
+        )
+            Collect(path + ".", old as MapValue ?? MapValue.Empty, next as MapValue ?? MapValue.Empty, pairs);
+        else
+            pairs.Add((path, old, next));
+    }
+
+    private bool IsSame(Value? old, Value? next) => ValueComparison.AreEqual(old, next, _isSameSecret);
+
+    /// <summary>Secrets are equal if they have the same source, even with different names.</summary>
+    private bool MeanTheSame(Value? old, Value? next) =>
+        ValueComparison.AreEqual(old, next, (a, b) => Source(oldTopology, a) == Source(newTopology, b));
+
+    private static (SecretSource, string) Source(Topology topology, SecretValue secret) =>
+        topology.Secrets.TryGetValue(secret.Name, out var definition)
+            ? (definition.Source, definition.Text)
+            : (SecretSource.Generated, secret.Name);
+
+    /// <summary>Removes renamed keys from the pairs, so that each is one change instead of two.</summary>
+    private List<(KeyRename Rename, Value? Old, Value? New)> TakeRenames(
+        List<(string Path, Value? Old, Value? New)> pairs,
+        Agent old,
+        Agent next
+    )
+    {
+        var added = ByPath(pairs.Where(p => p.Old is null).Select(p => (p.Path, p.New)));
+        var removed = added.Count == 0 ? [] : ByPath(pairs.Where(p => p.New is null).Select(p => (p.Path, p.Old)));
+        if (removed.Count == 0)
+            return [];
+        var renames = new List<(KeyRename Rename, Value? Old, Value? New)>();
+        foreach (
+            var rename in removed
+                .Keys.Select(key => KeyRename.ToNewer(key, next))
+                .Concat(added.Keys.Select(key => KeyRename.ToOlder(key, old)))
+        )
+            if (
+                rename is { } known
+                && removed.TryGetValue(known.From, out var before)
+                && added.TryGetValue(known.To, out var after)
+                && MeanTheSame(before, after)
+                && !renames.Exists(r => r.Rename.From == known.From && r.Rename.To == known.To)
+            )
+                renames.Add((known, before, after));
+        if (renames.Count > 0)
+            pairs.RemoveAll(p => renames.Exists(r => r.Rename.From == p.Path || r.Rename.To == p.Path));
+        return renames;
+    }
+
+    /// <summary>Paths can be equal, because a key can contain a dot. The first one counts.</summary>
+    private static Dictionary<string, Value?> ByPath(IEnumerable<(string Path, Value? Value)> values)
+    {
+        var known = new Dictionary<string, Value?>(StringComparer.Ordinal);
+        foreach (var (path, value) in values)
+            known.TryAdd(path, value);
+        return known;
+    }
+
+    private MapValue InstallationOf(Agent agent) => _installations.GetOrAdd(agent.Install, Installation);
+
+    private static MapValue Installation(ConsulInstall install) =>
+        MapValue.Derived(
+            new (string Key, string? Text)[]
+            {
+                ("binary", install.Binary),
+                ("config_dir", install.ConfigDir),
+                ("config_format", install.Json ? "json" : "hcl"),
+                ("group", install.Group),
+                ("service_manager", install.Supervisor ? "supervisor" : "systemd"),
+                ("unit", install.Unit),
+                ("unit_dir", install.UnitDir),
+                ("user", install.User),
+                // Without a version in the inventory, the release is unknown.
+                ("version", install.IsPinned ? install.Version.ToString() : null),
+            }
+                .Where(k => k.Text is not null)
+                .Select(k =>
+                    (
+                        k.Key,
+                        (Value)
+                            new ScalarValue(ScalarKind.String, k.Text ?? "")
+                            {
+                                Origin = install.Source[k.Key]?.Origin ?? Origin.Derived,
+                            }
+                    )
+                )
+        );
+
+    /// <summary>The inventory's custom files, by path.</summary>
+    public static MapValue FilesOf(Topology topology, Host host) =>
+        MapValue.Derived(
+            topology
+                .GetCustomFiles(host)
+                .Select(custom =>
+                {
+                    var file = custom.File;
+                    var access = file is { Mode: "0644", Owner: "root", Group: "root" }
+                        ? ""
+                        : $"{file.Mode} {file.Owner}:{file.Group}";
+                    return (
+                        file.Path,
+                        (Value)new ScalarValue(ScalarKind.String, custom.Text + access) { Origin = file.Source.Origin }
+                    );
+                })
+        );
+
+    public static ScalarValue? ValueOf(string? text) => text is null ? null : ScalarValue.From(text);
+
+    private static MapValue ScalarHostKeys(Agent agent) =>
+        MapValue.Derived(
+            new (string Key, string? Text)[]
+            {
+                ("address", agent.Address),
+                ("managed", agent.IsManaged ? "true" : "false"),
+                ("wan_address", agent.WanAddress),
+                ("zone", agent.Zone),
+            }
+                .Where(k => !string.IsNullOrEmpty(k.Text))
+                .Select(k => (k.Key, (Value)ScalarValue.From(k.Text ?? "")))
+        );
+}
+
+/// <summary>Items that are only in one of two lists.</summary>
+internal static class ListDifference
+{
+    /// <returns>Both are empty if only the order differs.</returns>
+    public static (ImmutableArray<Value> Removed, ImmutableArray<Value> Added) Create(ListValue old, ListValue next) =>
+        ([.. Except(old, next)], [.. Except(next, old)]);
+
+    private static IEnumerable<Value> Except(ListValue list, ListValue other) =>
+        list.Items.Where(i => !other.Items.Any(o => ValueComparison.AreEqual(i, o)));
+}
+
+/// <summary>A setting that gets its new name, as an upgrade requires.</summary>
+/// <param name="From">The name in the old inventory.</param>
+/// <param name="To">The name in the new inventory.</param>
+/// <param name="Companions">Other keys that the new name needs for the same effect. Empty for a change back to the old
+/// name.</param>
+internal readonly record struct KeyRename(string From, string To, ImmutableArray<KeyCompanion> Companions)
+{
+    /// <summary>Judges the change of another key. If a companion is missing, the old key's effect is lost.</summary>
+    public delegate KeyChange Classifier(string path, Value? old, Value? next);
+
+    /// <returns>Null if the target release has no newer name.</returns>
+    public static KeyRename? ToNewer(string key, Agent next) =>
+        AgentKeys.Instance.Find(key)?.ReplacementFor(next.Version) is { } newer
+            ? new KeyRename(key, newer.Key, newer.Companions)
+            : null;
+
+    /// <summary>The rename for a downgrade.</summary>
+    public static KeyRename? ToOlder(string key, Agent old) =>
+        AgentKeys.Instance.Find(key)?.ReplacementFor(old.Version) is { } newer
+            ? new KeyRename(newer.Key, key, [])
+            : null;
+
+    /// <summary>The running agent isn't affected unless a companion is missing.</summary>
+    public KeyChange Change(Value? old, Value? next, Agent after, Classifier classify)
+    {
+        var change = new KeyChange(To, old, next, ChangeClass.NoEffect)
+        {
+            KeepsValue = true,
+            IsRename = true,
+            Note = $"same value, renamed from {From}",
+        };
+        // If the key was off, it had no other effects.
+        if (old is ScalarValue { Kind: ScalarKind.Boolean, Text: "false" })
+            return change;
+        foreach (var companion in Companions)
+            if (after.Config.At(companion.Key.Split('.')) is null)
+            {
+                var lost = classify(companion.Key, new ScalarValue(ScalarKind.Boolean, companion.Value), null);
+                change = change with
+                {
+                    Class = lost.Class,
+                    Note = $"to work like {From}, it also needs `{companion.Key}: {companion.Value}`",
+                };
+            }
+
+        return change;
+    }
+}

@@ -1,0 +1,310 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// What a running agent needs when a key changes. The table of keys says what <c>consul reload</c> applies. This class
+/// adds the keys that a running cluster ignores, and those that need more than a restart. All other keys need a
+/// restart.
+/// </summary>
+public static class KeyEffects
+{
+    /// <summary>The note for all TLS keys.</summary>
+    public const string TlsSwitch = "a reload changes TLS only for new connections";
+
+    private const string Tokens = "ACLs start or stop checking requests";
+    private const string InRaft = "the running cluster reads it from Raft";
+    private const string CaInRaft = "the running service mesh reads it from Raft";
+
+    /// <summary>
+    /// By key or by a parent of it. Sources: Consul's documentation "Reloadable configuration", "Bootstrap" and
+    /// "Autopilot"; agent/retry_join.go and agent/consul/leader.go of 1.1.0 to 2.0.0.
+    /// </summary>
+    private static readonly (string Path, ChangeClass Server, ChangeClass Client, string Note)[] Table =
+    [
+        ("address", ChangeClass.NoEffect, ChangeClass.NoEffect, "only Consul's own address keys matter"),
+        ("acl.default_policy", ChangeClass.Procedure, ChangeClass.Restart, Tokens),
+        ("acl.enabled", ChangeClass.Procedure, ChangeClass.Procedure, Tokens),
+        ("acl_datacenter", ChangeClass.NotInPlace, ChangeClass.Restart, "the old primary's ACLs are lost"),
+        ("acl_default_policy", ChangeClass.Procedure, ChangeClass.Restart, Tokens),
+        ("advertise_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
+        ("autopilot", ChangeClass.NoEffect, ChangeClass.NoEffect, InRaft),
+        ("bind_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
+        ("backup", ChangeClass.NoEffect, ChangeClass.NoEffect, "Consul doesn't restart for this"),
+        ("bootstrap_expect", ChangeClass.NoEffect, ChangeClass.NoEffect, "used only to start a new cluster"),
+        ("config_entries.bootstrap", ChangeClass.NoEffect, ChangeClass.NoEffect, "the leader skips entries that exist"),
+        ("connect.ca_config", ChangeClass.NoEffect, ChangeClass.NoEffect, CaInRaft),
+        ("connect.ca_provider", ChangeClass.NoEffect, ChangeClass.NoEffect, CaInRaft),
+        ("consul.config_format", ChangeClass.NoEffect, ChangeClass.NoEffect, "the same settings in another format"),
+        (
+            "consul.service_manager",
+            ChangeClass.Procedure,
+            ChangeClass.Restart,
+            "the old service manager stops the agent first"
+        ),
+        ("consul.unit", ChangeClass.Procedure, ChangeClass.Restart, "the old unit stops first"),
+        ("consul.version", ChangeClass.Procedure, ChangeClass.Restart, "servers first, one at a time"),
+        ("data_dir", ChangeClass.Procedure, ChangeClass.Procedure, "the data moves too"),
+        ("datacenter", ChangeClass.NotInPlace, ChangeClass.NotInPlace, "a datacenter can't be renamed"),
+        ("dns_forward", ChangeClass.NoEffect, ChangeClass.NoEffect, "changes only the host's resolver"),
+        (
+            "encrypt",
+            ChangeClass.Procedure,
+            ChangeClass.Procedure,
+            "agents with and without a key can't talk to each other"
+        ),
+        ("firewall", ChangeClass.NoEffect, ChangeClass.NoEffect, "changes only the host's firewall"),
+        ("node_id", ChangeClass.NotInPlace, ChangeClass.NotInPlace, "the cluster treats it as another node"),
+        ("node_name", ChangeClass.Procedure, ChangeClass.Procedure, "the old name leaves the cluster first"),
+        ("ports.serf_lan", ChangeClass.Procedure, ChangeClass.Restart, "other agents connect to it"),
+        ("ports.serf_wan", ChangeClass.Procedure, ChangeClass.NoEffect, "other datacenters connect to it"),
+        ("ports.server", ChangeClass.Procedure, ChangeClass.NoEffect, "Raft identifies the server by it"),
+        ("primary_datacenter", ChangeClass.NotInPlace, ChangeClass.Restart, "the old primary's ACLs are lost"),
+        ("raft_logstore.backend", ChangeClass.Procedure, ChangeClass.NoEffect, "another format on disk"),
+        ("server", ChangeClass.Procedure, ChangeClass.Procedure, "adds or removes a voter"),
+        ("wan_address", ChangeClass.NoEffect, ChangeClass.NoEffect, "only Consul's own address keys matter"),
+        ("zone", ChangeClass.NoEffect, ChangeClass.NoEffect, "agents don't read it"),
+    ];
+
+    private static readonly ImmutableArray<string> OlderTlsKeys =
+    [
+        "ca_file",
+        "ca_path",
+        "cert_file",
+        "key_file",
+        "tls_cipher_suites",
+        "tls_min_version",
+        "tls_prefer_server_cipher_suites",
+        "verify_incoming",
+        "verify_incoming_https",
+        "verify_incoming_rpc",
+        "verify_outgoing",
+        "verify_server_hostname",
+    ];
+
+    public static KeyChange Classify(string path, Value? old, Value? next, Agent before, Agent after)
+    {
+        var effect = FindInventoryKeyEffect(path, old, next, after)
+            ?? FindEquivalence(path, old, next, before, after)
+            ?? FindSpecialCase(path, isReplaced: old is not null && next is not null, before, after)
+            ?? GetUsualEffect(path, before, after);
+        var port = path switch
+        {
+            "retry_join" => "serf_lan",
+            "retry_join_wan" => "serf_wan",
+            _ => PortName.At(path)?.Name,
+        };
+        return new KeyChange(path, old, next, effect.Class)
+        {
+            Note = effect.Note,
+            KeepsValue = effect.KeepsValue,
+            Ports = port is null ? default : (Math.Max(before.Ports[port], 0), Math.Max(after.Ports[port], 0)),
+        };
+    }
+
+    private sealed record Effect(ChangeClass Class, string? Note = null, bool KeepsValue = false);
+
+    /// <summary>For keys that Consul itself doesn't read.</summary>
+    private static Effect? FindInventoryKeyEffect(string path, Value? old, Value? next, Agent after) =>
+        path switch
+        {
+            "consul.version" when old is null => new(
+                ChangeClass.Procedure,
+                "the old inventory sets no version. Run `consul version`, and don't downgrade"
+            ),
+            "consul.version" when next is null => new(ChangeClass.NoEffect, "the inventory no longer sets the release"),
+            "managed" when after.IsManaged => new(
+                ChangeClass.Restart,
+                "install.sh replaces the host's files. `install.sh --check` shows how"
+            ),
+            "managed" => new(ChangeClass.NoEffect, "ConsulGen stops managing the host, and deletes nothing there"),
+            "backup" when next is null => new(ChangeClass.NoEffect, "backups stop; saved snapshots stay"),
+            "dns_forward" when next is null => new(ChangeClass.NoEffect, "the host stops resolving Consul's names"),
+            "firewall" when next is null => new(ChangeClass.NoEffect, "ConsulGen's firewall rules are removed"),
+            _ when path.StartsWith("files.", StringComparison.Ordinal) => new(
+                ChangeClass.NoEffect,
+                "your own file, which Consul doesn't read"
+            ),
+            _ => null,
+        };
+
+    private static Effect? FindEquivalence(string path, Value? old, Value? next, Agent before, Agent after)
+    {
+        var isDefault = (old, next) switch
+        {
+            (null, { } added) => EffectiveDefault.IsDefault(path, added, before),
+            ({ } removed, null) => EffectiveDefault.IsDefault(path, removed, after),
+            _ => false,
+        };
+        if (isDefault)
+            return new(ChangeClass.NoEffect, "no change: this is the default", KeepsValue: true);
+        if (NormalizedValue.MeansTheSame(path, old, next))
+            return new(ChangeClass.NoEffect, "another spelling of the same value", KeepsValue: true);
+        return null;
+    }
+
+    /// <summary>For keys whose effect depends on the agent's other settings.</summary>
+    /// <param name="isReplaced">Whether both inventories set the key.</param>
+    private static Effect? FindSpecialCase(string path, bool isReplaced, Agent before, Agent after)
+    {
+        switch (path)
+        {
+            case "bind_addr" when before.AdvertisedAddress == after.AdvertisedAddress:
+                return new(ChangeClass.Restart, "each host keeps its advertised address");
+            case "encrypt" when isReplaced && before.KeepsKeyring && after.KeepsKeyring:
+                return new(ChangeClass.NoEffect, "running agents use the key in their keyring");
+            case "performance.raft_multiplier" when (before.IsServer || after.IsServer) && !LeaseAllows(before, after):
+                return new(ChangeClass.Restart, "a reload can't shorten the leader's lease");
+            case "ports.serf_wan" when !WanJoins.IsJoined(before) && !WanJoins.IsJoined(after) && after.IsServer:
+                return new(ChangeClass.Restart, "no other datacenter connects to it");
+            case "config_entries.bootstrap"
+                when after.IsServer && !BootstrapEntries(after).IsSubsetOf(BootstrapEntries(before)):
+                return new(ChangeClass.Reload, "the leader adds missing entries");
+            case "ui_config.dir" or "ui_dir" when !isReplaced:
+                return new(ChangeClass.Restart);
+        }
+
+        if (ExplainNoEffect(path, before, after) is { } note)
+            return new(ChangeClass.NoEffect, note);
+        var startsMesh = after.IsServer && !before.Mesh.IsOn && after.Mesh.IsOn;
+        if (startsMesh && path.StartsWith("connect.ca_", StringComparison.Ordinal))
+            return new(ChangeClass.Restart, "read when the service mesh starts");
+        return null;
+    }
+
+    private static Effect GetUsualEffect(string path, Agent before, Agent after)
+    {
+        if (Known(path) is var (server, client, note))
+            return new(before.IsServer || after.IsServer ? server : client, DescribeChange(path, before, after, note));
+        var block = path.AsSpan(0, path.IndexOf('.', StringComparison.Ordinal) + 1);
+        if (block is "services.")
+            return new(ChangeClass.Reload);
+        if (block is "consul." or "systemd." or "supervisor.")
+            return new(ChangeClass.Restart);
+        if (before.IsServer == after.IsServer && Nearest(path)?.AppliesToRole(after.IsServer) is false)
+            return new(ChangeClass.NoEffect, $"only {(after.IsServer ? "clients" : "servers")} use it");
+        if (IsTls(path) && before.Tls.IsOn != after.Tls.IsOn)
+            return new(ChangeClass.Procedure, $"turning TLS {(after.Tls.IsOn ? "on" : "off")} needs a restart");
+        if (before.Tls.NeedsRestartForGrpc(path))
+            return new(
+                ChangeClass.Restart,
+                $"before Consul {Feature.GrpcCertificateReloaded.Since}, a reload doesn't change the certificate "
+                    + "of the gRPC port"
+            );
+        return new(IsReloadable(path, before.Version) ? ChangeClass.Reload : ChangeClass.Restart);
+    }
+
+    /// <summary>What this change of the key does. Null if its values say enough.</summary>
+    /// <param name="usual">The table's note, which fits any change of the key.</param>
+    private static string? DescribeChange(string path, Agent before, Agent after, string usual) =>
+        path switch
+        {
+            "acl.enabled" when before.Acl.IsOn != after.Acl.IsOn => $"turns ACLs {(after.Acl.IsOn ? "on" : "off")}",
+            "acl.default_policy" or "acl_default_policy" =>
+                $"requests without a rule will be {(after.Acl.DeniesByDefault ? "denied" : "allowed")}",
+            "advertise_addr" or "bind_addr" => "the agent moves to the new address",
+            "consul.version" or "firewall" => null,
+            "datacenter" => "the agent starts again without its data",
+            "server" => after.IsServer ? "becomes a server" : "becomes a client" + DescribeClosedPort(before, after),
+            _ => usual,
+        };
+
+    /// <summary>Only servers open this port by default.</summary>
+    private static string DescribeClosedPort(Agent before, Agent after) =>
+        before.Ports["grpc_tls"] is > 0 and var port
+        && after.Ports["grpc_tls"] <= 0
+        && PortName.Find("grpc_tls")?.ExistsIn(before.Version) is true
+            ? FormattableString.Invariant($", which closes the grpc_tls port {port}")
+            : "";
+
+    /// <summary>What servers and clients need for any change of the key. Null if the table of keys is enough.</summary>
+    public static (ChangeClass Server, ChangeClass Client, string Note)? Known(string path)
+    {
+        foreach (var row in Table)
+            if (IsAtOrBelow(row.Path))
+                return (row.Server, row.Client, row.Note);
+        foreach (var key in RestartSettings.OnlyAtFirstStart)
+            if (IsAtOrBelow(key))
+                return (ChangeClass.NoEffect, ChangeClass.NoEffect, "read at the next start");
+        return null;
+
+        bool IsAtOrBelow(string key) =>
+            path.StartsWith(key, StringComparison.Ordinal) && (path.Length == key.Length || path[key.Length] == '.');
+    }
+
+    /// <summary>
+    /// A reload changes the heartbeat timeout (1 s times the multiplier), but not the lease timeout (0.5 s times it),
+    /// which must not be longer. So a reload from 5 to 1 is refused (<c>ReloadConfig</c> of hashicorp/raft; tried with
+    /// 1.21.4).
+    /// </summary>
+    private static bool LeaseAllows(Agent before, Agent after) => 2 * Multiplier(after) >= Multiplier(before);
+
+    private static int Multiplier(Agent agent) =>
+        agent.Config.Map("performance").Number("raft_multiplier") is > 0 and var number ? number : 5;
+
+    /// <summary>Kinds and names. The leader creates an entry only if none with the same ones exists.</summary>
+    private static HashSet<(string? Kind, string? Name)> BootstrapEntries(Agent agent) =>
+        agent.Config.At("config_entries", "bootstrap") is ListValue list
+            ? [.. list.Items.OfType<MapValue>().Select(e => (e.Text("kind"), e.Text("name")))]
+            : [];
+
+    /// <summary>A note for the plan if another key or a default keeps the effective value; else null.</summary>
+    private static string? ExplainNoEffect(string path, Agent before, Agent after)
+    {
+        switch (path)
+        {
+            case "acl.enabled" or "acl_datacenter" or "primary_datacenter":
+                var (old, next) = (before.Acl, after.Acl);
+                if (old.Primary != next.Primary || old.IsOn != next.IsOn && path != "primary_datacenter")
+                    return null;
+                return path == "acl.enabled"
+                    ? $"ACLs stay {(next.IsOn ? "on" : "off")}"
+                    : $"the primary datacenter stays {next.Primary}";
+            case "acl.default_policy"
+            or "acl_default_policy"
+                when before.Acl.DeniesByDefault == after.Acl.DeniesByDefault
+                    && (before.Mesh.AllowsCallsByDefault == after.Mesh.AllowsCallsByDefault || !after.Mesh.HasServices):
+                return $"requests without a rule are still {(after.Acl.DeniesByDefault ? "denied" : "allowed")}";
+            case "advertise_addr" when before.AdvertisedAddress == after.AdvertisedAddress:
+                return "each host keeps its advertised address";
+            case "connect.enabled" when before.Mesh.IsOn == after.Mesh.IsOn:
+                return $"the service mesh stays {(after.Mesh.IsOn ? "on" : "off")}";
+            case "domain" or "alt_domain" when DnsService.DomainsOf(before).SequenceEqual(DnsService.DomainsOf(after)):
+                return $"the DNS domain stays {DnsService.DomainOf(after)}";
+            case "node_id" when before.NodeId is null:
+                return "no restart is needed if the agent already has this ID";
+            case "node_id" when after.NodeId is null && before.DataDirectory is not null:
+                return "the agent keeps its ID in a file";
+            case "raft_logstore.backend" when RaftStore.UsedBy(before) == RaftStore.AfterChange(before, after):
+                return $"the Raft log stays in {(RaftStore.UsedBy(before) == "wal" ? "the WAL" : "BoltDB")}";
+            case "acl.enable_token_replication" when before.Acl.ReplicatesTokens == after.Acl.ReplicatesTokens:
+                return $"tokens are still {(after.Acl.ReplicatesTokens ? "replicated" : "not replicated")}";
+            case "tls.grpc.verify_incoming"
+                when before.Tls.VerifyIncoming(TlsSettings.Grpc) is null
+                    == after.Tls.VerifyIncoming(TlsSettings.Grpc) is null:
+                return "gRPC still has the same certificate check";
+            default:
+                if (PortName.At(path) is not { Name: var port } || before.Ports[port] != after.Ports[port])
+                    return null;
+                return after.Ports[port] > 0 ? "the same port" : "the agent doesn't open this port";
+        }
+    }
+
+    public static bool IsTls(string path) =>
+        OlderTlsKeys.Contains(path)
+        || path.StartsWith("tls.", StringComparison.Ordinal)
+        || path.StartsWith("auto_encrypt.", StringComparison.Ordinal);
+
+    private static bool IsReloadable(string path, ConsulVersion version) =>
+        Nearest(path)?.ReloadableSince is { } since && version >= since;
+
+    /// <summary>The key at a path, or its nearest parent in the table.</summary>
+    private static AgentKey? Nearest(string path)
+    {
+        for (var at = path; ; at = at[..at.LastIndexOf('.')])
+        {
+            if (AgentKeys.Instance.Find(at) is { } key)
+                return key;
+            if (!at.Contains('.', StringComparison.Ordinal))
+                return null;
+        }
+    }
+}

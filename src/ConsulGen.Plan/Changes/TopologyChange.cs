@@ -1,0 +1,231 @@
+namespace ConsulGen.Plan;
+
+/// <summary>The difference between two topologies.</summary>
+/// <param name="Datacenters">In ordinal order of names.</param>
+/// <param name="Agents">Without duplicates, by datacenter, in natural order of names.</param>
+public sealed record TopologyChange(
+    Topology Old,
+    Topology New,
+    ImmutableArray<DatacenterChange> Datacenters,
+    ImmutableArray<AgentChange> Agents
+)
+{
+    /// <summary>In ordinal order of datacenters and names.</summary>
+    public ImmutableArray<LoadBalancerChange> LoadBalancers { get; init; } = [];
+
+    public ChangePaths Paths { get; init; } = ChangePaths.Default;
+
+    public DatacenterChange? Datacenter(string name) => Datacenters.FirstOrDefault(d => d.Name == name);
+}
+
+/// <summary>The change of one datacenter. At least one of the two exists.</summary>
+/// <param name="Agents">All agents before or after the change, in natural order of names. An agent that moves is in
+/// both datacenters.</param>
+public sealed record DatacenterChange(string Name, Datacenter? Old, Datacenter? New, ImmutableArray<AgentChange> Agents)
+{
+    /// <summary>
+    /// Whether ACLs are on before the change, here or in the primary datacenter, so that commands need a token.
+    /// </summary>
+    public bool HasTokens { get; init; }
+
+    public bool IsLive => Old is { Servers.IsEmpty: false };
+
+    /// <summary>The number of servers that can fail before the change.</summary>
+    public int Tolerance => OldQuorum.Tolerance;
+
+    private Quorum OldQuorum => Voters.QuorumOf(Old);
+
+    /// <summary>The word for voters when the numbers before and after are compared.</summary>
+    public string Noun => NounOf(Old) == NounOf(New) ? NounOf(New) : "voter";
+
+    /// <summary>
+    /// Whether the datacenter stops if these servers are down together. With a single voter, it is only interrupted.
+    /// </summary>
+    public bool StopsWithout(IEnumerable<AgentChange> servers) =>
+        VotersOf(servers).Count > Tolerance && OldQuorum.Voters > 1;
+
+    /// <summary>The servers among these that can vote at the same time before the change.</summary>
+    public List<AgentChange> VotersOf(IEnumerable<AgentChange> servers)
+    {
+        var known = servers.Where(s => OldServer(s) is not null).ToList();
+        var voters = Voters
+            .Select(known.Select(OldServer).OfType<Agent>())
+            .ToHashSet<Agent>(ReferenceEqualityComparer.Instance);
+        return known.FindAll(s => OldServer(s) is { } old && voters.Contains(old));
+    }
+
+    /// <summary>The agent as a server of this datacenter before the change. Null if it wasn't one.</summary>
+    public Agent? OldServer(AgentChange agent) =>
+        agent.Old is { IsServer: true } old && old.Datacenter == Name ? old : null;
+
+    /// <summary>The agent as a server of this datacenter after the change. Null if it isn't one.</summary>
+    public Agent? NewServer(AgentChange agent) =>
+        agent.New is { IsServer: true } next && next.Datacenter == Name ? next : null;
+
+    /// <summary>Servers before and after the change.</summary>
+    public IEnumerable<AgentChange> KeptServers =>
+        Agents.Where(a => OldServer(a) is not null && NewServer(a) is not null);
+
+    /// <summary>New servers, including clients that become servers.</summary>
+    public IEnumerable<AgentChange> AddedServers => Agents.Where(a => OldServer(a) is null && NewServer(a) is not null);
+
+    /// <summary>Removed servers, including those that become clients.</summary>
+    public IEnumerable<AgentChange> RemovedServers =>
+        Agents.Where(a => OldServer(a) is not null && NewServer(a) is null);
+
+    public IEnumerable<AgentChange> Clients => Agents.Where(a => OldServer(a) is null && NewServer(a) is null);
+
+    /// <summary>The inventory's list of servers.</summary>
+    public SourceSpan ServersSpan => (New ?? Old)?.ServersSpan ?? SourceSpan.None;
+
+    private static string NounOf(Datacenter? datacenter) =>
+        Voters.QuorumOf(datacenter).VoterNoun(datacenter?.Servers.Length ?? 0);
+}
+
+/// <summary>The change of one agent. At least one of the two exists.</summary>
+/// <param name="Old">Null for a new agent.</param>
+/// <param name="New">Null for a removed agent.</param>
+public sealed record AgentChange(Agent? Old, Agent? New)
+{
+    /// <summary>In ordinal order of paths. Empty for a new or removed agent.</summary>
+    public ImmutableArray<KeyChange> Keys { get; init; } = [];
+
+    /// <summary>The new agent, or the old one if it is removed.</summary>
+    public Agent Agent => New ?? Old ?? throw new InvalidOperationException("an agent changes from nothing to nothing");
+
+    public string Name => Agent.Name;
+
+    /// <summary>False if only the address of its machine changes.</summary>
+    public bool MovesToOtherMachine { get; init; }
+
+    /// <summary>
+    /// The largest class of all changed keys. <see cref="ChangeClass.NoEffect"/> for a new or removed agent.
+    /// </summary>
+    public ChangeClass Class => Keys.IsEmpty ? ChangeClass.NoEffect : Keys.Max(k => k.Class);
+
+    public bool IsSame => Old is not null && New is not null && Keys.IsEmpty;
+
+    /// <summary>
+    /// The releases before and after. Null if they are equal, or if an inventory doesn't set the release.
+    /// </summary>
+    public (ConsulVersion Old, ConsulVersion New)? VersionChange() =>
+        this is { Old: { Install.IsPinned: true } old, New: { Install.IsPinned: true } next }
+        && old.Version != next.Version
+            ? (old.Version, next.Version)
+            : null;
+
+    /// <summary>Whether the agent gets another data directory.</summary>
+    public bool MovesData => this is { Old: { } old, New: { } next } && old.DataDirectory != next.DataDirectory;
+
+    /// <summary>TLS files that the agent didn't read before.</summary>
+    public IEnumerable<string> NewTlsFiles() =>
+        this is { Old: { } old, New: { } next }
+            ? TlsFiles.UsedBy(next).All.Except(TlsFiles.UsedBy(old).All, StringComparer.Ordinal)
+            : [];
+
+    /// <summary>
+    /// Whether a reload can lose the agent's services. It removes them, loads the TLS files, and adds the services
+    /// again. If a file is wrong, it stops in between (agent/agent.go since 1.4.4; tried with 1.18.2).
+    /// </summary>
+    public bool MayLoseServices() => Old is { Services.IsEmpty: false } && NewTlsFiles().Any();
+
+    /// <summary>Null if the effective value stays the same.</summary>
+    public KeyChange? Key(string path) => Keys.FirstOrDefault(k => k.Path == path && !k.KeepsValue);
+
+    /// <summary>The changes at and below a path.</summary>
+    public IEnumerable<KeyChange> ChangesUnder(string path) =>
+        Keys.Where(k =>
+            k.Path.StartsWith(path, StringComparison.Ordinal)
+            && (k.Path.Length == path.Length || k.Path[path.Length] == '.')
+        );
+
+    /// <summary>The position of the first changed key, or of the host for a derived one.</summary>
+    public SourceSpan PlaceOf(params ReadOnlySpan<string> paths)
+    {
+        foreach (var path in paths)
+            if (ChangesUnder(path).Select(k => k.Span).FirstOrDefault(s => s.Exists) is { Exists: true } span)
+                return span;
+        return Agent.Span;
+    }
+}
+
+/// <summary>The change of one load balancer. At least one of the two exists.</summary>
+/// <param name="Keys">In ordinal order of paths, such as <c>address</c>, <c>listeners.servers.http</c> or
+/// <c>nginx.…</c>.</param>
+public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, ImmutableArray<KeyChange> Keys)
+{
+    public LoadBalancer Balancer =>
+        New ?? Old ?? throw new InvalidOperationException("a load balancer changes from nothing to nothing");
+
+    /// <inheritdoc cref="AgentChange.MovesToOtherMachine"/>
+    public bool MovesToOtherMachine { get; init; }
+}
+
+/// <summary>A changed value of one host.</summary>
+/// <param name="Path">As in <c>inspect</c>, but without <c>agent.</c>: <c>ports.http</c>, <c>services.web.port</c>,
+/// <c>consul.version</c>, or <c>systemd.Service.LimitNOFILE</c>.</param>
+/// <param name="Old">Null if it is new.</param>
+/// <param name="New">Null if it is removed.</param>
+public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass Class)
+{
+    /// <summary>
+    /// True if the effective value stays, for example if only its key is renamed or a default is written down.
+    /// </summary>
+    public bool KeepsValue { get; init; }
+
+    /// <summary>True if the old inventory has the value under another key.</summary>
+    public bool IsRename { get; init; }
+
+    /// <summary>
+    /// For a port or a join list: the agent's port before and after, which applies where the value names none. 0 if
+    /// the port is closed, and for other keys.
+    /// </summary>
+    public (int Old, int New) Ports { get; init; }
+
+    /// <summary>Why the change has this class, if it isn't obvious.</summary>
+    public string? Note { get; init; }
+
+    /// <summary>Its position in the new inventory, or in the old one. None if it is derived.</summary>
+    public SourceSpan Span =>
+        New is { Span.Exists: true } ? New.Span
+        : New is null ? Old?.Span ?? SourceSpan.None
+        : SourceSpan.None;
+
+    /// <summary>For the start of a message: "`bootstrap_expect` changes from 3 to 5".</summary>
+    public string Describe() =>
+        (Old, New) switch
+        {
+            (null, _) => $"`{Path}` is set to {New}",
+            (_, null) => $"`{Path}` is removed",
+            _ => $"`{Path}` changes from {Old} to {New}",
+        };
+}
+
+public enum FileChangeKind
+{
+    Added,
+    Changed,
+    Removed,
+}
+
+/// <summary>A file of the bundle that is added, changed or removed.</summary>
+/// <param name="Path">Relative to the bundle, or to the host's directory.</param>
+public sealed record FileChange(FileChangeKind Kind, string Path);
+
+/// <summary>What a running agent needs to apply a change, from least to most.</summary>
+public enum ChangeClass
+{
+    /// <summary>Nothing. The next start reads the new value.</summary>
+    NoEffect,
+
+    /// <summary>SIGHUP or <c>consul reload</c> is enough.</summary>
+    Reload,
+
+    Restart,
+
+    /// <summary>Several phases with checks in between.</summary>
+    Procedure,
+
+    /// <summary>The agent must leave, lose its data, and join as a new one.</summary>
+    NotInPlace,
+}

@@ -1,0 +1,221 @@
+namespace ConsulGen.Plan;
+
+/// <summary>Compares two topologies, in linear time.</summary>
+internal static class TopologyDifference
+{
+    /// <param name="withFiles">False if one of them has errors, so that its bundle can't be built.</param>
+    public static TopologyChange Compare(Topology old, Topology next, bool withFiles = true)
+    {
+        var difference = new AgentDifference(old, next, withFiles);
+        var matches = HostMatching.Match(old, next).ToArray();
+        ParallelWork.For(matches.Length, i =>
+        {
+            if (
+                matches[i] is { Old: { } before, New: { } after } match
+                && difference.Compare(before, after) is { IsEmpty: false } keys
+            )
+                matches[i] = match with { Keys = keys };
+        });
+        var balancers = LoadBalancers(old.Deployed, next);
+        var staying = matches
+            .Select(a => ((Host?)a.Old, (Host?)a.New))
+            .Concat(balancers.Select(b => ((Host?)b.Old, (Host?)b.New)))
+            .Where(h => h.Item1 is not null && h.Item1.MachineId == h.Item2?.MachineId)
+            .Select(h => h.Item1!.MachineId)
+            .ToHashSet(StringComparer.Ordinal);
+        for (var i = 0; i < matches.Length; i++)
+            if (MovesToOtherMachine(matches[i].Old, matches[i].New))
+                matches[i] = matches[i] with { MovesToOtherMachine = true };
+        var agents = StableOrder.Sort(matches, (a, b) => Compare(a.Agent, b.Agent));
+        var byDatacenter = agents
+            .SelectMany(a => Places(a).Select(name => (Name: name, Agent: a)))
+            .ToLookup(a => a.Name, a => a.Agent, StringComparer.Ordinal);
+        var names = old
+            .Datacenters.Concat(next.Datacenters)
+            .Select(d => d.Name)
+            .Distinct(StringComparer.Ordinal)
+            .Order(StringComparer.Ordinal);
+        var hasTokens = old.Datacenters.Any(HasTokens);
+        return new TopologyChange(old, next, [.. names.Select(n => Datacenter(Find(old, n), Find(next, n), n))], agents)
+        {
+            LoadBalancers =
+            [
+                .. balancers.Select(b => b with { MovesToOtherMachine = MovesToOtherMachine(b.Old, b.New) }),
+            ],
+        };
+
+        // Another host stays on one of the two machines, so that machine keeps its address.
+        bool MovesToOtherMachine(Host? before, Host? after) =>
+            before is not null
+            && after is not null
+            && before.Address != after.Address
+            && (staying.Contains(before.MachineId) || staying.Contains(after.MachineId));
+
+        DatacenterChange Datacenter(Datacenter? before, Datacenter? after, string name) =>
+            new(name, before, after, [.. byDatacenter[name]])
+            {
+                HasTokens = before is null ? hasTokens && !next.AreSeparate : HasTokens(before),
+            };
+    }
+
+    private static bool HasTokens(Datacenter datacenter) => datacenter.Servers.Any(s => s.Acl.IsOn);
+
+    private static int Compare(Host a, Host b) =>
+        string.CompareOrdinal(a.Datacenter, b.Datacenter) is not 0 and var order
+            ? order
+            : NaturalOrder.Instance.Compare(a.Name, b.Name);
+
+    private static IEnumerable<string> Places(AgentChange change) =>
+        new[] { change.Old?.Datacenter, change.New?.Datacenter }.OfType<string>().Distinct(StringComparer.Ordinal);
+
+    private static Datacenter? Find(Topology topology, string name) =>
+        topology.Datacenters.FirstOrDefault(d => d.Name == name);
+
+    private static ImmutableArray<LoadBalancerChange> LoadBalancers(Topology old, Topology next)
+    {
+        var before = old
+            .LoadBalancers.GroupBy(b => b.BundlePath, StringComparer.Ordinal)
+            .ToDictionary(g => g.Key, g => g.First(), StringComparer.Ordinal);
+        var changes = next
+            .LoadBalancers.Select(b =>
+                Change(before.Remove(b.BundlePath, out var former) ? former : null, b, old, next)
+            )
+            .ToList();
+        changes.AddRange(before.Values.Select(b => Change(b, null, old, next)));
+        return StableOrder.Sort(changes, (a, b) => Compare(a.Balancer, b.Balancer));
+    }
+
+    private static LoadBalancerChange Change(LoadBalancer? old, LoadBalancer? next, Topology from, Topology to)
+    {
+        if (old is null || next is null)
+            return new LoadBalancerChange(old, next, []);
+        var (before, after) = (Describe(old, from), Describe(next, to));
+        var keys = before
+            .Entries.Select(e => e.Key)
+            .Union(after.Entries.Select(e => e.Key), StringComparer.Ordinal)
+            .Order(StringComparer.Ordinal)
+            .Where(k => !ValueComparison.AreEqual(before[k], after[k]))
+            .Select(k => new KeyChange(k, before[k], after[k], ChangeClass.Reload));
+        if (HostServiceFiles.FirewallBetween(old, from, next, to) is var (was, becomes))
+            keys = keys.Append(
+                new KeyChange(
+                    "firewall",
+                    AgentDifference.ValueOf(was),
+                    AgentDifference.ValueOf(becomes),
+                    ChangeClass.Reload
+                )
+            );
+        return new LoadBalancerChange(old, next, [.. keys.OrderBy(k => k.Path, StringComparer.Ordinal)]);
+    }
+
+    private static List<string> Neighbors(LoadBalancer balancer, Topology topology) =>
+        [
+            .. topology
+                .MachineOf(balancer)
+                .LoadBalancers.Where(b => b.BundlePath != balancer.BundlePath)
+                .Select(b => $"{b.Name} of {b.Datacenter}"),
+        ];
+
+    private static MapValue Describe(LoadBalancer balancer, Topology topology) =>
+        MapValue.Derived(
+            balancer
+                .Listeners.Select(l =>
+                    (
+                        $"listeners.{l.Role}.{l.Name.Name}",
+                        (Value)
+                            ListValue.From(
+                                l.Backends.Select(b => Listening.EndpointFromOutside(b, l.Name.Name))
+                                    .Prepend(l.Port.ToString(CultureInfo.InvariantCulture))
+                            )
+                    )
+                )
+                .Append(("address", ScalarValue.From(balancer.Address)))
+                .Concat(balancer.Settings.Entries.Select(e => (e.Key, e.Value)))
+                .Append(("software", ScalarValue.From(balancer.Software)))
+                .Concat(balancer.Vip is { } vip ? [("vip", (Value)vip)] : [])
+                // A load balancer that is added or removed changes the proxy that others on the machine share.
+                .Concat(
+                    Neighbors(balancer, topology) is { Count: > 0 } others
+                        ? [("shares_machine_with", (Value)ListValue.From(others))]
+                        : []
+                )
+                .Concat(AgentDifference.FilesOf(topology, balancer).Entries.Select(f => ("files." + f.Key, f.Value)))
+                .Append(("managed", ScalarValue.From(balancer.IsManaged)))
+        );
+}
+
+/// <summary>Finds datacenters that keep their servers but get another name.</summary>
+internal static class RenamedDatacenters
+{
+    /// <summary>The servers, by the old and new name of their datacenter.</summary>
+    public static IEnumerable<IGrouping<(string Old, string New), AgentChange>> Find(TopologyChange change) =>
+        change
+            .Agents.Where(a =>
+                a is { Old: { IsServer: true }, New.IsServer: true } && a.Old.Datacenter != a.New.Datacenter
+            )
+            .GroupBy(a => (Old: a.Old?.Datacenter ?? "", New: a.New?.Datacenter ?? ""))
+            .Where(g => change.Datacenter(g.Key.Old) is { New: null or { Servers.IsEmpty: true } });
+}
+
+/// <summary>
+/// Finds the new agent for each old one: by node id, then by name in the same datacenter, then by name and address if
+/// it changes its datacenter, then by machine if it is renamed.
+/// </summary>
+internal static class HostMatching
+{
+    public static IEnumerable<AgentChange> Match(Topology old, Topology next)
+    {
+        var left = old.Agents.ToHashSet(ReferenceEqualityComparer.Instance);
+        var matched = new Dictionary<Agent, Agent>(ReferenceEqualityComparer.Instance);
+        foreach (
+            var key in new Func<Agent, string?>[] { a => a.NodeId, Name, a => $"{a.Name} {a.Address}", Place, Unit }
+        )
+        {
+            var before = Unique(old.Agents.Where(left.Contains), key);
+            foreach (var (id, agent) in Unique(next.Agents.Where(a => !matched.ContainsKey(a)), key))
+                if (before.TryGetValue(id, out var former) && MayBeSameNode(former, agent) && left.Remove(former))
+                    matched[agent] = former;
+        }
+
+        // Duplicate names are an error that lint reports. They are matched by their order.
+        var namesakes = old
+            .Agents.Where(left.Contains)
+            .GroupBy(Name, StringComparer.Ordinal)
+            .ToDictionary(g => g.Key, g => new Queue<Agent>(g), StringComparer.Ordinal);
+        foreach (var agent in next.Agents.Where(a => !matched.ContainsKey(a)))
+            if (
+                namesakes.TryGetValue(Name(agent), out var formers)
+                && formers.TryDequeue(out var former)
+                && left.Remove(former)
+            )
+                matched[agent] = former;
+
+        return next
+            .Agents.Select(a => new AgentChange(matched.GetValueOrDefault(a), a))
+            .Concat(old.Agents.Where(left.Contains).Select(a => new AgentChange(a, null)));
+    }
+
+    private static string Name(Agent agent) => $"{agent.Datacenter}/{agent.Name}";
+
+    /// <summary>Two names at the same address and port are the same agent.</summary>
+    private static string? Place(Agent agent) =>
+        At(agent, agent.Place, agent.Ports["serf_lan"].ToString(CultureInfo.InvariantCulture));
+
+    private static string? Unit(Agent agent) => At(agent, agent.MachineId, agent.Install.Unit);
+
+    private static string? At(Agent agent, string place, string part) =>
+        agent.Address.Length > 0 ? $"{agent.Datacenter}/{place} {part}" : null;
+
+    /// <summary>Another name and another fixed node id mean another node, whatever its address is.</summary>
+    private static bool MayBeSameNode(Agent old, Agent next) =>
+        old.Name == next.Name || old.NodeId is null || next.NodeId is null || old.NodeId == next.NodeId;
+
+    /// <summary>Agents by key. Skips keys that several agents have.</summary>
+    private static Dictionary<string, Agent> Unique(IEnumerable<Agent> agents, Func<Agent, string?> key) =>
+        agents
+            .Select(a => (Agent: a, Key: key(a)))
+            .Where(a => a.Key is not null)
+            .GroupBy(a => a.Key ?? "", StringComparer.Ordinal)
+            .Where(g => g.Count() == 1)
+            .ToDictionary(g => g.Key, g => g.First().Agent, StringComparer.Ordinal);
+}

@@ -1,0 +1,148 @@
+namespace ConsulGen.Plan;
+
+/// <summary>Consul's documentation "Bootstrap the ACL system"; github.com/hashicorp/consul issue 14494.</summary>
+internal sealed class AclEnforced()
+    : RiskRule("acl-enforced", Severity.Error, "Servers start to check ACL tokens, or to deny requests without one")
+{
+    private static readonly ImmutableArray<string> Keys =
+    [
+        "acl.default_policy",
+        "acl_default_policy",
+        "acl.enabled",
+        "acl_datacenter",
+    ];
+
+    private const string Phases =
+        "Use three changes: enable ACLs with `default_policy: allow`, give every agent a token, then set "
+            + "`default_policy: deny`. `consulgen transition acl old.yml new.yml` writes an inventory for each change.";
+
+    public override bool InterruptsServices => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var enabled = datacenter
+                .KeptServers.Where(a => a is { Old: { } old, New: { } next } && !old.Acl.IsOn && next.Acl.IsOn)
+                .ToList();
+            var denying = datacenter
+                .KeptServers.Where(a =>
+                    a is { Old: { } old, New: { } next } && !old.Acl.DeniesByDefault && next.Acl.DeniesByDefault
+                )
+                .ToList();
+            if (denying.Find(enabled.Contains) is { } atOnce)
+                report(
+                    Severity.Error,
+                    atOnce.PlaceOf([.. Keys]),
+                    $"{AgentCount.Describe(denying, "servers")} in {datacenter.Name} will enable ACLs and "
+                        + $"`default_policy: deny` in the same change. No tokens exist at that time, so agents "
+                        + $"couldn't register, and DNS would return nothing.",
+                    Phases,
+                    denying.Select(a => a.Name)
+                );
+            else if (denying is [var first, ..])
+                ReportDenying(datacenter, first, report);
+            else if (
+                enabled is [{ New: { } enabling }, ..]
+                && ShownTooEarly(datacenter, change, enabling) is [var early, ..] shown
+            )
+                report(
+                    Severity.Error,
+                    early.Place,
+                    $"{datacenter.Name} enables ACLs, but `{early.Path}` is already set for "
+                        + $"{AgentCount.Describe([.. shown.Select(a => a.Agent)], "agents")}. The token can't exist "
+                        + "before `consul acl bootstrap`, so servers reject it.",
+                    "First deploy without tokens: `acl: { default_policy: allow, tokens: null }`. Then create and add "
+                        + "them. `consulgen transition acl old.yml new.yml` writes an inventory for each change.",
+                    shown.Select(a => a.Agent.Name)
+                );
+            else if (enabled is [var server, ..])
+                report(
+                    Severity.Warning,
+                    server.PlaceOf([.. Keys]),
+                    $"{AgentCount.Describe(enabled, "servers")} in {datacenter.Name} will start to check ACL tokens. "
+                        + "Requests without a token still work, but those with an unknown token fail.",
+                    "Restart all servers, and run `consul acl bootstrap` once. Give every agent a token before you set "
+                        + "`default_policy: deny`.",
+                    enabled.Select(a => a.Name)
+                );
+        }
+    }
+
+    /// <summary>
+    /// Agents with a token that can't exist yet. Empty if another datacenter, the primary, creates tokens already.
+    /// </summary>
+    private static List<(AgentChange Agent, string Path, SourceSpan Place)> ShownTooEarly(
+        DatacenterChange datacenter,
+        TopologyChange change,
+        Agent enabling
+    )
+    {
+        if (
+            change.Agents.Any(a =>
+                a.Old is { IsServer: true } old
+                && old.Acl.IsOn
+                && PrimaryDatacenter.IsPrimary(old.Datacenter, enabling.Acl.Primary)
+            )
+        )
+            return [];
+        var first = datacenter.New?.Servers.Select(s => s.Acl.FirstToken).FirstOrDefault(t => t is not null);
+        var shown = new List<(AgentChange, string, SourceSpan)>();
+        foreach (var agent in datacenter.Agents)
+            if (
+                agent.New is { } next
+                && next.Datacenter == datacenter.Name
+                && TokensToCreate.FindFirst(next, first) is var (path, token)
+            )
+                shown.Add((agent, path, token.Span.Exists ? token.Span : next.Span));
+        return shown;
+    }
+
+    private static void ReportDenying(DatacenterChange datacenter, AgentChange first, Report report)
+    {
+        // A token that is added in the same change does not exist yet when the first server denies.
+        var bare = datacenter
+            .Agents.Where(a =>
+                a.New is not null
+                && (a.Old ?? a.New) is { } agent
+                && agent.Acl is { HasToken: false, PersistsTokens: false }
+            )
+            .ToList();
+        var silent = datacenter
+            .Agents.Where(a =>
+                a.New is not null
+                && (a.Old ?? a.New) is { } agent
+                && agent.Acl is { HasToken: true, PersistsTokens: false, HasServicesWithoutToken: true }
+            )
+            .ToList();
+        var denies = $"{datacenter.Name} will deny requests without a token";
+        if (bare.Count > 0)
+            report(
+                Severity.Error,
+                first.PlaceOf([.. Keys]),
+                $"{denies}, but no token is set for {AgentCount.Describe(bare, "agents")}. Nodes and services can't be "
+                    + "registered from these agents.",
+                Phases,
+                bare.Select(a => a.Name)
+            );
+        else if (silent.Count > 0)
+            report(
+                Severity.Error,
+                first.PlaceOf([.. Keys]),
+                $"{denies}, but no token is set for services on {AgentCount.Describe(silent, "agents")}. These "
+                    + "services will disappear from the catalog and DNS.",
+                $"First deploy `{silent[0].Agent.Acl.KeyOf("default")}`, or "
+                    + "`acl.tokens.config_file_service_registration` (Consul 1.15 and later), with `service:write`.",
+                silent.Select(a => a.Name)
+            );
+        else
+            report(
+                Severity.Warning,
+                first.PlaceOf([.. Keys]),
+                $"{denies}. DNS and other anonymous requests return nothing, unless the anonymous token allows them.",
+                $"Let the anonymous token or `{first.Agent.Acl.DnsTokenKey ?? first.Agent.Acl.KeyOf("default")}` read "
+                    + "nodes and services. Restart one server first, and look for \"Permission denied\" in the logs.",
+                datacenter.KeptServers.Select(a => a.Name)
+            );
+    }
+}

@@ -1,0 +1,69 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// agent/config/builder.go of 1.4.0 to 1.21.4: <c>acl_datacenter</c> switches ACLs on, <c>primary_datacenter</c> does
+/// not, and <c>acl.enabled</c> is false by default. After that rename an anonymous write went from 403 to 200 (run with
+/// 1.10.11).
+/// </summary>
+internal sealed class AclLoosened()
+    : RiskRule("acl-loosened", Severity.Error, "ACLs are disabled, or requests without a token are allowed")
+{
+    private static readonly ImmutableArray<string> Keys =
+    [
+        "acl.enabled",
+        "primary_datacenter",
+        "acl_datacenter",
+        "acl.default_policy",
+        "acl_default_policy",
+        "acl",
+    ];
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var off = ServersWhere(datacenter, (old, next) => old.IsOn && !next.IsOn);
+            if (off is [{ Old: { } old } first, ..])
+            {
+                var implied = old.Config.Map("acl").Flag("enabled") is null;
+                report(
+                    // From deny to disabled skips a phase.
+                    implied || old.Acl.DeniesByDefault
+                        ? Severity.Error
+                        : Severity.Warning,
+                    first.PlaceOf([.. Keys]),
+                    $"{AgentCount.Describe(off, "servers")} in {datacenter.Name} will disable ACLs. Anyone who can "
+                        + "reach the API will have full access."
+                        + (
+                            implied
+                                ? " The cause is the switch from `acl_datacenter`, which also turns on ACLs, to "
+                                    + "`primary_datacenter`, which doesn't."
+                                : ""
+                        ),
+                    implied
+                        ? "Set `acl.enabled: true` next to `primary_datacenter`."
+                        : "Keep `acl.enabled: true`. If requests fail, give their token the missing policy.",
+                    off.Select(a => a.Name)
+                );
+            }
+
+            var allowing = ServersWhere(datacenter, (old, next) =>
+                old.DeniesByDefault && next is { IsOn: true, DeniesByDefault: false }
+            );
+            if (allowing is [var server, ..])
+                report(
+                    Severity.Warning,
+                    server.PlaceOf([.. Keys]),
+                    $"{datacenter.Name} will allow every request that no ACL rule denies, even without a token.",
+                    "Keep `default_policy: deny`. Give the anonymous token, or the client that is denied, a policy "
+                        + "with the rights that it needs.",
+                    allowing.Select(a => a.Name)
+                );
+        }
+    }
+
+    private static List<AgentChange> ServersWhere(
+        DatacenterChange datacenter,
+        Func<AclSettings, AclSettings, bool> are
+    ) => [.. datacenter.KeptServers.Where(a => a is { Old: { } old, New: { } next } && are(old.Acl, next.Acl))];
+}

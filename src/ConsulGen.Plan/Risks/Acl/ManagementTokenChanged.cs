@@ -1,0 +1,46 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Run with 1.6.5, 1.8.4 and 1.10.11: the next leader creates the new token as another management token, and the old
+/// one stays valid (<c>initializeACLs</c> of <c>agent/consul/leader.go</c>); github.com/hashicorp/consul issue 5109.
+/// </summary>
+internal sealed class ManagementTokenChanged()
+    : RiskRule(
+        "management-token-changed",
+        Severity.Warning,
+        "The initial management token changes, but the old one stays valid"
+    )
+{
+    private static readonly ImmutableArray<string> Keys =
+    [
+        "acl.tokens.initial_management",
+        "acl.tokens.master",
+        "acl_master_token",
+    ];
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var servers = datacenter.KeptServers.Where(s => Keys.Any(k => s.Key(k) is { Old: not null })).ToList();
+            if (servers is not [var first, ..])
+                continue;
+            var isRemoved = Keys.All(k => first.New?.Config.At(k.Split('.')) is null);
+            report(
+                Severity.Warning,
+                first.PlaceOf([.. Keys]),
+                isRemoved
+                    ? $"The initial management token of {datacenter.Name} is removed from the configuration, but stays "
+                        + "valid with all its rights."
+                    : $"The initial management token of {datacenter.Name} changes. The next leader creates the new "
+                        + "token, but the old one also stays valid.",
+                isRemoved
+                    ? "Delete it when nobody needs it: `consul acl token delete -accessor-id ID`. `consul acl token "
+                        + "list` shows the ID."
+                    : "When all users have the new token, delete the old one: `consul acl token delete -accessor-id "
+                        + "ID`. `consul acl token list` shows the ID.",
+                servers.Select(s => s.Name)
+            );
+        }
+    }
+}

@@ -1,0 +1,104 @@
+namespace ConsulGen.Plan;
+
+/// <summary>No Consul release moves a listener with a reload.</summary>
+internal sealed class ClientPortChanged()
+    : RiskRule("client-port-changed", Severity.Warning, "A port that programs use on agents is moved or closed")
+{
+    private static readonly ImmutableArray<string> Ports = ["http", "https", "grpc", "grpc_tls", "dns"];
+
+    public override bool InterruptsServices => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+            ReportLoopbackClosed(datacenter, report);
+        foreach (var datacenter in change.Datacenters)
+            foreach (var port in Ports)
+            {
+                ReportLocalOnly(datacenter, port, report);
+                var agents = datacenter
+                    .Agents.Where(a =>
+                        a is { Old: not null, New: not null }
+                        && a.Old.Ports[port] > 0
+                        && a.Old.Ports[port] != a.New.Ports[port]
+                        && HasPort(a, port)
+                    )
+                    .ToList();
+                if (agents is not [var first, ..])
+                    continue;
+                var to = first.New?.Ports[port] ?? 0;
+                report(
+                    Severity.Warning,
+                    first.PlaceOf("ports." + port),
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"The {port} port of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} "
+                            + $"{Describe(first.Old?.Ports[port], to)}. "
+                            + $"Programs that use the old port will fail."
+                    ),
+                    to > 0
+                        ? $"Point these programs to port {to} when their agent restarts. To avoid an outage, first "
+                            + "switch them to another port that stays open"
+                            + (port == "http" ? ", such as the HTTPS port." : ".")
+                        : "Move the programs to another port first, and close this one in a later change.",
+                    agents.Select(a => a.Name)
+                );
+            }
+    }
+
+    /// <summary>Reports a port that stays, but accepts only connections from the same host.</summary>
+    private static void ReportLocalOnly(DatacenterChange datacenter, string port, Report report)
+    {
+        var agents = datacenter
+            .Agents.Where(a =>
+                a is { IsSame: false, Old: { } old, New: { } next }
+                && next.Ports[port] == old.Ports[port]
+                && Listening.IsOpen(old, port)
+                && Listening.IsLocalOnly(next, port)
+            )
+            .ToList();
+        if (agents is not [{ New: { } agent } first, ..])
+            return;
+        report(
+            Severity.Warning,
+            first.PlaceOf("addresses." + port, "client_addr"),
+            $"The {port} port of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will listen on "
+                + $"{Listening.Describe(agent, port)}. Programs on other machines lose access, such as Prometheus or "
+                + "DNS forwarders.",
+            "First let these programs use an agent on their own machine.",
+            agents.Select(a => a.Name)
+        );
+    }
+
+    /// <summary>Consul's commands and client libraries connect to 127.0.0.1 by default.</summary>
+    private static void ReportLoopbackClosed(DatacenterChange datacenter, Report report)
+    {
+        var agents = datacenter
+            .Agents.Where(a =>
+                a is { IsSame: false, Old: { } old, New: { } next }
+                && old.Ports["http"] > 0
+                && next.Ports["http"] > 0
+                && Listening.LocalAddressOf(old, "http") == "127.0.0.1"
+                && Listening.IsKnown(next, "http")
+                && Listening.LocalAddressOf(next, "http") != "127.0.0.1"
+            )
+            .ToList();
+        if (agents is [var first, ..])
+            report(
+                Severity.Warning,
+                first.PlaceOf("addresses.http", "client_addr"),
+                $"The HTTP API of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will stop listening on "
+                    + "127.0.0.1. Local programs that use this default fail, such as `consul members` and Vault.",
+                "Keep 127.0.0.1 in the list, such as `\"127.0.0.1 ${address}\"`. Or first set `CONSUL_HTTP_ADDR` for "
+                    + "these programs.",
+                agents.Select(a => a.Name)
+            );
+    }
+
+    /// <summary>False for ports that a newer release opens by default. Nothing used them before.</summary>
+    private static bool HasPort(AgentChange agent, string port) =>
+        PortName.Find(port) is { } name && agent.Old is { } old && name.ExistsIn(old.Version);
+
+    private static string Describe(int? from, int? to) =>
+        to > 0 ? $"changes from {from} to {to}" : $"({from}) will be closed";
+}

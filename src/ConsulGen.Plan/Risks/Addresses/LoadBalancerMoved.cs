@@ -1,0 +1,57 @@
+namespace ConsulGen.Plan;
+
+/// <summary>Another load balancer that offers the same at the same address counts as the same.</summary>
+internal sealed class LoadBalancerMoved()
+    : RiskRule(
+        "load-balancer-moved",
+        Severity.Warning,
+        "A load balancer stops answering at an address that programs use"
+    )
+{
+    public override bool InterruptsServices => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        var offered = change.New.LoadBalancers.SelectMany(Endpoints).ToHashSet();
+        // Several load balancers can share a virtual IP.
+        var reported = new HashSet<Endpoint>();
+        foreach (var moved in change.LoadBalancers)
+        {
+            if (moved.Old is not { } old)
+                continue;
+            var gone = Endpoints(old).Where(d => !offered.Contains(d) && reported.Add(d)).ToList();
+            if (gone.Count == 0)
+                continue;
+            report(
+                Severity.Warning,
+                moved.Balancer.Span,
+                $"{old.Name} in {old.Datacenter} will no longer answer at "
+                    + string.Join(", ", gone.Take(3).Select(d => d.Words))
+                    + (gone.Count > 3 ? string.Create(CultureInfo.InvariantCulture, $" and {gone.Count - 3} more") : "")
+                    + ". Programs that connect there will fail.",
+                "Before you deploy, point these programs to a load balancer address that stays. To keep one address "
+                    + "when hosts change, give the load balancers a virtual IP with `vip`.",
+                [old.Name]
+            );
+        }
+    }
+
+    private static IEnumerable<Endpoint> Endpoints(LoadBalancer balancer) =>
+        from address in balancer.Addresses
+        from listener in balancer.Listeners
+        where !listener.Backends.IsEmpty
+        from transport in balancer.AnswersUdp(listener) ? (string[])["tcp", "udp"] : ["tcp"]
+        select new Endpoint(
+            address,
+            listener.Port,
+            transport,
+            $"the `{listener.Name.Name}` listener for {listener.Role}"
+        );
+
+    /// <param name="What">For the message: "http of the servers".</param>
+    private readonly record struct Endpoint(string Address, int Port, string Transport, string What)
+    {
+        public string Words =>
+            $"{Core.Address.WithPort(Address, Port)}{(Transport == "udp" ? " over UDP" : "")} " + $"({What})";
+    }
+}

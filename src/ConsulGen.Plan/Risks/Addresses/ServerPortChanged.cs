@@ -1,0 +1,59 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Raft's list of peers has <c>address:port</c>: github.com/hashicorp/consul issues 1580 and 764.
+/// </summary>
+internal sealed class ServerPortChanged()
+    : RiskRule("server-port-changed", Severity.Error, "Servers of a running datacenter change their RPC or gossip port")
+{
+    private static readonly ImmutableArray<string> Ports = ["server", "serf_lan", "serf_wan"];
+
+    public override bool StepsAvoidIt => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var servers = datacenter.KeptServers.Where(s => Moved(s).Any()).ToList();
+            if (servers is not [var first, ..])
+                continue;
+            // With another WAN port, the servers of the datacenter still find each other.
+            var level = datacenter.StopsWithout(servers.Where(s => Moved(s).Any(p => p != "serf_wan")))
+                ? Severity.Error
+                : Severity.Warning;
+            var ports = string.Join(
+                ", ",
+                Moved(first)
+                    .Select(p =>
+                        string.Create(
+                            CultureInfo.InvariantCulture,
+                            $"`ports.{p}` from {first.Old?.Ports[p]} to {first.New?.Ports[p]}"
+                        )
+                    )
+            );
+            report(
+                level,
+                first.PlaceOf([.. Ports.Select(p => "ports." + p)]),
+                $"{AgentCount.Servers(servers.Count, datacenter)} will change "
+                    + $"{(servers.Count == 1 ? "its" : "their")} ports ({ports}). "
+                    + (
+                        level == Severity.Error
+                            ? $"If they change together, they can't find each other, and {datacenter.Name} loses its "
+                                + $"quorum."
+                            : "Until they learn the new ports, other agents connect to the old ones."
+                    ),
+                "Open the old and the new ports in the firewall. Then change one server at a time: run `consul leave`, "
+                    + $"start it with the new port, and wait until it is {AgentCount.DescribeTargetState(servers)}.",
+                servers.Select(s => s.Name)
+            );
+        }
+    }
+
+    /// <summary>Compares the effective ports, because a key can be added with its default value.</summary>
+    private static IEnumerable<string> Moved(AgentChange server) =>
+        server is { Old: { } old, New: { } next }
+            ? Ports.Where(p =>
+                old.Ports[p] != next.Ports[p] && (p != "serf_wan" || WanJoins.IsJoined(old) || WanJoins.IsJoined(next))
+            )
+            : [];
+}

@@ -1,0 +1,42 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Consul's documentation "Bootstrap parameters, autopilot"; <c>agent/consul/autopilot.go</c>; run with 1.10.11: after
+/// a restart with another <c>min_quorum</c> the old one holds.
+/// </summary>
+internal sealed class AutopilotSetOnLiveDatacenter()
+    : RiskRule(
+        "autopilot-set-on-live-datacenter",
+        Severity.Info,
+        "A running datacenter ignores changed autopilot settings in files"
+    )
+{
+    private const string Prefix = "autopilot.";
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var servers = datacenter.KeptServers.Where(s => Settings(s).Any()).ToList();
+            if (servers is not [var first, ..])
+                continue;
+            var keys = Settings(first).ToList();
+            report(
+                Severity.Info,
+                first.PlaceOf("autopilot"),
+                $"{string.Join(". ", keys.Select(k => k.Describe()))}. New files alone have no effect in "
+                    + $"{datacenter.Name}, because running servers read autopilot settings from Raft.",
+                AutopilotSteps.Changes(datacenter).Any()
+                    ? "Follow the steps of this plan. They run `consul operator autopilot set-config`."
+                    : "Set the same value on all servers. The steps can then change it in Raft too.",
+                servers.Select(s => s.Name)
+            );
+        }
+    }
+
+    /// <summary>
+    /// Empty if only <c>autopilot</c> itself changes: an empty map, or a wrong type, which lint reports.
+    /// </summary>
+    private static IEnumerable<KeyChange> Settings(AgentChange agent) =>
+        agent.Keys.Where(k => !k.KeepsValue && k.Path.StartsWith(Prefix, StringComparison.Ordinal));
+}

@@ -1,0 +1,51 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Consul's documentation "Bootstrap parameters, autopilot.min_quorum" (since 1.6.2); github.com/hashicorp/consul issue
+/// 15940.
+/// </summary>
+internal sealed class MinQuorumOutdated()
+    : RiskRule(
+        "min-quorum-outdated",
+        Severity.Warning,
+        "`autopilot.min_quorum` doesn't match the new number of servers"
+    )
+{
+    public override bool NeedsOtherInventory(TopologyChange change) => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            if (datacenter is not { Old.Servers: { IsEmpty: false }, New.Servers: { IsEmpty: false } servers })
+                continue;
+            var (old, next) = (Voters.QuorumOf(datacenter.Old), Voters.QuorumOf(datacenter.New));
+            var quorum = next.Size;
+            if (
+                old == next
+                || servers.FirstOrDefault(s => !Autopilot.IsSuitable(s, next)) is not { } server
+                || Autopilot.MinQuorumOf(server) is not { } least
+            )
+                continue;
+            var place = Autopilot.MinQuorumSetting(server)?.Span ?? server.Span;
+            report(
+                Severity.Warning,
+                place.Exists ? place : server.Span,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)}, but `min_quorum` is "
+                        + $"{least}. "
+                        + $"{(least < quorum
+                            ? $"Autopilot could remove failed servers until fewer than {quorum} (the quorum) remain."
+                            : $"Autopilot won't remove failed servers below {least}, although {quorum} are enough.")}"
+                ),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"Set `min_quorum` to {quorum}, and run `consul operator autopilot set-config "
+                        + $"-min-quorum={quorum}`."
+                ),
+                servers.Select(s => s.Name)
+            );
+        }
+    }
+}

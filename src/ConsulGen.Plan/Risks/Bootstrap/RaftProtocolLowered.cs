@@ -1,0 +1,37 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Run with 1.8.4: with protocol 2 a server calls itself by its address, and Raft's list has ids since protocol 3.
+/// </summary>
+internal sealed class RaftProtocolLowered()
+    : RiskRule(
+        "raft-protocol-lowered",
+        Severity.Error,
+        "Servers return to a Raft protocol with which they can't become leader"
+    )
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var lowered = datacenter
+                .KeptServers.Where(s =>
+                    s is { Old: { } old, New: { } next }
+                    && old.RaftProtocol >= RaftProtocol.WithIds
+                    && next.RaftProtocol < RaftProtocol.WithIds
+                )
+                .ToList();
+            if (lowered is not [var first, ..])
+                continue;
+            report(
+                Severity.Error,
+                first.PlaceOf("raft_protocol"),
+                $"{AgentCount.Describe(lowered, "servers")} in {datacenter.Name} will go back to `raft_protocol: "
+                    + $"{first.New?.RaftProtocol}`. The cluster already uses protocol 3, so a server with the older "
+                    + $"protocol can't become leader.",
+                "Keep `raft_protocol` at 3, the default.",
+                lowered.Select(s => s.Name)
+            );
+        }
+    }
+}

@@ -1,0 +1,39 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// A server that has <c>raft.db</c> keeps using it, whatever the key says. With <c>boltdb</c>, a server creates a new
+/// <c>raft.db</c>, even if it has a WAL: <c>setupRaft</c> of <c>agent/consul/server.go</c>, 1.15.0 and later; Consul's
+/// documentation "WAL LogStore backend".
+/// </summary>
+internal sealed class RaftStoreChanged()
+    : RiskRule("raft-store-changed", Severity.Warning, "Servers change how they store Raft's log")
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var servers = datacenter
+                .KeptServers.Where(s =>
+                    s is { Old: { } old, New: { } next } && RaftStore.AfterChange(old, next) != RaftStore.UsedBy(old)
+                )
+                .ToList();
+            if (servers is not [var first, ..] || first is not { Old: { } before, New: { } after })
+                continue;
+            var store = RaftStore.AfterChange(before, after);
+            var isWal = store == "wal";
+            report(
+                Severity.Warning,
+                first.PlaceOf("raft_logstore.backend"),
+                isWal
+                    ? $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} won't switch to "
+                        + "`raft_logstore.backend: wal`. A server that has a `raft.db` keeps using it."
+                    : $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will switch to "
+                        + $"`raft_logstore.backend: {store}`. Switch one server at a time, because each starts with an "
+                        + $"empty Raft log, and must copy the data from the leader.",
+                "One server at a time: stop it, move the `raft` directory out of `data_dir`, start it, and wait until "
+                    + $"it is {AgentCount.DescribeTargetState(servers)}.",
+                servers.Select(s => s.Name)
+            );
+        }
+    }
+}

@@ -1,0 +1,54 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Servers that stop without leaving stay listed for <c>reconnect_timeout_wan</c>, three days:
+/// github.com/hashicorp/consul issues 1656, 5881, 7477 and 10429.
+/// </summary>
+internal sealed class DatacentersChanged()
+    : RiskRule("datacenters-changed", Severity.Warning, "A datacenter is added or removed")
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        if (!change.Datacenters.Any(d => d is { IsLive: true, New.Servers.IsEmpty: false }))
+            return;
+        foreach (var datacenter in change.Datacenters)
+        {
+            // Datacenters that aren't federated don't notice each other.
+            if ((datacenter.New is { Servers.IsEmpty: false } ? change.New : change.Old).AreSeparate)
+                continue;
+            // If the servers move into another datacenter, that is datacenter-renamed.
+            if (
+                datacenter.Agents.Any(a =>
+                    a is { Old: { IsServer: true }, New.IsServer: true } && a.Old.Datacenter != a.New.Datacenter
+                )
+            )
+                continue;
+            if (datacenter is { IsLive: true, New: null or { Servers.IsEmpty: true } })
+                report(
+                    Severity.Warning,
+                    (datacenter.New ?? datacenter.Old)?.Span ?? default,
+                    $"{datacenter.Name} will be removed. Requests to it will fail. Unless you run `consul leave` on "
+                        + "its servers, other datacenters list them as failed for 3 days.",
+                    "Run `consul leave` on all its agents, servers last. If `consul members -wan` in another "
+                        + "datacenter still lists one of its servers, force it out there, such as with `consul "
+                        + $"force-leave {datacenter.Old?.Servers.FirstOrDefault()?.NodeName}.{datacenter.Name}`.",
+                    datacenter.RemovedServers.Select(a => a.Name)
+                );
+            else if (datacenter is { IsLive: false, New.Servers: { IsEmpty: false } servers })
+            {
+                var connection = servers.All(s => s.Mesh.FederatesThroughGateways)
+                    ? "mesh gateways must reach the gateways of the other datacenters at their WAN addresses"
+                    : "servers and the servers of the other datacenters must reach each other on the ports `server` "
+                        + "and `serf_wan`";
+                report(
+                    Severity.Info,
+                    datacenter.New.Span,
+                    $"{datacenter.Name} will be added. Its {connection}.",
+                    "First allow this traffic in both directions. Afterwards, check `consul members -wan` "
+                        + "in each datacenter.",
+                    servers.Select(s => s.Name)
+                );
+            }
+        }
+    }
+}

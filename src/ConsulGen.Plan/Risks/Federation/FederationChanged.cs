@@ -1,0 +1,85 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Removing <c>retry_join_wan</c> doesn't separate datacenters: servers save the WAN members in
+/// <c>serf/remote.snapshot</c> and join them again after a restart.
+/// </summary>
+internal sealed class FederationChanged()
+    : RiskRule("federation-changed", Severity.Warning, "Running datacenters are connected in another way, or separated")
+{
+    private enum Link
+    {
+        None,
+        Join,
+        Gateways,
+    }
+
+    public override bool InterruptsServices => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        if (change.Datacenters.Count(d => d is { IsLive: true, New.Servers.IsEmpty: false }) < 2)
+            return;
+        var changed = change
+            .Datacenters.SelectMany(d => d.KeptServers)
+            .Select(s => (Server: s, Was: LinkOf(s.Old), Becomes: LinkOf(s.New)))
+            .Where(s => s.Was != s.Becomes)
+            .GroupBy(s => (s.Was, s.Becomes), s => s.Server);
+        foreach (var servers in changed)
+        {
+            // Without retry_join_wan in a federation that stays, it is wan-link-changed.
+            if (servers.Key.Becomes == Link.None && !change.New.AreSeparate)
+                continue;
+            var names = servers.Select(s => s.Agent.Datacenter).Distinct(StringComparer.Ordinal);
+            report(
+                Severity.Warning,
+                change.New.FederationSpan.Exists
+                    ? change.New.FederationSpan
+                    : servers.First().PlaceOf("retry_join_wan", "start_join_wan", "connect"),
+                $"Servers in {string.Join(", ", names)} will change from {Words(servers.Key.Was)} to "
+                    + $"{Words(servers.Key.Becomes)}. {Consequence(servers.Key.Was, servers.Key.Becomes)}",
+                Help(servers.Key.Was, servers.Key.Becomes, PrimaryDatacenter.NameIn(change.New)),
+                servers.Select(s => s.Name)
+            );
+        }
+    }
+
+    private static Link LinkOf(Agent? server) =>
+        server is null ? Link.None
+        : server.Mesh.FederatesThroughGateways ? Link.Gateways
+        : WanJoins.HasJoinList(server) ? Link.Join
+        : Link.None;
+
+    private static string Words(Link link) =>
+        link switch
+        {
+            Link.Join => "direct WAN federation",
+            Link.Gateways => "mesh gateways",
+            _ => "separate clusters",
+        };
+
+    private static string Consequence(Link was, Link becomes) =>
+        (was, becomes) switch
+        {
+            (_, Link.None) =>
+                "Replication from the primary datacenter stops. If the WAN port stays open, the servers remember "
+                    + "each other and reconnect.",
+            (Link.None, _) => "The policies, intentions and configuration entries of the primary datacenter overwrite "
+                + "those of each secondary datacenter.",
+            _ => "Until all servers have restarted, some can't reach the other datacenters.",
+        };
+
+    private static string Help(Link was, Link becomes, string? primary) =>
+        (was, becomes) switch
+        {
+            (_, Link.None) => "Close the WAN port in the same change: set `ports.serf_wan: -1` for the servers. "
+                + "Restart one server at a time, and check `consul members -wan`.",
+            (Link.None, _) => "First export the ACLs, intentions and configuration entries of the secondary, and use "
+                + "one gossip key and CA. Restart the primary's servers first, one at a time.",
+            (_, Link.Gateways) => $"First start the gateways of {primary ?? "the primary"} with `-expose-servers`, and "
+                + "create certificates for `server.<datacenter>.<domain>`. Then restart one server at a time. Begin in "
+                + "the primary datacenter.",
+            _ => "Open the ports `server` and `serf_wan` in both directions. Then restart one server at a time. Begin "
+                + "in the primary datacenter.",
+        };
+}

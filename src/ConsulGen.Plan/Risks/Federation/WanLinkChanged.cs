@@ -1,0 +1,143 @@
+namespace ConsulGen.Plan;
+
+/// <summary>Servers of other datacenters use a server's WAN address. Join lists are read only at the start.</summary>
+internal sealed class WanLinkChanged()
+    : RiskRule(
+        "wan-link-changed",
+        Severity.Warning,
+        "Servers or mesh gateways change their WAN address, or servers stop joining other datacenters"
+    )
+{
+    private static readonly ImmutableArray<string> Addresses = ["advertise_addr_wan", "serf_wan"];
+
+    public override bool NeedsOtherInventory(TopologyChange change) => FindLostPrimary(change) is not null;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        var live = change.Datacenters.Where(d => d is { IsLive: true, New.Servers.IsEmpty: false }).ToList();
+        if (live.Count < 2)
+            return;
+        // Datacenters that are separated on purpose are reported by federation-changed.
+        foreach (var datacenter in live)
+            ReportAddresses(datacenter, report);
+        if (FindLostPrimary(change) is { } primary)
+            ReportGateways(primary, report);
+        if (
+            change.New.AreSeparate
+            || change.New.Agents.Any(a => a is { IsServer: true, Mesh.FederatesThroughGateways: true })
+        )
+            return;
+        if (Joined(change.Old, change.Old, _ => true) is not { } before)
+            return;
+        var kept = new HashSet<Agent>(
+            live.SelectMany(d => d.KeptServers).Select(s => s.New).OfType<Agent>(),
+            ReferenceEqualityComparer.Instance
+        );
+        if (Joined(change.New, change.Old, kept.Contains) is not { } after)
+            return;
+        foreach (var datacenter in live.Where(d => before.Contains(d.Name) && !after.Contains(d.Name)))
+        {
+            var first = datacenter.Agents.First(a => datacenter.NewServer(a) is not null);
+            report(
+                Severity.Warning,
+                first.PlaceOf("retry_join_wan", "start_join_wan") is { Exists: true } place ? place : first.Agent.Span,
+                $"{datacenter.Name} and the other datacenters will have no remaining servers in each other's "
+                    + $"`retry_join_wan`. After a complete restart, {datacenter.Name} stays disconnected.",
+                "Remove `retry_join_wan`, so that ConsulGen lists all servers. Or list two remaining servers of "
+                    + "another datacenter.",
+                datacenter.Agents.Where(a => datacenter.NewServer(a) is not null).Select(a => a.Name)
+            );
+        }
+    }
+
+    private static void ReportAddresses(DatacenterChange datacenter, Report report)
+    {
+        var servers = datacenter.KeptServers.Where(s => Addresses.Any(k => s.Key(k) is not null)).ToList();
+        if (servers is not [var first, ..])
+            return;
+        var key = Addresses.Select(first.Key).OfType<KeyChange>().First();
+        report(
+            Severity.Warning,
+            key.Span.Exists ? key.Span : first.Agent.Span,
+            $"{key.Describe()} on {AgentCount.Describe(servers, "servers")} in {datacenter.Name}. Other datacenters "
+                + "mark a server as failed if they can't reach its new address.",
+            "Open routes and firewalls for the new addresses first. Restart one server at a time, and check `consul "
+                + "members -wan` in the other datacenters.",
+            servers.Select(s => s.Name)
+        );
+    }
+
+    /// <summary>
+    /// The primary datacenter, if it keeps no gateway that running servers of a secondary one know. They learn new
+    /// addresses through the old ones. If that fails, the leader also tries <c>primary_gateways</c>, which it read at
+    /// its start (agent/consul/gateway_locator.go and agent/retry_join.go; tried with 1.21.4).
+    /// </summary>
+    private static DatacenterChange? FindLostPrimary(TopologyChange change)
+    {
+        var name = PrimaryDatacenter.NameIn(change.New);
+        if (change.Datacenters.FirstOrDefault(d => PrimaryDatacenter.IsPrimary(d.Name, name)) is not { } primary)
+            return null;
+        var (before, after) = (GatewaysOf(primary.Old), GatewaysOf(primary.New));
+        if (before.Count == 0 || after.Count == 0 || before.Overlaps(after))
+            return null;
+        var servers = change.Datacenters.Where(d => d.Name != primary.Name).SelectMany(d => d.KeptServers);
+        // Any other entry, such as a DNS name, can lead to the new gateways.
+        return servers.Any(s =>
+            s is { Old: { Mesh.FederatesThroughGateways: true } old, New.Mesh.FederatesThroughGateways: true }
+            && new EntryFields(old.Config).Scalars("primary_gateways").All(g => before.Contains(g.Text))
+        )
+            ? primary
+            : null;
+
+        static HashSet<string> GatewaysOf(Datacenter? datacenter) =>
+            [.. (datacenter?.Agents ?? []).SelectMany(FindGateways)];
+    }
+
+    private static IEnumerable<string> FindGateways(Agent agent) =>
+        MeshGateways.FindWanAddresses(agent.Services, agent.Address, agent.WanAddress);
+
+    private static void ReportGateways(DatacenterChange primary, Report report)
+    {
+        var hosts = primary.Agents.Where(a => a.New is { } next && FindGateways(next).Any()).ToList();
+        report(
+            Severity.Warning,
+            hosts[0].Agent.Span,
+            $"Secondary datacenters will lose their connection to {primary.Name}, because none of its mesh gateways "
+                + "keeps its address and port. It returns when their servers restart with the new `primary_gateways`.",
+            "Keep one gateway at its old address and port, and add new ones if you need them. Move or remove the old "
+                + "one in a second change.",
+            hosts.Select(a => a.Name)
+        );
+    }
+
+    /// <summary>Datacenters that join another one, or are joined. Null if an entry can mean any host.</summary>
+    private static HashSet<string>? Joined(Topology topology, Topology old, Func<Agent, bool> counts)
+    {
+        var known = AgentsByAddress.IndexByWanAddress(topology.Datacenters);
+        foreach (var (address, agents) in AgentsByAddress.IndexByWanAddress(old.Datacenters))
+            known.TryAdd(address, agents);
+        var targets = new JoinTargets(known, "serf_wan");
+        var joined = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var server in topology.Datacenters.SelectMany(d => d.Servers))
+        {
+            if (
+                server.Config["start_join_wan"] is not null
+                || server.Config["retry_join_wan"] is ScalarValue { Kind: not ScalarKind.Null }
+            )
+                return null;
+            if (server.Config["retry_join_wan"] is not ListValue list)
+                continue;
+            if (targets.Find(list, server) is not { } found)
+                return null;
+            foreach (
+                var name in found
+                    .Where(t => t.Datacenter != server.Datacenter && counts(t))
+                    .Select(t => t.Datacenter)
+                    .Distinct(StringComparer.Ordinal)
+            )
+                joined.UnionWith([name, server.Datacenter]);
+        }
+
+        return joined;
+    }
+}

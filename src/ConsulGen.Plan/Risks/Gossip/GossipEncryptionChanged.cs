@@ -1,0 +1,80 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Consul's documentation "Enable gossip encryption on an existing cluster": three rolling restarts, each compatible
+/// with the one before.
+/// </summary>
+internal sealed class GossipEncryptionChanged()
+    : RiskRule("gossip-encryption-changed", Severity.Error, "Gossip encryption is enabled, disabled or enforced")
+{
+    private static readonly ImmutableArray<string> Keys =
+    [
+        "encrypt_verify_incoming",
+        "encrypt_verify_outgoing",
+        "encrypt",
+    ];
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        var isSplit = false;
+        foreach (var datacenter in change.Datacenters)
+            isSplit |= CheckPool(datacenter.Agents, $"in {datacenter.Name}", report);
+        // A split within a datacenter also splits the WAN, and is reported only once.
+        if (!isSplit && change.Datacenters.Count(d => d.IsLive) > 1)
+            CheckPool(
+                [.. change.Agents.Where(a => a.Agent.IsServer && WanJoins.IsJoined(a.Agent))],
+                "joined over the WAN",
+                report,
+                isWan: true
+            );
+    }
+
+    /// <returns>True when the pool splits.</returns>
+    private static bool CheckPool(ImmutableArray<AgentChange> agents, string which, Report report, bool isWan = false)
+    {
+        var changed = agents.Where(a => a is { Old: { } old, New: { } next } && old.Gossip != next.Gossip).ToList();
+        if (changed is not [{ Old: { } before, New: { } after } first, ..])
+            return false;
+        var was = agents.Select(a => a.Old).OfType<Agent>().Select(GossipPhase.FromAgent).Distinct().ToList();
+        var becomes = agents.Select(a => a.New).OfType<Agent>().Select(GossipPhase.FromAgent).Distinct().ToList();
+        var conflicts = was.SelectMany(old =>
+                becomes
+                    .Where(next => !old.IsCompatibleWith(next) && !was.Contains(next))
+                    .Select(next => (Old: old, New: next))
+            )
+            .ToList();
+        var keyring = after.Gossip.HasKey
+            ? ""
+            : " While an agent is stopped, delete `serf/local.keyring` and `serf/remote.keyring` in `data_dir`. "
+                + "Otherwise, it keeps using that key.";
+        if (conflicts is [var conflict, ..])
+        {
+            report(
+                Severity.Error,
+                first.PlaceOf([.. Keys]),
+                $"{AgentCount.Describe(changed, "agents")} {which} will change from {conflict.Old.Name} to "
+                    + $"{conflict.New.Name} in one step. Restarted agents couldn't gossip with the other agents, so "
+                    + $"the cluster would split until all have restarted.",
+                (
+                    GossipPhase.SkipsPhase(conflict.Old, conflict.New)
+                        ? "Split the change into phases, and restart all agents in each phase. `consulgen transition "
+                            + "gossip-encryption old.yml new.yml` writes an inventory for each change."
+                        : "Set `encrypt_verify_outgoing` to true before `encrypt_verify_incoming`."
+                ) + keyring,
+                changed.Select(a => a.Name)
+            );
+            return true;
+        }
+
+        if (!isWan)
+            report(
+                Severity.Warning,
+                first.PlaceOf([.. Keys]),
+                $"{AgentCount.Describe(changed, "agents")} {which} will change from {before.Gossip.Name} to "
+                    + $"{after.Gossip.Name}. This works with running agents, but each one needs a restart.",
+                "Restart all agents, one at a time, before you change gossip encryption again." + keyring,
+                changed.Select(a => a.Name)
+            );
+        return false;
+    }
+}

@@ -1,0 +1,134 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// An agent that ran before also finds the others with its gossip snapshot, unless it left or lost its data directory
+/// (run with 1.6.5 and 1.10.11).
+/// </summary>
+internal sealed class RetryJoinServersRemoved()
+    : RiskRule("retry-join-servers-removed", Severity.Error, "`retry_join` lists too few of the servers that stay")
+{
+    private const string Key = "retry_join";
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        CheckStartOrder(change, report);
+        foreach (var datacenter in change.Datacenters)
+        {
+            if (datacenter is not { Old: { } old, New: { } next })
+                continue;
+            var kept = new HashSet<Agent>(
+                datacenter.KeptServers.Select(s => s.New).OfType<Agent>(),
+                ReferenceEqualityComparer.Instance
+            );
+            if (kept.Count == 0)
+                continue;
+            var servers = new HashSet<Agent>(old.Servers, ReferenceEqualityComparer.Instance);
+            var before = new JoinTargets(old.Addresses, "serf_lan");
+            var after = new JoinTargets(WithRemovedAgents(next.Addresses, old.Addresses), "serf_lan");
+            var lost = new List<AgentChange>();
+            var single = new List<AgentChange>();
+            foreach (var agent in datacenter.Agents)
+            {
+                if (
+                    agent.New is not { } joiner
+                    || joiner.Datacenter != datacenter.Name
+                    || Reach(joiner, after, kept) is not { } reached
+                )
+                    continue;
+                var others = kept.Contains(joiner) ? kept.Count - 1 : kept.Count;
+                // For a new agent, the length of its list is the most that it can have.
+                var formerly =
+                    agent.Old is { } was && was.Datacenter == datacenter.Name
+                        ? Reach(was, before, servers)
+                        : ((ListValue?)joiner.Config[Key])?.Items.Length;
+                if (reached >= Math.Min(2, others) || formerly is not { } count || reached >= count)
+                    continue;
+                (reached == 0 ? lost : single).Add(agent);
+            }
+
+            var fresh = lost.Where(StartsFresh).ToList();
+            ReportList(Severity.Error, fresh, "none", "With an empty `data_dir`, such an agent can't join.");
+            ReportList(
+                Severity.Warning,
+                [.. lost.Except(fresh)],
+                "none",
+                "If such an agent leaves the cluster, it can't join again."
+            );
+            ReportList(Severity.Warning, single, "only one", "While that server is down, an agent can't join.");
+
+            void ReportList(Severity level, List<AgentChange> agents, string listed, string consequence)
+            {
+                if (agents is not [var first, ..])
+                    return;
+                report(
+                    level,
+                    first.Agent.Config[Key] is { Span.Exists: true } list ? list.Span : first.Agent.Span,
+                    $"`retry_join` of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} lists {listed} of "
+                        + $"the servers that remain after the change. {consequence}",
+                    "Remove `retry_join`, so that ConsulGen lists all servers. Or list the servers that remain: "
+                        + $"{string.Join(", ", kept.Select(s => s.Name).Take(3))}"
+                        + $"{(kept.Count > 3 ? " and others" : "")}.",
+                    agents.Select(a => a.Name)
+                );
+            }
+        }
+    }
+
+    /// <summary>Reports servers that start before any server in their list runs.</summary>
+    private static void CheckStartOrder(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var alone = JoinSimulator.FindAlone(datacenter).Select(a => a.Server).ToList();
+            if (alone is not [var first, ..])
+                continue;
+            report(
+                Severity.Warning,
+                first.Agent.Config[Key] is { Span.Exists: true } list ? list.Span : first.Agent.Span,
+                $"{first.Name} in {datacenter.Name} could start a second cluster, because "
+                    + (
+                        BootstrapExpect.SelfElectionKey(first.Agent) is { } key
+                            ? $"`{key}` makes it the leader."
+                            : "no server runs yet at the addresses in its new `retry_join`."
+                    )
+                    + (
+                        alone.Count > 1
+                            ? $" The same applies to {Quantity.Format(alone.Count - 1, "other server")}."
+                            : ""
+                    ),
+                "Follow the steps of this plan. They give this server a temporary `retry_join` with servers that "
+                    + "already run.",
+                alone.Select(a => a.Name)
+            );
+        }
+    }
+
+    private static bool StartsFresh(AgentChange agent) =>
+        agent.Old is null
+        || agent.Old.Datacenter != agent.Agent.Datacenter
+        || agent.MovesData
+        || (agent.Class > ChangeClass.Reload && agent.Old.Stop.Leaves);
+
+    /// <summary>
+    /// How many of the servers the list contains, without the agent itself. Null if an entry can mean any host.
+    /// </summary>
+    private static int? Reach(Agent joiner, JoinTargets targets, HashSet<Agent> servers) =>
+        targets.Find(joiner) is { } found
+            ? found
+                .Where(t => servers.Contains(t) && !ReferenceEquals(t, joiner))
+                .Distinct<Agent>(ReferenceEqualityComparer.Instance)
+                .Count()
+            : null;
+
+    /// <summary>Adds the addresses of removed agents, so that they are not taken for unknown hosts.</summary>
+    private static Dictionary<string, List<Agent>> WithRemovedAgents(
+        IReadOnlyDictionary<string, List<Agent>> next,
+        IReadOnlyDictionary<string, List<Agent>> old
+    )
+    {
+        var known = new Dictionary<string, List<Agent>>(next, StringComparer.OrdinalIgnoreCase);
+        foreach (var (address, agents) in old)
+            known.TryAdd(address, agents);
+        return known;
+    }
+}

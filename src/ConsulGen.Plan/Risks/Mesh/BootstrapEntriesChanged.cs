@@ -1,0 +1,34 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// After each election, the leader writes the entries that don't exist yet: <c>bootstrapConfigEntries</c> of
+/// <c>agent/consul/leader.go</c>; run with 1.10.11.
+/// </summary>
+internal sealed class BootstrapEntriesChanged()
+    : RiskRule(
+        "bootstrap-entries-changed",
+        Severity.Info,
+        "Changed `config_entries.bootstrap` entries don't reach a running datacenter"
+    )
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var servers = datacenter
+                .KeptServers.Where(s => s.Key("config_entries.bootstrap") is { Old: not null })
+                .ToList();
+            if (servers is not [var first, ..])
+                continue;
+            report(
+                Severity.Info,
+                first.PlaceOf("config_entries.bootstrap"),
+                $"`config_entries.bootstrap` changes in {datacenter.Name}. The leader creates new entries, but doesn't "
+                    + "update or delete existing ones.",
+                "New entries need no extra command. If you changed an entry, also run `consul config write`. If you "
+                    + "removed one, run `consul config delete`.",
+                servers.Select(s => s.Name)
+            );
+        }
+    }
+}

@@ -1,0 +1,29 @@
+namespace ConsulGen.Plan;
+
+/// <summary>Two nodes with one id cannot both join: github.com/hashicorp/consul issues 13037, 7396 and 9467.</summary>
+internal sealed class NodeIdReused()
+    : RiskRule("node-id-reused", Severity.Error, "A host gets the node ID of another host that stays")
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        var names = change.New.Agents.Select(a => (a.Datacenter, a.Name)).ToHashSet();
+        foreach (var agent in change.Agents)
+        {
+            if (
+                agent is not { Old: { } old, New: { } next }
+                || old.Name == next.Name
+                || old.NodeId is null
+                || !names.Contains((old.Datacenter, old.Name))
+            )
+                continue;
+            var id = next.Config["node_id"];
+            report(
+                Severity.Error,
+                id is { Span.Exists: true } ? id.Span : next.Span,
+                $"{next.Name} gets the node ID of {old.Name}, which stays in the cluster. Only one of them can join.",
+                $"Set another `node_id` for {next.Name}. `uuidgen` creates one.",
+                [old.Name, next.Name]
+            );
+        }
+    }
+}

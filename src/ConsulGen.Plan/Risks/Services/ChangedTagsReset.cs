@@ -1,0 +1,32 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// A reload registers every service of the agent again, with the tags of its file (Consul 1.10 to 1.18).
+/// </summary>
+internal sealed class ChangedTagsReset()
+    : RiskRule("changed-tags-reset", Severity.Info, "Agents replace service tags that another program changed")
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        var services =
+            from agent in change.Agents
+            where agent is { Old: not null, New: not null, Class: >= ChangeClass.Reload }
+            from service in agent.New!.Services.Where(MayChange)
+            where agent.Old!.Services.Any(s => s.Id == service.Id && MayChange(s))
+            group (Agent: agent, Service: service) by service.Definition["enable_tag_override"]!.Span;
+        foreach (var group in services)
+        {
+            var (first, service) = group.First();
+            report(
+                Severity.Info,
+                group.Key,
+                $"{first.Name} will {(first.Class == ChangeClass.Reload ? "reload" : "restart")} and reset the tags of "
+                    + $"the service {service.Name}. Tags that other programs set through the API are lost.",
+                "After the change, let these programs set their tags again.",
+                group.Select(s => s.Agent.Name).Distinct(StringComparer.Ordinal)
+            );
+        }
+    }
+
+    private static bool MayChange(Service service) => service.Definition.Flag("enable_tag_override") == true;
+}

@@ -1,0 +1,72 @@
+namespace ConsulGen.Plan;
+
+/// <summary>A reload deregisters a service whose definition is gone: Consul's documentation "consul reload".</summary>
+internal sealed class ServiceRemoved()
+    : RiskRule("service-removed", Severity.Warning, "The last instance of a service is removed")
+{
+    public override bool InterruptsServices => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            if (datacenter.Old is not { } old || datacenter.New is not { } next)
+                continue;
+            var left = next.Agents.SelectMany(a => a.Services).Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
+            var gone = datacenter
+                .Agents.Where(a => a.Old is { } before && before.Datacenter == old.Name)
+                .SelectMany(a => (a.Old?.Services ?? []).Select(s => (Service: s, Agent: a)))
+                .Where(s => !left.Contains(s.Service.Name))
+                .GroupBy(s => s.Service.Name, StringComparer.Ordinal);
+            foreach (var instances in gone)
+                report(
+                    Severity.Warning,
+                    instances.First().Agent.PlaceOf("services." + instances.First().Service.Id),
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"The service {instances.Key} will go from {Quantity.Format(instances.Count(), "instance")} to "
+                            + $"none in {datacenter.Name}. Programs that look it up find nothing."
+                    ),
+                    "Check that nothing uses it. To rename a service, register both names until all its users have "
+                        + "moved.",
+                    instances.Select(i => i.Agent.Name)
+                );
+            ReportTags(datacenter, next, left, report);
+        }
+    }
+
+    /// <summary>Reports tags that no instance of a remaining service has anymore.</summary>
+    private static void ReportTags(DatacenterChange datacenter, Datacenter next, HashSet<string> left, Report report)
+    {
+        var lost = (
+            from agent in datacenter.Agents
+            where agent.ChangesUnder("services").Any() && agent.Old!.Datacenter == datacenter.Name
+            from service in agent.Old!.Services
+            where left.Contains(service.Name)
+            from tag in TagsOf(service)
+            select (Agent: agent, Service: service, Tag: tag)
+        ).ToList();
+        if (lost.Count == 0)
+            return;
+        var kept = next
+            .Agents.SelectMany(a => a.Services)
+            .SelectMany(s => TagsOf(s).Select(t => (s.Name, t)))
+            .ToHashSet();
+        var gone = lost.Where(l => !kept.Contains((l.Service.Name, l.Tag)));
+        foreach (var service in gone.GroupBy(l => l.Service.Name, StringComparer.Ordinal))
+        {
+            var (agent, first, tag) = service.First();
+            report(
+                Severity.Info,
+                agent.PlaceOf($"services.{first.Id}.tags", "services"),
+                $"No instance of {first.Name} in {datacenter.Name} will have the tag `{TruncatedText.Truncate(tag)}`. "
+                    + "Lookups with this tag find nothing.",
+                "Check that no DNS name, template or Prometheus job uses the tag.",
+                service.Select(s => s.Agent.Name)
+            );
+        }
+    }
+
+    private static IEnumerable<string> TagsOf(Service service) =>
+        service.Definition["tags"] is ListValue tags ? tags.Items.OfType<ScalarValue>().Select(t => t.Text) : [];
+}

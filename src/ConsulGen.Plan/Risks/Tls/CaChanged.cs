@@ -1,0 +1,83 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Compares only file names, because the files aren't in the inventory: github.com/hashicorp/consul issue 4818.
+/// </summary>
+internal sealed class CaChanged()
+    : RiskRule("ca-changed", Severity.Error, "Agents get another CA for connections between them")
+{
+    private static readonly ImmutableArray<string> Keys =
+    [
+        "ca_file",
+        "ca_path",
+        "tls.internal_rpc.ca_file",
+        "tls.internal_rpc.ca_path",
+        "tls.defaults.ca_file",
+        "tls.defaults.ca_path",
+    ];
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var changed = datacenter
+                .Agents.Where(a =>
+                    a is { Old: { } old, New: { } next }
+                    && Ca(old) is { } before
+                    && Ca(next) is { } after
+                    && Place(old, before) != Place(next, after)
+                )
+                .ToList();
+            if (changed is not [{ Old: { } was, New: { } becomes } first, ..])
+                continue;
+            var atOnce = changed
+                .Where(a =>
+                    a is { Old: { } old, New: { } next }
+                    && Verifies(old)
+                    && Verifies(next)
+                    && Place(old, Certificate(old)) != Place(next, Certificate(next))
+                )
+                .ToList();
+            if (atOnce.Count > 0)
+                report(
+                    Severity.Error,
+                    first.PlaceOf([.. Keys]),
+                    $"The CA and the certificate of {AgentCount.Describe(atOnce, "agents")} in {datacenter.Name} "
+                        + $"change at the same time. Agents with the old CA and agents with the new CA would reject "
+                        + $"each other.",
+                    "Use three changes. First add the new CA to the CA file. Then replace the certificates. Then "
+                        + "remove the old CA.",
+                    atOnce.Select(a => a.Name)
+                );
+            else
+                report(
+                    Severity.Warning,
+                    first.PlaceOf([.. Keys]),
+                    $"The CA file of {AgentCount.Describe(changed, "agents")} in {datacenter.Name} changes from "
+                        + $"{Ca(was)} to {Ca(becomes)}. Agents reject certificates of a CA that isn't in their file.",
+                    "Keep both CAs in the file until no agent uses an old certificate.",
+                    changed.Select(a => a.Name)
+                );
+        }
+    }
+
+    /// <summary>Relative to the configuration directory, so that moving the directory changes nothing.</summary>
+    private static string? Place(Agent agent, string? path) =>
+        path?.StartsWith(agent.Install.ConfigDir + "/", StringComparison.Ordinal) is true
+            ? path[agent.Install.ConfigDir.Length..]
+            : path;
+
+    private static string? Ca(Agent agent) => Text(agent, "ca_file") ?? Text(agent, "ca_path");
+
+    private static string? Certificate(Agent agent) => Text(agent, "cert_file");
+
+    private static string? Text(Agent agent, string key) =>
+        agent.Tls.Find(TlsSettings.Rpc, key) is { IsSet: true, Value: ScalarValue { Text: var text } } ? text : null;
+
+    private static bool Verifies(Agent agent)
+    {
+        var settings = agent.Tls;
+        return settings.VerifyOutgoing(TlsSettings.Rpc) is not null
+            || settings.VerifyIncoming(TlsSettings.Rpc) is not null;
+    }
+}

@@ -1,0 +1,83 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// The HTTPS API and gRPC, which people, programs and Envoy call. See <see cref="TlsChanged"/> for connections between
+/// agents. <c>tls.defaults.verify_incoming</c> applies to gRPC, the older <c>verify_incoming</c> doesn't: Consul's
+/// documentation "agent configuration, tls". <c>consul connect envoy</c> starts Envoy without a client certificate.
+/// </summary>
+internal sealed class ClientCertificatesChanged()
+    : RiskRule(
+        "client-certificates-changed",
+        Severity.Error,
+        "HTTPS or gRPC starts or stops requiring client certificates"
+    )
+{
+    private static readonly ImmutableArray<string> Keys =
+    [
+        "tls.grpc.verify_incoming",
+        "tls.https.verify_incoming",
+        "tls.defaults.verify_incoming",
+        "verify_incoming_https",
+        "verify_incoming",
+        "tls",
+    ];
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            Check(datacenter, TlsSettings.Grpc, report);
+            Check(datacenter, TlsSettings.Https, report);
+        }
+    }
+
+    private static void Check(DatacenterChange datacenter, string side, Report report)
+    {
+        var listening = datacenter
+            .Agents.Where(a =>
+                a is { Old: { } old, New: { } next, IsSame: false } && Listens(old, side) && Listens(next, side)
+            )
+            .ToList();
+        var name = side == TlsSettings.Grpc ? "The gRPC port" : "The HTTPS API";
+        var begin = listening.Where(a => !VerifiesIncoming(a.Old, side) && VerifiesIncoming(a.New, side)).ToList();
+        if (begin is [var first, ..])
+            report(
+                begin.Exists(a => side == TlsSettings.Grpc && ServesEnvoy(a.New)) ? Severity.Error : Severity.Warning,
+                first.PlaceOf([.. Keys]),
+                $"{name} of {AgentCount.Describe(begin, "agents")} in {datacenter.Name} will require client "
+                    + "certificates. "
+                    + (
+                        side == TlsSettings.Grpc
+                            ? "Envoy has none, so sidecars and gateways get no configuration."
+                            : "Browsers, scripts and the `consul` command fail without one."
+                    ),
+                side == TlsSettings.Grpc
+                    ? "Set `tls.grpc.verify_incoming: false`."
+                    : "First give every caller a certificate (`CONSUL_CLIENT_CERT` and `CONSUL_CLIENT_KEY`). Or set "
+                        + "`tls.https.verify_incoming: false`.",
+                begin.Select(a => a.Name)
+            );
+        var cease = listening.Where(a => VerifiesIncoming(a.Old, side) && !VerifiesIncoming(a.New, side)).ToList();
+        if (cease is [var last, ..])
+            report(
+                Severity.Warning,
+                last.PlaceOf([.. Keys]),
+                $"{name} of {AgentCount.Describe(cease, "agents")} in {datacenter.Name} will no longer require client "
+                    + "certificates. Anyone who can reach the port can send requests.",
+                "Check that ACLs deny by default and that a firewall protects the port. Or keep "
+                    + $"`tls.{side}.verify_incoming: true`.",
+                cease.Select(a => a.Name)
+            );
+    }
+
+    private static bool VerifiesIncoming(Agent? agent, string side) =>
+        agent is not null && agent.Tls.VerifyIncoming(side) is not null;
+
+    /// <summary>Whether its services have sidecars, or are proxies or gateways.</summary>
+    private static bool ServesEnvoy(Agent? agent) =>
+        agent is not null && AgentDefinitions.FromAgent(agent).Services.Any(DefinitionKeys.HasProxy);
+
+    /// <summary>Whether the port is open with TLS.</summary>
+    private static bool Listens(Agent agent, string side) =>
+        side == TlsSettings.Grpc ? GrpcPorts.Find(agent).Any(p => p.Value) : agent.Ports["https"] > 0;
+}

@@ -1,0 +1,52 @@
+namespace ConsulGen.Plan;
+
+/// <inheritdoc cref="GrpcPorts"/>
+internal sealed class GrpcTlsChanged()
+    : RiskRule("grpc-tls-changed", Severity.Error, "A gRPC port switches between TLS and plaintext")
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var agents = datacenter.Agents.Where(a => Crossed(a) is not null).ToList();
+            if (agents is not [var first, ..] || Crossed(first) is not var (port, isEncrypted))
+                continue;
+            report(
+                Severity.Error,
+                first.PlaceOf("consul.version", "ports.grpc_tls", "ports.grpc", "ports.https", "tls", "cert_file"),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"gRPC port {port} of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch "
+                        + $"from {(isEncrypted ? "plaintext to TLS" : "TLS to plaintext")}. Running Envoy proxies lose "
+                        + $"their connection to the agent."
+                ),
+                isEncrypted
+                    ? TlsHelp(first.Agent)
+                    : string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"To keep TLS on this port, set `ports.grpc_tls: {port}`. Set `ports.grpc` to another port, or "
+                            + $"to -1."
+                    ),
+                agents.Select(a => a.Name)
+            );
+        }
+    }
+
+    private static string TlsHelp(Agent agent) =>
+        agent.Version.Has(Feature.GrpcTlsPort)
+            ? "Open a separate port for TLS with `ports.grpc_tls`. Close the plaintext port when all proxies use the "
+                + "new one."
+            : $"Consul {agent.Version} can't serve gRPC with and without TLS. Accept this risk, and right after each "
+                + $"agent restarts, restart its proxies with `{string.Join(' ', GrpcPorts.EnvoyOptions(agent))}`.";
+
+    private static (int Port, bool IsEncrypted)? Crossed(AgentChange agent)
+    {
+        if (agent is not { Old: { } old, New: { } next, IsSame: false })
+            return null;
+        var after = GrpcPorts.Find(next);
+        foreach (var (port, wasEncrypted) in GrpcPorts.Find(old))
+            if (after.TryGetValue(port, out var isEncrypted) && isEncrypted != wasEncrypted)
+                return (port, isEncrypted);
+        return null;
+    }
+}

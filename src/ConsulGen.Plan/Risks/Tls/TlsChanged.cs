@@ -1,0 +1,143 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Checks connections to the servers' RPC port, from agents and from servers of other datacenters. A reload can't
+/// enable or disable TLS: Consul's documentation "Enable TLS on an existing datacenter", and "agent configuration".
+/// </summary>
+internal sealed class TlsChanged()
+    : RiskRule("tls-changed", Severity.Error, "TLS between agents is enabled, disabled or enforced")
+{
+    private static readonly ImmutableArray<string> Keys =
+    [
+        "verify_incoming",
+        "verify_incoming_rpc",
+        "verify_outgoing",
+        "verify_server_hostname",
+        "tls",
+        "auto_encrypt",
+        "ca_file",
+        "ca_path",
+        "cert_file",
+    ];
+
+    private static readonly ImmutableArray<string> Names =
+    [
+        "no TLS",
+        "TLS without verification",
+        "TLS with `verify_outgoing`",
+        "TLS with `verify_incoming`",
+    ];
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        var remote = change.Agents.Where(a => a.Agent.IsServer && WanJoins.IsJoined(a.Agent)).ToList();
+        var (remoteOld, remoteNew) = (
+            DistinctSettings(remote.Select(a => a.Old)),
+            DistinctSettings(remote.Select(a => a.New))
+        );
+        foreach (var datacenter in change.Datacenters)
+        {
+            var changed = datacenter.Agents.Where(IsReconfigured).ToList();
+            if (changed.MaxBy(Steps) is not { Old: { } before, New: { } after } first)
+                continue;
+            var isFederated = remote.Exists(a =>
+                datacenter.OldServer(a) is not null || datacenter.NewServer(a) is not null
+            );
+            var callersOld = DistinctSettings(datacenter.Agents.Select(a => a.Old)).Union(isFederated ? remoteOld : []);
+            var callersNew = DistinctSettings(datacenter.Agents.Select(a => a.New)).Union(isFederated ? remoteNew : []);
+            var serversOld = DistinctSettings(datacenter.Agents.Select(datacenter.OldServer));
+            var serversNew = DistinctSettings(datacenter.Agents.Select(datacenter.NewServer));
+            var conflicts = callersOld
+                .SelectMany(c =>
+                    serversNew
+                        .Except(serversOld)
+                        .Select(s => Conflict(c, s, "haven't restarted yet", "restarted servers"))
+                )
+                .Concat(
+                    callersNew
+                        .Except(callersOld)
+                        .SelectMany(c =>
+                            serversOld.Select(s =>
+                                Conflict(c, s, "have restarted", "servers that haven't restarted yet")
+                            )
+                        )
+                )
+                .OfType<string>()
+                .Distinct()
+                .Order(StringComparer.Ordinal)
+                .ToList();
+            var needsRestart = before.Tls.IsOn != after.Tls.IsOn;
+            var what =
+                $"{AgentCount.Describe(changed, "agents")} in {datacenter.Name} will change from "
+                + $"{PhaseOf(RpcTls.FromAgent(before))} to "
+                + (
+                    RpcTls.FromAgent(before).UsesAutoEncrypt
+                    && RpcTls.FromAgent(after) is { UsesAutoEncrypt: false, HasCertificate: true }
+                        ? "certificate files"
+                        : PhaseOf(RpcTls.FromAgent(after))
+                );
+            if (conflicts is [var conflict, ..])
+                report(
+                    Severity.Error,
+                    first.PlaceOf([.. Keys]),
+                    $"{what} in one step. {conflict}",
+                    "Use one change per phase: certificates, then `verify_outgoing`, then `verify_incoming`. "
+                        + "`consulgen transition tls old.yml new.yml` writes an inventory for each change.",
+                    changed.Select(a => a.Name)
+                );
+            else
+                report(
+                    Severity.Warning,
+                    first.PlaceOf([.. Keys]),
+                    $"{what}. The agents stay connected"
+                        + (
+                            RpcTls.FromAgent(after).VerifiesName && !RpcTls.FromAgent(before).VerifiesName
+                                ? " if server certificates have the name "
+                                    + $"`server.{datacenter.Name}.{DnsService.DomainOf(after)}`"
+                                : ""
+                        )
+                        + (needsRestart ? ", but each one needs a restart." : "."),
+                    needsRestart
+                        ? "Restart all agents before you change TLS again: servers first, one at a time, the leader "
+                            + "last."
+                        : "Finish this change on all agents before you change TLS again.",
+                    changed.Select(a => a.Name)
+                );
+        }
+    }
+
+    /// <summary>False if only the release changes what the settings mean. That is default-changed.</summary>
+    private static bool IsReconfigured(AgentChange agent) =>
+        agent is { Old: { } old, New: { } next }
+        && RpcTls.FromAgent(old) is var before
+        && before != RpcTls.FromAgent(next) with { PrefersTls = before.PrefersTls };
+
+    /// <summary>How many phases the agent moves at once.</summary>
+    private static int Steps(AgentChange agent) =>
+        agent is { Old: { } old, New: { } next }
+            ? Math.Abs(Step(RpcTls.FromAgent(next)) - Step(RpcTls.FromAgent(old)))
+            : 0;
+
+    private static ImmutableHashSet<RpcTls> DistinctSettings(IEnumerable<Agent?> agents) =>
+        [.. agents.OfType<Agent>().Select(RpcTls.FromAgent)];
+
+    private static string? Conflict(RpcTls caller, RpcTls server, string some, string others) =>
+        caller.FailureTo(server) switch
+        {
+            RpcFailure.ClientCertificateMissing => $"Agents that {some} have no certificate, so {others} reject them.",
+            RpcFailure.ServerCertificateMissing => $"Agents that {some} require TLS, but {others} have no certificate.",
+            _ => null,
+        };
+
+    /// <summary>The phase in the order in which TLS is introduced.</summary>
+    private static int Step(RpcTls side) =>
+        side.RequiresClientCertificate ? 3
+        : side.RequiresTls ? 2
+        : side.HasCertificate ? 1
+        : 0;
+
+    private static string PhaseOf(RpcTls side) =>
+        side.UsesAutoEncrypt ? "`auto_encrypt`"
+        : side.VerifiesName && Step(side) == 2 ? "TLS with `verify_server_hostname`"
+        : Names[Step(side)];
+}

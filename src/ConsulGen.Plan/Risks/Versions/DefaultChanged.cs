@@ -1,0 +1,40 @@
+namespace ConsulGen.Plan;
+
+/// <summary>Compares the effective values of keys that neither inventory sets.</summary>
+internal sealed class DefaultChanged()
+    : RiskRule("default-changed", Severity.Warning, "The new release changes a default that affects this cluster")
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            var upgraded = datacenter.Agents.Where(a => a.VersionChange() is not null).ToList();
+            if (upgraded.Count == 0)
+                continue;
+            foreach (var row in DefaultChanges.All)
+            {
+                var agents = upgraded
+                    .Where(a => a is { Old: { } old, New: { } next } && row.Affects(old, next))
+                    .ToList();
+                if (agents is not [{ Old: { } before, New: { } after } first, ..])
+                    continue;
+                // A downgrade can restore the first default, and then the change has no new effect.
+                var isRestored = row.In(after.Version) == row.First;
+                report(
+                    Severity.Warning,
+                    first.PlaceOf("consul.version"),
+                    $"The default of `{row.Key}` changes from {row.In(before.Version)} to {row.In(after.Version)} for "
+                        + $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name}."
+                        + (isRestored ? "" : " " + row.Effect),
+                    isRestored ? KeepValue(row, before, after) : row.Help,
+                    agents.Select(a => a.Name)
+                );
+            }
+        }
+    }
+
+    private static string KeepValue(DefaultChange row, Agent before, Agent after) =>
+        AgentKeys.Instance.Find(row.Key)?.IsKnownTo(after.Version) is true
+            ? $"To keep the value, set `{row.Key}: {row.In(before.Version)}`."
+            : "Check first whether anything relies on the old value.";
+}

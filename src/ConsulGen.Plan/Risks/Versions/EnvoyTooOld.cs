@@ -1,0 +1,41 @@
+namespace ConsulGen.Plan;
+
+/// <remarks>github.com/hashicorp/consul issue 14345.</remarks>
+internal sealed class EnvoyTooOld()
+    : RiskRule(
+        "envoy-too-old",
+        Severity.Warning,
+        "The new Consul release rejects Envoy versions that the old one supports"
+    )
+{
+    public override bool InterruptsServices => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+            foreach (var agents in datacenter.Agents.Where(HasProxies).GroupBy(a => (a.Old?.Version, a.New?.Version)))
+            {
+                if (
+                    agents.Key is not ({ } old, { } next)
+                    || EnvoyVersions.For(old) is not { } before
+                    || EnvoyVersions.For(next) is not { } after
+                    || after.Oldest <= before.Oldest
+                )
+                    continue;
+                report(
+                    Severity.Warning,
+                    agents.First().PlaceOf("consul.version"),
+                    $"Consul {next} supports Envoy {after}. After the upgrade, proxies with an older Envoy get no "
+                        + $"configuration.",
+                    before.Intersect(after) is { } both
+                        ? $"Before the upgrade, run Envoy {both}, which both Consul releases support."
+                        : $"No Envoy release works with both Consul {old} and {next}. Upgrade to a Consul release "
+                            + $"between them first, then upgrade Envoy, then Consul again.",
+                    agents.Select(a => a.Name)
+                );
+            }
+    }
+
+    private static bool HasProxies(AgentChange change) =>
+        change is { Old: not null, New: { } agent } && agent.Mesh.HasServices;
+}

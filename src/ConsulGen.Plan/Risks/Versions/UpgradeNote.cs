@@ -1,0 +1,259 @@
+namespace ConsulGen.Plan;
+
+/// <summary>A preparation that an upgrade needs, if the inventory uses what a release changes.</summary>
+/// <param name="Release">The change, with the first release that has it.</param>
+/// <param name="Before">
+/// How bad it is if the preparation is missing while the older release still runs. Null if another risk reports it.
+/// Info if the inventory doesn't show whether the cluster needs it.
+/// </param>
+/// <param name="Effect">What the release changes, as a sentence.</param>
+/// <param name="Help">What to do, as a sentence.</param>
+internal sealed record UpgradeNote(
+    Feature Release,
+    Severity? Before,
+    Func<Agent, bool> Affects,
+    string Effect,
+    string Help
+)
+{
+    /// <summary>Consul's documentation "Upgrading specific versions", under the release's heading.</summary>
+    public static readonly ImmutableArray<UpgradeNote> All =
+    [
+        new(
+            Feature.RaftProtocolThreeOnly,
+            Severity.Error,
+            a => a.IsServer && a.RaftProtocol < RaftProtocol.WithIds,
+            $"Consul {Feature.RaftProtocolThreeOnly.Since} and later support only `raft_protocol: 3`.",
+            "Set `raft_protocol: 3` on one server at a time."
+        ),
+        new(
+            Feature.LicenseInFile,
+            Severity.Warning,
+            a => a is { IsServer: true, Version.IsEnterprise: true, HasLicense: false },
+            $"Consul Enterprise {Feature.LicenseInFile.Since} and later don't accept a license " + "over the API.",
+            "Set `license_path` or `CONSUL_LICENSE`."
+        ),
+        new(
+            Feature.XdsVersionThree,
+            Severity.Warning,
+            a => AgentDefinitions.FromAgent(a).Services.Any(HasXdsVersionTwo),
+            $"Consul {Feature.XdsVersionThree.Since} and later use version 3 of Envoy's API, but your own JSON for "
+                + "Envoy names types of version 2.",
+            "Rewrite the `envoy_*_json` settings with the types of version 3."
+        )
+        {
+            AffectsCluster = t => IssueConditions.HasEntry(t, "proxy-defaults", e => HasXdsVersionTwo(e.Map)),
+        },
+        new(
+            Feature.LicenseOfIbm,
+            Severity.Warning,
+            a => a.Version.IsEnterprise,
+            $"Consul Enterprise {Feature.LicenseOfIbm.Since} and later need a license from IBM instead of HashiCorp.",
+            "Install the IBM license on all agents and snapshot agents while they run "
+                + $"{Feature.LicenseOfIbmTaken.Since} or later."
+        ),
+        new(
+            Feature.LegacyAclsGone,
+            Severity.Warning,
+            a => a.Acl.IsOn,
+            $"Consul {Feature.LegacyAclsGone.Since} and later reject legacy ACL tokens.",
+            "Run `consul acl token list`, and replace tokens with \"Legacy: true\"."
+        ),
+        new(
+            Feature.PeeringByDefault,
+            Severity.Warning,
+            a => a.Config.Map("peering").Flag("enabled") is true,
+            $"Consul {Feature.PeeringByDefault.Since} and later reject peerings of earlier releases.",
+            "Delete the peerings."
+        ),
+        new(
+            Feature.GrpcTlsPort,
+            null,
+            a => GrpcPorts.Find(a).Any(p => p.Value),
+            $"Consul {Feature.GrpcTlsPort.Since} and later use plaintext on `ports.grpc`.",
+            "Set `ports.grpc_tls` to the port that uses TLS today."
+        ),
+        new(
+            Feature.LambdaAsExtension,
+            Severity.Warning,
+            _ => false,
+            $"Consul {Feature.LambdaAsExtension.Since} and later ignore Lambda functions in `meta`.",
+            "Move Lambda functions from `meta` to `envoy_extensions` of their `service-defaults`."
+        )
+        {
+            AffectsCluster = t => IssueConditions.HasEntry(t, "service-defaults", HasLambdaInMeta),
+            IsPartOfUpgrade = true,
+        },
+        new(
+            Feature.OverridesNamePeer,
+            Severity.Warning,
+            _ => false,
+            $"Consul {Feature.OverridesNamePeer.Since} and later apply `upstream_config.overrides` to the service of a "
+                + "peer only if they name the peer.",
+            "Add an override with `peer` for each such upstream while Consul 1.15 runs."
+        )
+        {
+            AffectsCluster = HasOverrideWithoutPeer,
+        },
+        new(
+            Feature.TransparentProxyByNftables,
+            Severity.Warning,
+            a => AgentDefinitions.FromAgent(a).Services.Any(DefinitionKeys.IsTransparentProxy),
+            $"Consul {Feature.TransparentProxyByNftables.Since} and later redirect traffic to transparent proxies with "
+                + "nftables.",
+            "Install `nft` on hosts with transparent proxies, and remove Consul's iptables rules there."
+        )
+        {
+            IsPartOfUpgrade = true,
+        },
+        new(
+            Feature.UnknownJsonFieldsRejected,
+            Severity.Info,
+            _ => true,
+            $"Consul {Feature.UnknownJsonFieldsRejected.Since} and later reject API requests with unknown fields "
+                + "(\"json: unknown field\"). Older client libraries send such fields.",
+            "Update the Consul libraries of programs that register services or checks."
+        ),
+        new(
+            Feature.SrvNamesServiceAddress,
+            Severity.Info,
+            a => AgentDefinitions.FromAgent(a).Services.Any(s => s.Text("address") == a.AdvertisedAddress),
+            $"Consul {Feature.SrvNamesServiceAddress.Since} and later answer SRV queries with a name such as "
+                + "`0a000001.addr.dc1.consul` instead of the node's name, if the service has an `address`.",
+            "If programs need the node's name, remove `address` from services that have the address of their node."
+        ),
+        new(
+            Feature.LogFileKeepsName,
+            Severity.Info,
+            a => DefinitionKeys.IsSet(a.Config, "log_file"),
+            "The new release adds a timestamp only to the names of rotated log files, and not to the current one.",
+            "Let programs that collect the logs read the file without a timestamp too, such as `consul.log`."
+        ),
+        new(
+            Feature.CommonNameIgnored,
+            Severity.Info,
+            a => a.Tls.VerifyServerHostname is not null,
+            $"Consul {Feature.CommonNameIgnored.Since} and later reject certificates that have the server's name only "
+                + "as their Common Name.",
+            "Check that the servers' certificates have their name as a Subject Alternative Name."
+        ),
+        new(
+            Feature.Sha1CertificatesRejected,
+            Severity.Info,
+            a => a.Tls.IsOn,
+            $"Consul {Feature.Sha1CertificatesRejected.Since} and later reject certificates with a SHA-1 signature.",
+            "Replace certificates that are signed with SHA-1."
+        ),
+        new(
+            Feature.GrpcTlsPort,
+            Severity.Info,
+            a => a.Ports["grpc"] > 0,
+            $"The service mesh of Consul {Feature.GrpcTlsPort.Since} and later doesn't work with early releases "
+                + "of Nomad 1.4, or older ones.",
+            "If Nomad runs your proxies, upgrade it to the newest 1.4 or later."
+        ),
+        new(
+            Feature.TokenInUrlDeprecated,
+            Severity.Info,
+            a => a.Acl.IsOn,
+            $"Consul {Feature.TokenInUrlDeprecated.Since} and later log a warning for each request with `?token=`.",
+            "Let programs send their token in the header `X-Consul-Token`."
+        ),
+        new(
+            Feature.ServerMetadataFile,
+            Severity.Info,
+            a => a.IsServer,
+            $"Servers with Consul {Feature.ServerMetadataFile.Since} and later refuse to start if "
+                + "`server_metadata.json` is older than 7 days. A release that you ran earlier can have left this "
+                + "file.",
+            "If `data_dir` of a server contains `server_metadata.json`, delete this file."
+        ),
+        new(
+            Feature.DoubledMetricPrefixGone,
+            Severity.Info,
+            a => a.IsServer && (a.Metrics.AreForPrometheus || a.Metrics.AreSent),
+            $"Consul {Feature.DoubledMetricPrefixGone.Since} and later have no metrics whose names begin with "
+                + "`consul.consul.state`.",
+            "Change your dashboards and alerts to `consul.state`."
+        ),
+    ];
+
+    /// <summary>Whether the cluster needs the preparation, even if no single agent shows it.</summary>
+    public Func<Topology, bool> AffectsCluster { get; init; } = _ => false;
+
+    /// <summary>Whether the older release can't run with the preparation.</summary>
+    public bool IsPartOfUpgrade { get; init; }
+
+    public bool IsNeeded(UpgradeHop hop, Datacenter old, Topology topology) =>
+        hop.Crosses(Release.Since) && (old.Agents.Any(Affects) || AffectsCluster(topology));
+
+    /// <summary>Sentences with the preparations for a hop, and the keys that it renames or removes.</summary>
+    /// <param name="old">The datacenter before the first hop.</param>
+    public static IEnumerable<string> For(
+        UpgradeHop hop,
+        Datacenter old,
+        Topology topology,
+        ImmutableArray<AgentKey> keys
+    )
+    {
+        foreach (var note in All)
+            if (note.IsNeeded(hop, old, topology))
+                yield return note.Help;
+        var removed = keys.Where(k => k.Removed is { } release && hop.Crosses(release))
+            .ToLookup(k => k.ReplacementFor(hop.To) is null);
+        if (removed[true].Any())
+            yield return $"Remove {string.Join(", ", removed[true].Select(k => $"`{k.Path}`"))}.";
+        var renamed = removed[false]
+            .Concat(keys.Where(k => k.WarnsSince is { } since && hop.Crosses(since) && k.Removed is null))
+            .Select(k => (k.Path, New: k.ReplacementFor(hop.To)?.Key))
+            .Where(k => k.New is not null)
+            .ToList();
+        var moved = renamed.ToLookup(k =>
+            k.New!.EndsWith("." + k.Path, StringComparison.Ordinal) ? k.New[..^(k.Path.Length + 1)] : ""
+        );
+        foreach (var block in moved.Where(b => b.Key.Length > 0))
+            yield return $"Move {string.Join(", ", block.Select(k => $"`{k.Path}`"))} into `{block.Key}`.";
+        if (moved[""].Any())
+            yield return $"Replace {string.Join(", ", moved[""].Select(k => $"`{k.Path}` with `{k.New}`"))}.";
+    }
+
+    /// <summary>The keys that the inventory uses in a datacenter, each once.</summary>
+    public static ImmutableArray<AgentKey> KeysOf(Topology topology, Datacenter datacenter)
+    {
+        var keys = new SortedDictionary<string, AgentKey>(StringComparer.Ordinal);
+        AgentKeyWalk.WalkDeclared(datacenter.Agents, visit =>
+        {
+            if (visit.Key is { } key)
+                keys.TryAdd(key.Path, key);
+            return true;
+        });
+        return [.. keys.Values];
+    }
+
+    private static bool HasLambdaInMeta(EntryFields defaults) =>
+        defaults.In("meta").Map["serverless.consul.hashicorp.com/v1alpha1/lambda/enabled"] is not null;
+
+    private static bool HasOverrideWithoutPeer(Topology topology)
+    {
+        var inPeers = topology
+            .DistinctAgents.SelectMany(IssueConditions.UpstreamsOf)
+            .Where(u => DefinitionKeys.IsSet(u, "destination_peer"))
+            .Select(u => u.Text("destination_name"))
+            .ToHashSet(StringComparer.Ordinal);
+        return IssueConditions.HasEntry(topology, "service-defaults", e =>
+            e.In("upstream_config").Items("overrides").ToList() is var overrides
+            && !overrides.Exists(IssueConditions.IsPeer)
+            && overrides.Exists(o => inPeers.Contains(o.Text("name")))
+        );
+    }
+
+    private static bool HasXdsVersionTwo(Value value) =>
+        value switch
+        {
+            MapValue map => map.Entries.Any(e => HasXdsVersionTwo(e.Value)),
+            ListValue list => list.Items.Any(HasXdsVersionTwo),
+            ScalarValue { Text: var text } => text.Contains("type.googleapis.com/envoy.", StringComparison.Ordinal)
+                && text.Contains(".v2.", StringComparison.Ordinal),
+            _ => false,
+        };
+}

@@ -1,0 +1,44 @@
+namespace ConsulGen.Plan;
+
+internal sealed class UpgradeToBadRelease()
+    : RiskRule(
+        "upgrade-to-bad-release",
+        Severity.Warning,
+        "The new Consul release has a known bug that affects this cluster"
+    )
+{
+    public override bool NeedsOtherInventory(TopologyChange change) => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            if (datacenter.New is not { } next)
+                continue;
+            var issues = datacenter
+                .Agents.Where(a => a.VersionChange() is not null)
+                .GroupBy(a => a.Agent.Version)
+                .SelectMany(g =>
+                    KnownIssue
+                        .In(g.Key)
+                        .Where(f => f.AffectsCluster(change.New))
+                        .Select(f => (Issue: f, Agents: g.Where(a => Affects(f, a.Agent)).ToList()))
+                )
+                .Where(f => f.Agents.Count > 0);
+            foreach (var (issue, agents) in issues)
+                report(
+                    Severity.Warning,
+                    agents[0].PlaceOf("consul.version"),
+                    $"Consul {agents[0].Agent.Version} has a known bug that affects "
+                        + $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name}. {issue.Effect}",
+                    issue.Fix(agents[0].Agent, next, change.New),
+                    agents.Select(a => a.Name)
+                );
+
+            // Clients keep their old release until all servers have the new one.
+            bool Affects(KnownIssue issue, Agent agent) =>
+                issue.AffectsAgent(agent, next)
+                || (issue.NeedsOlderClients && datacenter.Old is { } old && issue.AffectsAgent(agent, old));
+        }
+    }
+}

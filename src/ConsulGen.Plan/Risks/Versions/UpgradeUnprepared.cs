@@ -1,0 +1,105 @@
+namespace ConsulGen.Plan;
+
+/// <summary>The preparation must be deployed before the upgrade, while the older release still runs.</summary>
+internal sealed class UpgradeUnprepared()
+    : RiskRule("upgrade-unprepared", Severity.Error, "The upgrade needs a preparation")
+{
+    public override bool NeedsOtherInventory(TopologyChange change) => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        CheckStreams(change, report);
+        CheckDefaultToken(change, report);
+        foreach (var datacenter in change.Datacenters)
+            foreach (var servers in ServerUpgrades.OfServers(datacenter))
+            {
+                var hop = UpgradePath.FindHops(servers.Key.Old, servers.Key.New);
+                // Longer upgrades are reported by upgrade-skips-stops, with their preparations.
+                if (hop is not [var only] || datacenter.Old is not { } old)
+                    continue;
+                var notes = UpgradeNote.All.Where(n =>
+                    n.IsNeeded(only, old, n.IsPartOfUpgrade ? change.New : change.Old)
+                );
+                foreach (var note in notes)
+                {
+                    if (note.Before is not { } level)
+                        continue;
+                    report(
+                        level,
+                        servers.First().PlaceOf("consul.version"),
+                        $"{datacenter.Name} {(level == Severity.Error ? "isn't" : "may not be")} ready for the upgrade "
+                            + $"from Consul {servers.Key.Old} to {servers.Key.New}. {note.Effect}",
+                        note.IsPartOfUpgrade ? $"{note.Help} Do this together with the upgrade."
+                            : level == Severity.Info ? $"{note.Help} Do this before the upgrade."
+                            : $"{note.Help} Do this in a separate change before the upgrade.",
+                        servers.Select(s => s.Name)
+                    );
+                }
+            }
+    }
+
+    /// <summary>Consul rejects an unknown token even if the default policy is <c>allow</c>.</summary>
+    private static void CheckDefaultToken(TopologyChange change, Report report)
+    {
+        var primaries = change.Datacenters.Where(SecretsStage.GetsTokenApi).Select(d => d.Name).ToList();
+        // The primary's clients restart after the step that creates the tokens.
+        var agents = change
+            .Agents.Where(a =>
+                a is { Old.Acl.HasDefaultToken: false, New: { } next }
+                && (next.IsServer || !next.Acl.IsInPrimary)
+                && primaries.Exists(p => PrimaryDatacenter.IsPrimary(p, next.Acl.Primary))
+                && GetsGeneratedToken(next)
+            )
+            .ToList();
+        if (agents is not [var first, ..])
+            return;
+        report(
+            Severity.Error,
+            first.PlaceOf("consul.version"),
+            $"{AgentCount.Describe(agents, "agents")} will reject DNS queries and requests without a token during the "
+                + "upgrade. You can only create the new default token after all servers run Consul "
+                + $"{Feature.ChosenTokenSecrets.Since} or later.",
+            "Add the default token in a second change. If it comes from the `acl` preset, upgrade with "
+                + "`acl: { tokens: { default: null } }`.",
+            agents.Select(a => a.Name)
+        );
+    }
+
+    /// <summary>A value from the inventory or the environment can be a token that the cluster already has.</summary>
+    private static bool GetsGeneratedToken(Agent agent) =>
+        agent.Acl.DefaultToken is SecretValue token
+        && agent.Secrets.GetValueOrDefault(token.Name)
+            is not ({ Source: SecretSource.Literal } or { Source: SecretSource.Environment, Text.Length: > 0 });
+
+    /// <summary>
+    /// Datacenters are upgraded one after another, so the first ones query older servers for a while
+    /// (github.com/hashicorp/consul issue 16850).
+    /// </summary>
+    private static void CheckStreams(TopologyChange change, Report report)
+    {
+        foreach (var pool in WanPool.Find(change.Old))
+        {
+            var oldest = pool.Members.Select(d => d.Servers.MinBy(s => s.Version)).OfType<Agent>().ToList();
+            var agents = change
+                .Agents.Where(a =>
+                    a is { Old: { } old, New: { } next }
+                    && a.VersionChange() is var (before, after)
+                    && Feature.StreamsByNamedSubject.IsAddedBetween(before, after)
+                    && oldest.Exists(s => s.Datacenter == old.Datacenter)
+                    && oldest.Exists(s => s.Datacenter != old.Datacenter && next.Streaming.IsTooNewFor(s))
+                )
+                .ToList();
+            if (agents is not [var first, ..])
+                continue;
+            report(
+                Severity.Warning,
+                first.PlaceOf("consul.version"),
+                $"Agents with Consul {first.Agent.Version} can't watch services in datacenters that still run a "
+                    + $"release before {Feature.StreamsByNamedSubject.Since}. Blocking queries, such as those of "
+                    + "consul-template, fail with \"Key is required\".",
+                "Set `use_streaming_backend: false` on all agents until all datacenters are upgraded.",
+                agents.Select(a => a.Name)
+            );
+        }
+    }
+}

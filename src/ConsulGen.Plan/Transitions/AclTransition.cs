@@ -1,0 +1,137 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Turns ACLs on as in Consul's documentation "Bootstrap the ACL system": first with the policy allow, then tokens,
+/// then deny.
+/// </summary>
+internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
+{
+    private static readonly ImmutableArray<string> Policies = ["acl.default_policy", "acl_default_policy"];
+
+    public override TransitionResult Phases(Compilation old, Compilation next)
+    {
+        var (denied, before) = (DenyingDatacenters(next), DenyingDatacenters(old));
+        if (denied.Count == 0)
+            return TransitionResult.None(
+                "The new inventory has no `default_policy: deny`, so you need only one deployment."
+            );
+        if (denied.IsSubsetOf(before))
+            return TransitionResult.None(
+                "The old inventory already has `default_policy: deny`. There is nothing to enable."
+            );
+        var block = SecurityBlockEdit.Read(next, "acl");
+        var blockDenies = block.IsWritten && before.Count == 0;
+        var (deny, denying) = (FindDenyPolicies(next), FindDenyPolicies(old));
+        deny.RemoveAll(d => denying.Exists(d.IsSame));
+        if (deny.Count == 0 && !blockDenies)
+            return TransitionResult.None(PolicyIsNotPlain);
+        var edits = deny.Select(e => e.Change("allow")).OfType<Fix>().ToList();
+        var (changed, allow) = (edits.ToList(), blockDenies ? block.Set("default_policy", "allow") : []);
+        if (allow is not null)
+            edits.AddRange(allow);
+        else
+            return TransitionResult.None(block.ExplainFailure("acl", "default_policy"));
+        if (edits.Count < deny.Count)
+            return TransitionResult.None(PolicyIsNotPlain);
+        if (
+            next.Topology?.Agents.FirstOrDefault(a => a.Acl is { HasToken: false, PersistsTokens: false }) is
+            { } lacking
+        )
+            return TransitionResult.None(
+                $"{lacking.Name} has no token in the new inventory, and would lose one that was set over the API when "
+                    + "it restarts. Set `acl.tokens.agent` to a secret, or `acl.enable_token_persistence: true`."
+            );
+        var tokens = FindTokenSettings(next);
+        // Nobody can create tokens before ACLs are on. The preset gives every agent one.
+        var hasPreset = block.IsWritten;
+        if ((tokens.Count == 0 && !hasPreset) || old.Topology?.Agents.Any(a => a.IsServer && a.Acl.IsOn) is true)
+            return TransitionResult.WithPhases([
+                new Phase("allow", next, [.. edits], [DeployWithAllow, Bootstrap, SetTokens, .. StepsBeforeDeny(next)]),
+                DenyPhase(next),
+            ]);
+
+        if (!hasPreset)
+            changed = edits;
+        else if (block.Set("default_policy", "allow", "agent") is { } withoutToken)
+            changed.AddRange(withoutToken);
+        else
+            return TransitionResult.None("Can't add a token to the tokens of `acl`. Write them in braces on one line.");
+        var removals = tokens.ConvertAll(t => KeyRemoval.Create(t.Map, t.Entry, hasPreset && t.Path == "tokens.agent"));
+        if (removals.FindIndex(r => r is null) is >= 0 and var kept)
+            return TransitionResult.None(
+                $"Can't remove `{tokens[kept].Entry.Key}`, because its braces span several lines. Write it on one "
+                    + "line, or without braces."
+            );
+        ImmutableArray<Fix> withoutTokens = [.. changed, .. removals.SelectMany(r => r ?? [])];
+        return TransitionResult.WithPhases([
+            new Phase("allow", next, withoutTokens, [DeployWithAllow, Bootstrap, CreateTokens]),
+            new Phase("tokens", next, [.. edits], [DeployTokens, .. StepsBeforeDeny(next)]),
+            DenyPhase(next),
+        ]);
+    }
+
+    private static IEnumerable<string> StepsBeforeDeny(Compilation next)
+    {
+        if (next.Topology?.Agents.Any(a => a.Mesh is { HasServices: true, AllowsCallsByDefault: false }) is true)
+            yield return CreateIntentions;
+        yield return "Watch the logs until \"blocked by ACLs\" and \"Permission denied\" no longer appear.";
+    }
+
+    private static Phase DenyPhase(Compilation next) => new("deny", next, [], [DeployWithDeny]);
+
+    private const string DeployWithAllow = "Deploy with the steps of the plan. ACLs are enabled, but deny nothing yet.";
+
+    private const string DeployTokens = "Deploy. The agents reload and use their tokens. ACLs still deny nothing.";
+
+    private const string DeployWithDeny =
+        "Deploy with the steps of the plan. Requests without a token are now denied. To roll back, deploy the "
+        + "inventory of the phase before.";
+
+    private const string CreateTokens =
+        "Create a policy and a token for the agents, for services, and for DNS, as the inventory names them. For DNS, "
+        + "use the anonymous token, or the `dns` token in Consul 1.17 and later.";
+
+    private const string PolicyIsNotPlain = "`default_policy` is not a plain value. Write `deny`.";
+
+    private const string Bootstrap =
+        "Run `consul acl bootstrap` once, unless the inventory sets an initial management token. Keep its output in a "
+        + "safe place.";
+
+    private const string SetTokens =
+        "Create a policy and a token for the agents, for services, and for DNS. Give each agent its token with `consul "
+        + "acl set-agent-token agent TOKEN`, or set `acl.tokens.agent` to a secret.";
+
+    private const string CreateIntentions =
+        "Create an intention for each call through the service mesh, because the next phase denies all others. Use "
+        + "`service-intentions` in `config_entries`, or `consul intention create`.";
+
+    /// <summary>Settings of tokens that can only be created after the bootstrap.</summary>
+    private static List<DeclaredKey> FindTokenSettings(Compilation inventory)
+    {
+        var first = inventory.Topology?.Agents.Select(a => a.Acl.FirstToken).FirstOrDefault(t => t is not null);
+        return
+        [
+            .. AclSettings
+                .TokensToCreate.Select(key => $"acl.tokens.{key}")
+                .Concat(AclSettings.OldTokensToCreate)
+                .SelectMany(path => DeclaredKeys.At(inventory, path))
+                .Concat(
+                    AclSettings.TokensToCreate.SelectMany(key =>
+                        SecurityBlockEdit.Read(inventory, "acl").At("tokens", key)
+                    )
+                )
+                .Concat(DeclaredKeys.FindInServices(inventory, "token"))
+                .Where(key => !TokensToCreate.IsSame(key.Value, first)),
+        ];
+    }
+
+    private static HashSet<string> DenyingDatacenters(Compilation inventory) =>
+        [.. inventory.Topology?.Agents.Where(a => a.IsServer && a.Acl.DeniesByDefault).Select(a => a.Datacenter) ?? []];
+
+    private static List<DeclaredKey> FindDenyPolicies(Compilation inventory) =>
+        [
+            .. Policies
+                .SelectMany(path => DeclaredKeys.At(inventory, path))
+                .Where(e => e.Value is ScalarValue { Text: "deny" }),
+        ];
+}

@@ -1,0 +1,70 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Moves a datacenter's servers to other addresses, one in each phase. Other changes are in the last phase.
+/// </summary>
+internal sealed class AddressTransition() : Transition("address", "Move servers to other addresses")
+{
+    public override TransitionResult Phases(Compilation old, Compilation next)
+    {
+        var target = Servers(next)
+            .DistinctBy(s => (s.Datacenter, s.Host.Name))
+            .ToDictionary(s => (s.Datacenter, s.Host.Name), s => s.Host.Address?.Text);
+        var moved = Servers(old)
+            .Where(s =>
+                s.Host.Address is { } address
+                && target.TryGetValue((s.Datacenter, s.Host.Name), out var to)
+                && to is not null
+                && to != address.Text
+            )
+            .ToList();
+        if (moved.Count == 0)
+            return TransitionResult.None("No server has another address in the new inventory.");
+        var edits = new List<Fix>();
+        var phases = ImmutableArray.CreateBuilder<Phase>();
+        while (moved.Count > 0)
+        {
+            // If servers take over each other's addresses, start with the one whose new address is free.
+            var index = moved.FindIndex(m =>
+                !moved.Exists(o => o.Host != m.Host && o.Host.Address?.Text == target[(m.Datacenter, m.Host.Name)])
+            );
+            if (index < 0)
+                return TransitionResult.None(
+                    $"{string.Join(" and ", moved.Select(m => m.Host.Name))} exchange their addresses. First move one "
+                        + "of them to a spare address, with an inventory of its own."
+                );
+            var (datacenter, host) = moved[index];
+            moved.RemoveAt(index);
+            var (from, to) = (host.Address?.Text ?? "", target[(datacenter, host.Name)] ?? "");
+            if (Fix.Word(host.Address?.Span ?? SourceSpan.None, from, to) is not { } edit)
+                return TransitionResult.None(
+                    $"The address of {host.Name} is in a range. Write the server as a separate host in the old "
+                        + "inventory, so that it can move alone."
+                );
+            edits.Add(edit);
+            phases.Add(
+                new Phase(
+                    host.Name,
+                    old,
+                    [.. edits],
+                    [
+                        $"Move {host.Name} to {to} with the steps of the plan. Wait until `consul operator raft "
+                            + "list-peers` shows it with its vote.",
+                        "Deploy the other hosts. They only learn the new address.",
+                    ]
+                )
+            );
+        }
+
+        phases.Add(
+            new Phase("rest", next, [], ["Deploy the other changes of the new inventory with the steps of the plan."])
+        );
+        return TransitionResult.WithPhases(phases.ToImmutable());
+    }
+
+    private static IEnumerable<(string Datacenter, HostEntry Host)> Servers(Compilation inventory) =>
+        inventory.Inventory?.Datacenters.SelectMany(d =>
+            d.Hosts.Where(h => h.Role == Role.Server).Select(h => (d.Name, h))
+        )
+        ?? [];
+}

@@ -1,0 +1,116 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Replaces the CA. Agents first trust both CAs, then get new certificates, and then trust only the new CA. Source:
+/// issue 4818 of hashicorp/consul.
+/// </summary>
+internal sealed class CaTransition() : Transition("ca", "Replace the CA")
+{
+    private static readonly ImmutableArray<string> Keys =
+    [
+        "ca_file",
+        "tls.defaults.ca_file",
+        "tls.internal_rpc.ca_file",
+        "tls.https.ca_file",
+        "tls.grpc.ca_file",
+    ];
+
+    public override TransitionResult Phases(Compilation old, Compilation next)
+    {
+        var (before, after) = (Files(old), Files(next));
+        if (Paths(old, before).Count == 0 || Paths(next, after).Count == 0)
+            return TransitionResult.None(
+                "One of the inventories has no ca_file. To turn on TLS, use the transition tls."
+            );
+        if (Paths(old, before) is not [var from] || Paths(next, after) is not [var to])
+            return TransitionResult.None(
+                "One of the inventories has several ca_file values. Replace one CA at a time, with an inventory for "
+                    + "each."
+            );
+        if (from == to)
+            return TransitionResult.None("Both inventories have the same ca_file. Use another file for the new CA.");
+        var both = CombinedCaPath(to);
+        var edits = (Old: before.ConvertAll(e => e.Change(both)), New: after.ConvertAll(e => e.Change(both)));
+        if (
+            SecurityBlockEdit.Read(old, "tls").Set("ca", both) is not { } oldBlock
+            || SecurityBlockEdit.Read(next, "tls").Set("ca", both) is not { } newBlock
+        )
+            return TransitionResult.None("The ca of a tls block is not a plain path.");
+        if (edits.Old.Contains(null) || edits.New.Contains(null))
+            return TransitionResult.None("A ca_file is not a plain path.");
+        // The tls block uses the files of `consulgen secrets`. A deployment copies them to the hosts.
+        var isPreset = SecurityBlockEdit.Read(next, "tls").IsWritten;
+        return TransitionResult.WithPhases(
+            new Phase(
+                "trust-both",
+                old,
+                [.. edits.Old.OfType<Fix>(), .. oldBlock],
+                [
+                    $"Put the certificates of both CAs into {both} on every host: `cat OLD_CA NEW_CA`."
+                        + Preset(
+                            " `consulgen secrets` does this if you add the new CA to its `ca.pem`. Keep `ca-key.pem`."
+                        ),
+                    "Put the same file in place as the `ca_file` of Prometheus, and of other programs that use the "
+                        + "agents' HTTPS API.",
+                    "Deploy this inventory. Agents now trust both CAs, and keep their old certificates.",
+                ]
+            ),
+            new Phase(
+                "new-certificates",
+                next,
+                [.. edits.New.OfType<Fix>(), .. newBlock],
+                [
+                    "Put new certificates and keys in place on every host."
+                        + Preset(
+                            " `consulgen secrets` creates them after you replace "
+                                + "its `ca-key.pem` with the new CA's key."
+                        ),
+                    "Deploy this inventory, servers first. If only the content of the files changes, reload the "
+                        + "agents. They now use the new certificates, and still trust both CAs.",
+                    .. next.Topology?.Agents.Any(a => a.Tls.NeedsRestartForGrpc("cert_file")) is true
+                        ? ["Restart agents that serve gRPC. In this release, a reload doesn't change that certificate."]
+                        : ImmutableArray<string>.Empty,
+                ]
+            ),
+            new Phase(
+                "new-ca",
+                next,
+                [],
+                [
+                    "Deploy this inventory when every agent uses its new certificate. "
+                        + "Agents then trust only the new CA."
+                        + Preset(" First remove the old CA from the `ca.pem` of `consulgen secrets`."),
+                ]
+            )
+        );
+
+        string Preset(string note) => isPreset ? note : "";
+    }
+
+    private static List<DeclaredKey> Files(Compilation inventory) =>
+        [
+            .. Keys.SelectMany(k => DeclaredKeys.At(inventory, k))
+                .Where(e => e.Value is ScalarValue { Kind: ScalarKind.String }),
+        ];
+
+    private static List<string> Paths(Compilation inventory, List<DeclaredKey> files) =>
+        [
+            .. files
+                .Select(e => e.Value)
+                .Concat(
+                    SecurityBlockEdit.Read(inventory, "tls").IsWritten
+                        ? inventory.Topology?.Agents.Select(a => a.Tls.Find(TlsSettings.Rpc, "ca_file")?.Value) ?? []
+                        : []
+                )
+                .OfType<ScalarValue>()
+                .Select(v => v.Text)
+                .Distinct(StringComparer.Ordinal),
+        ];
+
+    /// <summary>The path of a file with both CAs.</summary>
+    private static string CombinedCaPath(string path)
+    {
+        var dot = path.LastIndexOf('.');
+        return dot > path.LastIndexOf('/') + 1 ? $"{path[..dot]}-and-old{path[dot..]}" : path + "-and-old";
+    }
+}

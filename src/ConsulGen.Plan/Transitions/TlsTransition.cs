@@ -1,0 +1,110 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Turns TLS on as in Consul's documentation "Enable TLS encryption on an existing datacenter": all agents get
+/// certificates, then all use TLS, and then servers require it.
+/// </summary>
+internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
+{
+    private static readonly ImmutableArray<string> Stanzas =
+    [
+        "",
+        "tls.defaults.",
+        "tls.internal_rpc.",
+        "tls.https.",
+        "tls.grpc.",
+    ];
+    private static readonly ImmutableArray<string> Incoming =
+    [
+        "verify_incoming",
+        "verify_incoming_rpc",
+        "verify_incoming_https",
+    ];
+    private static readonly ImmutableArray<string> Outgoing = ["verify_outgoing", "verify_server_hostname"];
+
+    private static readonly ImmutableArray<string> Certificates =
+    [
+        "Copy the CA's certificate, and each agent's own certificate and key, to every host. Servers need the name "
+            + "`server.<datacenter>.<domain>`.",
+        "Deploy with the steps of the plan. Agents now have certificates, but don't require " + "TLS yet.",
+    ];
+
+    private static readonly ImmutableArray<string> Talking =
+    [
+        "Deploy with the steps of the plan. All agents now use TLS, but servers still accept " + "plaintext.",
+        "Wait until `consul members` shows all agents alive.",
+    ];
+
+    private static readonly ImmutableArray<string> Insisting =
+    [
+        "Deploy with the steps of the plan. Servers now reject clients without a certificate " + "of the CA.",
+    ];
+
+    public override TransitionResult Phases(Compilation old, Compilation next)
+    {
+        if (next.Topology?.Agents.Any(a => a.Tls.IsOn) is not true)
+            return TransitionResult.None(
+                "The new inventory has no TLS. Set `ca_file`, `cert_file`, `key_file` and the " + "`verify_` keys."
+            );
+        var (incoming, outgoing) = (Added(old, next, Incoming), Added(old, next, Outgoing));
+        var block = SecurityBlockEdit.Read(next, "tls");
+        var (blockCalls, blockInsists) = (
+            block.IsWritten && TurnsOn(old, next, Calls),
+            block.IsWritten && TurnsOn(old, next, RequiresTls)
+        );
+        var (calls, insists) = (outgoing.Count > 0 || blockCalls, incoming.Count > 0 || blockInsists);
+        var wasOn = old.Topology?.Agents.Any(a => a.Tls.IsOn) is true;
+        if (!calls && !insists && wasOn)
+            return TransitionResult.None(
+                "The new inventory verifies no more than the old one, so you need only one deployment."
+            );
+        if (incoming.Concat(outgoing).FirstOrDefault(k => k.Change("false") is null) is { Path: not null } stuck)
+            return TransitionResult.None(
+                $"`{stuck.Path}` at "
+                    + $"{stuck.Value.Span.Path}:{stuck.Value.Span.Line.ToString(CultureInfo.InvariantCulture)} is not "
+                    + "a plain true or false. Write it out."
+            );
+        List<Fix>? none = blockCalls || blockInsists ? block.Set("verify", "none") : [],
+            half = blockInsists ? block.Set("verify", "outgoing") : [];
+        if (none is null || half is null)
+            return TransitionResult.None(block.ExplainFailure("tls", "verify"));
+        var phases = ImmutableArray.CreateBuilder<Phase>();
+        if (calls || (insists && !wasOn))
+            phases.Add(new Phase("certificates", next, [.. Off(incoming.Concat(outgoing)), .. none], Certificates));
+        if (insists && calls)
+            phases.Add(new Phase("outgoing", next, [.. Off(incoming), .. half], Talking));
+        phases.Add(
+            insists ? new Phase("incoming", next, [], Insisting)
+            : calls ? new Phase("outgoing", next, [], Talking)
+            : new Phase("certificates", next, [], Certificates)
+        );
+        return TransitionResult.WithPhases(phases.ToImmutable());
+    }
+
+    private static bool Calls(Agent agent) => agent.Tls.VerifyOutgoing(TlsSettings.Rpc) is not null;
+
+    private static bool RequiresTls(Agent agent) =>
+        agent.IsServer && agent.Tls.VerifyIncoming(TlsSettings.Rpc) is not null;
+
+    private static bool TurnsOn(Compilation old, Compilation next, Func<Agent, bool> does) =>
+        next.Topology?.Agents.Any(does) is true && old.Topology?.Agents.Any(does) is not true;
+
+    private static ImmutableArray<Fix> Off(IEnumerable<DeclaredKey> keys) =>
+        [.. keys.Select(k => k.Change("false")).OfType<Fix>()];
+
+    /// <summary>Keys that are true now and weren't before on the same level.</summary>
+    private static List<DeclaredKey> Added(Compilation old, Compilation next, ImmutableArray<string> keys)
+    {
+        var before = True(old, keys).ToList();
+        return [.. True(next, keys).Where(k => !before.Exists(k.IsSame))];
+    }
+
+    private static IEnumerable<DeclaredKey> True(Compilation inventory, ImmutableArray<string> keys) =>
+        Stanzas
+            .SelectMany(stanza => keys.SelectMany(key => DeclaredKeys.At(inventory, stanza + key)))
+            .Where(e =>
+                e.Value
+                    is ScalarValue { Kind: ScalarKind.Boolean, Text: "true" }
+                        or ScalarValue { HasPlaceholders: true }
+            );
+}

@@ -1,0 +1,96 @@
+namespace ConsulGen.Presentation;
+
+/// <summary>The schema's description and allowed values for a path in an inventory.</summary>
+public sealed class SchemaNode
+{
+    private readonly JsonElement _own;
+    private readonly JsonElement _schema;
+
+    private SchemaNode(JsonElement own)
+    {
+        _own = own;
+        _schema = own.TryGetProperty("$ref", out var reference)
+            ? InventorySchema.File.GetProperty("definitions").GetProperty(InventorySchema.NameOf(reference))
+            : own;
+    }
+
+    public string? Description => Text(_own, "description") ?? Text(_schema, "description");
+
+    /// <summary>Whether the value is usually a mapping or a list.</summary>
+    public bool IsBlock => Types.FirstOrDefault() is "object" or "array";
+
+    /// <summary>The keys that the schema names, in its order.</summary>
+    public IEnumerable<(string Name, SchemaNode Place)> Keys =>
+        Members("properties")
+            .Select(p => (p.Name, new SchemaNode(p.Value)))
+            .Concat(
+                Members("patternProperties")
+                    .Select(p => (Name: InventorySchema.WordOf(p.Name) ?? "", new SchemaNode(p.Value)))
+                    .Where(p => p.Name.Length > 0)
+            );
+
+    /// <summary>The allowed words, or examples if any text is allowed.</summary>
+    public IEnumerable<string> Values
+    {
+        get
+        {
+            if (_schema.TryGetProperty("enum", out var words))
+                return Words(words);
+            var examples = Words(
+                _own.TryGetProperty("examples", out var own) ? own
+                : _schema.TryGetProperty("examples", out var all) ? all
+                : default
+            );
+            return Types.Contains("boolean") ? ["true", "false"] : examples;
+        }
+    }
+
+    private IEnumerable<string?> Types =>
+        !_schema.TryGetProperty("type", out var type) ? []
+        : type.ValueKind == JsonValueKind.String ? [type.GetString()]
+        : type.EnumerateArray().Select(t => t.GetString());
+
+    /// <summary>Null if the schema doesn't have the path.</summary>
+    public static SchemaNode? At(IEnumerable<string> path)
+    {
+        SchemaNode? place = new(InventorySchema.File);
+        foreach (var key in path)
+            place = place?.FindChild(key);
+        return place;
+    }
+
+    private SchemaNode? FindChild(string key)
+    {
+        if (key == CursorPosition.Item)
+            return _schema.TryGetProperty("items", out var items) ? new SchemaNode(items) : null;
+        if (_schema.TryGetProperty("properties", out var properties) && properties.TryGetProperty(key, out var named))
+            return new SchemaNode(named);
+        if (_schema.TryGetProperty("patternProperties", out var patterns))
+            foreach (var pattern in patterns.EnumerateObject())
+                if (Regex.IsMatch(key, pattern.Name, RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1)))
+                    return new SchemaNode(pattern.Value);
+        return
+            _schema.TryGetProperty("additionalProperties", out var others) && others.ValueKind == JsonValueKind.Object
+            ? new SchemaNode(others)
+            : null;
+    }
+
+    private static IEnumerable<string> Words(JsonElement list) =>
+        list.ValueKind != JsonValueKind.Array
+            ? []
+            : list.EnumerateArray()
+                .Where(w =>
+                    w.ValueKind
+                        is JsonValueKind.String
+                            or JsonValueKind.Number
+                            or JsonValueKind.True
+                            or JsonValueKind.False
+                )
+                .Select(w => w.ToString());
+
+    private JsonElement.ObjectEnumerator Members(string keyword) =>
+        _schema.TryGetProperty(keyword, out var members) ? members.EnumerateObject() : default;
+
+    private static string? Text(JsonElement schema, string keyword) =>
+        schema.TryGetProperty(keyword, out var text) ? text.GetString() : null;
+}

@@ -1,0 +1,95 @@
+namespace ConsulGen.Presentation;
+
+/// <summary>The page that <c>explain</c> prints for a key of the agent's configuration.</summary>
+public static class KeyPage
+{
+    /// <param name="heading">Replaces the key's path.</param>
+    public static void Write(AgentKey key, TextWriter output, string? heading = null)
+    {
+        output.WriteLine($"# {heading ?? key.Path}");
+        output.WriteLine();
+        output.WriteLine($"{key.Type}, {Since(key)}. {key.Description}");
+        output.WriteLine();
+        foreach (var (name, text) in Facts(key))
+            output.WriteLine($"- {name}: {text}");
+    }
+
+    /// <summary>The table of keys doesn't know releases before <see cref="ConsulVersion.Oldest"/>.</summary>
+    private static string Since(AgentKey key) =>
+        key.Since.Earliest <= ConsulVersion.Oldest ? $"in {ConsulVersion.Oldest} and later" : $"since {key.Since}";
+
+    private static IEnumerable<(string Name, string Text)> Facts(AgentKey key)
+    {
+        if (key.IsForServers || key.IsForClients)
+        {
+            var (user, other) = key.IsForServers ? ("servers", "client") : ("clients", "server");
+            yield return ("for", $"{user} only{(key.IsRefusedElsewhere ? $". A {other} doesn't start with it." : "")}");
+        }
+
+        if (key.IsEnterprise)
+            yield return (
+                "edition",
+                "Enterprise. "
+                    + (
+                        key.IsRefusedByCommunity
+                            ? "The community edition doesn't start with it."
+                            : "It has no effect in the community edition."
+                    )
+            );
+        if (!key.Values.IsEmpty)
+            yield return ("values", string.Join(", ", key.Values));
+        if (DefaultChanges.All.FirstOrDefault(c => c.Key == key.Path) is { } changed)
+            yield return (
+                "default",
+                changed.First + string.Concat(changed.Later.Select(l => $", {l.Value} since {l.Since}"))
+            );
+        else if (key.Default is { } standard)
+            yield return ("default", standard.Length > 0 ? standard : "empty");
+        if (key.Example is { } example)
+            yield return ("example", $"{key.Name}: {example}");
+        if (key.IsSecret)
+            yield return (
+                "secret",
+                "write `{ secret: NAME }`, and add `NAME: { env: VARIABLE }` to `secrets`. The bundle never contains "
+                    + "the value."
+            );
+        yield return ("a change", Change(key));
+        if (key.WithoutEffectSince is { } idle)
+            yield return ("no effect since", $"{idle}");
+        if (key.Deprecated is { } deprecated)
+            yield return (
+                "deprecated",
+                "since " + $"{deprecated}{(key.WarnsSince is { } warns ? $". The agent warns since {warns}." : "")}"
+            );
+        if (key.Removed is { } removed)
+            yield return (
+                "removed",
+                $"in {removed}. The agent doesn't start with it"
+                    + (key.ToleratedFrom is { } tolerated ? $", but only warns since {tolerated}." : ".")
+            );
+        foreach (var replacement in key.Replacements)
+            yield return (
+                "replaced by",
+                replacement.Words + (replacement.Since > key.Since.Earliest ? $" (since {replacement.Since})" : "")
+            );
+        if (AgentKeys.Instance.In(key) is { IsEmpty: false } below)
+            yield return ("keys", string.Join(", ", below.Select(k => k.Name)));
+    }
+
+    private static string Change(AgentKey key)
+    {
+        if (KeyEffects.Known(key.Path) is var (server, client, note))
+        {
+            var ofAll = server == client || key.IsForServers;
+            return ChangeText.Describe(server)
+                + (ofAll ? ": " : $" on servers, {ChangeText.Describe(client)} on clients: ")
+                + note;
+        }
+
+        var usual =
+            key.ReloadableSince is not { } reloadable ? "restart"
+            : reloadable <= key.Since.Earliest ? "reload"
+            : $"reload since {reloadable}, restart before";
+        return KeyEffects.IsTls(key.Path) ? $"{usual}; {KeyEffects.TlsSwitch}" : usual;
+    }
+}
