@@ -10,7 +10,7 @@ env:
   DOTNET_NOLOGO: 1
 
 jobs:
-  test:
+  version:
     runs-on: ubuntu-24.04
     permissions: { contents: read }
     steps:
@@ -19,15 +19,11 @@ jobs:
         run: |
           grep -qF "<Version>${GITHUB_REF_NAME#release-}</Version>" Directory.Build.props
           grep -qx "## ${GITHUB_REF_NAME#release-}" CHANGELOG.md
-      - uses: actions/setup-dotnet@v4
-        with: { global-json-file: global.json }
-      - uses: actions/setup-node@v4
-        with: { node-version: 22 }
-      - name: Run all tests
-        run: |
-          # Git refuses to read the clone of another user.
-          sudo git config --system --add safe.directory "$PWD"
-          sudo env "PATH=$PATH" .ci/run
+
+  test:
+    needs: version
+    uses: ./.github/workflows/test.yml
+    permissions: { contents: read }
 
   binary:
     name: ${{ matrix.system }}

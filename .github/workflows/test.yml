@@ -1,0 +1,42 @@
+# Runs all checks for pull requests and the main branch, and before a release.
+name: test
+on:
+  pull_request:
+  push:
+    branches: [main]
+  workflow_call:
+permissions: {}
+env:
+  DOTNET_CLI_TELEMETRY_OPTOUT: 1
+  DOTNET_NOLOGO: 1
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions: { contents: read }
+    steps:
+      - uses: actions/checkout@v4
+        with: { persist-credentials: false }
+      - uses: actions/setup-dotnet@v4
+        with: { global-json-file: global.json }
+      - uses: actions/setup-node@v4
+        with: { node-version: 22 }
+      # .ci/run installs ansible-lint and actionlint with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with: { init-shell: none }
+      - name: Download the Consul release that init recommends
+        run: |
+          dotnet run --project src/ConsulGen.Cli --artifacts-path "$RUNNER_TEMP/artifacts" -- init "$RUNNER_TEMP/init"
+          version=$(awk '$1 == "version:" { print $2; exit }' "$RUNNER_TEMP/init/inventory.yml")
+          mkdir -p "$RUNNER_TEMP/consul/$version"
+          cd "$RUNNER_TEMP/consul/$version"
+          url=https://releases.hashicorp.com/consul/$version/consul_$version
+          curl --fail --silent --show-error --remote-name-all "${url}_linux_amd64.zip" "${url}_SHA256SUMS"
+          sha256sum --check --ignore-missing "consul_${version}_SHA256SUMS"
+          unzip "consul_${version}_linux_amd64.zip" consul
+      - name: Run all checks
+        run: |
+          # Git refuses to read the clone of another user.
+          sudo git config --system --add safe.directory "$PWD"
+          sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/consul" .ci/run
