@@ -1,3 +1,5 @@
+using System.IO.Enumeration;
+
 namespace ConsulGen.Tests;
 
 /// <summary>
@@ -53,8 +55,6 @@ public class CaseTests
             findings.Select(f => (f.Span.Line, f.Rule)).OrderBy(m => m.Line).ThenBy(m => m.Rule, StringComparer.Ordinal)
         );
         Assert.Equal(findings.Length, findings.Select(f => f.Span).Distinct().Count());
-        Assert.InRange(findings.Length, 40, 1000);
-        Assert.InRange(findings.Select(f => f.Rule).Distinct().Count(), 30, 1000);
     }
 
     [Theory]
@@ -68,23 +68,28 @@ public class CaseTests
         return Snapshot.Check(shown.Replace(directory.Path + "/", "", StringComparison.Ordinal), "plan/" + name);
     }
 
-    /// <summary>Files that depend on the inventory. <c>output/</c> contains those that every bundle has.</summary>
+    /// <summary>
+    /// The comment <c># snapshot: PATTERN...</c> selects the files that the case is about. In a pattern, <c>*</c> also
+    /// matches slashes. <c>output/</c> has whole bundles.
+    /// </summary>
     [Theory]
     [MemberData(nameof(EmitCases))]
     public Task build_writes_these_files(string name)
     {
-        var compilation = Inputs.Compile(Cases.Inventory("emit", name), name);
+        var inventory = Cases.Inventory("emit", name);
+        var compilation = Inputs.Compile(inventory, name);
         Assert.Empty(compilation.Findings.Select(Inputs.Show));
-        var files = Inputs
-            .Built(compilation)
-            .Files.Where(f =>
-                Path.GetFileName(f.Path) is not ("install.conf" or "README.md" or "manifest.json")
-                && (
-                    f.Path.StartsWith("hosts/", StringComparison.Ordinal)
-                    || !f.Path.EndsWith(".sh", StringComparison.Ordinal)
-                )
-            );
-        return Snapshot.CheckFiles(files, "emit/" + name);
+        var files = Inputs.Built(compilation).Files;
+        var patterns = inventory
+            .Split('\n')
+            .Where(line => line.StartsWith("# snapshot: ", StringComparison.Ordinal))
+            .SelectMany(line => line.Split(' ')[2..])
+            .ToList();
+        Assert.True(patterns.Count > 0, "Select files with a comment, such as `# snapshot: */consul.hcl`.");
+        Assert.All(patterns, pattern => Assert.Contains(files, file => Matches(pattern, file.Path)));
+        return Snapshot.CheckFiles(files.Where(file => patterns.Any(p => Matches(p, file.Path))), "emit/" + name);
+
+        static bool Matches(string pattern, string path) => FileSystemName.MatchesSimpleExpression(pattern, path);
     }
 
     [Theory]

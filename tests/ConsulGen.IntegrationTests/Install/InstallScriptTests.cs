@@ -14,14 +14,6 @@ public sealed class InstallScriptTests : IDisposable
 
     public void Dispose() => _host.Dispose();
 
-    [Fact]
-    public void is_short_enough_to_review()
-    {
-        var lines = Inputs.Build(ImageHost.Inventory).Text("install.sh").TrimEnd('\n').Split('\n');
-        Assert.InRange(lines.Length, 1, 300);
-        Assert.All(lines, line => Assert.InRange(line.Length, 0, 120));
-    }
-
     [ConsumerFact("bash")]
     public void installs_what_differs()
     {

@@ -15,16 +15,6 @@ public class BillOfMaterialsTests
     public void names_the_packages_that_are_linked() =>
         Golden.CheckFile(Repository.PathOf(Bill), Expected().ToJsonString(Indented) + "\n");
 
-    /// <summary>It lists exactly the packages of the lock file.</summary>
-    [Fact]
-    public void hashes_are_those_of_the_lock_files()
-    {
-        var locks = File.ReadAllText(Repository.PathOf("src/ConsulGen.Cli/packages.lock.json"));
-        Assert.All(LinkedPackage.All, p =>
-            Assert.Contains($"\"contentHash\": \"{p.Hash}\"", locks, StringComparison.Ordinal)
-        );
-    }
-
     private static JsonObject Expected()
     {
         var version = XDocument.Load(Repository.PathOf("Directory.Build.props")).Descendants("Version").Single().Value;

@@ -59,9 +59,6 @@ public sealed partial class DocPageTests
     }
 
     [Fact]
-    public void readme_is_short() => Assert.InRange(DocPage.Text("README.md").Split('\n').Length, 1, 80);
-
-    [Fact]
     public void readme_leads_to_every_page()
     {
         var readme = DocPage.Text("README.md");

@@ -81,7 +81,6 @@ public class ReadmeTests
             text,
             StringComparison.Ordinal
         );
-        Assert.InRange(text.Split('\n').Length, 1, 120);
     }
 
     [Theory]

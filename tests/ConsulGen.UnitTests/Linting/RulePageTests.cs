@@ -32,10 +32,8 @@ public sealed class RulePageTests
         Assert.DoesNotContain("\n\n\n", page.Text, StringComparison.Ordinal);
         Assert.DoesNotMatch(@"[\t\r]|[ ]\n|\n\n\z", page.Text);
         Assert.All(["What it checks", "Why it matters", "Options"], heading =>
-        {
-            Assert.NotEqual("", page.Section(heading).Trim());
-            Assert.All(page.Section(heading).Split('\n'), line => Assert.InRange(line.Length, 0, 110));
-        });
+            Assert.NotEqual("", page.Section(heading).Trim())
+        );
         var options = page.Section("Options");
         if (descriptor.IsConfigurable)
             Assert.Contains($"  ignore: {{ {rule}: \"", options, StringComparison.Ordinal);

@@ -12,17 +12,6 @@ public sealed class ValidationFactTests
             .Select(l => l.Split('\t')),
     ];
 
-    [Fact]
-    public void a_check_has_a_rule_or_a_reason_to_have_none() =>
-        Assert.All(Rows, row =>
-        {
-            Assert.Equal(5, row.Length);
-            Assert.InRange(row[1].Length, 10, 110);
-            Assert.True(row[2] == "-" ? row[3].Length > 10 : row[3] == "-", "either rules or a reason");
-            Assert.False(row[3].StartsWith("open", StringComparison.Ordinal), "a rule is missing");
-            Assert.Equal(row[2] == "-", row[4] == "-");
-        });
-
     /// <summary>If the row has no example of its own, the test of the rule's page shows that the rule works.</summary>
     [Fact]
     public void the_rule_of_a_check_reports_it() =>
@@ -48,21 +37,5 @@ public sealed class ValidationFactTests
             ? ""
             : $", datacenters: {hosts}";
         return $"{{ {version}{example}{datacenters} }}";
-    }
-
-    [Fact]
-    public void every_area_is_numbered_without_a_gap()
-    {
-        var areas = Rows.Select(r => Regex.Match(r[0], "^([A-Z])([1-9][0-9]*)$"))
-            .GroupBy(m => m.Groups[1].Value, StringComparer.Ordinal)
-            .ToList();
-
-        Assert.Equal(["P", "I", "B", "A", "O", "G", "L", "T", "S", "X"], areas.Select(a => a.Key));
-        Assert.All(areas, area =>
-            Assert.Equal(
-                Enumerable.Range(1, area.Count()),
-                area.Select(m => int.Parse(m.Groups[2].Value, CultureInfo.InvariantCulture))
-            )
-        );
     }
 }

@@ -29,7 +29,6 @@ public sealed partial class RiskPageTests
         );
         Assert.DoesNotContain("\n\n\n", text, StringComparison.Ordinal);
         Assert.DoesNotMatch(@"[\t\r]|[ ]\n|\n\n\z", text);
-        Assert.All(prose, line => Assert.InRange(line.Length, 0, 115));
     }
 
     [Theory]

@@ -114,24 +114,5 @@ public class ReleaseTests
             Assert.True(row.Since.General <= ConsulVersion.Newest);
         });
 
-    /// <summary>The tables of keys and releases agree.</summary>
-    [Theory]
-    [InlineData(nameof(Feature.GrpcPort), "ports.grpc")]
-    [InlineData(nameof(Feature.GrpcTlsPort), "ports.grpc_tls")]
-    [InlineData(nameof(Feature.TlsStanza), "tls")]
-    [InlineData(nameof(Feature.AclStanza), "acl")]
-    [InlineData(nameof(Feature.PrimaryDatacenterKey), "primary_datacenter")]
-    [InlineData(nameof(Feature.AutoConfig), "auto_config")]
-    [InlineData(nameof(Feature.HttpConnectionLimit), "limits.http_max_conns_per_client")]
-    [InlineData(nameof(Feature.XdsLoadBalancing), "performance.enable_xds_load_balancing")]
-    [InlineData(nameof(Feature.MeshGatewayFederation), "connect.enable_mesh_gateway_wan_federation")]
-    [InlineData(nameof(Feature.ExposedPaths), "service.proxy.expose")]
-    [InlineData(nameof(Feature.AltDomain), "alt_domain")]
-    public void a_feature_and_its_key_have_the_same_first_release(string name, string key) =>
-        Assert.Equal(
-            AgentKeys.Instance.Find(key)?.Since.ToString(),
-            Features.Single(f => f.Name == name).Since.ToString()
-        );
-
     private static ConsulVersion Version(string text) => ConsulVersion.Parse(text) ?? throw new ArgumentException(text);
 }

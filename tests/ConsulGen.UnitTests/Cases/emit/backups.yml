@@ -1,4 +1,5 @@
 # Snapshots by timer and by cron, with a token, over TLS and a socket; one host has none.
+# snapshot: */snapshots.hcl */s1/*backup* */t1/*backup* */t1/*/supervisor/* */consul.rules.yml
 consulgen: 1
 consul: { version: 1.10.11, unit: consul.agent }
 agent: { data_dir: /opt/consul, primary_datacenter: dc1, client_addr: 0.0.0.0, acl: { enabled: true, tokens: { agent: { secret: agent } }, enable_token_persistence: true } }

@@ -1,5 +1,6 @@
 # What follows from federation: mesh_gateways: the key on every server, primary_gateways of the secondary, by the gateways' WAN addresses;
 # a gateway that servers are not reached through is none, and one that says its address wins over its host's.
+# snapshot: */e1/*.hcl */w1/*.hcl */gw?/*.hcl */inner/*.hcl
 consul: { version: 1.18.2 }
 federation: mesh_gateways
 agent:

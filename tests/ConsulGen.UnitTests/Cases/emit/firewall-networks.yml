@@ -1,4 +1,5 @@
 # Networks in every spelling that an author may use: overlapping, adjacent, with a needless prefix, IPv4-mapped, everything.
+# snapshot: */consul.nft */consul.xml *-ufw
 consulgen: 1
 name: firewall-networks
 consul: { version: 1.21.4 }

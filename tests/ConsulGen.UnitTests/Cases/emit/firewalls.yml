@@ -1,4 +1,5 @@
 # Each tool; two datacenters that are joined, one behind other addresses; IPv6; ports that are moved; sidecars and a gateway.
+# snapshot: */c1/*firewall* */c1/*nftables* */lb?/*.nft */red/*firewall* */s1/*.nft */t1/*.nft */gate/*.nft */second/*firewall* *-ufw
 consulgen: 1
 name: firewalls
 consul: { version: 1.10.11 }

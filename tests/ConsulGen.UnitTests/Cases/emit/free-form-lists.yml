@@ -1,4 +1,5 @@
 # HCL 1 cannot hold a list of one item in a map of free shape: such a file is JSON beside the others.
+# snapshot: */consul.d/*
 consul: { version: 1.10.12 }
 agent: { data_dir: /opt/consul }
 lint: { ignore: { proxy-without-grpc: not run here, mesh-not-enabled: not run here, single-server: small on purpose, service-name-not-dns: the file name is what counts here } }

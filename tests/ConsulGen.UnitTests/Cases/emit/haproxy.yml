@@ -1,3 +1,4 @@
+# snapshot: */haproxy.cfg
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, client_addr: 0.0.0.0 }
 tls: { https: true }

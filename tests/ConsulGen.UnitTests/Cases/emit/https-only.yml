@@ -1,4 +1,5 @@
 # Agents that speak HTTPS only are scraped so, with a certificate where they ask for one, and discovery asks every server where there is no load balancer.
+# snapshot: */s1/*.hcl */consul.scrape.yml
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, client_addr: 0.0.0.0, ports: { http: -1, https: 8501 }, tls: { https: { ca_file: /etc/consul.d/ca.pem, cert_file: /etc/consul.d/a.pem, key_file: /etc/consul.d/a-key.pem, verify_incoming: true } } }
 datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }

@@ -1,3 +1,4 @@
+# snapshot: */haproxy.cfg */keepalived.conf */stream.d/* */consul-lb.nft
 consulgen: 1
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, client_addr: 0.0.0.0, limits: { http_max_conns_per_client: 1000 }, primary_datacenter: dc1 }

@@ -1,3 +1,4 @@
+# snapshot: */service-*.hcl */consul.nft
 consulgen: 1
 consul: { version: 1.18.2 }
 agent: { primary_datacenter: dc1, ports: { grpc: 8502 } }

@@ -1,3 +1,4 @@
+# snapshot: */unbound/* */dnsmasq.d/* */consul-dns.service
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }
 dns_forward: dnsmasq

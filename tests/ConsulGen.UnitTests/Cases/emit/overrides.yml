@@ -1,3 +1,4 @@
+# snapshot: */s1/*.service */supervisor*
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }
 systemd:

@@ -1,4 +1,5 @@
 # An offset moves what is on: what the release opens by itself, and what the inventory says; -1 stays. Joins name the port.
+# snapshot: */consul.hcl
 consul: { version: 1.13.9, unit: "consul-${node_name}", config_dir: "/etc/consul-${node_name}" }
 agent: { data_dir: "/opt/${node_name}", ports: { https: 8501, serf_wan: -1, sidecar_max_port: 21255, sidecar_min_port: 21000 } }
 datacenters:

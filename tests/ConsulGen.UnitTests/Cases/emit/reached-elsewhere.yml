@@ -1,4 +1,5 @@
 # APIs at another address of the host, where all ask for them; a load balancer on the machine of an agent that listens for itself only.
+# snapshot: */stream.d/* */haproxy.cfg */lb1/*.nft */s1/*.nft */w1/*.nft */t?/*.nft */consul.scrape.yml
 consulgen: 1
 consul: { version: 1.18.2 }
 agent: { primary_datacenter: dc1, limits: { http_max_conns_per_client: 1000 } }

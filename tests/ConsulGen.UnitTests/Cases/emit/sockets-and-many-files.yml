@@ -1,4 +1,5 @@
 # A socket below /run has to have its folder after each start; the file limit is that of the connections; a key in a home is visible.
+# snapshot: */rootfs/*
 consul: { version: 1.18.2 }
 agent:
   data_dir: /opt/consul

@@ -1,4 +1,5 @@
-# tls/hosts.tsv: what each host needs, and by which names it is called.
+# TLS settings of each kind of host.
+# snapshot: */consul.hcl
 lint: { ignore: { ip-versions-differ: tried here, deprecated-agent-key: both spellings are shown } }
 consul: { version: 1.21.4 }
 agent:

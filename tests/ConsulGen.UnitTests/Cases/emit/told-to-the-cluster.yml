@@ -1,4 +1,5 @@
 # What no agent's files have, with ACLs and two datacenters of which one decides.
+# snapshot: acl/* cluster/*
 consul: { version: 1.12.9 }
 lint: { ignore: { external-service-deregistered: "tests how the duration is written" } }
 vars: { protocol: http, nfs: { port: 2049 } }

@@ -1,5 +1,6 @@
 # Traits lie between what a level inherits and what it sets itself, in the order given; a trait's own traits below it, each once; lists
 # that add do so over all of them, over what is derived too, and begin anew below a null.
+# snapshot: */consul.d/*
 consul: { version: 1.21.4, config_format: json }
 agent: { recursors: [192.0.2.1], node_meta: { set: inventory } }
 traits:

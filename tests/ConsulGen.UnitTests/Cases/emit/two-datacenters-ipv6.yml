@@ -1,4 +1,5 @@
 # WAN joins by wan_address, brackets around IPv6, a primary datacenter that is said, one that speaks IPv6 only and writes :: in its own way.
+# snapshot: */e1/*.hcl */w1/*.hcl */stream.d/* */consul.scrape.yml
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, primary_datacenter: west }
 datacenters:

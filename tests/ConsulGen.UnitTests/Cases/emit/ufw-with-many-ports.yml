@@ -1,4 +1,5 @@
 # 14 sidecars with ports of their own: ufw takes 15 ports in a rule.
+# snapshot: */s1/*-ufw
 consulgen: 1
 consul: { version: 1.18.2 }
 agent: { data_dir: /opt/consul }

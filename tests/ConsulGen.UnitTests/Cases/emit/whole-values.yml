@@ -1,5 +1,6 @@
 # A placeholder alone becomes what it stands for: a number, a list, a mapping; in a list its items. Other hosts' addresses, of servers and of one
 # host, also where they are made of variables, and in another datacenter. Strings become what Consul takes, at any depth.
+# snapshot: */consul.d/*
 consul: { version: 1.21.4, config_format: json }
 agent: { primary_datacenter: dc1 }
 lint: { ignore: { join-other-datacenter: tests a list in a list } }
