@@ -20,31 +20,18 @@ internal static class AllCommands
         Command<TransitionOptions>(TransitionCommand.Run),
         Command<SimulateOptions>(SimulateCommand.Run),
         Command<DriftOptions>(DriftCommand.Run),
-        Command<RulesOptions>(RulesCommand.Run),
         Command<ExplainOptions>(ExplainCommand.Run),
         Command<SchemaOptions>(SchemaCommand.Run),
         Command<SecretsOptions>(SecretsCommand.Run),
         Command<KeygenOptions>((_, context) => KeygenCommand.Run(context)),
         Command<LspOptions>((_, context) => LspCommand.Run(context)),
         Command<CompletionOptions>((options, context) => CompletionCommand.Run(options, Usage(), context)),
+        Command<HelpOptions>(HelpCommand.Run),
         Command<ManOptions>((_, context) => ManCommand.Run(Usage(), context)),
     ];
 
     /// <summary>The option classes of the commands.</summary>
     public static IEnumerable<Type> Options => All.Select(v => v.Options);
-
-    /// <summary>
-    /// The option class of the command that an argument names, or all of them if it names none. Reading the attributes
-    /// of all classes took 5 % of a lint.
-    /// </summary>
-    public static Type[] OptionsFor(string? argument)
-    {
-        Type[] own =
-        [
-            .. Options.Where(o => string.Equals(o.Name, argument + "Options", StringComparison.OrdinalIgnoreCase)),
-        ];
-        return own.Length > 0 ? own : [.. Options];
-    }
 
     /// <summary>The whole command line, for the completions and the manual page.</summary>
     public static ProgramUsage Usage() => ProgramUsage.FromOptions(Options);

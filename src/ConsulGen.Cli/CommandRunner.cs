@@ -43,56 +43,44 @@ internal static class CommandRunner
     {
         using var parser = new Parser(settings =>
         {
-            settings.HelpWriter = null;
+            settings.GetoptMode = true;
             settings.CaseInsensitiveEnumValues = true;
-            settings.AutoVersion = true;
-            settings.AllowMultiInstance = true;
+            settings.HelpWriter = null;
+            settings.AutoHelp = false;
+            settings.AutoVersion = false;
         });
-        args =
-        [
-            .. args.TakeWhile(a => a != "--").Select(a => a == "-h" ? "--help" : a),
-            .. args.SkipWhile(a => a != "--"),
-        ];
-        // CommandLineParser answers "help COMMAND" with the list of commands, and doesn't accept --help after a file.
-        if (args is ["help", var named] && !named.StartsWith('-'))
-            args = [named, "--help"];
-        else if (args is [[not '-', ..] command, ..] && args.TakeWhile(a => a != "--").Contains("--help"))
-            args = [command, "--help"];
-        args = [.. args.Select((arg, i) => i == 0 ? arg : RenamedOptions.Current(arg))];
-        // An option with many values also takes the arguments after it, unless its separator is in the value.
-        args = [.. args.Select((arg, i) => i > 0 && args[i - 1] == "--fail" ? arg + SimulateOptions.Separator : arg)];
-        var result = parser.ParseArguments(args, AllCommands.OptionsFor(args.FirstOrDefault()));
-        return result.MapResult(
-            options =>
-                DescribeExtraArgument(args, options) is { } problem
-                    ? Fail(context, problem, ExitCode.Usage)
-                    : AllCommands.Run(options, context),
-            errors => Help(args, errors.ToList(), context)
-        );
+        var result = parser.ParseArguments(args, [.. AllCommands.Options]);
+        return result.Value is CommandOptions options
+            ? Run(options, context)
+            : Explain(args, [.. result.Errors], context);
     }
 
-    private static string? DescribeExtraArgument(string[] args, object options)
+    private static int Run(CommandOptions options, CliContext context)
     {
+        if (options.ExtraArguments.FirstOrDefault() is not { } extra)
+            return AllCommands.Run(options, context);
         var command = ProgramUsage.Command(options.GetType());
-        if (ExtraArguments.First(args, command) is not { } first)
-            return null;
-        return $"Unexpected argument \"{first}\". {command.Name} accepts only "
-            + $"{string.Join(' ', command.Values.Select(v => v.Argument.Name).DefaultIfEmpty("options"))}.";
+        var accepted = string.Join(' ', command.Values.Select(v => v.Argument.Name).DefaultIfEmpty("options"));
+        throw new InputException($"Unexpected argument \"{extra}\". {command.Name} accepts only {accepted}.");
     }
 
-    private static int Help(string[] args, List<Error> errors, CliContext context)
+    /// <summary>Answers <c>--help</c> and <c>--version</c>, which are no options of a class, and wrong usage.</summary>
+    private static int Explain(string[] args, List<Error> errors, CliContext context)
     {
-        if (errors.Exists(e => e.Tag == ErrorType.VersionRequestedError))
-            return Say(ProgramVersion.Long());
         var usage = AllCommands.Usage();
-        var command = args is [var name, ..] ? usage.Commands.FirstOrDefault(v => v.Name == name) : null;
-        var isAsked = errors.Exists(e => e.Tag is ErrorType.HelpRequestedError or ErrorType.HelpVerbRequestedError);
-        if (isAsked && (command is not null || args is ["--help" or "help", ..]))
-            return Say(command is null or { Name: "help" } ? HelpPage.Write(usage) : HelpPage.Write(command));
-        if (errors[0].Tag == ErrorType.NoVerbSelectedError)
+        var command = usage.Commands.FirstOrDefault(c => c.Name == args.FirstOrDefault());
+        switch (errors[0])
         {
-            context.Error.Write(HelpPage.Write(usage));
-            return ExitCode.Usage;
+            case BadVerbSelectedError { Token: "--version" }:
+                context.Out.WriteLine(ProgramVersion.Long());
+                return ExitCode.Ok;
+            case BadVerbSelectedError { Token: "--help" or "-h" }:
+            case not null when errors.Exists(e => e is UnknownOptionError { Token: "help" or "h" }):
+                context.Out.Write(command is null ? HelpPage.Write(usage) : HelpPage.Write(command));
+                return ExitCode.Ok;
+            case NoVerbSelectedError:
+                context.Error.Write(HelpPage.Write(usage));
+                return ExitCode.Usage;
         }
 
         Fail(context, UsageProblem.Describe(errors[0], args, command, usage), ExitCode.Usage);
@@ -102,13 +90,6 @@ internal static class CommandRunner
                 : $"Run 'consulgen help {command.Name}' for options and examples."
         );
         return ExitCode.Usage;
-
-        int Say(string text)
-        {
-            context.Out.Write(text.TrimEnd('\n') + "\n");
-            context.Out.Flush();
-            return ExitCode.Ok;
-        }
     }
 
     private static int Fail(CliContext context, string message, int code, string trace = "")

@@ -18,33 +18,24 @@ internal static class Assumptions
     }
 
     /// <summary>Gives every host a release, and reports where it comes from.</summary>
-    /// <param name="installed">The releases that scripts and images download.</param>
-    public static ImmutableArray<ImportedHost> AddReleases(
-        ImmutableArray<ImportedHost> hosts,
-        IReadOnlyCollection<ConsulVersion> installed,
-        FindingBag findings
-    )
+    public static ImmutableArray<ImportedHost> AddReleases(ImmutableArray<ImportedHost> hosts, FindingBag findings)
     {
         if (hosts.All(HasRelease))
             return hosts;
         var unknown = hosts.RemoveAll(HasRelease);
         var names = HostNames.Short(unknown.Select(h => h.Name).Distinct().Order(NaturalOrder.Instance));
-        var known =
-            installed.Count > 0
-                ? installed
-                : hosts
-                    .Select(h => ConsulVersion.Parse(h.Consul.Text("version") ?? ""))
-                    .OfType<ConsulVersion>()
-                    .Distinct()
-                    .Where(v => unknown.All(h => HasAllKeys(v, h)))
-                    .ToList();
+        var known = hosts
+            .Select(h => ConsulVersion.Parse(h.Consul.Text("version") ?? ""))
+            .OfType<ConsulVersion>()
+            .Distinct()
+            .Where(v => unknown.All(h => HasAllKeys(v, h)))
+            .ToList();
         var release = known.Count > 0 ? known.Max() : NewestPossibleRelease(hosts);
         findings.Add(
             known.Count > 0 ? ImportRules.Assumed : ImportRules.Todo,
             SourceSpan.None,
             known.Count > 0
-                ? $"The inventory assumes Consul {release} for {names}, because "
-                    + (installed.Count > 0 ? "a file installs it." : "other hosts run it.")
+                ? $"The inventory assumes Consul {release} for {names}, because other hosts run it."
                 : $"The imported files don't show the Consul version of {names}.",
             "Run `consul version` on a host, and set `consul.version`."
         );

@@ -1,7 +1,7 @@
 namespace ConsulGen.Import;
 
 /// <summary>What became of the settings that an import read.</summary>
-/// <param name="Settings">In configuration files, in commands and in variables of Ansible roles.</param>
+/// <param name="Settings">In configuration files and in commands.</param>
 /// <param name="Files">With at least one of these settings.</param>
 /// <param name="ToCheck">Settings that the inventory doesn't have. A note names each of them, or its file.</param>
 public sealed record ImportCount(int Settings, int Files, int ToCheck)
@@ -33,7 +33,7 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
         foreach (var file in files)
             foreach (var setting in file.Settings)
             {
-                // Several hosts of a group have the same variable.
+                // A file can be imported twice.
                 if (!counted.Add(Place(setting.Key)))
                     continue;
                 if (setting.Values.Append(setting.Key).Any(p => imported.Contains(Place(p))))

@@ -55,18 +55,13 @@ public sealed class ImportResult
             hosts = [];
         }
 
-        var count = ImportCount.Create(
-            [.. found.Configs, .. found.AnsibleAgents.Select(d => d.Config)],
-            found.Launches,
-            hosts,
-            findings
-        );
+        var count = ImportCount.Create(found.Configs, found.Launches, hosts, findings);
         if (hosts.IsEmpty)
             return new ImportResult(files, hosts, "", ImportNote.FromFindings(findings), count);
 
         // Assumptions must not count as differences to another inventory.
         var known = hosts;
-        hosts = Assumptions.AddReleases(hosts, found.Releases, findings);
+        hosts = Assumptions.AddReleases(hosts, findings);
         var notes = ImportNote.FromFindings(findings);
         var federation = Assumptions.InferFederation(hosts);
         var inventory = InventoryWriter.Write(hosts, federation, reader.Secrets.Sources, ImportNote.Comment(notes));

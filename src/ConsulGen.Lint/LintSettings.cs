@@ -35,11 +35,11 @@ public sealed class LintSettings(Profile profile)
     public Severity? SeverityOf(RuleDescriptor rule) =>
         _severities.TryGetValue(rule.Name, out var own) ? own : ProfileCatalog.SeverityOf(rule, profile);
 
-    /// <summary>Finds a rule by its current or old name.</summary>
+    /// <summary>Finds a rule by its name.</summary>
     /// <returns>Null, with a finding, if there is no such rule or it can't be changed.</returns>
     public static string? Find(string name, SourceSpan span, FindingBag findings)
     {
-        if (RuleCatalog.All.GetValueOrDefault(RenamedRules.Current(name)) is { } rule)
+        if (RuleCatalog.All.GetValueOrDefault(name) is { } rule)
         {
             if (rule.IsConfigurable)
                 return rule.Name;
@@ -57,7 +57,7 @@ public sealed class LintSettings(Profile profile)
             "unknown-rule",
             span,
             $"There is no lint rule with the name `{name}`.",
-            close is null ? "To list all rules, run `consulgen rules`." : $"Did you mean `{close}`?"
+            close is null ? "To list all rules, run `consulgen explain`." : $"Did you mean `{close}`?"
         );
         return null;
     }

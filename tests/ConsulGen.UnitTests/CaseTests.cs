@@ -105,7 +105,7 @@ public class CaseTests
     [MemberData(nameof(GraphCases))]
     public async Task graph_draws_this(string name)
     {
-        foreach (var format in (string[])["svg", "mermaid", "dot"])
+        foreach (var format in (string[])["svg", "mermaid"])
         {
             var result = Tool.RunWith(Cases.Inventory("graph", name), "graph", "-", "--format", format);
             Assert.True(result.ExitCode == 0, result.Error);

@@ -15,6 +15,13 @@ internal abstract class CommandOptions
 
     [Option('q', "quiet", HelpText = "Hide progress and summaries.")]
     public bool Quiet { get; set; }
+
+    /// <summary>
+    /// Arguments after those that the command has. CommandLineParser would ignore them, so a CI job that names two
+    /// files would pass although only one was checked.
+    /// </summary>
+    [Value(int.MaxValue, Hidden = true)]
+    public IEnumerable<string> ExtraArguments { get; set; } = [];
 }
 
 internal enum ColorMode

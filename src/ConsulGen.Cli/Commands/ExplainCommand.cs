@@ -13,8 +13,7 @@ internal sealed class ExplainOptions : CommandOptions
     [Value(
         0,
         MetaName = "NAME",
-        Required = true,
-        HelpText = "Name of a rule or risk, or a key such as services or acl.tokens.agent."
+        HelpText = "A rule, a risk, or a key such as services or acl.tokens.agent. Without it, lists rules and risks."
     )]
     public string Rule { get; set; } = "";
 }
@@ -31,8 +30,9 @@ internal static class ExplainCommand
 
     public static int Run(ExplainOptions options, CliContext context)
     {
-        var name = RenamedRules.Current(options.Rule);
-        if ((RuleCatalog.Page(name) ?? RiskCatalog.Page(name)) is { } page)
+        if (options.Rule.Length == 0)
+            return ListRules(context);
+        if ((RuleCatalog.Page(options.Rule) ?? RiskCatalog.Page(options.Rule)) is { } page)
         {
             context.Out.Write(page);
             return ExitCode.Ok;
@@ -64,8 +64,24 @@ internal static class ExplainCommand
             ?? Suggestion.For(options.Rule, AgentKeys.Instance.All.Select(k => k.Path).Concat(InventoryKeyPage.Names));
         context.Error.WriteLine(
             $"consulgen: Unknown rule or key \"{options.Rule}\". "
-                + (close is null ? "To list all rules, run: consulgen rules" : $"Did you mean \"{close}\"?")
+                + (close is null ? "To list all rules, run: consulgen explain" : $"Did you mean \"{close}\"?")
         );
         return ExitCode.Usage;
+    }
+
+    private static int ListRules(CliContext context)
+    {
+        var width = RuleCatalog.All.Keys.Concat(RiskCatalog.All.Keys).Max(name => name.Length);
+        context.Out.WriteLine("Rules of `lint`: mistakes in an inventory");
+        foreach (var rule in RuleCatalog.All.Values)
+            Write(rule.Name, rule.IsForProduction ? "off" : FindingText.Describe(rule.Severity), rule.Title);
+        context.Out.WriteLine();
+        context.Out.WriteLine("Risks of `plan`: what a change does to a running cluster");
+        foreach (var risk in RiskCatalog.Rules)
+            Write(risk.Name, FindingText.Describe(risk.Severity), risk.Title);
+        return ExitCode.Ok;
+
+        void Write(string name, string severity, string title) =>
+            context.Out.WriteLine($"{name.PadRight(width)}  {severity,-9}  {title}");
     }
 }

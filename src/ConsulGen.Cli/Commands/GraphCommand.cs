@@ -3,7 +3,6 @@ using CommandLine;
 namespace ConsulGen.Cli;
 
 [Example("consulgen graph prod.yml >prod.svg")]
-[Example("consulgen graph prod.yml --html >prod.html")]
 [CommandGroup("Build")]
 [Verb("graph", HelpText = "Draw the topology.")]
 internal sealed class GraphOptions : CommandOptions
@@ -12,15 +11,8 @@ internal sealed class GraphOptions : CommandOptions
     public string Inventory { get; set; } = DefaultInventory;
 
     [GraphFormatChoices]
-    [Option(
-        "format",
-        Default = "svg",
-        HelpText = "svg for browsers, mermaid for Markdown on GitHub and GitLab, or dot for Graphviz."
-    )]
+    [Option("format", Default = "svg", HelpText = "svg for browsers, or mermaid for Markdown on GitHub and GitLab.")]
     public string Format { get; set; } = "svg";
-
-    [Option("html", HelpText = "Write an HTML page with the diagram, the findings and the settings of every host.")]
-    public bool Html { get; set; }
 }
 
 internal sealed class GraphFormatChoicesAttribute : ChoicesAttribute
@@ -34,7 +26,6 @@ internal static class GraphCommand
     [
         ("svg", SvgDiagram.Write),
         ("mermaid", MermaidDiagram.Write),
-        ("dot", DotDiagram.Write),
     ];
 
     public static IEnumerable<string> Formats => All.Select(f => f.Name);
@@ -46,19 +37,10 @@ internal static class GraphCommand
             return context.RefuseFormat(options.Format, Formats);
         }
 
-        if (options is { Html: true, Format: not "svg" })
-        {
-            context.Error.WriteLine("consulgen: --html and --format can't be used together.");
-            return ExitCode.Usage;
-        }
-
-        if (FindingReport.LoadTopology(options.Inventory, context, context.Error) is not var (compilation, topology))
+        if (FindingReport.LoadTopology(options.Inventory, context, context.Error) is not var (_, topology))
             return ExitCode.Usage;
 
-        if (options.Html)
-            TopologyPage.Write(compilation, topology, context.Out);
-        else
-            context.Out.Write(write(TopologyDiagram.FromTopology(topology)));
+        context.Out.Write(write(TopologyDiagram.FromTopology(topology)));
         return ExitCode.Ok;
     }
 }

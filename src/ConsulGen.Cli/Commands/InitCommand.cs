@@ -36,13 +36,6 @@ internal static class InitCommand
     /// </summary>
     private const string VersionMark = "@@@@@";
 
-    /// <summary>Earlier names of presets.</summary>
-    private static readonly Dictionary<string, string> Former = new(StringComparer.Ordinal)
-    {
-        ["single-server"] = "single",
-        ["three-servers"] = "ha",
-    };
-
     private static readonly string VersionText = ConsulVersion.Recommended.ToString();
 
     /// <summary>The names of the embedded presets.</summary>
@@ -55,9 +48,7 @@ internal static class InitCommand
 
     public static int Run(InitOptions options, CliContext context)
     {
-        using var preset = typeof(InitCommand).Assembly.GetManifestResourceStream(
-            $"{Prefix}{Former.GetValueOrDefault(options.Preset, options.Preset)}.yml"
-        );
+        using var preset = typeof(InitCommand).Assembly.GetManifestResourceStream($"{Prefix}{options.Preset}.yml");
         if (preset is null)
         {
             context.Error.WriteLine(

@@ -8,16 +8,13 @@ namespace ConsulGen.Cli;
 [Verb("simulate", HelpText = "Show which failures the cluster survives.")]
 internal sealed class SimulateOptions : CommandOptions
 {
-    public const char Separator = ';';
-
     [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = InventoryHelp)]
     public string Inventory { get; set; } = DefaultInventory;
 
     [Option(
         "fail",
-        Separator = Separator,
         MetaValue = "WHAT",
-        HelpText = "Simulate this failure: node=a,b, machine=10.0.0.1, zone=x or datacenter=dc2. Can be " + "repeated."
+        HelpText = "Simulate this failure: node=a,b, machine=10.0.0.1, zone=x or datacenter=dc2. Can be repeated."
     )]
     public IEnumerable<string> Fail { get; set; } = [];
 
@@ -33,10 +30,14 @@ internal static class SimulateCommand
     {
         if (options.Format is not ("text" or "json"))
             return context.RefuseFormat(options.Format, "text", "json");
-        if (FindingReport.LoadTopology(options.Inventory, context) is not var (_, topology))
+        // --fail takes all arguments after it, so the last one can be the inventory.
+        var (inventory, asked) = (options.Inventory, options.Fail.ToList());
+        if (inventory == CommandOptions.DefaultInventory && asked is [_, .., var last] && Failure.Parse(last) is null)
+            (inventory, asked) = (last, asked[..^1]);
+        if (FindingReport.LoadTopology(inventory, context) is not var (_, topology))
             return ExitCode.Usage;
 
-        var failures = options.Fail.Where(f => f.Length > 0).Select(f => (Text: f, Failure: Failure.Parse(f))).ToList();
+        var failures = asked.Select(f => (Text: f, Failure: Failure.Parse(f))).ToList();
         if (
             failures.Select(f => Problem(f.Text, f.Failure, topology)).FirstOrDefault(p => p is not null) is { } problem
         )

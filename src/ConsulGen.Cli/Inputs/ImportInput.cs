@@ -16,25 +16,7 @@ internal sealed class ImportInput
     /// <summary>Levels of directories.</summary>
     private const int Deepest = 40;
 
-    private static readonly string[] Endings =
-    [
-        ".bash",
-        ".conf",
-        ".ctmpl",
-        ".env",
-        ".erb",
-        ".hcl",
-        ".ini",
-        ".inv",
-        ".j2",
-        ".json",
-        ".service",
-        ".sh",
-        ".tpl",
-        ".tsv",
-        ".yaml",
-        ".yml",
-    ];
+    private static readonly string[] Endings = [".conf", ".env", ".hcl", ".ini", ".json", ".service"];
 
     private readonly List<SourceText> _files = [];
     private readonly List<string> _unread = [];
@@ -98,19 +80,12 @@ internal sealed class ImportInput
                 _unread.Add($"Skipped {path}, because it is a link. Name its target instead.");
             else if (entry is DirectoryInfo)
                 AddDirectory(path, depth + 1);
-            else if (
-                Endings.Contains(entry.Extension, StringComparer.OrdinalIgnoreCase) || IsKnownName(directory, entry)
-            )
+            else if (Endings.Contains(entry.Extension, StringComparer.OrdinalIgnoreCase))
                 AddFound(path);
             else if (entry is FileInfo file && IsAboutAgents(path, file))
                 AddFound(path);
         }
     }
-
-    /// <summary>Ansible inventories and variable files may have no extension, like files that install Consul.</summary>
-    private static bool IsKnownName(string directory, FileSystemInfo file) =>
-        file.Name is "hosts" or "inventory" or "Dockerfile" or "Vagrantfile"
-        || directory.Split('/').Any(f => f is "group_vars" or "host_vars");
 
     /// <summary>Such as /etc/default/consul, an init script or a Puppet manifest.</summary>
     private static bool IsAboutAgents(string path, FileInfo file)
@@ -120,9 +95,7 @@ internal sealed class ImportInput
         try
         {
             var text = InputFile.Decode(path, InputFile.Read(path, MaxBytesOfOtherFile).Bytes);
-            return file.Name.StartsWith("consul", StringComparison.Ordinal)
-                || text.Contains("[consul_instances", StringComparison.Ordinal)
-                || ImportResult.MentionsAgent(text);
+            return ImportResult.MentionsAgent(text) || $"{path} {text}".Contains("consul", StringComparison.Ordinal);
         }
         catch (InputException)
         {

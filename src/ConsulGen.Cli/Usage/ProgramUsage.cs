@@ -56,7 +56,7 @@ internal sealed record ProgramUsage(ImmutableArray<CommandUsage> Commands)
 {
     public const string Summary = "Generate and check the configuration of a Consul cluster.";
 
-    /// <summary>CommandLineParser adds it to every command.</summary>
+    /// <summary>Every command accepts it.</summary>
     private static readonly OptionUsage HelpOption = new('h', "help", "Show help.", null, null);
 
     private static readonly OptionUsage VersionOption = new(null, "version", "Show the version.", null, null);
@@ -65,29 +65,18 @@ internal sealed record ProgramUsage(ImmutableArray<CommandUsage> Commands)
     public static ImmutableArray<OptionUsage> Options => [HelpOption, VersionOption];
 
     /// <param name="commands">Option classes with <see cref="VerbAttribute"/>.</param>
-    public static ProgramUsage FromOptions(IEnumerable<Type> commands)
-    {
-        var own = commands.Select(Command).ToImmutableArray();
-        // "help COMMAND" and "version" come with CommandLineParser.
-        var help = new ArgumentUsage("COMMAND", ArgumentKind.Choice, [.. own.Select(v => v.Name)]);
-        return new ProgramUsage([
-            .. own,
-            new CommandUsage(
-                "help",
-                "Show help for a command.",
-                [],
-                [new ValueUsage(help, "Name of the command.", Required: false, Repeats: false)]
-            ),
-            new CommandUsage("version", "Print version and build information.", [], []) { Group = "Tools" },
-        ]);
-    }
+    public static ProgramUsage FromOptions(IEnumerable<Type> commands) => new([.. commands.Select(Command)]);
+
+    /// <exception cref="ArgumentException">The type isn't the option class of a command.</exception>
+    public static VerbAttribute Verb(Type type) =>
+        type.GetCustomAttribute<VerbAttribute>()
+        ?? throw new ArgumentException($"{type.Name} is not a command", nameof(type));
 
     /// <param name="type">An option class with <see cref="VerbAttribute"/>.</param>
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "AllCommands keeps all option classes whole.")]
     public static CommandUsage Command(Type type)
     {
-        var command = type.GetCustomAttribute<VerbAttribute>()
-            ?? throw new ArgumentException($"{type.Name} is not a command", nameof(type));
+        var command = Verb(type);
         // The command's own options come before inherited ones.
         var properties = type.GetProperties();
         return new CommandUsage(

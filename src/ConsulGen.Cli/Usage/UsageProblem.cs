@@ -37,20 +37,14 @@ internal static class UsageProblem
         ["draw"] = "graph",
         ["convert"] = "import",
         ["docs"] = "explain",
+        ["rules"] = "explain",
     };
 
     /// <param name="command">Null if the command is unknown.</param>
     public static string Describe(Error error, IReadOnlyList<string> args, CommandUsage? command, ProgramUsage usage) =>
         error switch
         {
-            BadVerbSelectedError { Token: "apply" or "deploy" or "install" } bad =>
-                $"Unknown command \"{bad.Token}\". To deploy, run build, and follow the README in the bundle.",
-            BadVerbSelectedError bad => $"Unknown command \"{bad.Token}\"."
-                + (
-                    Synonyms.TryGetValue(bad.Token, out var synonym)
-                        ? $" Did you mean {synonym}?"
-                        : DidYouMean(bad.Token, usage.Commands.Select(v => v.Name))
-                ),
+            BadVerbSelectedError bad => DescribeUnknownCommand(bad.Token, usage),
             UnknownOptionError unknown => $"{command?.Name} has no option {Dashed(unknown.Token)}."
                 + (
                     unknown.Token.Length == 1
@@ -71,6 +65,15 @@ internal static class UsageProblem
                 $"Can't read {Quoted(Find(named, command) is { } option ? FindOptionValue(option, args) : null)} "
                     + $"for {Dashed(named.NameInfo.LongName)}.",
             _ => $"Can't read this command line ({error.Tag}).",
+        };
+
+    public static string DescribeUnknownCommand(string name, ProgramUsage usage) =>
+        $"Unknown command \"{name}\"."
+        + name switch
+        {
+            "apply" or "deploy" or "install" => " To deploy, run build, and follow the README in the bundle.",
+            _ when Synonyms.TryGetValue(name, out var synonym) => $" Did you mean {synonym}?",
+            _ => DidYouMean(name, usage.Commands.Select(v => v.Name)),
         };
 
     private static string DidYouMean(string word, IEnumerable<string> known) =>
@@ -95,63 +98,5 @@ internal static class UsageProblem
         }
 
         return null;
-    }
-}
-
-/// <summary>
-/// Finds arguments that a command doesn't use. CommandLineParser ignores them silently, so a CI job that names two
-/// files would pass although only one was checked.
-/// </summary>
-internal static class ExtraArguments
-{
-    /// <summary>The first unused argument, or null. The command line must be valid otherwise.</summary>
-    public static string? First(IReadOnlyList<string> args, CommandUsage command)
-    {
-        var number = 0;
-        var optionsEnd = false;
-        for (var i = 1; i < args.Count; i++)
-        {
-            if (!optionsEnd && args[i] == "--")
-            {
-                optionsEnd = true;
-            }
-            else if (!optionsEnd && args[i] is ['-', _, ..])
-            {
-                if (NeedsValue(args[i], command))
-                    i++;
-            }
-            else if (command.Value(number++) is null)
-            {
-                return args[i];
-            }
-        }
-
-        return null;
-    }
-
-    private static bool NeedsValue(string option, CommandUsage command)
-    {
-        if (option.StartsWith("--", StringComparison.Ordinal))
-            return command.Options.Any(o => o.Argument is not null && option[2..] == o.Long);
-        // In -qo DIR, only the last letter can take the next argument.
-        for (var i = 1; i < option.Length; i++)
-            if (command.Options.Any(o => o.Argument is not null && o.Short == option[i]))
-                return i == option.Length - 1;
-        return false;
-    }
-}
-
-/// <summary>Options that have a new name. The old one still works.</summary>
-internal static class RenamedOptions
-{
-    private static readonly (string Old, string New)[] Options = [("--live", "--cluster-state")];
-
-    /// <param name="argument">Of the command line, such as <c>--live=DIR</c>.</param>
-    public static string Current(string argument)
-    {
-        foreach (var (old, current) in Options)
-            if (argument == old || argument.StartsWith(old + "=", StringComparison.Ordinal))
-                return current + argument[old.Length..];
-        return argument;
     }
 }

@@ -44,7 +44,7 @@ public sealed record RiskAcceptance(
         if (Text(map["accept"]) is not { } accept || Text(map["reason"]) is not { } reason)
             return null;
         return new RiskAcceptance(
-            RenamedRules.Current(accept.Text),
+            accept.Text,
             accept.Span,
             [.. HostsOf(map).SelectMany(h => Expand(h.Text))],
             reason.Text,

@@ -58,25 +58,6 @@ public static class Suggestion
             ? $"Did you mean {close}?"
             : $"Use one of {string.Join(", ", choices)}.";
 
-    /// <summary>
-    /// The first candidate that differs in one letter. Null for short names, and if digits differ: <c>web1</c> and
-    /// <c>web2</c> are two names.
-    /// </summary>
-    public static string? ForTypo(string name, IEnumerable<string> candidates)
-    {
-        if (name.Length is < 5 or > 64)
-            return null;
-        var lower = name.ToLowerInvariant();
-        return candidates
-            .Where(c =>
-                Math.Abs(c.Length - name.Length) <= 1
-                && c.Where(char.IsAsciiDigit).SequenceEqual(name.Where(char.IsAsciiDigit))
-                && Distance(lower, c.ToLowerInvariant()) == 1
-            )
-            .Order(StringComparer.Ordinal)
-            .FirstOrDefault();
-    }
-
     /// <summary>A bit for each letter. Some letters share one.</summary>
     private static ulong Letters(string word)
     {

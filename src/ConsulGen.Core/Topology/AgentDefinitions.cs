@@ -52,22 +52,6 @@ public sealed class AgentDefinitions
         return known;
     }
 
-    /// <summary>
-    /// The services whose status alias checks copy, each with the service that has the check. Checks that copy a
-    /// service of another node are left out.
-    /// </summary>
-    public IEnumerable<(ScalarValue Target, string? Owner)> AliasTargets() =>
-        Checks.Any(c => c["alias_service"] is not null) ? FindAliasTargets() : [];
-
-    private IEnumerable<(ScalarValue Target, string? Owner)> FindAliasTargets() =>
-        from check in Services
-            .SelectMany(s => ChecksOf(s).Select(c => (Check: c, Owner: DefinitionKeys.IdOf(s)?.Text)))
-            .Concat(OwnChecks.Select(c => (Check: c, Owner: c.Text("service_id"))))
-        where check.Check["alias_node"] is null
-        let target = check.Check["alias_service"] as ScalarValue
-        where target is { HasPlaceholders: false, Text.Length: > 0 }
-        select (target, check.Owner);
-
     /// <summary>The checks that Consul numbers together. A sidecar is a service of its own.</summary>
     public static ImmutableArray<MapValue> ChecksOf(MapValue service)
     {

@@ -46,15 +46,11 @@ internal sealed class AgentFinder
             else if (files.IsEmpty)
                 open.Add(launch);
             else
-                agents.Add(Started(launch, PlaceOf(launch, files), files));
+                agents.Add(Started(launch, ImportPath.FromPath(files[0].DirectoryPath), files));
         }
 
-        foreach (var (launch, config) in _found.AnsibleAgents)
-            agents.Add(Started(launch, new ImportPath(ImportPath.ParentOf(launch.Source.Path), null), [config]));
         var left = InDirectories(_found.Configs.Where(f => !taken.Contains(f)), agents);
         agents.AddRange(Started(left, open));
-        RemoveUnusedAlternatives(agents);
-        RemoveUnknownRoles(agents);
         // A directory with several agents, or with the directories of other agents, isn't named after one of them.
         var shared = agents
             .GroupBy(a => a.Place.Host, StringComparer.Ordinal)
@@ -68,48 +64,6 @@ internal sealed class AgentFinder
                 .Select(a => a.Name == a.Place.Name && shared.Contains(a.Place.Host) ? a with { Name = null } : a)
                 .Select(a => _found.Hosts.TryGetValue(a.Place.Host, out var host) ? a with { Host = host } : a),
         ];
-    }
-
-    /// <summary>A script chooses one of several directories, such as <c>bootstrap</c> and <c>server</c>.</summary>
-    private void RemoveUnusedAlternatives(List<FoundAgent> agents)
-    {
-        var groups = agents
-            .Where(a => a is { Launch: { Name: null, Command.Paths: [_] }, Files.IsEmpty: false })
-            .Where(a => (a.Config["node_name"] ?? a.Config["bind_addr"] ?? a.Config["advertise_addr"]) is null)
-            .ToLookup(a => (a.Launch!.Span, ImportPath.ParentOf(a.Files[0].DirectoryPath), a.Config.Flag("server")));
-        foreach (var unused in groups.Where(g => g.Any(IsChosen)).SelectMany(g => g.Where(a => !IsChosen(a))))
-        {
-            agents.Remove(unused);
-            _findings.Add(
-                ImportRules.Todo,
-                new SourceSpan(unused.Main, 1, 1, 1),
-                "Import skipped this directory, because the start script names another one.",
-                "If an agent uses it, add that host to the inventory."
-            );
-        }
-
-        static bool IsChosen(FoundAgent agent) =>
-            Path.GetFileName(agent.Files[0].DirectoryPath) == Path.GetFileName(agent.Launch!.Command.Paths[0]);
-    }
-
-    /// <summary>Without its template, a server would become a client.</summary>
-    private void RemoveUnknownRoles(List<FoundAgent> agents)
-    {
-        var unknown = agents.FindAll(a =>
-            a.Files.Any(f => _found.DirectoriesWithUnknownRole.Contains(f.DirectoryPath))
-            && !a.Files.Any(f => f.IsComplete)
-            && a.Config["server"] is null
-        );
-        foreach (var agent in unknown)
-        {
-            agents.Remove(agent);
-            _findings.Add(
-                ImportRules.Todo,
-                new SourceSpan(agent.Main, 1, 1, 1),
-                "Import skipped the agents that read this directory, because a template decides which are servers.",
-                UnreadFiles.CopyFromHosts
-            );
-        }
     }
 
     private void ReportDev(Launch launch, ImmutableArray<ConfigFile> files) =>
@@ -128,61 +82,38 @@ internal sealed class AgentFinder
         );
 
     private static FoundAgent Started(Launch launch, ImportPath place, ImmutableArray<ConfigFile> files) =>
-        new(place, launch.IsNamed ? launch.Name : place.Name ?? launch.Name, files) { Launch = launch };
+        new(place, place.Name ?? launch.Name, files) { Launch = launch };
 
-    private static ImportPath PlaceOf(Launch launch, ImmutableArray<ConfigFile> files) =>
-        launch.IsNamed
-            ? new ImportPath(ImportPath.ParentOf(launch.Source.Path), null)
-            : ImportPath.FromPath(files[0].DirectoryPath);
-
-    /// <summary>The files that a command names on the same machine, or that are mounted into its container.</summary>
+    /// <summary>The files that a command names on the same machine.</summary>
     private ImmutableArray<ConfigFile> FilesOf(Launch launch)
     {
         var found = new List<ConfigFile>();
-        foreach (var path in launch.Mounted)
+        var host = ImportPath.FromPath(ImportPath.ParentOf(launch.Source.Path)).Host;
+        var missing = new List<string>();
+        foreach (var path in launch.Command.Paths)
         {
-            var mounted = FilesAt(ImportPath.Combine(ImportPath.ParentOf(launch.Source.Path), path));
-            found.AddRange(mounted);
-            if (mounted.IsEmpty)
-                _findings.Add(
-                    ImportRules.Todo,
-                    launch.Span,
-                    $"This container reads {TruncatedText.Truncate(path)}, which you didn't import.",
-                    "Import the directory that contains both files."
+            var before = found.Count;
+            found.AddRange(_onHosts[(host, path)].OrderBy(f => f.Path, StringComparer.Ordinal));
+            var end = path.LastIndexOf('/');
+            if (end > 0)
+                found.AddRange(
+                    _onHosts[(host, path[..end])].Where(f => f.Path.EndsWith(path[end..], StringComparison.Ordinal))
                 );
+            if (found.Count == before && path.StartsWith('/'))
+                found.AddRange(FilesAt(ImportPath.Combine(host, path)));
+            if (found.Count == before)
+                found.AddRange(Beside(launch.Source, path));
+            if (found.Count == before)
+                missing.Add(TruncatedText.Truncate(path));
         }
 
-        if (launch.Mounted.IsEmpty)
-        {
-            var host = ImportPath.FromPath(ImportPath.ParentOf(launch.Source.Path)).Host;
-            var missing = new List<string>();
-            foreach (var path in launch.Command.Paths)
-            {
-                var before = found.Count;
-                found.AddRange(_onHosts[(host, path)].OrderBy(f => f.Path, StringComparer.Ordinal));
-                var end = path.LastIndexOf('/');
-                if (end > 0)
-                    found.AddRange(
-                        _onHosts[(host, path[..end])].Where(f => f.Path.EndsWith(path[end..], StringComparison.Ordinal))
-                    );
-                if (found.Count == before && path.StartsWith('/'))
-                    found.AddRange(FilesAt(ImportPath.Combine(host, path)));
-                if (found.Count == before)
-                    found.AddRange(Beside(launch.Source, path));
-                found.AddRange(CopiedTo(path, launch));
-                if (found.Count == before)
-                    missing.Add(TruncatedText.Truncate(path));
-            }
-
-            if (found.Count > 0 && missing.Count > 0)
-                _findings.Add(
-                    ImportRules.Todo,
-                    launch.Span,
-                    $"This agent also reads {string.Join(", ", missing)}, which import didn't find.",
-                    "If the host has files there, import them too."
-                );
-        }
-
+        if (found.Count > 0 && missing.Count > 0)
+            _findings.Add(
+                ImportRules.Todo,
+                launch.Span,
+                $"This agent also reads {string.Join(", ", missing)}, which import didn't find.",
+                "If the host has files there, import them too."
+            );
         return [.. found.Distinct()];
     }
 
@@ -190,16 +121,8 @@ internal sealed class AgentFinder
     private ImmutableArray<ConfigFile> FilesAt(string path) =>
         _files.TryGetValue(path, out var file) ? [file] : [.. _directories[path]];
 
-    /// <summary>The files that the agent's script copies to a path, if their names identify them.</summary>
-    private IEnumerable<ConfigFile> CopiedTo(string path, Launch launch) =>
-        launch
-            .Copies.Where(copy => copy.To == path || ImportPath.ParentOf(copy.To) == path)
-            .Select(copy => _found.Configs.Where(f => Path.GetFileName(f.Path) == Path.GetFileName(copy.From)).ToList())
-            .Where(files => files.Count == 1)
-            .Select(files => files[0]);
-
     /// <summary>
-    /// A relative path is relative to the script. A file that will be copied to <c>/etc/consul.d</c> often lies next to
+    /// A relative path is relative to the file with the command. A file that will be copied to <c>/etc/consul.d</c> often lies next to
     /// the unit that names it there.
     /// </summary>
     private IEnumerable<ConfigFile> Beside(SourceText source, string path)
@@ -331,7 +254,7 @@ internal sealed class AgentFinder
         var used = started.Select(a => a.Launch).ToHashSet(ReferenceEqualityComparer.Instance);
         // A repository often has one unit for all of its hosts.
         if (
-            open is [{ IsNamed: false, Command: { IsComplete: false, MayReadFiles: true } } only]
+            open is [{ Command: { IsComplete: false, MayReadFiles: true } } only]
             && started.Count > 0
             && started.TrueForAll(a => a.Launch is null)
         )

@@ -169,12 +169,12 @@ internal sealed class HostReader(FindingBag findings)
         if (config["data_dir"] is null)
             ReportUnknown(name, "data directory", "Set `agent.data_dir`, or the agent starts without its data.");
         // Consul needs a data directory, so files or flags are missing. They can make the agent a server.
-        if (config["data_dir"] is null && config["server"] is null && !agent.Files.Any(f => f.IsFromVariables))
+        if (config["data_dir"] is null && config["server"] is null)
             ReportUnknown(name, "role", "The inventory has a client. If the host is a server, move it to `servers`.");
         foreach (var (secret, kind, source) in agent.Host?.Sources ?? [])
             Secrets.AddSource(secret, kind, source, name);
         var services = config["services"] is ListValue list ? ServiceDefinitions.ById(list, findings) : MapValue.Empty;
-        var host = new ImportedHost(name, datacenter, isServer, AddressOf(config, agent.Launch?.Address, name), span)
+        var host = new ImportedHost(name, datacenter, isServer, AddressOf(config, name), span)
         {
             Found = agent,
             WanAddress = config.Text("advertise_addr_wan") is { } wan && Address.IsIP(wan) ? wan : null,
@@ -199,7 +199,7 @@ internal sealed class HostReader(FindingBag findings)
                 $"{name} runs with `-dev`, so it loses its data when it stops. In the inventory, it keeps its data.",
                 "If you need it only for tests, don't import it."
             );
-        // Units and Ansible roles name the user.
+        // Units name the user.
         if (!host.IsWindows && agent.Launch?.Name is null)
             Assume(
                 name,
@@ -264,9 +264,9 @@ internal sealed class HostReader(FindingBag findings)
         );
         var name = Unique(datacenter, found ?? (config.Flag("server") is true ? "server" : "client"), span);
         const string help = "Use the name in `consul members`. Another name makes a host a new member of the cluster.";
-        // Containers and one directory per host usually have the agent's name. Files and units often don't.
+        // One directory per host usually has the agent's name. Files and units often don't.
         var isDirectoryPerHost = found == agent.Place.Name && _hasSeveralAgents;
-        if (found is not null && (agent.Launch?.IsNamed is true || (isDirectoryPerHost && !IsGeneral(found))))
+        if (found is not null && isDirectoryPerHost && !IsGeneral(found))
             Assume(name, "No file sets `node_name`, so the inventory assumes", help);
         else
             ReportUnknown(name, "real name", help);
@@ -297,19 +297,11 @@ internal sealed class HostReader(FindingBag findings)
     }
 
     /// <summary>The address for others: the advertised one, or the one that the agent is bound to.</summary>
-    /// <param name="given">The address from the container's network or from Ansible.</param>
-    private string AddressOf(MapValue config, string? given, string name)
+    private string AddressOf(MapValue config, string name)
     {
         foreach (var key in new[] { "advertise_addr", "bind_addr", "serf_lan" })
             if (config.Text(key) is { } address && Address.IsIP(address) && !Address.IsAny(address))
                 return address;
-        if (given is not null && Address.IsValid(given))
-        {
-            if ((config.Text("advertise_addr") ?? config.Text("bind_addr")) is ['{', ..])
-                Assume(name, "An address template may choose another address than the inventory has for", AddressHelp);
-            return given;
-        }
-
         if (Address.IsIP(name))
             return name;
         // All agents are on one machine.

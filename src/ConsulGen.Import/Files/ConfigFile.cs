@@ -50,9 +50,6 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     /// <summary>All that the file sets, also what Consul doesn't know.</summary>
     public ImmutableArray<Setting> Settings { get; init; } = [];
 
-    /// <summary>An Ansible role writes the real file. This one has the variables that the role uses.</summary>
-    public bool IsFromVariables { get; init; }
-
     public string Path => Source.Path;
 
     /// <summary>Empty for the current directory.</summary>
@@ -143,13 +140,6 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
         }
 
         findings.Add(unread);
-        if (UnreadFiles.FindServerValue(source.Text) is "true")
-            findings.Add(
-                ImportRules.Todo,
-                new SourceSpan(source, 1, 1, 1),
-                "Import can't read this file of a server. The inventory lacks that server, or has it as a client.",
-                "Correct the file, and import again."
-            );
     }
 
     /// <summary>

@@ -33,9 +33,7 @@ public readonly record struct ImportPath(string Host, string? OnHost)
 
     /// <summary>The last part of the directory. Null if it isn't a host's name.</summary>
     public string? Name =>
-        Host[(Host.LastIndexOf('/') + 1)..] is { Length: > 0 } name and not ("." or "..") && !IsScript(name)
-            ? name
-            : null;
+        Host[(Host.LastIndexOf('/') + 1)..] is { Length: > 0 } name and not ("." or "..") ? name : null;
 
     /// <summary>The parent directory. Empty for the current one.</summary>
     public static string ParentOf(string path) => path.LastIndexOf('/') is > 0 and var end ? path[..end] : "";
@@ -48,7 +46,7 @@ public readonly record struct ImportPath(string Host, string? OnHost)
     }
 
     /// <summary>
-    /// Resolves a relative path: <c>./conf/../server.json</c> next to <c>old/compose.yml</c> is <c>old/server.json</c>.
+    /// Resolves a relative path: <c>./conf/../server.json</c> next to <c>old/start.sh</c> is <c>old/server.json</c>.
     /// </summary>
     public static string Combine(string directory, string path)
     {
@@ -67,9 +65,6 @@ public readonly record struct ImportPath(string Host, string? OnHost)
         // In a bundle, this directory contains the host's files.
         if (Array.IndexOf(parts, "rootfs") is >= 0 and var root)
             return new(string.Join('/', parts[..root]), "/" + string.Join('/', parts[(root + 1)..]));
-        // A script writes files on its own machine.
-        if (Array.FindIndex(parts, IsScript) is >= 0 and var script)
-            return new(string.Join('/', parts[..(script + 1)]), "/" + string.Join('/', parts[(script + 1)..]));
         if (Array.IndexOf(parts, "etc") is >= 0 and var etc)
             return new(string.Join('/', parts[..etc]), "/" + string.Join('/', parts[etc..]));
         var end = parts.Length;
@@ -77,6 +72,4 @@ public readonly record struct ImportPath(string Host, string? OnHost)
             end--;
         return new(string.Join('/', parts[..end]), null);
     }
-
-    private static bool IsScript(string part) => part == "Vagrantfile" || Path.GetExtension(part) is ".sh" or ".bash";
 }

@@ -1,7 +1,7 @@
 namespace ConsulGen.Import;
 
 /// <summary>An agent's command line, converted to configuration keys.</summary>
-/// <param name="Binary">The path or name. Empty in a container, whose image contains it.</param>
+/// <param name="Binary">The path or name.</param>
 /// <param name="Lists">Values that come before the lists of files.</param>
 /// <param name="Values">Values that override files (agent/config/builder.go).</param>
 /// <param name="Paths">The values of <c>-config-dir</c> and <c>-config-file</c>.</param>
@@ -28,9 +28,6 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
             return null;
         for (var i = 0; i < words.Length; i++)
         {
-            // The image's entrypoint adds its directory before the other flags.
-            if (i == 0 && words[i] == "agent")
-                return Read("", ["-data-dir=/consul/data", .. words[1..]], span, findings);
             if (i > 0 && words[i] == "agent" && IsConsul(words[i - 1]))
             {
                 ReportContainer(words[..i], span, findings);
@@ -48,7 +45,7 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
     }
 
     /// <param name="words">The words of a command before <c>agent</c>.</param>
-    public static void ReportContainer(IEnumerable<string> words, SourceSpan span, FindingBag findings)
+    private static void ReportContainer(IEnumerable<string> words, SourceSpan span, FindingBag findings)
     {
         if (words.Any(w => Path.GetFileName(w) is "docker" or "podman"))
             findings.Add(
@@ -168,8 +165,8 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
     }
 }
 
-/// <summary>A command that starts an agent, with the settings of its unit, program or container.</summary>
-/// <param name="Name">The name of the unit, program or container. Null for a script.</param>
+/// <summary>A command that starts an agent, with the settings of its unit or program.</summary>
+/// <param name="Name">The name of the unit or program. Null for a command line.</param>
 public sealed record Launch(SourceSpan Span, string? Name, AgentCommand Command)
 {
     public SourceText Source => Span.Source ?? throw new InvalidOperationException("The command has no file.");
@@ -181,21 +178,6 @@ public sealed record Launch(SourceSpan Span, string? Name, AgentCommand Command)
 
     public MapValue Supervisor { get; init; } = MapValue.Empty;
 
-    /// <summary>Whether the name identifies the agent. Units have the same name on all machines.</summary>
-    public bool IsNamed { get; init; }
-
-    /// <summary>The service in a Compose file, with its aliases resolved.</summary>
-    public YamlMapping? Container { get; init; }
-
     /// <summary>A systemd unit and its drop-ins, in the order in which systemd reads them.</summary>
     public ImmutableArray<SourceText> UnitFiles { get; init; } = [];
-
-    /// <summary>The address in the container's network.</summary>
-    public string? Address { get; init; }
-
-    /// <summary>The local paths of mounted files and directories.</summary>
-    public ImmutableArray<string> Mounted { get; init; } = [];
-
-    /// <summary>The files that a script copies or moves before it starts the agent.</summary>
-    public ImmutableArray<(string From, string To)> Copies { get; init; } = [];
 }

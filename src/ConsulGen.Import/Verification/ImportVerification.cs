@@ -6,25 +6,6 @@ namespace ConsulGen.Import;
 /// </summary>
 public sealed class ImportVerification
 {
-    private static readonly ImmutableArray<string> ComparedContainerKeys =
-    [
-        "command",
-        "container_name",
-        "entrypoint",
-        "environment",
-        "hostname",
-        "image",
-        "user",
-    ];
-
-    /// <summary>The image turns these into flags and files, which are compared instead.</summary>
-    private static readonly ImmutableArray<string> ImageVariables =
-    [
-        "CONSUL_BIND_INTERFACE",
-        "CONSUL_CLIENT_INTERFACE",
-        "CONSUL_LOCAL_CONFIG",
-    ];
-
     private readonly List<(string Host, string Reason)> _gaps = [];
     private readonly List<(string Datacenter, string Host, string Key, Value? Before, Value? After)> _found = [];
 
@@ -65,8 +46,6 @@ public sealed class ImportVerification
                 continue;
             }
 
-            if (host.Found.Files.Any(f => f.IsFromVariables))
-                verification._gaps.Add((host.Name, "Ansible writes the files. Import them from the hosts."));
             verification.Compare(host, agent, files);
         }
 
@@ -133,9 +112,7 @@ public sealed class ImportVerification
                 Compare($"services.{id}.", "service.", was, becomes, agent);
             else
                 Add(agent, "services." + id, before.Services[id], after.Services[id]);
-        if (host.Found.Launch?.Container is { } container)
-            CompareContainer(container, after, agent);
-        else if (before.Directives.ContainsKey("ExecStart"))
+        if (before.Directives.ContainsKey("ExecStart"))
             CompareUnits(before, after, agent);
         else if (before.Directives.ContainsKey("command"))
             CompareUser(before.Directives.GetValueOrDefault("user", "root").Split(' ')[0], agent);
@@ -163,16 +140,6 @@ public sealed class ImportVerification
 
         var inCommand = before.StartLine.Split(' ', '$', '{', '}', '"', '\'');
         CompareEnvironment(ReadEnvironment(before), inCommand, after, agent);
-    }
-
-    private void CompareContainer(YamlMapping container, EffectiveConfig after, Agent agent)
-    {
-        if (container["user"] is YamlScalar user)
-            CompareUser(user.Text.Split(':')[0], agent);
-        CompareEnvironment(CommandText.ReadItems(container["environment"]), ImageVariables, after, agent);
-        var others = container.Entries.Select(e => TruncatedText.Truncate(e.Key.Text)).Except(ComparedContainerKeys);
-        if (string.Join(", ", others.Order(StringComparer.Ordinal)) is { Length: > 0 } keys)
-            _gaps.Add((agent.Name, $"Check these container settings by hand: {keys}."));
     }
 
     private void CompareUser(string user, Agent agent)
@@ -204,8 +171,6 @@ public sealed class ImportVerification
 
     private EffectiveConfig Old(ImportedHost host)
     {
-        if (host.Found.Files.Any(f => f.IsFromVariables))
-            return EffectiveConfig.Read(host.Found.Files.Select(f => f.Config), "", []);
         var files = host.Found.Files.Select(f => f.Source);
         if (host.Found.Host is not null)
             files = files.Concat(_imported.Where(f => f.Path == host.Found.Place.Host + "/secrets.json"));

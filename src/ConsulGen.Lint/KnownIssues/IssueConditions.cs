@@ -79,13 +79,6 @@ public static class IssueConditions
                 && IsHostName(s.Map("tagged_addresses").Map("wan").Text("address") ?? s.Text("address"))
             );
 
-    /// <summary>Whether an instance of the service has a host name as its address.</summary>
-    public static bool HasHostName(Topology topology, EntryFields service) =>
-        topology.ExternalServices.Any(e => e.Service.Name == service.Text("name") && IsHostName(e.Address))
-        || topology
-            .DistinctAgents.SelectMany(a => ServicesOf(a))
-            .Any(s => s.Text("name") == service.Text("name") && IsHostName(s.Text("address")));
-
     public static bool IsHostName(string? address) => Uri.CheckHostName(address) == UriHostNameType.Dns;
 
     public static bool IsFederated(Topology topology) => topology.Datacenters.Length > 1 && !topology.AreSeparate;

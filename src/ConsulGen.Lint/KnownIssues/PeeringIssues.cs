@@ -9,18 +9,6 @@ internal static class PeeringIssues
     [
         new(
             "1.13.0",
-            "1.13.4",
-            "peering, and servers with another address in `advertise_addr_wan`",
-            (a, _) => a.IsServer && HasOwnWanAddress(a),
-            "Peering tokens contain the LAN addresses of servers instead of `advertise_addr_wan`, so peers in other "
-                + "networks can't connect.",
-            "CHANGELOG 1.13.4 (15065, 15108)"
-        )
-        {
-            AffectsCluster = UsesPeering,
-        },
-        new(
-            "1.13.0",
             "1.13.8, 1.14.6, 1.15.2",
             "servers with peering",
             (a, _) => a.IsServer,
@@ -52,29 +40,6 @@ internal static class PeeringIssues
         {
             AffectsCluster = UsesPeering,
             Workaround = "Create the token with `-server-external-addresses`, and put the addresses in brackets.",
-        },
-        new(
-            "1.14.0",
-            "1.14.3",
-            "a service-resolver entry that fails over to a peer, with `mesh_gateway.mode: local`",
-            (a, d) => RunsProxies(a, d),
-            "Proxies bypass the local mesh gateway when they fail over to a peer.",
-            "CHANGELOG 1.14.3 (15690)"
-        )
-        {
-            AffectsCluster = t => HasEntry(t, "service-resolver", FailsOverToPeer) && HasGatewayMode(t, "local"),
-        },
-        new(
-            "1.14.0",
-            "1.14.4",
-            "a service-resolver entry that fails over to a peer, where `service-defaults` sets an HTTP "
-                + "protocol",
-            (a, _) => a.IsServer,
-            "Servers can reject a failover to a peer with an error about inconsistent protocols.",
-            "CHANGELOG 1.14.4 (15833); agent/consul/discoverychain/compile.go"
-        )
-        {
-            AffectsCluster = t => HasEntry(t, "service-resolver", e => FailsOverToPeer(e) && SetsHttp(t, e)),
         },
         new(
             "1.14.0",
@@ -111,18 +76,6 @@ internal static class PeeringIssues
         },
         new(
             "1.14.0",
-            "1.14.5",
-            "peering, and servers with ACLs whose primary is another datacenter",
-            (a, _) => a.IsServer && a.Acl is { IsOn: true, IsInPrimary: false },
-            "A secondary datacenter with ACLs can't accept a peering.",
-            "CHANGELOG 1.14.5 (16230)"
-        )
-        {
-            AffectsCluster = UsesPeering,
-            Workaround = "Create the peering token in the other cluster.",
-        },
-        new(
-            "1.14.0",
             "1.14.11, 1.15.7, 1.16.3, 1.17.1",
             "`peer_through_mesh_gateways`, and a mesh gateway with a host name as its WAN address",
             (a, d) => RunsGateway(a, d, "mesh-gateway"),
@@ -145,31 +98,6 @@ internal static class PeeringIssues
         )
         {
             AffectsCluster = t => HasEntry(t, "service-resolver", LeadsToPeer),
-        },
-        new(
-            "1.14.0",
-            "1.14.5",
-            "an ingress gateway, and a service-resolver entry that leads to a peer, with `mesh_gateway.mode: local`",
-            (a, d) => RunsGateway(a, d, "ingress-gateway"),
-            "Agents crash if their ingress gateway calls a service of a peer through the local mesh gateway.",
-            "github.com/hashicorp/consul pull requests 16277 and 16280"
-        )
-        {
-            AffectsCluster = t =>
-                HasGateway(t, "ingress-gateway")
-                && HasEntry(t, "service-resolver", LeadsToPeer)
-                && HasGatewayMode(t, "local"),
-        },
-        new(
-            "1.14.0",
-            "1.14.5",
-            "peering with `mesh_gateway.mode: local`, in a datacenter with the default name dc1",
-            (a, d) => d.Name == "dc1" && RunsGateway(a, d, "mesh-gateway"),
-            "If a peer's datacenter has the same name, mesh gateways call its gateways at their LAN address.",
-            "CHANGELOG 1.14.5 (16257)"
-        )
-        {
-            AffectsCluster = t => UsesPeering(t) && HasGatewayMode(t, "local"),
         },
     ];
 

@@ -25,7 +25,7 @@ public abstract class LintRule(
 
 /// <summary>A rule's name, severity and title. Its page, which is beside the class, has the rest.</summary>
 /// <param name="Name">In kebab-case. It names the problem, and is never reused.</param>
-/// <param name="Title">One line for <c>consulgen rules</c>.</param>
+/// <param name="Title">One line for <c>consulgen explain</c>.</param>
 /// <param name="IsConfigurable">False if the inventory can't be built with such a finding.</param>
 /// <param name="IsForProduction">Whether the rule is off except in the production profile or with an explicit
 /// severity.</param>

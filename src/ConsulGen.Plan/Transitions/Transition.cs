@@ -49,7 +49,5 @@ public static class TransitionCatalog
         new TlsTransition(),
     ];
 
-    /// <param name="name">Also accepts <c>gossip</c>, the old name of <c>gossip-encryption</c>.</param>
-    public static Transition? Find(string name) =>
-        All.FirstOrDefault(t => t.Name == (name == "gossip" ? "gossip-encryption" : name));
+    public static Transition? Find(string name) => All.FirstOrDefault(t => t.Name == name);
 }

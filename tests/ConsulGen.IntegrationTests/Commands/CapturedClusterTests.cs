@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>
-/// <c>plan --live</c> and <c>drift</c> accept every state of a captured cluster: hosts that are missing, down, unknown
+/// <c>plan --cluster-state</c> and <c>drift</c> accept every state of a captured cluster: hosts that are missing, down, unknown
 /// or run another release, in an inventory where load balancers, firewalls and external services refer to them.
 /// </summary>
 public sealed class CapturedClusterTests : IDisposable

@@ -9,6 +9,11 @@ public sealed class CompletionTests : IDisposable
     {
         _scratch.Write("inventory one.yml", "");
         Directory.CreateDirectory(_scratch["inventories"]);
+        var tool = Tool.Native is { } native
+            ? $"'{native}'"
+            : $"dotnet exec '{Path.Join(AppContext.BaseDirectory, "consulgen.dll")}'";
+        var program = _scratch.Write("bin/consulgen", $"#!/bin/sh\nexec {tool} \"$@\"\n");
+        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 
     public void Dispose() => _scratch.Dispose();
@@ -16,7 +21,7 @@ public sealed class CompletionTests : IDisposable
     [ConsumerTheory("bash")]
     [InlineData("co", "completion")]
     [InlineData("--v", "--version")]
-    [InlineData("help|ke", "keygen")]
+    [InlineData("help|gr", "graph")]
     [InlineData("build|--ch", "--check")]
     [InlineData("lint|--format|g", "github", "gitlab")]
     [InlineData("lint|--format|=|sa", "sarif")]
@@ -40,7 +45,7 @@ public sealed class CompletionTests : IDisposable
         const string driver =
             """source "$1"; COMP_WORDS=(consulgen "${@:2}"); COMP_CWORD=$(($# - 1)); _consulgen; """
             + """((${#COMPREPLY[@]} == 0)) || printf '%s\n' "${COMPREPLY[@]}" """;
-        var ran = Run.Program("bash", ["-c", driver, "bash", Script("bash"), .. words.Split('|')], "", _scratch.Path);
+        var ran = RunShell("bash", ["-c", driver, "bash", Script("bash"), .. words.Split('|')]);
         Assert.Equal((0, ""), (ran.ExitCode, ran.Error));
         Assert.Equal(expected.Order(StringComparer.Ordinal), Lines(ran.Out));
     }
@@ -55,14 +60,24 @@ public sealed class CompletionTests : IDisposable
     [InlineData("consulgen build rules --che", "--check")]
     public void fish_completes(string line, params string[] expected)
     {
-        var ran = Run.Program(
-            "fish",
-            ["--no-config", "-c", "source $argv[1]; complete -C $argv[2]", Script("fish"), line],
-            "",
-            _scratch.Path
-        );
+        var ran = RunShell("fish", ["--no-config", "-c", "source $argv[1]; complete -C $argv[2]", Script("fish"), line]);
         Assert.Equal((0, ""), (ran.ExitCode, ran.Error));
         Assert.Equal(expected, Lines(ran.Out).Select(l => l.Split('\t')[0]));
+    }
+
+    /// <summary>Functions that print their arguments stand for those of zsh, which need a terminal.</summary>
+    [ConsumerTheory("zsh")]
+    [InlineData("build -o x", "files -/")]
+    [InlineData("lint --format=s", "text json sarif")]
+    [InlineData("bu", " build:")]
+    public void zsh_completes(string line, string expected)
+    {
+        const string driver = """
+            compdef() {}; compset() {}; _files() { print files $@ }; _describe() { print -r -- ${(P)2} }
+            source $1; words=(consulgen ${=2}); CURRENT=$#words; PREFIX=$words[-1]; _consulgen
+            """;
+        var ran = RunShell("zsh", ["-f", "-c", driver, "zsh", Script("zsh"), line]);
+        Assert.Contains(expected, ran.Out, StringComparison.Ordinal);
     }
 
     [ConsumerFact("zsh")]
@@ -116,6 +131,15 @@ public sealed class CompletionTests : IDisposable
         var warnings = Lines(Run.Program("mandoc", ["-T", "lint", "-W", "warning", Page()]).Out);
         Assert.EndsWith("WARNING: missing date, using \"\": TH", Assert.Single(warnings), StringComparison.Ordinal);
     }
+
+    /// <summary>The scripts ask the program for suggestions, so it is in <c>PATH</c>.</summary>
+    private ProgramResult RunShell(string shell, string[] arguments) =>
+        Run.Program(
+            shell,
+            arguments,
+            directory: _scratch.Path,
+            environment: [("PATH", $"{_scratch["bin"]}:{Environment.GetEnvironmentVariable("PATH")}")]
+        );
 
     private void Parses(string shell)
     {

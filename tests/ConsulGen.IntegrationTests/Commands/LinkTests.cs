@@ -37,7 +37,7 @@ public sealed class LinkTests : IDisposable
     [InlineData("build", "real/x.yml", "-o", "folder")]
     [InlineData("build", "real/x.yml", "-o", "folder/deeper/still")]
     [InlineData("init", "folder")]
-    [InlineData("transition", "gossip", "real/x.yml", "real/new.yml", "-o", "folder")]
+    [InlineData("transition", "gossip-encryption", "real/x.yml", "real/new.yml", "-o", "folder")]
     public void a_link_out_of_the_current_directory_is_rejected(params string[] args)
     {
         var result = CurrentDirectory.Run(_scratch["repository"], args);

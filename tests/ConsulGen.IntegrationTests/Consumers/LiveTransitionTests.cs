@@ -16,7 +16,8 @@ public class LiveTransitionTests
     {
         using var cluster = new LiveCluster(version);
         cluster.Secrets["GOSSIP_KEY"] = Convert.ToBase64String([.. Enumerable.Range(1, 32).Select(i => (byte)i)]);
-        Carry(cluster, "gossip", Inventory(version, ""), Inventory(version, ", encrypt: { secret: gossip_key }"));
+        var encrypted = Inventory(version, ", encrypt: { secret: gossip_key }");
+        Carry(cluster, "gossip-encryption", Inventory(version, ""), encrypted);
 
         // Agents without the key can't join.
         Assert.Contains("[3/3]", cluster.Consul("s1", "keyring", "-list"), StringComparison.Ordinal);

@@ -16,7 +16,6 @@ internal static class BundleReader
         string file,
         string script,
         string version = "",
-        string ignored = "-",
         string key = "",
         Func<Compilation, Bundle?>? build = null
     )
@@ -32,10 +31,7 @@ internal static class BundleReader
             {
                 var text = HostileInventory.Text(seed, HostileInventory.ValueOf(seed), version, key);
                 var compilation = Compilation.Run([new SourceText("inventory.yml", text)], "inventory");
-                if (
-                    compilation.Findings.Any(f => f.Rule == ignored)
-                    || (build ?? (c => c.Build()))(compilation) is not { } bundle
-                )
+                if ((build ?? (c => c.Build()))(compilation) is not { } bundle)
                     continue;
                 texts[seed] = text;
                 scratch.Write($"{seed}/text", HostileInventory.ValueOf(seed));

@@ -8,7 +8,7 @@ public sealed class ExitTests
 {
     private static readonly string[] Formats = [.. FindingsFormats.Names];
 
-    private static readonly string[] Pictures = ["svg", "mermaid", "dot"];
+    private static readonly string[] Pictures = ["svg", "mermaid"];
 
     [Fact]
     public void every_inventory_gives_a_documented_exit_code()
@@ -47,12 +47,7 @@ public sealed class ExitTests
                 FailOn = Severity.Warning,
             },
             17 => new InspectOptions { Inventory = "-", Format = seed % 40 < 20 ? "text" : "json" },
-            18 => new GraphOptions
-            {
-                Inventory = "-",
-                Format = Pictures[seed / 20 % Pictures.Length],
-                Html = seed % 80 == 18,
-            },
+            18 => new GraphOptions { Inventory = "-", Format = Pictures[seed / 20 % Pictures.Length] },
             _ => new SimulateOptions { Inventory = "-", Format = seed % 40 < 20 ? "text" : "json" },
         };
 

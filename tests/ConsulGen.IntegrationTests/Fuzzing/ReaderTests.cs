@@ -50,8 +50,7 @@ public sealed class ReaderTests
             for file; do ln -s "$file" "${file%/*}/$(tr / _ <<<"${file#/tmp/}")"; units+=("${file%/*}/$(tr / _ <<<"${file#/tmp/}")"); done
             systemd-analyze --recursive-errors=no --man=no verify "${units[@]}" 2>&1 |
                 grep -vE 'is not executable|Command /|Failed to (create|open) .*/manager|strict user/group name' | grep -F _consul.service:
-            """,
-            ignored: "systemd-ignores-setting"
+            """
         );
 
     [NamespaceTheory("python3:supervisor.options")]

@@ -54,9 +54,6 @@ public sealed partial class HostileTextTests
     public void no_text_adds_a_part_to_a_mermaid_diagram() => Compare(MermaidDiagram.Write, MermaidQuoted());
 
     [Fact]
-    public void no_text_adds_a_part_to_a_dot_graph() => Compare(DotDiagram.Write, DotQuoted());
-
-    [Fact]
     public void no_text_adds_a_part_to_an_svg_picture()
     {
         var texts = Attacks.Concat(EdgeCaseStrings.Texts(400)).ToList();
@@ -143,7 +140,4 @@ public sealed partial class HostileTextTests
 
     [GeneratedRegex("\"[^\"]*\"")]
     private static partial Regex MermaidQuoted();
-
-    [GeneratedRegex("\"(\\\\.|[^\"\\\\\n])*\"")]
-    private static partial Regex DotQuoted();
 }

@@ -13,7 +13,7 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("build", "-h")]
     [InlineData("build", "a.yml", "--check", "--help")]
     [InlineData("-h")]
-    [InlineData("rules")]
+    [InlineData("explain")]
     [InlineData("schema")]
     public void reference_commands_succeed(params string[] args)
     {
@@ -22,10 +22,8 @@ public sealed class CommandLineTests : IDisposable
         Assert.NotEmpty(result.Out);
     }
 
-    [Theory]
-    [InlineData("--version")]
-    [InlineData("version")]
-    public void the_version_is_that_of_the_project_with_commit_and_kind(string asked)
+    [Fact]
+    public void the_version_is_that_of_the_project_with_commit_and_kind()
     {
         var number = System
             .Xml.Linq.XDocument.Load(Repository.PathOf("Directory.Build.props"))
@@ -35,8 +33,28 @@ public sealed class CommandLineTests : IDisposable
         Assert.Matches(
             $@"^consulgen {System.Text.RegularExpressions.Regex.Escape(number)} "
                 + $@"\((commit [0-9a-f]{{40}}, )?(native AOT|ReadyToRun|JIT)\)\n$",
-            Tool.Run(asked).Out
+            Tool.Run("--version").Out
         );
+    }
+
+    [Theory]
+    [InlineData("simulate", "--fail", "node=server1", 0)]
+    [InlineData("simulate", "--fail", "node=server1,server2", 1)]
+    [InlineData("inspect", "--host", "server1", 0)]
+    [InlineData("inspect", "--host", "-q", 2)]
+    [InlineData("lint", "--format", "json", 0)]
+    [InlineData("lint", "--format", "", 2)]
+    public void an_option_means_the_same_in_each_form(string command, string option, string value, int code)
+    {
+        var path = _scratch.Write(
+            "x.yml",
+            "datacenters: { dc1: { servers: { hosts: { 'server[1:3]': { address: '10.0.0.[1:3]' } } } } }"
+        );
+        var expected = Tool.Run(command, path, option, value);
+        Assert.Equal(code, expected.ExitCode);
+        Assert.Equal(expected, Tool.Run(command, option, value, path));
+        Assert.Equal(expected, Tool.Run(command, $"{option}={value}", path));
+        Assert.Equal(expected, Tool.Run(command, path, $"{option}={value}"));
     }
 
     [Fact]
@@ -57,7 +75,7 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("a second one behind an option", "build", "a.yml", "-o", "out", "b.yml")]
     [InlineData("a second one behind letters", "build", "a.yml", "-qo", "out", "b.yml")]
     [InlineData("a third inventory", "plan", "a.yml", "--format=text", "b.yml", "--", "--c.yml")]
-    [InlineData("something where nothing is taken", "rules", "x")]
+    [InlineData("something where nothing is taken", "man", "x")]
     public void wrong_usage_exits_with_2(string why, params string[] args)
     {
         var result = Tool.Run(args);
@@ -133,7 +151,7 @@ public sealed class CommandLineTests : IDisposable
             ["ha", "ha-lb", "multi-dc", "one-host", "production", "single", "supervisor"],
             InitCommand.Presets
         );
-        foreach (var preset in InitCommand.Presets.Concat(["single-server", "three-servers"]))
+        foreach (var preset in InitCommand.Presets)
         {
             Assert.Equal(0, Tool.Run("init", _scratch[preset], "--preset", preset).ExitCode);
             var lint = Tool.Run("lint", _scratch[$"{preset}/inventory.yml"], "--fail-on", "info");
@@ -290,16 +308,7 @@ public sealed class CommandLineTests : IDisposable
 
     [Theory]
     [InlineData("hosts: { a: { address: 10.0.0.1 } }", "1 warning")]
-    [InlineData(
-        "hosts: { \"a[1:3]\": { address: \"10.0.0.[1:3]\" } }, services: { web: { checks: [{ http: "
-            + "\"http://10.9.9.9/\", interval: 10s }] } }",
-        "1 info"
-    )]
-    [InlineData(
-        "hosts: { \"a[1:3]\": { address: \"10.0.0.[1:3]\" } }, services: { web: { checks: [{ http: "
-            + "\"http://10.9.9.9/\", interval: 10s }, { http: \"http://10.9.9.8/\", interval: 10s }] } }",
-        "2 infos"
-    )]
+    [InlineData("hosts: { a: { address: 10.0.0.1 }, b: { address: 10.0.0.2, zone: x } }", "1 error, 1 info")]
     public void lint_counts_what_it_found(string servers, string summary) =>
         Assert.Equal(
             summary + "\n",

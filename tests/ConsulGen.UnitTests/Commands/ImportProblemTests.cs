@@ -13,20 +13,19 @@ public class ImportProblemTests
 
         """;
 
-    private const string AnsibleHosts = """
-        [consul_instances]
-        oak ansible_host=10.7.0.1 consul_node_role=server
-        elm ansible_host=10.7.0.2
-        """;
-
-    private static readonly (string, string) Release = ("Dockerfile", "ENV CONSUL_VERSION=1.21.4");
-
     private sealed record Result(string Notes, string Inventory, string Differences)
     {
         public Compilation Compilation => Compilation.Run([new SourceText("new.yml", Inventory)], "new");
 
         public string Todos =>
             string.Join('\n', Compilation.Findings.Where(f => f.Rule == "open-todo").Select(f => f.Message));
+
+        /// <summary>No file of a host shows the release, so the user resolves this to-do.</summary>
+        public Result WithKnownRelease =>
+            this with
+            {
+                Inventory = Regex.Replace(Inventory, "# consulgen:todo .* Consul version .*", ""),
+            };
 
         public Agent this[string name] => Compilation.Topology!.Agents.Single(a => a.Name == name);
     }
@@ -40,14 +39,11 @@ public class ImportProblemTests
         return new Result(import.Error, import.Out, CurrentDirectory.Run(scratch.Path, "import", ".", "--verify").Out);
     }
 
-    private static (string, string) Compose(string service) =>
-        ("compose.yml", "services:\n  oak:\n    " + service.ReplaceLineEndings("\n    "));
-
     private static void Has(string expected, string text) =>
         Assert.True(text.Contains(expected, StringComparison.Ordinal), $"No \"{expected}\" in:\n{text}");
 
     [Fact]
-    public void a_complete_import_builds() => Assert.NotNull(Import(("a.hcl", Server), Release).Compilation.Build());
+    public void a_complete_import_builds() => Assert.NotNull(Import(("a.hcl", Server)).WithKnownRelease.Compilation.Build());
 
     [Theory]
     [InlineData("node_name", "real name of server")]
@@ -55,26 +51,13 @@ public class ImportProblemTests
     [InlineData("data_dir", "data directory of oak")]
     public void an_unknown_value_stops_the_build(string key, string todo)
     {
-        var result = Import(("consul.d/a.hcl", Server.Replace(key, "# ", StringComparison.Ordinal)), Release);
+        var result = Import(("consul.d/a.hcl", Server.Replace(key, "# ", StringComparison.Ordinal))).WithKnownRelease;
         Has(todo, result.Todos);
         Assert.Null(result.Compilation.Build());
     }
 
     [Fact]
     public void an_unknown_release_stops_the_build() => Has("version of oak", Import(("a.hcl", Server)).Todos);
-
-    [Fact]
-    public void a_minor_tag_and_the_release_of_other_hosts_are_assumptions()
-    {
-        var result = Import(
-            Compose("image: hashicorp/consul:1.16\ncommand: agent -server -bind 10.7.0.1"),
-            ("elm/a.hcl", "data_dir = \"/srv/consul\"\nbind_addr = \"10.7.0.2\"")
-        );
-        Has("doesn't name an exact release. The inventory assumes Consul 1.16.", result.Inventory);
-        Has($"assumes Consul {result["oak"].Version} for elm", result.Inventory);
-        Assert.False(result["elm"].IsServer);
-        Assert.Empty(result.Todos);
-    }
 
     [Fact]
     public void unknown_hosts_of_two_datacenters_are_different_machines()
@@ -109,6 +92,10 @@ public class ImportProblemTests
     [InlineData("setup.sh", "sed -i s/oak/elm/ /etc/consul.d/a.hcl")]
     [InlineData("cloud.yml", "boot: |\n  sed -i s/oak/elm/ /etc/consul.d/a.hcl")]
     [InlineData("consul.service", "[Service]\nExecStart=/opt/start")]
+    [InlineData("compose.yml", "services:\n  oak: { image: hashicorp/consul }")]
+    [InlineData("hosts", "[consul_instances]\noak")]
+    [InlineData("start.sh", "DC=north\nconsul agent -server -datacenter $DC")]
+    [InlineData("consul.d/b.hcl.tpl", "datacenter = \"{{ cfg.dc | default('dc1') }}\"")]
     [InlineData("broken.json", "{ \"retry_join\": [] \"ui\": true }")]
     public void unread_configuration_stops_the_build(string path, string text) =>
         Has(path, Import(("a.hcl", Server), (path, text)).Todos);
@@ -128,25 +115,10 @@ public class ImportProblemTests
     [Theory]
     [InlineData("run.sh", "consul agent -bind=$(hostname -i | head -1) -node=oak -server 2>&1")]
     [InlineData("run.sh", "consul agent -node=oak \\\r\n  -server\r\n")]
-    [InlineData("run.sh", "su app -c \"consul agent -node=oak -server\"")]
-    [InlineData("run.sh", "sudo tee /etc/consul.d/a.hcl >/dev/null <<END\n" + Server + "END\n")]
     [InlineData("run", "#!/bin/sh\nexec consul agent -node=oak -server")]
-    [InlineData("Vagrantfile", "$s = <<END\nconsul agent -node=oak -server\nEND\n")]
     [InlineData("a.conf", "[program:a]\ncommand=sh -c \"sleep 1 && consul agent -node=oak -server\"")]
-    public void a_script_starts_a_server(string path, string text) => Assert.True(Import((path, text))["oak"].IsServer);
-
-    [Fact]
-    public void an_agent_reads_the_file_that_its_script_copies()
-    {
-        var result = Import(
-            ("files/big.hcl", Server),
-            ("files/small.hcl", "datacenter = \"dc1\"\ndata_dir = \"/srv/small\""),
-            ("bin/a.sh", "cp /mnt/big.hcl /etc/consul.d/\nconsul agent -config-dir /etc/consul.d"),
-            ("bin/b.sh", "mv /mnt/small.hcl /etc/c.hcl\nconsul agent -node elm -config-file /etc/c.hcl")
-        );
-        Assert.Equal("/srv/consul", result["oak"].Config.Text("data_dir"));
-        Assert.Equal("/srv/small", result["elm"].Config.Text("data_dir"));
-    }
+    public void a_command_starts_a_server(string path, string text) =>
+        Assert.True(Import((path, text))["oak"].IsServer);
 
     [Fact]
     public void each_host_has_its_own_environment_file()
@@ -188,51 +160,8 @@ public class ImportProblemTests
                 ports { server = 9{{n}}00 serf_lan = 9{{n}}01 serf_wan = -1 http = 9{{n}}02 dns = -1 grpc_tls = -1 }
                 """
             );
-        Assert.NotNull(Import(Agent('1'), Agent('2'), Agent('3'), Release).Compilation.Build());
+        Assert.NotNull(Import(Agent('1'), Agent('2'), Agent('3')).WithKnownRelease.Compilation.Build());
     }
-
-    [Theory]
-    [InlineData("image: consul\nentrypoint: [consul, agent, -server]")]
-    [InlineData("image: consul\ncommand: |\n  agent\n  -server")]
-    [InlineData("image: acme/consul\ncommand: -server")]
-    [InlineData("build: ./consul\ncommand: agent -server")]
-    public void a_container_runs_a_server(string service)
-    {
-        var result = Import(Compose(service));
-        Assert.Equal((true, ""), (result["oak"].IsServer, result.Differences));
-    }
-
-    [Theory]
-    [InlineData("build: .\nvolumes: [./a:/etc/consul.d]", "todo: The container oak may run Consul")]
-    [InlineData("build: .\nconfigs: [{ target: /etc/consul.d/a.hcl }]", "todo: The container oak may run Consul")]
-    [InlineData("image: acme/consul", "todo: The container oak may run Consul")]
-    [InlineData("image: consul\ncommand: agent\ndeploy: { replicas: 3 }", "without the container's deploy")]
-    [InlineData("image: consul\ncommand: agent\nvolumes: [/srv/a:/consul/config]", "todo: This container reads /srv/a")]
-    [InlineData("image: consul\ncommand: agent\nvolumes: [./a.hcl:/consul/config/a.hcl]", "Import the directory")]
-    public void what_a_container_loses_is_reported(string service, string note) =>
-        Has(note, Import(Compose(service)).Notes);
-
-    [Fact]
-    public void the_known_ansible_role_applies_to_clients_without_variables()
-    {
-        var result = Import(
-            ("hosts", AnsibleHosts),
-            ("group_vars/all.yml", "consul_tls_enable: yes\nconsul_tls_dir: !unsafe /pki\nconsul_acl_master_token: t")
-        );
-        var client = result["elm"].Config;
-        Assert.Equal(("/pki/ca.crt", "10.7.0.2"), (client.Text("ca_file"), client.Text("bind_addr")));
-        Assert.NotNull(client["encrypt"]);
-        Assert.Null(client["acl_master_token"]);
-        Assert.NotNull(result["oak"].Config["acl_master_token"]);
-        Has("role's data directory", result.Todos);
-    }
-
-    [Theory]
-    [InlineData("$ANSIBLE_VAULT;1.1;AES256\n3031", "todo: Import can't read these variables")]
-    [InlineData("consul_iface: eth1", "1 to check")]
-    [InlineData("consul_config_custom: { domain: '{{ a | b }}' }", "todo: `domain` contains")]
-    public void lost_ansible_variables_are_reported(string variables, string note) =>
-        Has(note, Import(("hosts", AnsibleHosts), ("group_vars/all.yml", variables)).Notes);
 
     [Theory]
     [InlineData("check { name = \"db\" interval = \"5s\" args = [\"mysql\", \"-pmarker\"] }", true)]
@@ -255,8 +184,7 @@ public class ImportProblemTests
     [Fact]
     public void a_check_can_follow_a_service_that_registers_itself()
     {
-        var result = Import(("a.hcl", Server + "service { name = \"a\" check { alias_service = \"b\" } }"), Release);
-        Assert.Contains(result.Compilation.Findings, f => f.Rule == "alias-target-not-defined");
+        var result = Import(("a.hcl", Server + "service { name = \"a\" check { alias_service = \"b\" } }")).WithKnownRelease;
         Assert.NotNull(result.Compilation.Build());
     }
 
@@ -282,14 +210,6 @@ public class ImportProblemTests
     }
 
     [Fact]
-    public void a_template_that_is_valid_hcl_is_read()
-    {
-        var result = Import(("a.hcl.tpl", Server));
-        Assert.True(result["oak"].IsServer);
-        Has("a.hcl.tpl", result.Todos);
-    }
-
-    [Fact]
     public void an_address_template_with_a_loop_stays()
     {
         const string Template = "{{ range $i := GetPrivateInterfaces }}{{ attr `address` $i }} {{ end }}";
@@ -297,27 +217,10 @@ public class ImportProblemTests
         Assert.Equal(Template, result["oak"].Config.Text("client_addr"));
     }
 
-    [Fact]
-    public void combined_ansible_variables_make_a_server()
-    {
-        const string Variables = """
-            consul_base: { server: false, ports: { dns: 53 } }
-            consul_more: { server: true, ports: { http: 80 } }
-            consul_config: "{{ consul_base | combine(consul_more, recursive=true) }}"
-            consul_services: { first: { service: { name: shop } } }
-            """;
-        var result = Import(("hosts", "oak"), ("group_vars/all.yml", Variables));
-        Assert.Equal((true, 53, 80), (result["oak"].IsServer, result["oak"].Ports["dns"], result["oak"].Ports["http"]));
-        Assert.Single(result["oak"].Services);
-        Has(" 0 to check", result.Notes);
-    }
-
     [Theory]
     [InlineData("site.pp", "retry_join", "site.pp: Import skipped")]
     [InlineData("dev/run.sh", "consul agent -dev", "run.sh: Import skipped")]
-    [InlineData("hosts", "[consul]\nelm", "elm: Ansible writes")]
     [InlineData("elm/a.hcl", "node_name = \"elm\"\ndata_dir = \"C:/consul\"", "`managed: false`")]
-    [InlineData("c.yml", "elm: { image: consul, command: agent, ports: [80] }", "by hand: ports.")]
     public void an_incomplete_comparison_fails_without_todos(string path, string text, string reason)
     {
         using var scratch = new ScratchDirectory();
@@ -328,14 +231,6 @@ public class ImportProblemTests
         var result = CurrentDirectory.Run(scratch.Path, "import", "old", "-o", "new.yml", "--verify");
         Has(reason, result.Error);
         Assert.Equal(1, result.ExitCode);
-    }
-
-    [Fact]
-    public void verify_compares_the_user_and_environment_of_a_container()
-    {
-        var result = Import(Compose("image: consul\ncommand: agent\nuser: app\nenvironment: { GOGC: 50 }"));
-        Has("consul.user is \"app\"", result.Differences);
-        Has("environment.GOGC is \"(hidden)\"", result.Differences);
     }
 
     [Fact]
@@ -354,30 +249,6 @@ public class ImportProblemTests
         Has("Service: { Nice: 3 }", result.Inventory);
         Has("3.conf", result.Todos);
         Assert.Empty(result.Differences);
-    }
-
-    [Fact]
-    public void containers_inherit_through_anchors_and_merge_keys()
-    {
-        const string Text = """
-            x-client: &client { image: "consul:1.15.4", command: &start agent -ui }
-            x-server: &server { command: [agent, -server, "-retry-join=provider=aws tag_key=a"] }
-            services:
-              oak: { <<: [*server, *client] }
-              elm: { <<: [*server, *client], command: *start }
-              ash: *client
-            """;
-        var result = Import(("compose.yml", Text));
-        Assert.Equal((true, false, false), (result["oak"].IsServer, result["elm"].IsServer, result["ash"].IsServer));
-        Assert.Empty(result.Differences);
-    }
-
-    [Fact]
-    public void recursive_and_exponential_aliases_are_rejected()
-    {
-        var levels = Enumerable.Range(0, 80).Select(i => FormattableString.Invariant($"k{i}: &a [*a, *a]\n"));
-        Has("can't read this Compose", Import(Compose("image: &a consul\n" + string.Concat(levels))).Notes);
-        Has("can't read this Compose", Import(Compose("image: consul\nlabels: &a { <<: *a }")).Notes);
     }
 
     [Theory]
@@ -400,34 +271,8 @@ public class ImportProblemTests
     }
 
     [Theory]
-    [InlineData("server = true", true)]
-    [InlineData("{% if leads %}\nserver = true\n{% endif %}", false)]
-    public void the_template_of_a_role_can_make_servers(string template, bool isServer) =>
-        Assert.Equal(isServer, Import(("hosts", "[consul]\noak"), ("consul/templates/a.j2", template))["oak"].IsServer);
-
-    [Fact]
-    public void a_directory_that_the_script_does_not_choose_is_not_a_host()
-    {
-        var result = Import(
-            ("run.sh", "consul agent -config-dir /etc/consul/first"),
-            ("files/first/a.hcl", "server = true\nbootstrap = true"),
-            ("files/later/a.hcl", "server = true")
-        );
-        Assert.Single(result.Compilation.Topology!.Agents);
-        Has("later/a.hcl", result.Todos);
-    }
-
-    [Fact]
-    public void an_agent_with_an_unknown_role_does_not_become_a_client()
-    {
-        var result = Import(("consul.d/a.hcl", "server = $ROLE"), ("consul.d/b.hcl", "ui = true"));
-        Assert.Empty(result.Inventory);
-        Has("a template decides which are servers", result.Notes);
-    }
-
-    [Theory]
     [InlineData("consul.d/a.hcl", "ui = true", "don't show the role of client")]
-    [InlineData("consul.d/b.hcl", "server = true\nbootstrap_expect = COUNT", "lacks that server")]
+    [InlineData("consul.d/b.hcl", "server = true\nbootstrap_expect = COUNT", "b.hcl")]
     public void a_client_that_may_be_a_server_stops_the_build(string path, string text, string todo) =>
         Has(todo, Import((path, text), ("consul.d/c.hcl", "log_level = \"info\"")).Todos);
 
@@ -448,7 +293,6 @@ public class ImportProblemTests
         Has("lacks its user", Import(("run.sh", "consul agent -server"), (path, text)).Todos);
 
     [Theory]
-    [InlineData("run.sh", "docker run -d \\\n  hashicorp/consul agent -server")]
     [InlineData("a.service", "[Service]\nExecStart=/usr/bin/podman run consul:1.15 agent -server")]
     public void a_command_that_starts_a_container_stops_the_build(string path, string text) =>
         Has("starts a container", Import((path, text)).Todos);
@@ -482,18 +326,6 @@ public class ImportProblemTests
     }
 
     [Fact]
-    public void one_script_writes_the_unit_and_another_its_files()
-    {
-        const string Unit = "[Service]\nExecStart=consul agent -config-dir=/etc/consul.d\n";
-        var result = Import(
-            ("a.sh", $"cat >/etc/systemd/system/consul.service <<END\n{Unit}END\n"),
-            ("b.sh", $"cat >/etc/consul.d/a.hcl <<END\n{Server}END\n"),
-            Release
-        );
-        Assert.Empty(result.Todos);
-    }
-
-    [Fact]
     public void a_file_in_the_directory_of_nomad_is_not_an_agent() =>
         Has("Imported 1 host", Import(("a.hcl", Server), ("etc/nomad/base.hcl", "data_dir = \"/srv/jobs\"")).Notes);
 
@@ -511,23 +343,5 @@ public class ImportProblemTests
         var result = Import(("a.hcl", Server), ("b.hcl", Service + "80 }"), ("c.hcl", Service + "81 }"));
         Has("another service with the ID shop", result.Todos);
         Assert.DoesNotContain("overridden", result.Notes, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void a_host_does_not_get_a_release_that_lacks_its_keys()
-    {
-        var container = ("lab/compose.yml", "elm: { image: 'consul:1.10.4', command: agent }");
-        Has("version of oak", Import(container, ("oak/a.hcl", Server + "ports { grpc_tls = 9000 }")).Todos);
-    }
-
-    [Fact]
-    public void a_variable_in_json_names_the_release() =>
-        Has("version: 1.15.4", Import(("a.hcl", Server), ("b.json", """{ "consul_version": "1.15.4" }""")).Inventory);
-
-    [Fact]
-    public void an_ansible_variable_that_contains_itself_is_reported()
-    {
-        var variables = $"consul_domain: '{string.Concat(Enumerable.Repeat("{{ consul_domain }}", 20))}'";
-        Has("consul_domain has a value", Import(("hosts", AnsibleHosts), ("group_vars/all.yml", variables)).Todos);
     }
 }

@@ -40,7 +40,6 @@ public class ImportTests
     public void verify_names_what_an_edited_inventory_would_change()
     {
         using var scratch = new ScratchDirectory();
-        scratch.Write("old/Dockerfile", "ENV CONSUL_VERSION=1.21.4");
         scratch.Write(
             "old/a.hcl",
             """
@@ -54,6 +53,7 @@ public class ImportTests
         );
         Assert.Equal(0, CurrentDirectory.Run(scratch.Path, "import", "old", "-o", "new.yml").ExitCode);
         Assert.Equal(2, CurrentDirectory.Run(scratch.Path, "import", "old", "-o", "new.yml").ExitCode);
+        scratch.Write("new.yml", Regex.Replace(File.ReadAllText(scratch["new.yml"]), "# consulgen:todo .*", ""));
         Assert.Equal(
             new ProgramResult(0, "", ""),
             CurrentDirectory.Run(scratch.Path, "import", "old", "-o", "new.yml", "--verify")

@@ -15,7 +15,7 @@ public class PlanLiveTests
     public Task starts_from_the_captured_cluster(string name)
     {
         var directory = Path.Join(CasesFolder, name) + "/";
-        var result = Tool.Run("plan", directory + "old.yml", directory + "new.yml", "--live", directory + "live");
+        var result = Tool.Run("plan", directory + "old.yml", directory + "new.yml", "--cluster-state", directory + "live");
         var text = FormattableString.Invariant($"exit code {result.ExitCode}\n{result.Error}\n{result.Out}");
         return Snapshot.Check(text.Replace(directory, "", StringComparison.Ordinal), "live/" + name);
     }
@@ -25,7 +25,7 @@ public class PlanLiveTests
     {
         var directory = CasesFolder + "/half-way/";
 
-        var result = Tool.Run("plan", directory + "old.yml", directory + "new.yml", "--live", directory + "nothing");
+        var result = Tool.Run("plan", directory + "old.yml", directory + "new.yml", "--cluster-state", directory + "nothing");
 
         Assert.Equal(2, result.ExitCode);
         Assert.Contains("nothing/members.txt", result.Error, StringComparison.Ordinal);

@@ -115,14 +115,6 @@ public sealed class ProfileTests : IDisposable
     }
 
     [Fact]
-    public void the_list_of_rules_has_its_severities()
-    {
-        Assert.Matches("single-server +error ", Tool.Run("rules", "--profile", "production").Out);
-        Assert.Matches("single-server +info ", Tool.Run("rules", "--profile", "dev").Out);
-        Assert.Matches("single-server +warning ", Tool.Run("rules").Out);
-    }
-
-    [Fact]
     public void another_name_is_wrong_usage() =>
         Assert.Equal(2, Tool.RunWith(OneServer, "lint", "-", "--profile", "staging").ExitCode);
 }

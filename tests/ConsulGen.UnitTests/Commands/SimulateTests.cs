@@ -40,6 +40,6 @@ public class SimulateTests
         var first = Tool.RunWith(inventory, "simulate", "-", "--fail", "zone=b");
         Assert.Equal(0, first.ExitCode);
         Assert.Equal(first, Tool.RunWith(inventory, "simulate", "--fail", "zone=b", "-"));
-        Assert.Equal(first, Tool.RunWith(inventory, "simulate", "--fail=zone=b;", "-"));
+        Assert.Equal(first, Tool.RunWith(inventory, "simulate", "--fail=zone=b", "-"));
     }
 }

@@ -71,7 +71,7 @@ public sealed class TransitionTests : IDisposable
             "new/agent.yml",
             "secrets:\n  gossip_key: { env: GOSSIP_KEY }\nagent:\n  encrypt: { secret: gossip_key }\n"
         );
-        string[] command = ["transition", "gossip", old, next, "-o", _scratch["out"]];
+        string[] command = ["transition", "gossip-encryption", old, next, "-o", _scratch["out"]];
         var first = Tool.Run(command);
         Assert.Equal(
             [
@@ -119,7 +119,7 @@ public sealed class TransitionTests : IDisposable
         var text = File.ReadAllText(next).Replace("\n", lineEnd, StringComparison.Ordinal);
         var path = _scratch.Write("new.yml", text);
 
-        Assert.Equal(0, Tool.Run("transition", "gossip", old, path, "-o", _scratch["out"]).ExitCode);
+        Assert.Equal(0, Tool.Run("transition", "gossip-encryption", old, path, "-o", _scratch["out"]).ExitCode);
 
         var name = $"name: \"new\"{ending}\n";
         Assert.Equal(
@@ -137,16 +137,16 @@ public sealed class TransitionTests : IDisposable
         "-o",
         "out"
     )]
-    [InlineData("consulgen: --output is empty. Name a directory.\n", "gossip", "old.yml", "new.yml", "-o", "")]
+    [InlineData("consulgen: --output is empty. Name a directory.\n", "tls", "old.yml", "new.yml", "-o", "")]
     [InlineData(
         "consulgen: Only one of the inventories can come from standard input.\n",
-        "gossip",
+        "gossip-encryption",
         "-",
         "-",
         "-o",
         "out"
     )]
-    [InlineData("consulgen: There is no file nothing.yml.\n", "gossip", "nothing.yml", "nothing.yml", "-o", "out")]
+    [InlineData("consulgen: There is no file nothing.yml.\n", "tls", "nothing.yml", "nothing.yml", "-o", "out")]
     public void a_wrong_command_line_is_refused(string error, params string[] arguments)
     {
         var result = Tool.Run(["transition", .. arguments]);

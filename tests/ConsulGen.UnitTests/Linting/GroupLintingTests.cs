@@ -36,7 +36,7 @@ public class GroupLintingTests
     public void findings_are_the_same_every_time()
     {
         var first = Inputs.Compile(Explicit).Findings.Select(Inputs.Show).ToList();
-        Assert.Contains(first, f => f.Contains("check-time-raised", StringComparison.Ordinal));
+        Assert.Contains(first, f => f.Contains("unknown-service-kind", StringComparison.Ordinal));
         for (var i = 0; i < 5; i++)
             Assert.Equal(first, Inputs.Compile(Explicit).Findings.Select(Inputs.Show));
     }
@@ -88,7 +88,7 @@ public class GroupLintingTests
         var few = new StringBuilder(Ranged).Replace("250", "5").ToString();
         Assert.Equal(Rules(few), Rules(Ranged));
         Assert.Superset(
-            new HashSet<string> { "check-time-raised", "setting-out-of-range", "unknown-service-kind" },
+            new HashSet<string> { "setting-out-of-range", "unknown-service-kind" },
             Rules(Ranged).ToHashSet()
         );
     }

@@ -95,7 +95,7 @@ public sealed class PhaseTests
         );
 
     [Theory]
-    [InlineData("gossip", "", "encrypt: { secret: key }")]
+    [InlineData("gossip-encryption", "", "encrypt: { secret: key }")]
     [InlineData("tls", "", $"{Files}, verify_incoming: true, verify_outgoing: true, verify_server_hostname: true")]
     [InlineData("tls", "", $"tls: {{ defaults: {{ {Files}, verify_incoming: true, verify_outgoing: true }} }}")]
     [InlineData("acl", "", "acl: { enabled: true, default_policy: deny, tokens: { agent: { secret: token } } }")]

@@ -18,13 +18,6 @@ public class InventorySchemaTests
     }
 
     [Fact]
-    public void generated_shape_is_up_to_date() =>
-        Golden.CheckFile(
-            Repository.PathOf("src/ConsulGen.Core/Inventory/Schema/inventory-shape.json"),
-            ShapeFile.Of(SchemaGenerator.Renew(File.ReadAllText(FilePath)))
-        );
-
-    [Fact]
     public void the_program_has_the_published_file() =>
         Assert.Equal(File.ReadAllText(FilePath), InventorySchema.FileText);
 

@@ -110,8 +110,7 @@ public sealed class HelpTests : IDisposable
         var help = Tool.Run("help", command);
         Assert.Equal((0, ""), (help.ExitCode, help.Error));
         Assert.All(help.Out.Split('\n'), l => Assert.InRange(l.Length, 0, 100));
-        if (command is not ("help" or "version"))
-            Assert.Contains($"\n\nUsage: consulgen {command} ", help.Out, StringComparison.Ordinal);
+        Assert.Contains($"\n\nUsage: consulgen {command} ", help.Out, StringComparison.Ordinal);
     }
 
     [Fact]

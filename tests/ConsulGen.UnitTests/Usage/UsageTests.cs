@@ -12,13 +12,7 @@ public class UsageTests
     ]);
 
     [Fact]
-    public async Task becomes_completions_and_a_manual_page()
-    {
-        await Snapshot.Check(BashCompletion.Script(Sample), "usage/bash-completion", "bash");
-        await Snapshot.Check(ZshCompletion.Script(Sample), "usage/zsh-completion", "zsh");
-        await Snapshot.Check(FishCompletion.Script(Sample), "usage/fish-completion", "fish");
-        await Snapshot.Check(ManPage.Text(Sample, "consulgen 1.2.3"), "usage/manual");
-    }
+    public Task becomes_a_manual_page() => Snapshot.Check(ManPage.Text(Sample, "consulgen 1.2.3"), "usage/manual");
 
     [Fact]
     public void every_command_is_in_the_table()
@@ -29,9 +23,6 @@ public class UsageTests
         Assert.Equal(
             written.Select(t => t.Name).Order(StringComparer.Ordinal),
             AllCommands.Options.Select(t => t.Name).Order(StringComparer.Ordinal)
-        );
-        Assert.All(written, t =>
-            Assert.Equal([t], AllCommands.OptionsFor(t.GetCustomAttribute<VerbAttribute>()?.Name))
         );
     }
 

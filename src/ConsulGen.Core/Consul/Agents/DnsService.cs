@@ -6,12 +6,6 @@ public sealed record DnsService(string Address, int Port)
     /// <summary>The port of resolvers.</summary>
     public const int StandardPort = 53;
 
-    /// <summary>The default of <c>dns_config.udp_answer_limit</c>.</summary>
-    public const int DefaultUdpAnswers = 3;
-
-    /// <summary>Consul lowers a higher <c>dns_config.udp_answer_limit</c> to this (agent/dns.go).</summary>
-    public const int MaxUdpAnswers = 8;
-
     /// <summary>Null if DNS is off, or if only the host knows the address.</summary>
     public static DnsService? FromAgent(Agent agent) =>
         agent.Ports["dns"] > 0 && Listening.LocalAddressOf(agent, "dns") is { } address
@@ -30,10 +24,6 @@ public sealed record DnsService(string Address, int Port)
     /// <summary>Whether the agent's own DNS server answers for the name.</summary>
     public static bool IsConsulName(Agent agent, string name) =>
         DomainsOf(agent).Any(domain => name.TrimEnd('.').EndsWith("." + domain, StringComparison.OrdinalIgnoreCase));
-
-    /// <summary>Whether a label says what a name looks up, as <c>service</c> does (agent/dns.go, dispatch).</summary>
-    public static bool IsKindOfLookup(string label) =>
-        label is "service" or "node" or "query" or "addr" or "connect" or "ingress" or "virtual";
 
     /// <summary>Whether the name finds all instances of the service in the agent's datacenter, without a tag.</summary>
     public static bool IsNameOf(MapValue service, Agent agent, string name) =>

@@ -32,10 +32,6 @@ public readonly struct MeshSettings(Agent agent)
     public bool IsOn =>
         (_connect.Flag("enabled") ?? agent.Version.Has(Feature.ConnectByDefault)) || agent.Automatic.IssuesCertificates;
 
-    /// <summary>Whether a server allows cluster peering. On by default since 1.14.0.</summary>
-    public bool AllowsPeering =>
-        agent.Config.Map("peering").Flag("enabled") ?? agent.Version.Has(Feature.PeeringByDefault);
-
     /// <summary>Whether one of the agent's services uses the mesh.</summary>
     public bool HasServices => agent.Services.Any(s => DefinitionKeys.IsInMesh(s.Definition));
 

@@ -9,10 +9,6 @@ public readonly record struct Watch(MapValue Definition)
     /// <summary>The handler's program and arguments: a list, or only the program.</summary>
     public Value? Args => Definition["args"];
 
-    /// <summary>The deprecated <c>handler</c>, which runs in a shell. Null if the watch has <c>args</c>.</summary>
-    public Value? ShellCommand =>
-        Args is null && DefinitionKeys.IsSet(Definition, "handler") ? Definition["handler"] : null;
-
     /// <summary>Null for the agent's own datacenter.</summary>
     public Value? Datacenter => Definition["datacenter"];
 

@@ -9,10 +9,6 @@ namespace ConsulGen.Core;
 /// </summary>
 public sealed class MeshServices
 {
-    /// <summary>Envoy's default timeout of an HTTP route, which applies in each of the two proxies of a call.</summary>
-    /// <remarks>Consul's documentation of <c>local_request_timeout_ms</c>.</remarks>
-    public const int RequestTimeoutSeconds = 15;
-
     private static readonly ImmutableArray<string> Places =
     [
         "destination_peer",
@@ -25,7 +21,6 @@ public sealed class MeshServices
     private readonly HashSet<string> _names;
     private readonly HashSet<string> _reachable = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _chained;
-    private readonly ILookup<string, Agent> _callers;
     private readonly Dictionary<string, Agent> _gateways = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _linked;
 
@@ -45,7 +40,6 @@ public sealed class MeshServices
         foreach (var defined in definitions)
             foreach (var gateway in defined.Services.Where(DefinitionKeys.IsGateway))
                 _gateways.TryAdd(NameOf(gateway) ?? "", defined.Agent);
-        HasMeshGateway = definitions.Exists(d => d.Services.Any(s => s.Text("kind") == "mesh-gateway"));
         _linked = FindLinked(topology, datacenter);
         var defaults = topology
             .AllConfigEntries.Where(e => e.Kind is "service-defaults" or "proxy-defaults")
@@ -81,13 +75,10 @@ public sealed class MeshServices
             }
 
         Calls = calls.ToImmutable();
-        _callers = Calls.ToLookup(c => c.Destination, c => c.Agent, StringComparer.OrdinalIgnoreCase);
     }
 
     /// <summary>Calls to services of this datacenter, from all datacenters.</summary>
     public ImmutableArray<MeshCall> Calls { get; }
-
-    public bool HasMeshGateway { get; }
 
     /// <summary>Reads each datacenter once, because several rules need the result.</summary>
     public static MeshServices Find(Topology topology, string datacenter) =>
@@ -112,12 +103,6 @@ public sealed class MeshServices
 
     /// <summary>Whether a configuration entry can redirect calls to another service.</summary>
     public bool IsRouted(string service) => _chained.Contains(service);
-
-    /// <summary>Whether a proxy in the inventory has the service as an upstream.</summary>
-    public bool IsCalled(string service) => _callers.Contains(service);
-
-    /// <summary>The agents of these proxies.</summary>
-    public IEnumerable<Agent> FindCallers(string service) => _callers[service];
 
     private static bool IsService(MapValue upstream) =>
         upstream.Text("destination_type") is null or "service" && !Places.Any(p => DefinitionKeys.IsSet(upstream, p));

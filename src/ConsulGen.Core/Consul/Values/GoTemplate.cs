@@ -75,25 +75,6 @@ public static partial class GoTemplate
     [GeneratedRegex("""{{-?\s*Get(?:Private|Public|Interface)IPs(?:\s+(?:"[^"]*"|`[^`]*`))?\s*-?}}""")]
     private static partial Regex AddressList();
 
-    /// <summary>
-    /// An <c>exclude</c> of several values, such as <c>"network" "10.8.0.0/16|172.17.0.0/16"</c>; null if there is
-    /// none. go-sockaddr 1.0.2 collects what is outside of each value, so an address that is only in one of them
-    /// stays (<c>IfByNetwork</c>, <c>IfByRFCs</c> and <c>IfByType</c>).
-    /// </summary>
-    public static (string Selector, string[] Values)? ExcludedList(string text)
-    {
-        if (!text.Contains("{{", StringComparison.Ordinal))
-            return null;
-        var match = ExcludeOfSeveral().Match(text);
-        return match.Success ? (match.Groups["selector"].Value, match.Groups["values"].Value.Split('|')) : null;
-    }
-
-    [GeneratedRegex(
-        """\bexclude\s+["`](?<selector>network|rfcs?|type)["`]\s+["`](?<values>[^"`|]+(\|[^"`|]+)+)["`]""",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
-    )]
-    private static partial Regex ExcludeOfSeveral();
-
     /// <param name="end">The index after the action's <c>}}</c>.</param>
     private static (string Problem, string Help)? Action(string text, int start, out int end)
     {

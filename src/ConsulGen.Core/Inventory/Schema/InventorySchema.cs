@@ -75,23 +75,23 @@ public sealed class InventorySchema
                 break;
             case "properties":
                 foreach (var property in value.EnumerateObject())
-                    schema.Properties[property.Name] = new UnreadToken(property.Value, this);
+                    schema.Properties[property.Name] = new LazySchema(property.Value, this);
                 break;
             case "patternProperties":
                 foreach (var property in value.EnumerateObject())
                     if (WordOf(property.Name) is { } word)
-                        schema.Properties[word] = new UnreadToken(property.Value, this);
+                        schema.Properties[word] = new LazySchema(property.Value, this);
                     else
-                        schema.PatternProperties[property.Name] = new UnreadToken(property.Value, this);
+                        schema.PatternProperties[property.Name] = new LazySchema(property.Value, this);
                 break;
             case "additionalProperties":
                 if (value.ValueKind == JsonValueKind.Object)
-                    schema.AdditionalPropertiesSchema = new UnreadToken(value, this);
+                    schema.AdditionalPropertiesSchema = new LazySchema(value, this);
                 else
                     schema.AllowAdditionalProperties = value.GetBoolean();
                 break;
             case "items":
-                schema.Item = new UnreadToken(value, this);
+                schema.Item = new LazySchema(value, this);
                 break;
             case "x-expected" or "x-words" or "x-rule" or "x-secret":
                 schema.ExtensionData ??= new Dictionary<string, object?>(StringComparer.Ordinal);
@@ -118,17 +118,17 @@ public sealed class InventorySchema
         keyword.StartsWith("x-", StringComparison.Ordinal) || keyword is "patternErrorMessage" or "defaultSnippets";
 
     /// <summary>Whether the keyword doesn't affect validation.</summary>
-    public static bool IsNote(string keyword) =>
+    private static bool IsNote(string keyword) =>
         keyword is "$schema" or "title" or "description" or "examples" or "default" or "deprecated" || IsOwn(keyword);
 
     /// <summary>Throws if the keyword affects validation, because this class doesn't support it.</summary>
-    public static void RequireNote(string keyword)
+    private static void RequireNote(string keyword)
     {
         if (keyword != "definitions" && !IsNote(keyword))
             throw new InvalidDataException($"the schema uses the keyword \"{keyword}\", which is not enforced");
     }
 
-    public static JsonObjectType ReadType(JsonElement value)
+    private static JsonObjectType ReadType(JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.String)
             return Parse(value.GetString());
@@ -149,7 +149,7 @@ public sealed class InventorySchema
         };
 
     /// <summary>A part of the schema that is read when the validator first uses it.</summary>
-    private sealed class UnreadToken(JsonElement json, InventorySchema file) : JsonSchemaProperty
+    private sealed class LazySchema(JsonElement json, InventorySchema file) : JsonSchemaProperty
     {
         private JsonSchema? _actual;
 

@@ -11,23 +11,12 @@ namespace ConsulGen.Core;
 /// </summary>
 public static class SchemaValidator
 {
-    /// <summary>Is reused for the next inventory, because editors check one after each key stroke.</summary>
-    [ThreadStatic]
-    private static InventorySchema? _schema;
-
+    /// <summary>Reports each mistake that NJsonSchema finds.</summary>
     public static void Validate(YamlMapping root, FindingBag findings)
-    {
-        if (!SchemaShape.AcceptsInventory(root))
-            Explain(root, findings);
-    }
-
-    /// <summary>Reports each mistake that the schema library finds.</summary>
-    public static void Explain(YamlMapping root, FindingBag findings)
     {
         using var reader = new YamlJsonReader(root);
         var token = JToken.Load(reader);
-        _schema ??= new InventorySchema();
-        foreach (var error in _schema.Root.Validate(token))
+        foreach (var error in new InventorySchema().Root.Validate(token))
             new SchemaFindings(reader, findings).Report(error);
     }
 

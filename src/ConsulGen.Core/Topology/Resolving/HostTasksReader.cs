@@ -50,7 +50,7 @@ internal sealed class HostTasksReader(FindingBag findings)
             Dir = Path("dir") ?? usual.Dir,
             TokenFile = Path("token_file"),
             TextfileDir = Path("textfile_dir") ?? usual.TextfileDir,
-            OnEveryServer = (block.Text("run_on") ?? block.Text("copies")) == "all",
+            OnEveryServer = block.Text("run_on") == "all",
         };
 
         string? Path(string key)

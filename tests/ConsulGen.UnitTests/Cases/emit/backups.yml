@@ -7,7 +7,7 @@ backup: { token_file: /root/backup.token }
 datacenters:
   dc1:
     servers:
-      backup: { every: 30m, keep: 3, dir: "/srv/of the/snaps", copies: all, textfile_dir: /var/lib/node_exporter }
+      backup: { every: 30m, keep: 3, dir: "/srv/of the/snaps", run_on: all, textfile_dir: /var/lib/node_exporter }
       hosts:
         "s[1:2]": { address: "10.61.0.[1:2]" }
         s3: { address: 10.61.0.3, backup: null }

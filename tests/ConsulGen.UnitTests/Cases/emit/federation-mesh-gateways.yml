@@ -26,4 +26,4 @@ datacenters:
             inner:
               address: 198.51.100.14
               services: { mesh-gateway: { meta: null } }
-lint: { ignore: { ip-versions-differ: tried here, mesh-gateway-not-defined: Nomad runs those of east } }
+lint: { ignore: { ip-versions-differ: tried here } }

@@ -2,7 +2,7 @@
 # snapshot: */consul.d/*
 consul: { version: 1.10.12 }
 agent: { data_dir: /opt/consul }
-lint: { ignore: { proxy-without-grpc: not run here, mesh-not-enabled: not run here, single-server: small on purpose, service-name-not-dns: the file name is what counts here } }
+lint: { ignore: { known-bad-release: not run here, proxy-without-grpc: not run here, mesh-not-enabled: not run here, single-server: small on purpose, service-name-not-dns: the file name is what counts here } }
 services:
   hcl: { port: 1, meta: { a: b } }
   json: { port: 2, connect: { sidecar_service: { proxy: { config: { one: [item] } } } } }

@@ -6,5 +6,5 @@ agent:
   addresses: { http: "127.0.0.1 unix:///run/consul/consul.sock" }
   limits: { http_max_conns_per_client: 70000 }
   tls: { https: { ca_file: /home/pki/ca.pem, cert_file: /home/pki/cert.pem, key_file: /home/pki/key.pem } }
-lint: { ignore: { single-server: small on purpose, key-without-effect: only the paths matter } }
+lint: { ignore: { single-server: small on purpose } }
 datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }

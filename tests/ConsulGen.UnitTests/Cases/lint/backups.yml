@@ -2,7 +2,7 @@
 consulgen: 1
 consul: { version: 1.10.11 }
 agent: { data_dir: /opt/consul }
-backup: { every: 10s, keep: 0, dir: snaps, copies: two, until: never }
+backup: { every: 10s, keep: 0, dir: snaps, run_on: two, until: never }
 datacenters:
   dc1:
     servers:

@@ -40,12 +40,6 @@ public sealed partial class Feature
         "agent/config/builder.go (16241); run with 1.18.2 and 1.21.4"
     );
 
-    public static readonly Feature XdsLoadBalancing = new(
-        "1.21.0",
-        "performance.enable_xds_load_balancing exists, and servers spread their gRPC sessions unless it is off.",
-        "CHANGELOG 1.21.0"
-    );
-
     public static readonly Feature UiContentPathInFile = new(
         "1.7.0",
         "ui_content_path counts in a file, and is checked there; before, only the flag counts.",

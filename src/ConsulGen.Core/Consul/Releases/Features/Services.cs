@@ -3,25 +3,6 @@ namespace ConsulGen.Core;
 /// <content>Services, checks, watches and the mesh.</content>
 public sealed partial class Feature
 {
-    public static readonly Feature DnsLoopsEnd = new(
-        "1.4.1",
-        "DNS stops following an address that leads to itself, instead of using up all memory.",
-        "CHANGELOG 1.4.1 (4907)"
-    );
-
-    public static readonly Feature AliasOfMissingServiceFails = new(
-        "1.8.0",
-        "An alias check fails if its service doesn't exist; before, it passes.",
-        "github.com/hashicorp/consul pull request 7384; run with 1.7.3 and 1.8.4"
-    );
-
-    public static readonly Feature CentralConfigIsOptIn = new(
-        "1.5.0",
-        "Proxies get the settings of proxy-defaults and service-defaults only with enable_central_service_config.",
-        "agent/agent.go, addServiceLocked; CHANGELOG 1.9.0",
-        until: "1.9.0"
-    );
-
     public static readonly Feature ConnectByDefault = new(
         "1.14.0",
         "The service mesh is on unless connect.enabled is false.",
@@ -41,12 +22,6 @@ public sealed partial class Feature
         until: "1.19.2"
     );
 
-    public static readonly Feature LocalRequestTimeout = new(
-        "1.10.0",
-        "local_request_timeout_ms sets how long a sidecar waits for its own service.",
-        "CHANGELOG 1.10.0 (9554)"
-    );
-
     public static readonly Feature DefaultsForOneService = new(
         "1.10.0",
         "service-defaults are for one service, and not for \"*\".",
@@ -63,18 +38,6 @@ public sealed partial class Feature
         "1.3.0",
         "The agent configures Envoy by gRPC; the port is in the configuration before that.",
         "CHANGELOG 1.3.0; agent/config/builder.go of 1.1.0"
-    );
-
-    public static readonly Feature LocalServiceAddressOfFamily = new(
-        "1.22.0",
-        "On agents that bind to IPv6, proxies connect to their service on ::1 by default.",
-        "CHANGELOG 1.22.0"
-    );
-
-    public static readonly Feature SidecarCheckAtItsAddress = new(
-        "1.14.0",
-        "The default check of a sidecar uses the sidecar's address, and not 127.0.0.1.",
-        "CHANGELOG 1.14.0; run with 1.8.4 and 1.10.11"
     );
 
     public static readonly Feature MeshGateways = new("1.6.0", "A service can be a mesh gateway.", "CHANGELOG 1.6.0");
@@ -268,12 +231,6 @@ public sealed partial class Feature
         "CHANGELOG 1.6.0"
     );
 
-    public static readonly Feature PermissionsFallToDefault = new(
-        "1.9.8, 1.10.1",
-        "Requests that match no permission of an intention get the default policy.",
-        "CHANGELOG 1.10.1 (10619); agent/xds/rbac.go"
-    );
-
     public static readonly Feature UnknownJsonFieldsRejected = new(
         "1.7.0",
         "The HTTP API answers 400 to a request with an unknown field.",
@@ -284,11 +241,5 @@ public sealed partial class Feature
         "1.7.0",
         "SRV records name a service's own address, even if it is the address of the node.",
         "github.com/hashicorp/consul pull request 6792 and issue 7360; run with 1.7.3 and 1.21.4"
-    );
-
-    public static readonly Feature AddressesByIpVersion = new(
-        "1.7.0",
-        "A service's address is also its wan_ipv4 or wan_ipv6 address, which has priority over its wan address.",
-        "agent/agent.go, agent/translate_addr.go; run with 1.12.9, 1.18.2 and 1.21.4"
     );
 }

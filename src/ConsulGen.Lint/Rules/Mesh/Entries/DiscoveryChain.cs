@@ -86,15 +86,6 @@ internal sealed class DiscoveryChain
 
     public static bool IsHttp(string protocol) => protocol is "http" or "http2" or "grpc";
 
-    /// <summary>The finding for a protocol that proxies don't know. Null for a known or empty one.</summary>
-    public static (string Message, string Help)? FindProtocolProblem(string protocol) =>
-        protocol.ToLowerInvariant() is var name && (name is "" or "tcp" || IsHttp(name))
-            ? null
-            : (
-                $"Proxies use tcp, because they don't support the protocol `{TruncatedText.Truncate(protocol)}`.",
-                "Use tcp, http, http2 or grpc. A service that expects TLS needs tcp."
-            );
-
     private void Route()
     {
         if (_entries.Find("service-router", _service) is { } router)

@@ -42,23 +42,6 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole,
     public IEnumerable<EntryFields> FindAll(params string[] kinds) =>
         entries.Where(e => kinds.Contains(e.Kind) && !IsElsewhere(e));
 
-    /// <summary>
-    /// The protocol of a service's sidecar, whose own setting wins (agent/configentry/merge_service_config.go). Unlike
-    /// routes, sidecars use that of proxy-defaults if the service-defaults has none.
-    /// </summary>
-    public string? ProtocolOfSidecar(string service, MapValue proxy) =>
-        FindSidecarProtocol(service, proxy) is { } written
-            ? (written as ScalarValue)?.Text.ToLowerInvariant()
-            : ProtocolOf(service);
-
-    public Value? FindSidecarProtocol(string service, MapValue proxy) =>
-        new[]
-        {
-            new EntryFields(proxy).In("config")["protocol"],
-            Find("service-defaults", service)?["protocol"],
-            Find("proxy-defaults", "global")?.In("config")["protocol"],
-        }.FirstOrDefault(v => v is not (null or ScalarValue { Text: "" }));
-
     /// <summary>False if the running cluster may have it.</summary>
     public bool IsMissing(string kind, string name) => isWhole && Find(kind, name) is null;
 

@@ -1,0 +1,31 @@
+namespace ConsulGen.Lint;
+
+internal sealed class EnterpriseKeyIgnored()
+    : LintRule("enterprise-key-ignored", Severity.Warning, "The community edition ignores this Enterprise key")
+{
+    public override void Check(Topology topology, Report report) =>
+        AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, report));
+
+    /// <returns>False to skip the keys below this one.</returns>
+    private static bool Check(AgentKeyWalk.Visit visit, Report report)
+    {
+        if (visit.Key is not { } key || !key.IsKnownTo(visit.Version) || key.IsRefusedByCommunity)
+            return false;
+        if (!key.IsEnterprise || visit.Version.IsEnterprise)
+            return true;
+        // These are the defaults, and HashiCorp's templates contain them.
+        if (visit.Entry.Value is not ScalarValue { Text: "" or "false" })
+            report(
+                visit.Entry.KeySpan,
+                $"`{visit.Name}` needs Consul Enterprise. {CommunityEffect(visit.Path)}",
+                $"Remove it. If you run Enterprise, set `consul.version: \"{visit.Version}+ent\"`."
+            );
+        return false;
+    }
+
+    /// <summary>See <see cref="BootstrapExpect"/>.</summary>
+    private static string CommunityEffect(string path) =>
+        path is "read_replica" or "non_voting_server"
+            ? "In the community edition, the server votes, but the first election doesn't wait for it."
+            : "In the community edition, it has no effect.";
+}

@@ -1,0 +1,21 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>agent/agent.go, <c>addCheck</c>.</remarks>
+internal sealed class CheckWithTwoTypes()
+    : LintRule("check-with-two-types", Severity.Warning, "Consul runs only one of the two types of a check")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var defined in topology.Definitions)
+            foreach (var check in defined.Checks)
+                if (
+                    DefinitionKeys.FindCheckType(check) is { } used
+                    && DefinitionKeys.FindCheckType(check, used) is { } ignored
+                )
+                    report(
+                        defined.Agent.PlaceOf(check[ignored]),
+                        $"`{ignored}` has no effect, because this check also has `{used}`, and Consul runs only that.",
+                        "Write a separate check for each of them, in the list `checks`."
+                    );
+    }
+}

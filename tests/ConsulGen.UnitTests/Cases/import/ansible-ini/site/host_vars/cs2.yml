@@ -1,1 +1,0 @@
-consul_log_level: DEBUG

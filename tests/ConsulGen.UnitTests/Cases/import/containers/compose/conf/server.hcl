@@ -1,1 +1,0 @@
-acl { enabled = true default_policy = "allow" }

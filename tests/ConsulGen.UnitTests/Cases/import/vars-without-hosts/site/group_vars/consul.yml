@@ -1,3 +1,0 @@
----
-consul_node_role: server
-consul_datacenter: west
