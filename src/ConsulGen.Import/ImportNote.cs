@@ -42,7 +42,7 @@ public sealed record ImportNote(Finding Finding, int Others)
             .Except(todos)
             .Where(n => n.Finding.Rule is not (ImportRules.Secret or ImportRules.SetHere or ImportRules.OtherFile))
             .ToList();
-        var text = new TextBuilder().Line(
+        var text = new StringBuilder().Line(
             "Imported by consulgen." + (todos.Count > 0 ? " Before you build, resolve and delete each to-do:" : "")
         );
         foreach (var todo in todos)

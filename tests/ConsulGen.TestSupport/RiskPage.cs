@@ -37,7 +37,7 @@ internal sealed class RiskPage(string path) : ExamplePage(path)
         var risks = plan.Risks.Where(d => d.Rule == rule).ToList();
         if (risks.Count == 0)
             return "";
-        var text = new TextBuilder().Line("verdict: " + PlanText.Describe(plan.Verdict));
+        var text = new StringBuilder().Line("verdict: " + PlanText.Describe(plan.Verdict));
         foreach (var risk in risks)
         {
             text.Line(

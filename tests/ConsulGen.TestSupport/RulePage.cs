@@ -28,7 +28,7 @@ internal sealed partial class RulePage(string path) : ExamplePage(path)
     /// <summary>Findings as on the pages, without the path.</summary>
     public static string Render(IEnumerable<Finding> findings)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         foreach (var finding in findings)
         {
             text.Line(

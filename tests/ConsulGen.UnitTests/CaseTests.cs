@@ -25,7 +25,7 @@ public class CaseTests
     [MemberData(nameof(LintCases))]
     public Task lint_reports_these_places(string name)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         foreach (var finding in Inputs.Findings(Cases.Inventory("lint", name)))
         {
             var place = FormattableString.Invariant($"{finding.Span.Line}:{finding.Span.Column}");

@@ -12,7 +12,7 @@ internal sealed class TransitionFiles(string directory, string bundle)
     {
         var files = new List<(string Path, string Text)>();
         var written = new List<(string Path, Compilation Phase)>();
-        var readme = new TextBuilder()
+        var readme = new StringBuilder()
             .Line($"# {transition.Title}")
             .Line()
             .Line("Deploy these inventories in order. Before each one, run `consulgen plan PREVIOUS NEXT`.");

@@ -8,7 +8,7 @@ internal static class HelpPage
 
     public static string Write(ProgramUsage usage)
     {
-        var text = new TextBuilder().Line(ProgramUsage.Summary).Line().Line("Usage: consulgen COMMAND [OPTIONS]");
+        var text = new StringBuilder().Line(ProgramUsage.Summary).Line().Line("Usage: consulgen COMMAND [OPTIONS]");
         var width = usage.Commands.Max(c => c.Name.Length);
         foreach (var group in usage.Commands.Where(c => c.Group is not null).GroupBy(c => c.Group))
         {
@@ -22,7 +22,7 @@ internal static class HelpPage
 
     public static string Write(CommandUsage command)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Wrapped(text, command.Help, 0);
         text.Line().Append("Usage: consulgen ").Append(command.Name);
         foreach (var value in command.Values)
@@ -57,7 +57,7 @@ internal static class HelpPage
         + option.Long
         + (option.Argument is { } argument ? " " + argument.Name : "");
 
-    private static void Table(TextBuilder text, IEnumerable<(string Name, string Help)> rows)
+    private static void Table(StringBuilder text, IEnumerable<(string Name, string Help)> rows)
     {
         var all = rows.ToList();
         var width = all.Max(r => r.Name.Length) + (2 * Indent);
@@ -69,7 +69,7 @@ internal static class HelpPage
     }
 
     /// <summary>Wraps lines, and indents them like the first one.</summary>
-    private static void Wrapped(TextBuilder text, string words, int indent)
+    private static void Wrapped(StringBuilder text, string words, int indent)
     {
         var column = indent;
         foreach (var word in words.Split(' '))

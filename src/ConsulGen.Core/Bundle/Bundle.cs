@@ -90,7 +90,8 @@ public sealed class Content : IEquatable<Content>
 
     public Content(string text) => _bytes = Encoding.UTF8.GetBytes(text);
 
-    public Content(TextBuilder text) => _bytes = text.ToUtf8();
+    public Content(StringBuilder text)
+        : this(text.ToString()) { }
 
     public ReadOnlySpan<byte> Bytes => _bytes.Span;
 

@@ -24,9 +24,9 @@ public sealed record Manifest(IReadOnlyDictionary<string, Manifest.Item> Files)
     public readonly record struct Item(string Sha256, bool Executable);
 
     /// <summary>The files must be in ordinal order of paths.</summary>
-    public static TextBuilder Write(IReadOnlyList<BundleEntry> files)
+    public static StringBuilder Write(IReadOnlyList<BundleEntry> files)
     {
-        var text = new TextBuilder(files.Sum(f => f.Path.Length + LineLength));
+        var text = new StringBuilder(files.Sum(f => f.Path.Length + LineLength));
         text.Line("{")
             .Line(string.Create(CultureInfo.InvariantCulture, $"  \"format\": {FormatVersion},"))
             .Line("  \"files\": {");

@@ -62,7 +62,7 @@ public sealed partial class SharedMachineTests
 
     private static string Inventory(Random random)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         text.Line("consulgen: 1")
             .Line("consul: { version: 1.21.4, config_dir: '/etc/${node_name}.d' }")
             .Line("agent: { data_dir: '/opt/${node_name}', client_addr: 0.0.0.0 }")

@@ -18,7 +18,7 @@ public class DriftTests
     public Task prints_the_expected_report(string name)
     {
         var directory = Path.Join(CasesFolder, name);
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         foreach (var command in File.ReadAllLines(directory + "/commands.txt"))
         {
             var words = command

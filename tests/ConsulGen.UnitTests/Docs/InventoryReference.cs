@@ -42,7 +42,7 @@ internal static partial class InventoryReference
     {
         using var document = JsonDocument.Parse(InventorySchema.FileText);
         var (root, definitions) = (document.RootElement, document.RootElement.GetProperty("definitions"));
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Mapping(text, "inventory", root, definitions);
         foreach (var name in Mappings)
             Mapping(text, name, definitions.GetProperty(name), definitions);
@@ -68,7 +68,7 @@ internal static partial class InventoryReference
         ];
     }
 
-    private static void Mapping(TextBuilder text, string name, JsonElement schema, JsonElement definitions)
+    private static void Mapping(StringBuilder text, string name, JsonElement schema, JsonElement definitions)
     {
         var description = schema.GetProperty("description").GetString() ?? "";
         text.Line($"### {name}").Line().Line(description.Replace(". ", ".\n", StringComparison.Ordinal)).Line();
@@ -81,7 +81,7 @@ internal static partial class InventoryReference
     }
 
     private static void Keys(
-        TextBuilder text,
+        StringBuilder text,
         string above,
         JsonElement schema,
         HashSet<string> required,

@@ -25,7 +25,7 @@ public sealed partial class WordingTests
             .OrderBy(f => f.Rule, StringComparer.Ordinal)
             .ThenBy(f => f.Message, StringComparer.Ordinal)
             .ThenBy(f => f.Help, StringComparer.Ordinal);
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         foreach (var (rule, message, help) in others)
             text.Line($"{rule}: {message}").Line($"  help: {help}");
         return Snapshot.Check(text.ToString(), "messages");

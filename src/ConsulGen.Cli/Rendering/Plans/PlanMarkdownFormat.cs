@@ -172,7 +172,7 @@ internal static class PlanDiagram
 {
     public static string Write(ChangePlan plan)
     {
-        var text = new TextBuilder().Line("```mermaid").Line("flowchart LR");
+        var text = new StringBuilder().Line("```mermaid").Line("flowchart LR");
         var id = 0;
         foreach (var datacenter in plan.Change.Datacenters)
         {
@@ -213,7 +213,7 @@ internal static class PlanDiagram
             .ToString();
     }
 
-    private static void Node(TextBuilder text, int id, string label, HostChangeKind? kind, ChangeClass change)
+    private static void Node(StringBuilder text, int id, string label, HostChangeKind? kind, ChangeClass change)
     {
         var (sign, tone) = kind switch
         {

@@ -56,7 +56,7 @@ internal sealed class SystemdEmitter : IAgentEmitter
         if (!Units.TryGetValue(install, out var unit) || unit.Facts != facts)
             Units.AddOrUpdate(install, unit = new Rendered(facts, Render(facts).Split(Mark)));
         var description = Systemd.Line($"Consul {agent.Role} {agent.Name} of {agent.Datacenter}");
-        var text = new TextBuilder().Append(unit.Pieces[0]);
+        var text = new StringBuilder().Append(unit.Pieces[0]);
         foreach (var piece in unit.Pieces.AsSpan(1))
             text.Append(description).Append(piece);
         yield return new HostFile(

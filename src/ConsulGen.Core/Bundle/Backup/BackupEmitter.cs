@@ -36,9 +36,9 @@ internal sealed class BackupEmitter : IAgentEmitter
     private static HostFile File(string path, Content content, string mode = "0644") =>
         new(path, content, mode, "root", "root");
 
-    private static TextBuilder ScriptOf(Agent agent, Core.Backup backup, HttpApi api)
+    private static StringBuilder ScriptOf(Agent agent, Core.Backup backup, HttpApi api)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         text.Line("#!/bin/sh");
         Comments.WriteHeader(
             text,

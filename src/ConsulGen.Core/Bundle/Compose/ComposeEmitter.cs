@@ -40,7 +40,7 @@ internal static class StartScript
 
     public static Content Create(Topology topology)
     {
-        var text = new TextBuilder().Line("#!/usr/bin/env bash").Line($"# {GeneratedComment.Text}");
+        var text = new StringBuilder().Line("#!/usr/bin/env bash").Line($"# {GeneratedComment.Text}");
         text.Line("set -euo pipefail").Line("umask 077").Line();
         text.Append("secrets=$HOME/").Line(Shell.Word(topology.Name + "-secrets"));
         var hosts = topology.Agents.Select(a => $"{a.Datacenter}/{a.Name}");
@@ -81,11 +81,11 @@ internal sealed record ScrapeFiles(ImmutableArray<(string Source, string Path)> 
 internal static class ComposePage
 {
     /// <param name="original">The inventory's topology, including hosts without a container.</param>
-    public static TextBuilder Create(ComposeTopology compose, ComposeFile file, Topology original)
+    public static StringBuilder Create(ComposeTopology compose, ComposeFile file, Topology original)
     {
         var server = Shell.Word(file.NameOf(compose.Topology.Agents.First(a => a.IsServer)));
         var rebuild = compose.IsInstalled ? "a new build and ./start.sh" : "a new build";
-        var text = new TextBuilder().Line(
+        var text = new StringBuilder().Line(
             $"""
             # {compose.Topology.Name}
 
@@ -115,7 +115,7 @@ internal static class ComposePage
         return text;
     }
 
-    private static void WriteStart(TextBuilder text, ComposeTopology compose, ComposeFile file)
+    private static void WriteStart(StringBuilder text, ComposeTopology compose, ComposeFile file)
     {
         var topology = compose.Topology;
         var secrets = $"~/{topology.Name}-secrets";
@@ -152,7 +152,7 @@ internal static class ComposePage
             );
     }
 
-    private static void WriteDifferences(TextBuilder text, ComposeTopology compose, ComposeFile file)
+    private static void WriteDifferences(StringBuilder text, ComposeTopology compose, ComposeFile file)
     {
         text.Line("## Differences from the real hosts").Line();
         text.Line("- Your services don't run here, so their health checks fail.");

@@ -85,7 +85,7 @@ public static class DeployInventory
     public static string? AclDatacenterOf(Host host) =>
         host is Agent { Acl.IsOn: true } agent ? agent.Acl.Primary : null;
 
-    public static TextBuilder Write(Topology topology)
+    public static StringBuilder Write(Topology topology)
     {
         var names = NamesOf(topology);
         var primaries = RequiredSecrets
@@ -93,7 +93,7 @@ public static class DeployInventory
             .Acl.Select(o => o.Primary)
             .ToHashSet(StringComparer.Ordinal);
         var datacenters = PrimaryDatacenter.First(topology).ToList();
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Comments.WriteHeader(text, GeneratedComment.Text);
         text.Line($"{Group}:").Line("  children:");
         WriteGroup(

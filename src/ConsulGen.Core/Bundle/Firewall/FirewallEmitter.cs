@@ -18,7 +18,7 @@ internal sealed class FirewallEmitter : IHostEmitter
             host is LoadBalancer
                 ? [.. topology.Managed.MachineOf(host).LoadBalancers.Where(b => b.Firewall?.Tool == firewall.Tool)]
                 : [host];
-        var rules = FirewallRules.ForTopology(topology).TextFor(firewall.Tool, hosts).Span;
+        var rules = FirewallRules.ForTopology(topology).TextFor(firewall.Tool, hosts);
         var names = hosts.Select(h => $"{h.Name} of {h.Datacenter}");
         var subject = new FirewallUnit(host) { Subject = string.Join(" and ", names) };
         return
@@ -48,7 +48,7 @@ internal sealed class FirewallEmitter : IHostEmitter
             && FirewallRules
                 .ForTopology(before)
                 .TextFor(tool, [old])
-                .Span.SequenceEqual(FirewallRules.ForTopology(after).TextFor(tool, [next]).Span);
+                 == FirewallRules.ForTopology(after).TextFor(tool, [next]);
     }
 
     /// <summary>
@@ -100,7 +100,7 @@ internal sealed class FirewallRules
 
     private readonly Topology _topology;
     private readonly Connections _connections;
-    private readonly ConcurrentDictionary<(FirewallTool, OpenPortList), ReadOnlyMemory<byte>> _texts = [];
+    private readonly ConcurrentDictionary<(FirewallTool, OpenPortList), string> _texts = [];
 
     private FirewallRules(Topology topology) =>
         (_topology, _connections) = (topology, Connections.ForTopology(topology));
@@ -110,7 +110,7 @@ internal sealed class FirewallRules
 
     /// <param name="hosts">Of one machine, with the same firewall.</param>
     /// <returns>UTF-8, as the writer of the tool's files inserts it.</returns>
-    public ReadOnlyMemory<byte> TextFor(FirewallTool tool, IReadOnlyCollection<Host> hosts)
+    public string TextFor(FirewallTool tool, IReadOnlyCollection<Host> hosts)
     {
         var openPorts = hosts.SelectMany(_connections.OpenPortsOf);
         // In nftables, a table can't accept what another one drops. The other firewalls only have rules that accept.
@@ -123,7 +123,7 @@ internal sealed class FirewallRules
             : Write(tool, PortRules.FromOpenPorts(list.Ports) with { Peers = peers });
     }
 
-    private static ReadOnlyMemory<byte> Write(FirewallTool tool, PortRules rules) =>
+    private static string Write(FirewallTool tool, PortRules rules) =>
         (
             tool switch
             {
@@ -131,7 +131,7 @@ internal sealed class FirewallRules
                 FirewallTool.Firewalld => FirewalldFile.Write(rules),
                 _ => UfwScript.Write(rules),
             }
-        ).ToUtf8();
+        ).ToString();
 
     /// <summary>
     /// Other machines with the same shared address, which announce themselves by VRRP.

@@ -10,9 +10,9 @@ internal static class FirewalldFile
     private const int LongestName = 17;
 
     /// <param name="rules">From <see cref="Write"/>.</param>
-    public static IEnumerable<HostFile> Create(FirewallUnit subject, ReadOnlySpan<byte> rules)
+    public static IEnumerable<HostFile> Create(FirewallUnit subject, string rules)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         text.Line("<?xml version=\"1.0\" encoding=\"utf-8\"?>")
             .Line($"<!-- {GeneratedComment.Text} -->")
             .Line("<policy target=\"CONTINUE\" priority=\"-1\">")
@@ -31,9 +31,9 @@ internal static class FirewalldFile
     }
 
     /// <summary>The allowed sources of each port.</summary>
-    public static TextBuilder Write(PortRules rules)
+    public static StringBuilder Write(PortRules rules)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         foreach (var allowed in rules.Allowed)
         {
             text.Line($"  <!-- {allowed.Callers.Name} -->");
@@ -54,7 +54,7 @@ internal static class FirewalldFile
         return text;
     }
 
-    private static void Accept(TextBuilder text, string network, string what) =>
+    private static void Accept(StringBuilder text, string network, string what) =>
         text.Line($"  <rule family=\"{(Network.IsIPv4(network) ? "ipv4" : "ipv6")}\">")
             .Line($"    <source address=\"{network}\"/>")
             .Line($"    {what}")

@@ -12,7 +12,7 @@ internal static class NftablesFiles
     ];
 
     /// <param name="rules">From <see cref="Write"/>.</param>
-    public static IEnumerable<HostFile> Create(FirewallUnit subject, ReadOnlySpan<byte> rules)
+    public static IEnumerable<HostFile> Create(FirewallUnit subject, string rules)
     {
         var path = subject.RulesFile;
         return
@@ -26,9 +26,9 @@ internal static class NftablesFiles
         ];
     }
 
-    private static TextBuilder Table(FirewallUnit subject, ReadOnlySpan<byte> rules)
+    private static StringBuilder Table(FirewallUnit subject, string rules)
     {
-        var text = new TextBuilder(rules.Length + 1024);
+        var text = new StringBuilder(rules.Length + 1024);
         text.Line("#!/usr/sbin/nft -f").Line();
         Comments.WriteHeader(text, $"{GeneratedComment.Text}\n{subject.Title} Other ports are not affected.");
         // The first line prevents an error if the table doesn't exist yet. The whole file is one transaction.
@@ -40,9 +40,9 @@ internal static class NftablesFiles
     }
 
     /// <summary>The sets and the chain of a table.</summary>
-    public static TextBuilder Write(PortRules rules)
+    public static StringBuilder Write(PortRules rules)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         foreach (var allowed in rules.Allowed)
             foreach (var family in Families)
                 Set(text, allowed, family);
@@ -72,7 +72,7 @@ internal static class NftablesFiles
         return text.Line("    }");
     }
 
-    private static void Set(TextBuilder text, AllowedPorts allowed, (string Family, string Type, bool IsIPv4) family)
+    private static void Set(StringBuilder text, AllowedPorts allowed, (string Family, string Type, bool IsIPv4) family)
     {
         var networks = Network.Ranges(Networks(allowed, family.IsIPv4)).ToList();
         if (networks.Count == 0)
@@ -86,7 +86,7 @@ internal static class NftablesFiles
         foreach (var (i, network) in networks.Index())
         {
             if (i > 0)
-                text.Append(text.Column + network.Length > Width ? ",\n            " : ", ");
+                text.Append(text.Column() + network.Length > Width ? ",\n            " : ", ");
             text.Append(network);
         }
 

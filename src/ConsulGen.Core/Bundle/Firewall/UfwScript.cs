@@ -8,9 +8,9 @@ namespace ConsulGen.Core;
 internal static class UfwScript
 {
     /// <param name="rules">From <see cref="Write"/>.</param>
-    public static IEnumerable<HostFile> Create(FirewallUnit subject, ReadOnlySpan<byte> rules)
+    public static IEnumerable<HostFile> Create(FirewallUnit subject, string rules)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         text.Line("#!/bin/sh");
         Comments.WriteHeader(text, $"{GeneratedComment.Text}\n{subject.Title} You can run this script repeatedly.");
         text.Line($"mark={Shell.Quote(subject.UfwMark)}").Line("rules='");
@@ -44,9 +44,9 @@ internal static class UfwScript
     }
 
     /// <summary>What ufw is told, a rule on each line.</summary>
-    public static TextBuilder Write(PortRules rules)
+    public static StringBuilder Write(PortRules rules)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         foreach (var rule in Rules(rules))
             text.Line(rule);
         // At the end, because ufw supports the protocol only since 0.36.2.

@@ -4,7 +4,7 @@ namespace ConsulGen.Core;
 internal static class Comments
 {
     /// <summary>Writes each line of the text as a comment. No text can end a comment early.</summary>
-    public static void Write(TextBuilder text, string? comment, int indent = 0)
+    public static void Write(StringBuilder text, string? comment, int indent = 0)
     {
         if (string.IsNullOrEmpty(comment))
             return;
@@ -18,7 +18,7 @@ internal static class Comments
     }
 
     /// <summary>Writes a comment at the start of a file, followed by an empty line.</summary>
-    public static void WriteHeader(TextBuilder text, string? comment)
+    public static void WriteHeader(StringBuilder text, string? comment)
     {
         if (string.IsNullOrEmpty(comment))
             return;

@@ -8,9 +8,9 @@ internal static class HclWriter
 {
     private const int Indent = 2;
 
-    public static TextBuilder Write(MapValue root, string? comment = null)
+    public static StringBuilder Write(MapValue root, string? comment = null)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Comments.WriteHeader(text, comment);
         Attributes(text, root, 0);
         return text;
@@ -22,7 +22,7 @@ internal static class HclWriter
     /// </summary>
     public static string Quote(string value) => Literal.Quote(value, Escape);
 
-    private static void Attributes(TextBuilder text, MapValue map, int indent)
+    private static void Attributes(StringBuilder text, MapValue map, int indent)
     {
         foreach (var entry in map.Entries)
         {
@@ -32,7 +32,7 @@ internal static class HclWriter
         }
     }
 
-    private static void Map(TextBuilder text, MapValue map, int indent)
+    private static void Map(StringBuilder text, MapValue map, int indent)
     {
         if (map.IsEmpty)
         {
@@ -45,7 +45,7 @@ internal static class HclWriter
         text.Append(' ', indent).Append('}');
     }
 
-    private static void List(TextBuilder text, ListValue list, int indent)
+    private static void List(StringBuilder text, ListValue list, int indent)
     {
         if (InlineList.TryWrite(text, list, Scalar))
             return;
@@ -61,7 +61,7 @@ internal static class HclWriter
         text.Append(' ', indent).Append(']');
     }
 
-    private static void Any(TextBuilder text, Value value, int indent)
+    private static void Any(StringBuilder text, Value value, int indent)
     {
         if (value is MapValue map)
             Map(text, map, indent);
@@ -71,7 +71,7 @@ internal static class HclWriter
             Scalar(text, value);
     }
 
-    private static void Scalar(TextBuilder text, Value value)
+    private static void Scalar(StringBuilder text, Value value)
     {
         if (value is ScalarValue { Kind: ScalarKind.String } scalar)
             Literal.Write(text, scalar.Text, Escape);

@@ -5,9 +5,9 @@ public static class JsonWriter
 {
     private const int Indent = 2;
 
-    public static TextBuilder Write(MapValue root)
+    public static StringBuilder Write(MapValue root)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Map(text, root, 0);
         return text.Line();
     }
@@ -15,7 +15,7 @@ public static class JsonWriter
     /// <summary>A string with its quotes.</summary>
     public static string Quote(string value) => Literal.Quote(value, Literal.Escape);
 
-    private static void Map(TextBuilder text, MapValue map, int indent)
+    private static void Map(StringBuilder text, MapValue map, int indent)
     {
         if (map.IsEmpty)
         {
@@ -36,7 +36,7 @@ public static class JsonWriter
         text.Append(' ', indent).Append('}');
     }
 
-    private static void List(TextBuilder text, ListValue list, int indent)
+    private static void List(StringBuilder text, ListValue list, int indent)
     {
         // Leaves room for a comma.
         if (InlineList.TryWrite(text, list, Scalar, behind: 1))
@@ -53,7 +53,7 @@ public static class JsonWriter
         text.Append(' ', indent).Append(']');
     }
 
-    private static void Any(TextBuilder text, Value value, int indent)
+    private static void Any(StringBuilder text, Value value, int indent)
     {
         if (value is MapValue map)
             Map(text, map, indent);
@@ -63,7 +63,7 @@ public static class JsonWriter
             Scalar(text, value);
     }
 
-    private static void Scalar(TextBuilder text, Value value)
+    private static void Scalar(StringBuilder text, Value value)
     {
         if (value is ScalarValue { Kind: ScalarKind.String } scalar)
             Literal.Write(text, scalar.Text, Literal.Escape);

@@ -27,7 +27,7 @@ public static class Literal
         return literal.Append('"').ToString();
     }
 
-    public static void Write(TextBuilder text, string value, Func<char, string?> escape)
+    public static void Write(StringBuilder text, string value, Func<char, string?> escape)
     {
         if (value.AsSpan().IndexOfAnyExcept(Plain) < 0)
             text.Append('"').Append(value).Append('"');
@@ -129,20 +129,20 @@ internal static class InlineList
     /// Returns false without writing anything if the list contains other values or doesn't fit into the line.
     /// </summary>
     /// <param name="behind">The number of columns for what follows.</param>
-    public static bool TryWrite(TextBuilder text, ListValue list, Action<TextBuilder, Value> scalar, int behind = 0)
+    public static bool TryWrite(StringBuilder text, ListValue list, Action<StringBuilder, Value> scalar, int behind = 0)
     {
         if (list.Items.Any(i => i is MapValue or ListValue))
             return false;
-        var start = text.Length;
+        var (start, column) = (text.Length, text.Column());
         text.Append('[');
         for (var i = 0; i < list.Items.Length; i++)
         {
             if (i > 0)
                 text.Append(", ");
             scalar(text, list.Items[i]);
-            if (text.Column + 1 + behind <= Columns)
+            if (column + text.Length - start + 1 + behind <= Columns)
                 continue;
-            text.Truncate(start);
+            text.Length = start;
             return false;
         }
 

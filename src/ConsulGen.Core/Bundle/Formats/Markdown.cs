@@ -62,12 +62,12 @@ public static class Markdown
 /// <summary>Rows of a Markdown table. Use <see cref="Markdown.TableCell"/> for users' texts.</summary>
 internal static class MarkdownTable
 {
-    public static void Head(TextBuilder text, params IEnumerable<string> columns)
+    public static void Head(StringBuilder text, params IEnumerable<string> columns)
     {
         Row(text, columns);
         Row(text, columns.Select(_ => "---"));
     }
 
-    public static void Row(TextBuilder text, params IEnumerable<string> cells) =>
+    public static void Row(StringBuilder text, params IEnumerable<string> cells) =>
         text.Line($"| {string.Join(" | ", cells)} |");
 }

@@ -16,7 +16,7 @@ public enum MermaidShape
 /// </summary>
 public sealed class MermaidFlowchart
 {
-    private readonly TextBuilder _text = new();
+    private readonly StringBuilder _text = new();
     private int _depth = 1;
 
     /// <param name="direction"><c>TB</c> or <c>LR</c>.</param>
@@ -102,5 +102,5 @@ public sealed class MermaidFlowchart
             ? word
             : throw new ArgumentException($"\"{word}\" is no name in a flowchart", nameof(word));
 
-    private TextBuilder Indent() => _text.Append(' ', 2 * _depth);
+    private StringBuilder Indent() => _text.Append(' ', 2 * _depth);
 }

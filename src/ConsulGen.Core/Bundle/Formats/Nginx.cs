@@ -117,7 +117,7 @@ public sealed class NginxBlock
 
     public string Write(string? comment = null)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Comments.WriteHeader(text, comment);
         if (_head.Length == 0)
             WriteItems(text, 0);
@@ -126,14 +126,14 @@ public sealed class NginxBlock
         return text.ToString();
     }
 
-    private void WriteBlock(TextBuilder text, int indent)
+    private void WriteBlock(StringBuilder text, int indent)
     {
         text.Append(' ', indent).Append(_head).Line(" {");
         WriteItems(text, indent + Indent);
         text.Append(' ', indent).Line("}");
     }
 
-    private void WriteItems(TextBuilder text, int indent)
+    private void WriteItems(StringBuilder text, int indent)
     {
         for (var i = 0; i < _items.Count; i++)
         {
@@ -173,7 +173,7 @@ public sealed class NginxBlock
 
     private static string Directive(string name, ReadOnlySpan<string> words)
     {
-        var text = new TextBuilder().Append(Name(name));
+        var text = new StringBuilder().Append(Name(name));
         foreach (var word in words)
             text.Append(' ').Append(Nginx.Word(word));
         return text.ToString();

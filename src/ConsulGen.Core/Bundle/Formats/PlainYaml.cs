@@ -8,16 +8,16 @@ public static partial class PlainYaml
     private const int Columns = 120;
     private const int Indent = 2;
 
-    public static TextBuilder Write(MapValue root, string? comment = null)
+    public static StringBuilder Write(MapValue root, string? comment = null)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Comments.WriteHeader(text, comment);
         Map(text, root, 0);
         return text;
     }
 
     /// <param name="isItem">Whether the first key follows the dash of a list item.</param>
-    private static void Map(TextBuilder text, MapValue map, int indent, bool isItem = false)
+    private static void Map(StringBuilder text, MapValue map, int indent, bool isItem = false)
     {
         for (var i = 0; i < map.Entries.Length; i++)
         {
@@ -33,14 +33,14 @@ public static partial class PlainYaml
         }
     }
 
-    private static void List(TextBuilder text, ListValue list, int indent)
+    private static void List(StringBuilder text, ListValue list, int indent)
     {
         foreach (var item in list.Items)
             WriteNestedValue(text.Append(' ', indent).Append('-'), item, indent, indent + Indent, isItem: true);
     }
 
     /// <summary>Writes the value after a key or a dash, on the same line if possible.</summary>
-    private static void WriteNestedValue(TextBuilder text, Value value, int indent, int column, bool isItem = false)
+    private static void WriteNestedValue(StringBuilder text, Value value, int indent, int column, bool isItem = false)
     {
         if (
             IsFlat(value, value is MapValue ? 0 : 1)

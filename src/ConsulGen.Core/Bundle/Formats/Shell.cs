@@ -7,7 +7,7 @@ public static class Shell
     public static string Quote(string word) => string.Concat("'", Escaped(word), "'");
 
     /// <summary>Appends the parts as one quoted word.</summary>
-    public static TextBuilder Quote(TextBuilder text, params ReadOnlySpan<string> parts)
+    public static StringBuilder Quote(StringBuilder text, params ReadOnlySpan<string> parts)
     {
         text.Append('\'');
         foreach (var part in parts)
@@ -21,12 +21,12 @@ public static class Shell
     public static string Line(params IEnumerable<string> words) => string.Join(' ', words.Select(Word));
 
     /// <summary>A variable assignment on its own line.</summary>
-    public static void Assign(TextBuilder text, string name, string value) =>
+    public static void Assign(StringBuilder text, string name, string value) =>
         Quote(text.Append(name).Append('='), value).Line();
 
     /// <summary>A bash array with one item on each line.</summary>
     /// <param name="write">Appends an item as one word.</param>
-    public static void AssignList<T>(TextBuilder text, string name, IEnumerable<T> items, Action<TextBuilder, T> write)
+    public static void AssignList<T>(StringBuilder text, string name, IEnumerable<T> items, Action<StringBuilder, T> write)
     {
         text.Append(name).Append("=(");
         var any = false;

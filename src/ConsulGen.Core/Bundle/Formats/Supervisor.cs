@@ -82,7 +82,7 @@ public sealed class SupervisorProgram(string name)
 
     public string Write(string? comment = null)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Comments.WriteHeader(text, comment);
         text.Append("[program:").Append(Name).Line("]");
         foreach (var (key, value) in _options)

@@ -122,7 +122,7 @@ public sealed class UnitFile
 
     public string Write(string? comment = null)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Comments.Write(text, comment);
         var written = !string.IsNullOrEmpty(comment);
         foreach (var section in _sections)
@@ -184,7 +184,7 @@ public sealed class UnitSection
             Replace(entry.Key, OverrideValues.Read(entry));
     }
 
-    public void Write(TextBuilder text)
+    public void Write(StringBuilder text)
     {
         text.Append('[').Append(Name).Line("]");
         foreach (var (key, value) in _lines)

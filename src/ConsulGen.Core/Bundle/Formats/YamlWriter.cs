@@ -6,9 +6,9 @@ public static class YamlWriter
     private const int Indent = 2;
 
     /// <param name="root">A map or a list.</param>
-    public static TextBuilder Write(Value root, string? comment = null)
+    public static StringBuilder Write(Value root, string? comment = null)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Comments.WriteHeader(text, comment);
         if (!TryLine(text, root))
             Block(text, root, 0);
@@ -21,7 +21,7 @@ public static class YamlWriter
     public static string Quote(string value) => Literal.Quote(value, Escape);
 
     /// <summary>Writes a map or list. The first line starts at the current position.</summary>
-    private static void Block(TextBuilder text, Value value, int indent)
+    private static void Block(StringBuilder text, Value value, int indent)
     {
         if (value is MapValue map)
         {
@@ -46,19 +46,19 @@ public static class YamlWriter
         }
     }
 
-    private static void Entry(TextBuilder text, Entry entry, int indent)
+    private static void Entry(StringBuilder text, Entry entry, int indent)
     {
         text.Append(IsBareKey(entry.Key) ? entry.Key : Quote(entry.Key)).Append(':');
         var end = text.Length;
         if (TryLine(text.Append(' '), entry.Value))
             return;
-        text.Truncate(end);
+        text.Length = end;
         text.Line().Append(' ', indent + Indent);
         Block(text, entry.Value, indent + Indent);
     }
 
     /// <summary>Returns false without writing anything if the value needs several lines.</summary>
-    private static bool TryLine(TextBuilder text, Value value)
+    private static bool TryLine(StringBuilder text, Value value)
     {
         if (value is MapValue map)
         {
@@ -80,7 +80,7 @@ public static class YamlWriter
         return true;
     }
 
-    private static void Scalar(TextBuilder text, Value value)
+    private static void Scalar(StringBuilder text, Value value)
     {
         if (value is ScalarValue { Kind: ScalarKind.String } scalar)
             Literal.Write(text, scalar.Text, Escape);
@@ -133,7 +133,7 @@ internal static class ComposeWriter
     /// <summary>The start of a path in the home directory of the user who runs Compose.</summary>
     public static readonly string Home = ForbiddenCharacters.Mark.ToString();
 
-    public static TextBuilder Write(MapValue document, string? comment = null) =>
+    public static StringBuilder Write(MapValue document, string? comment = null) =>
         YamlWriter.Write(Escaped(document), comment);
 
     private static Value Escaped(Value value) =>

@@ -14,7 +14,7 @@ internal sealed class HaproxyEmitter : ILoadBalancerEmitter
         balancers = balancers.RemoveAll(b => !b.IsHaproxy);
         if (balancers.IsEmpty)
             yield break;
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Comments.WriteHeader(text, GeneratedComment.Text);
         text.Append(
             """
@@ -62,7 +62,7 @@ internal sealed class HaproxyEmitter : ILoadBalancerEmitter
     /// Without this section, haproxy looks up a name only when it starts. An address that it knows stays in use while
     /// DNS doesn't answer.
     /// </summary>
-    private static void Resolvers(TextBuilder text) =>
+    private static void Resolvers(StringBuilder text) =>
         text.Append(
             """
             resolvers system
@@ -75,7 +75,7 @@ internal sealed class HaproxyEmitter : ILoadBalancerEmitter
             """
         );
 
-    private static void Listen(TextBuilder text, LoadBalancer balancer, Listener listener, string prefix)
+    private static void Listen(StringBuilder text, LoadBalancer balancer, Listener listener, string prefix)
     {
         var answers = Connections.ChecksLeader(balancer, listener);
         var check = answers && listener.Name.Name == "https" ? "check check-ssl verify none" : "check";

@@ -40,10 +40,10 @@ internal sealed class KeepalivedEmitter : IHostEmitter
     private static HostFile File(string path, Content content, string mode = "0644") =>
         new(path, content, mode, "root", "root");
 
-    private static TextBuilder Configuration(LoadBalancer balancer, Topology topology)
+    private static StringBuilder Configuration(LoadBalancer balancer, Topology topology)
     {
         ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         Comments.WriteHeader(text, GeneratedComment.Text);
         text.Line("global_defs {").Line("    enable_script_security").Line("    script_user nobody").Line("}");
         var addresses = balancers
@@ -64,7 +64,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
         return text;
     }
 
-    private static void Check(TextBuilder text, LoadBalancer balancer, string name)
+    private static void Check(StringBuilder text, LoadBalancer balancer, string name)
     {
         // An HTTP listener is best, because it shows whether the agent has a leader.
         var listener = balancer
@@ -88,7 +88,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
     /// <param name="sharing">All load balancers with this address, in order of preference.</param>
     /// <param name="checks">The names of the checks that must pass.</param>
     private static void Instance(
-        TextBuilder text,
+        StringBuilder text,
         string name,
         LoadBalancer balancer,
         int routerId,
@@ -157,9 +157,9 @@ internal sealed class KeepalivedEmitter : IHostEmitter
         return file.Write(GeneratedComment.Text);
     }
 
-    private static TextBuilder ScriptOf(LoadBalancer balancer, Topology topology)
+    private static StringBuilder ScriptOf(LoadBalancer balancer, Topology topology)
     {
-        var text = new TextBuilder();
+        var text = new StringBuilder();
         text.Line("#!/bin/bash");
         Comments.WriteHeader(
             text,

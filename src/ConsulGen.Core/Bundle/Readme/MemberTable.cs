@@ -9,7 +9,7 @@ internal static class MemberTable
     /// <summary>The largest number of names and ranges in a row.</summary>
     private const int MaxRanges = 4;
 
-    public static void Write(TextBuilder text, Topology topology)
+    public static void Write(StringBuilder text, Topology topology)
     {
         var hasZones = topology.Agents.Any(a => a.Zone is not null);
         var hasDatacenters = topology.Datacenters.Length > 1;

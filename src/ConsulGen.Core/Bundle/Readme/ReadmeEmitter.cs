@@ -24,7 +24,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
 
     private sealed class Page(Topology whole)
     {
-        private readonly TextBuilder _text = new();
+        private readonly StringBuilder _text = new();
         private readonly Topology _managed = whole.Managed;
         private readonly RequiredSecrets _secrets = RequiredSecrets.ForTopology(whole);
 

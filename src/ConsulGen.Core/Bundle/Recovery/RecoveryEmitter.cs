@@ -64,7 +64,7 @@ internal sealed class RecoveryEmitter : ITopologyEmitter
     private static string Peers(List<Peer> set)
     {
         var hasVoter = set.Exists(p => p.MayVote);
-        var text = new TextBuilder().Line("[");
+        var text = new StringBuilder().Line("[");
         foreach (var (i, peer) in set.Index())
             text.Line(
                 $"  {{ \"id\": {JsonWriter.Quote(peer.Id)}, \"address\": {JsonWriter.Quote(peer.Address)}, "
@@ -83,7 +83,7 @@ internal sealed class RecoveryEmitter : ITopologyEmitter
         var name = Markdown.Code(datacenter.Name);
         var quorum = new Quorum(Votes(peers).Count);
         var voters = Quantity.Format(quorum.Voters, quorum.VoterNoun(peers.Count));
-        var text = new TextBuilder().Line(
+        var text = new StringBuilder().Line(
             $"""
             # Recover {name} after it lost its quorum
 
@@ -115,7 +115,7 @@ internal sealed class RecoveryEmitter : ITopologyEmitter
         return text.ToString();
     }
 
-    private static void WriteSteps(TextBuilder text, Datacenter datacenter, int servers, bool allVote)
+    private static void WriteSteps(StringBuilder text, Datacenter datacenter, int servers, bool allVote)
     {
         // Servers can have different API addresses and files.
         var shareCommands = datacenter.Servers.Select(ListPeers).Distinct().ToList() is [not null];
