@@ -23,7 +23,6 @@ internal static class AllCommands
         Command<ExplainOptions>(ExplainCommand.Run),
         Command<SchemaOptions>(SchemaCommand.Run),
         Command<SecretsOptions>(SecretsCommand.Run),
-        Command<KeygenOptions>((_, context) => KeygenCommand.Run(context)),
         Command<LspOptions>((_, context) => LspCommand.Run(context)),
         Command<CompletionOptions>((options, context) => CompletionCommand.Run(options, Usage(), context)),
         Command<HelpOptions>(HelpCommand.Run),

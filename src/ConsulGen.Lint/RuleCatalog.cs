@@ -153,6 +153,7 @@ public static class RuleCatalog
         new RecursorLoop(),
         new RemoteScriptChecks(),
         new ReplicationTokenMissing(),
+        new ReservedCertificateName(),
         new RetryJoinPort(),
         new RetryJoinUnreachable(),
         new RoleConflict(),

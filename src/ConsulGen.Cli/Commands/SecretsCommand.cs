@@ -2,24 +2,36 @@ using CommandLine;
 
 namespace ConsulGen.Cli;
 
-[Example("consulgen secrets prod.yml -o ~/prod-secrets --new-cluster")]
-[Example("consulgen secrets prod.yml -o ~/prod-secrets --from ~/old-keys")]
-[Example("consulgen secrets prod.yml -o ~/prod-secrets --renew-before 60d")]
+[Example("consulgen secrets prod.yml -o secrets/prod --new-cluster")]
+[Example("consulgen secrets prod.yml -o secrets/prod --rotate gossip.key")]
+[Example("consulgen secrets prod.yml -o secrets/prod --check")]
 [CommandGroup("Tools")]
-[Verb("secrets", HelpText = "Create or renew certificates, the gossip key and ACL tokens.")]
+[Verb("secrets", HelpText = "Create, renew or rotate certificates, the gossip key and ACL tokens.")]
 internal sealed class SecretsOptions : CommandOptions
 {
     [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = InventoryHelp)]
     public string Inventory { get; set; } = DefaultInventory;
 
-    [Option('o', "output", Required = true, MetaValue = "DIR", HelpText = "Directory for the secrets, outside Git.")]
+    [Option('o', "output", Required = true, MetaValue = "DIR", HelpText = "Directory for this inventory's secrets.")]
     public string Output { get; set; } = "";
 
-    [Option("new-cluster", HelpText = "Create a CA, a gossip key and a management token if they are missing.")]
+    [Option("new-cluster", HelpText = "Create the CA, gossip key and management token of a cluster that never ran.")]
     public bool NewCluster { get; set; }
 
     [Option("from", MetaValue = "DIR", HelpText = "Copy the secrets of a running cluster from this directory.")]
     public string? From { get; set; }
+
+    [Option("check", HelpText = "Read only public files. Exit with 1 if a secret is missing or expires soon.")]
+    public bool Check { get; set; }
+
+    [Option("rotate", MetaValue = "NAME", HelpText = "Replace one secret: gossip.key, ca, a token or a host's key.")]
+    public string? Rotate { get; set; }
+
+    [Option("drop-previous", MetaValue = "NAME", HelpText = "Forget the value that this secret had before --rotate.")]
+    public string? DropPrevious { get; set; }
+
+    [Option("vault-password-file", MetaValue = "FILE", HelpText = "Encrypt secret files with ansible-vault.")]
+    public string? VaultPasswordFile { get; set; }
 
     [Option(
         "renew-before",
@@ -32,26 +44,29 @@ internal sealed class SecretsOptions : CommandOptions
 
 internal static class SecretsCommand
 {
-    /// <summary>More names than this are only counted.</summary>
+    /// <summary>More names or problems than this are only counted.</summary>
     private const int MaxNames = 4;
+    private const int MaxProblems = 10;
 
     public static int Run(SecretsOptions options, CliContext context)
     {
         var lifetime = CertificateAuthority.CertificateLifetime;
         if (Duration.Parse(options.RenewBefore) is not { } renewBefore || renewBefore >= lifetime)
-        {
-            context.Error.WriteLine(
-                $"consulgen: --renew-before \"{options.RenewBefore}\" is not a time such as 30d, "
-                    + FormattableString.Invariant($"4w or 12h, or not below {lifetime.Days} days.")
+            throw new InputException(
+                $"--renew-before \"{options.RenewBefore}\" is not a time such as 30d, 4w or 12h, or not below "
+                    + $"{lifetime.Days} days."
             );
-            return ExitCode.Usage;
-        }
-
-        if (options.Output.Length == 0)
-        {
-            context.Error.WriteLine("consulgen: --output is empty. Name a directory.");
-            return ExitCode.Usage;
-        }
+        if (options.Output is "" || options.From is "" || options.VaultPasswordFile is "")
+            throw new InputException("--output, --from or --vault-password-file is empty.");
+        bool[] modes =
+        [
+            options.NewCluster,
+            options.Check,
+            options.Rotate is not null,
+            options.DropPrevious is not null,
+        ];
+        if (modes.Count(isSet => isSet) > 1)
+            throw new InputException("Use only one of --new-cluster, --check, --rotate and --drop-previous.");
 
         // A bundle's README can't know the inventory's file, and shows this command with the bundle's name.
         if (options.Inventory != "-" && !Path.Exists(options.Inventory) && File.Exists(InventoryInput.DefaultPath))
@@ -69,83 +84,111 @@ internal static class SecretsCommand
             return compilation.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
         }
 
-        var required = RequiredSecrets.ForTopology(topology);
-        if (required.IsEmpty)
+        if (topology.RequiredSecrets.IsEmpty && (options.Rotate ?? options.DropPrevious) is null)
         {
             context.Note("This inventory needs no secrets. The presets gossip, tls and acl would need some.");
             return ExitCode.Ok;
         }
 
-        try
+        var run = new SecretsRun(options, renewBefore, topology, context);
+        run.Try(options.Check ? run.Check : run.Update);
+        if (run.Problems.Count > 0)
         {
-            using var source = options.From is null ? null : SecretsDirectory.OpenToRead(options.From);
-            using var directory = SecretsDirectory.OpenToWrite(options.Output);
-            var report = new SecretsUpdate(
-                required,
-                directory,
-                source,
-                new SecretsUpdate.Settings(
-                    options.Inventory,
-                    options.Output,
-                    options.NewCluster,
-                    renewBefore,
-                    context.Clock.GetUtcNow(),
-                    context.Variable
-                )
-            ).Run();
-            Print(report, options, context);
-            return ExitCode.Ok;
-        }
-        catch (SecretsException e)
-        {
-            var lines = e.Message.Split('\n');
-            context.Error.WriteLine("consulgen: " + lines[0]);
-            foreach (var line in lines.Skip(1))
-                context.Error.WriteLine(line);
+            PrintProblems(run, context);
             return ExitCode.GateFails;
         }
+
+        PrintChanges(run, context);
+        PrintNextSteps(run, topology, context);
+        return ExitCode.Ok;
     }
 
-    private static void Print(SecretsReport report, SecretsOptions options, CliContext context)
+    private static void PrintProblems(SecretsRun run, CliContext context)
     {
-        foreach (var group in report.Changes.GroupBy(c => (c.Action, c.Kind, c.Reason)))
-            context.Out.WriteLine(
-                $"{group.Key.Action,-10}  {Describe(group.Key.Kind, [.. group.Select(c => c.Name)])}"
-                    + (group.Key.Reason.Length > 0 ? $": {group.Key.Reason}" : "")
-            );
-        if (report.DeletedFiles > 0)
-            context.Out.WriteLine(
-                $"deleted     {Quantity.Format(report.DeletedFiles, "file")} that no host needs any more"
-            );
-        context.Out.Flush();
-
-        foreach (var note in report.Notes)
-            context.Note(note);
-        var contents = new List<string>();
-        if (report.Certificates > 0)
-            contents.Add(Quantity.Format(report.Certificates, "certificate"));
-        if (report.Tokens > 0)
-            contents.Add(Quantity.Format(report.Tokens, "ACL token"));
+        var problems = run.Problems.Distinct().ToList();
+        foreach (var line in problems.Take(MaxProblems).SelectMany(p => $"consulgen: {p}".Split('\n')))
+            context.Error.WriteLine(line);
+        if (problems.Count > MaxProblems)
+            context.Error.WriteLine($"consulgen: And {problems.Count - MaxProblems} more.");
         context.Note(
-            $"{options.Output}: {(report.HasChanges ? "updated" : "nothing to do")}"
-                + (contents.Count > 0 ? $" ({string.Join(", ", contents)})" : "")
+            run.Options.Check ? $"To update the secrets, run: {Command(run.Options)}" : "Nothing was changed."
         );
-        if (report.FirstExpiry is { } expiry)
-            context.Note(
-                $"The first certificate expires on {SecretsUpdate.Date(expiry)}. Run this command again before that, "
-                    + "and deploy."
-            );
-        if (report.HasChanges)
-            context.Note(
-                "Next, build the bundle. To deploy it with these secrets, run in its directory: ansible-playbook "
-                    + $"deploy/site.yml -e secrets={Shell.Word(Path.GetFullPath(options.Output))}"
-            );
     }
 
-    private static string Describe(string kind, List<string> names)
+    private static void PrintChanges(SecretsRun run, CliContext context)
     {
-        if (names is [""])
-            return kind;
-        return names.Count <= MaxNames ? $"{kind} of {string.Join(", ", names)}" : Quantity.Format(names.Count, kind);
+        foreach (var group in run.Changes.GroupBy(c => c with { Name = "" }, c => c.Name))
+        {
+            var (cluster, action, kind, _, reason) = group.Key;
+            var what =
+                group.First() == "" ? kind
+                : group.Count() <= MaxNames ? $"{kind} of {string.Join(", ", group)}"
+                : Quantity.Format(group.Count(), kind);
+            context.Out.WriteLine(
+                $"{action,-10}  {what}{(cluster == "" ? "" : $" in {cluster}")}{(reason is null ? "" : $": {reason}")}"
+            );
+        }
+
+        context.Out.Flush();
+        var expiry = run.Clusters.SelectMany(c => c.Store.Entries.Values).Min(e => e.Expires);
+        context.Note(
+            $"{run.Options.Output}: {(run.Changes.Count > 0 ? "updated" : "nothing to do")}."
+                + (expiry is null ? "" : $" The first certificate expires on {expiry:yyyy-MM-dd}.")
+        );
     }
+
+    private static void PrintNextSteps(SecretsRun run, Topology topology, CliContext context)
+    {
+        var options = run.Options;
+        if (run.Changes.Count > 0)
+        {
+            string[] deploy =
+            [
+                .. DeployCommand.Create(topology.Name, options.Output),
+                .. options.NewCluster ? ["-e", "consulgen_new_cluster=true"] : Array.Empty<string>(),
+                .. VaultOption(options),
+            ];
+            context.Note("Next, build the bundle and deploy it:");
+            context.Note("  " + Shell.Line("consulgen", "build", options.Inventory));
+            context.Note("  " + Shell.Line(deploy));
+        }
+
+        foreach (var cluster in run.Clusters)
+        {
+            var entries = cluster.Store.Entries;
+            var rotated = cluster.Rotatable.Where(s => entries.GetValueOrDefault(s.Reference)?.Previous is not null);
+            foreach (var (reference, name) in rotated.Take(MaxProblems))
+            {
+                var isHalfway = reference == SecretFiles.Ca && entries.ContainsKey(SecretFiles.NextCaKey);
+                context.Note(
+                    isHalfway
+                        ? "When every host trusts both CAs, let the new one issue the certificates:"
+                        : Effect(reference)
+                );
+                context.Note(
+                    $"  {Command(options, isHalfway ? "--rotate" : "--drop-previous", cluster.Qualify(name))}"
+                );
+            }
+        }
+    }
+
+    /// <summary>What the previous value of a rotated secret still does.</summary>
+    private static string Effect(string reference) =>
+        SecretStore.FileOf(reference) switch
+        {
+            SecretFiles.Ca =>
+                "Hosts still trust the old CA. When all have new certificates, run this and deploy again:",
+            SecretFiles.GossipKey => "Hosts that are down need the old gossip key. When all have the new one, run:",
+            SecretFiles.Tokens or SecretFiles.ManagementToken =>
+                "The old token still works. When everything uses the new one, run this and deploy again to delete it:",
+            SecretFiles.Values => "When every host has the new value, run:",
+            _ =>
+                "The old certificate stays valid, unless you rotate the CA too. After the deployment, run:",
+        };
+
+    private static string Command(SecretsOptions options, params string[] more) =>
+        Shell.Line(["consulgen", "secrets", options.Inventory, "-o", options.Output, .. VaultOption(options), .. more]);
+
+    private static string[] VaultOption(SecretsOptions options) =>
+        options.VaultPasswordFile is { } file ? ["--vault-password-file", file] : [];
 }

@@ -5,11 +5,11 @@ using System.Security.Cryptography.X509Certificates;
 namespace ConsulGen.Cli;
 
 /// <summary>The CA of a cluster's agents: one that ConsulGen created, or the user's own.</summary>
-internal sealed class CertificateAuthority : IDisposable
+internal sealed class CertificateAuthority
 {
-    /// <summary>Every CA of ConsulGen has this name, also the ones that earlier bundles created.</summary>
     private const string Name = "Consul Agent CA";
-
+    private const string ClientAuth = "1.3.6.1.5.5.7.3.2";
+    private const string ServerAuth = "1.3.6.1.5.5.7.3.1";
     private const int ValidYears = 10;
     private const int SerialBytes = 16;
     private const int LongestCommonName = 64;
@@ -17,104 +17,69 @@ internal sealed class CertificateAuthority : IDisposable
     /// <summary>Clocks of hosts may be slow.</summary>
     private static readonly TimeSpan ClockDifference = TimeSpan.FromHours(1);
 
-    private readonly X509Certificate2Collection _certificates;
-    private readonly PrivateKey? _key;
-
-    private CertificateAuthority(X509Certificate2Collection certificates, X509Certificate2 issuer, PrivateKey? key)
+    /// <param name="files">Every CA that hosts trust. The one with the key issues, or else the first.</param>
+    /// <param name="store">For messages.</param>
+    /// <exception cref="SecretsException">The files don't belong together, or a certificate is no CA.</exception>
+    public CertificateAuthority(PemFile files, SecretStore store)
     {
-        _certificates = certificates;
-        Issuer = issuer;
-        _key = key;
+        Files = files;
+        if (!files.Certificates.All(CanSign))
+            throw new SecretsException($"{store.Describe(SecretFiles.Ca)} contains a certificate that is not a CA.");
+        var issuer = files.Certificates.FirstOrDefault(c => files.Key?.Matches(c) ?? true)
+            ?? throw store.Damaged(SecretFiles.CaKey, $"is not the key of a certificate in {SecretFiles.Ca}");
+        Chain = BuildChain([issuer]) is [_, ..] chain ? chain : [issuer];
     }
 
     public static TimeSpan CertificateLifetime { get; } = TimeSpan.FromDays(365);
 
-    /// <summary>The certificate that signs those of agents. It can be an intermediate one.</summary>
-    public X509Certificate2 Issuer { get; }
+    public PemFile Files { get; }
 
-    /// <summary>False if only the CA's certificate is there: another program issues those of agents.</summary>
-    public bool CanIssue => _key is not null;
+    /// <summary>The certificate that signs those of agents, and the ones above it.</summary>
+    public ImmutableArray<X509Certificate2> Chain { get; }
 
-    public DateTimeOffset ExpiresAt => new(Issuer.NotAfter.ToUniversalTime());
+    /// <summary>False if another program issues the certificates, or if the key is kept elsewhere.</summary>
+    public bool CanIssue => Files.Key is not null;
 
-    /// <summary>When a certificate expires that is issued now: not after the CA.</summary>
-    public DateTimeOffset ExpiryOfNew(DateTimeOffset now) =>
-        now + CertificateLifetime is var end && end < ExpiresAt ? end : ExpiresAt;
+    public (DateTime NotBefore, DateTime Expires) Dates => DatesOf(Chain);
 
     /// <summary>ConsulGen created it, and so may renew it.</summary>
-    public bool IsOwn => IsSelfSigned(Issuer) && Issuer.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == Name;
+    public bool IsOwn => IsSelfSigned(Chain[0]) && Chain[0].GetNameInfo(X509NameType.SimpleName, false) == Name;
 
-    /// <summary>
-    /// The text of <c>ca.pem</c>. If a CA is renewed with its key, all certificates that it has issued stay valid.
-    /// </summary>
-    public static string CreateCertificate(PrivateKey key, DateTimeOffset now)
+    /// <summary>The time in UTC in which all these certificates are valid.</summary>
+    public static (DateTime NotBefore, DateTime Expires) DatesOf(ImmutableArray<X509Certificate2> chain) =>
+        (chain.Max(c => c.NotBefore.ToUniversalTime()), chain.Min(c => c.NotAfter.ToUniversalTime()));
+
+    /// <summary>If a CA is renewed with its key, all certificates that it has issued stay valid.</summary>
+    public static X509Certificate2 CreateCertificate(PrivateKey key, DateTimeOffset now)
     {
         var request = NewRequest(Name, key.PublicKey);
-        request.CertificateExtensions.Add(
-            new X509BasicConstraintsExtension(
-                certificateAuthority: true,
-                hasPathLengthConstraint: true,
-                pathLengthConstraint: 0,
-                critical: true
-            )
-        );
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true)
         );
         return Sign(request, request.SubjectName, key, now, now.AddYears(ValidYears));
     }
 
-    /// <param name="certificates">One certificate, or an intermediate one and those above it.</param>
-    /// <exception cref="SecretsException">The files don't belong together, or can't be read.</exception>
-    public static CertificateAuthority Load(string certificates, PrivateKey? key)
+    /// <summary>The new certificate, and intermediate ones for callers that trust only the root.</summary>
+    public ImmutableArray<X509Certificate2> Issue(RequiredCertificate required, PublicKey key, DateTimeOffset now)
     {
-        var loaded = ParseCertificates(certificates);
-        if (loaded.Count == 0)
-            throw new SecretsException("ca.pem contains no certificate.");
-        var issuer = key is null ? loaded[0] : loaded.FirstOrDefault(key.Matches);
-        return issuer is null
-            ? throw new SecretsException("ca-key.pem is not the key of a certificate in ca.pem.")
-            : new CertificateAuthority(loaded, issuer, key);
-    }
-
-    /// <returns>Empty if the text contains none.</returns>
-    public static X509Certificate2Collection ParseCertificates(string pem)
-    {
-        var certificates = new X509Certificate2Collection();
-        try
-        {
-            certificates.ImportFromPem(pem);
-        }
-        catch (CryptographicException)
-        {
-            certificates.Clear();
-        }
-
-        return certificates;
-    }
-
-    /// <summary>The text of a certificate's file.</summary>
-    public string Issue(RequiredCertificate required, PrivateKey key, DateTimeOffset now)
-    {
-        if (_key is null)
-            throw new InvalidOperationException("the CA has no key");
-        var common = required.Names[0][(required.Names[0].IndexOf(':', StringComparison.Ordinal) + 1)..];
-        var request = NewRequest(common[..Math.Min(common.Length, LongestCommonName)], key.PublicKey);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, critical: true));
+        var common = required.Names[0].Split(':', 2)[1];
+        var request = NewRequest(common[..Math.Min(common.Length, LongestCommonName)], key);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(
                 X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment,
                 critical: true
             )
         );
-        var usages = new OidCollection { new Oid("1.3.6.1.5.5.7.3.2", "clientAuth") };
-        if (required.IsForServers)
-            usages.Add(new Oid("1.3.6.1.5.5.7.3.1", "serverAuth"));
+        var usages = new OidCollection { new Oid(ClientAuth) };
+        if (required.Agent is not null)
+            usages.Add(new Oid(ServerAuth));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(usages, critical: false));
-        if (Issuer.Extensions.Any(e => e is X509SubjectKeyIdentifierExtension))
+        if (Chain[0].Extensions.Any(e => e is X509SubjectKeyIdentifierExtension))
             request.CertificateExtensions.Add(
                 X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
-                    Issuer,
+                    Chain[0],
                     includeKeyIdentifier: true,
                     includeIssuerAndSerial: false
                 )
@@ -129,38 +94,67 @@ internal sealed class CertificateAuthority : IDisposable
         }
 
         request.CertificateExtensions.Add(names.Build());
-        var certificate = Sign(request, Issuer.SubjectName, _key, now, ExpiryOfNew(now));
-        // Hosts that trust only the root need the intermediate certificates too.
-        var intermediate = _certificates.Where(c => !IsSelfSigned(c)).Select(c => c.ExportCertificatePem() + "\n");
-        return certificate + string.Concat(intermediate);
+        var end = now + CertificateLifetime < Dates.Expires ? now + CertificateLifetime : Dates.Expires;
+        return [Sign(request, Chain[0].SubjectName, Files.Key!, now, end), .. Chain.Where(c => !IsSelfSigned(c))];
     }
 
-    /// <summary>
-    /// Whether this CA's key signed the certificate. While a CA is replaced, <c>ca.pem</c> also has the other one.
-    /// </summary>
-    public bool HasIssued(X509Certificate2 certificate)
+    /// <summary>Why a host can't use its certificate, as in "it has expired". Null if it can.</summary>
+    /// <param name="certificates">The host's certificate, and intermediate ones.</param>
+    public string? FindFault(ImmutableArray<X509Certificate2> certificates, RequiredCertificate required, DateTime now)
+    {
+        var issuers = BuildChain(certificates).Skip(1);
+        // While a CA is replaced, hosts trust two. Only the one whose key is here stays.
+        if (!(Files.Key is { } key ? issuers.Take(1).Any(key.Matches) : issuers.Any(Files.Certificates.Contains)))
+            return "another CA issued it";
+        if (!HasNames(certificates[0], required))
+            return "it doesn't have the host's names";
+        var usages = certificates[0].Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault();
+        string[] needed = required.Agent is { IsServer: true } ? [ClientAuth, ServerAuth] : [ClientAuth];
+        if (usages is not null && Array.Exists(needed, usage => usages.EnhancedKeyUsages[usage] is null))
+            return "its key usage doesn't allow TLS between agents";
+        var (notBefore, expires) = DatesOf(certificates);
+        return expires <= now ? "it has expired"
+            : notBefore > now ? "it isn't valid yet"
+            : null;
+    }
+
+    /// <summary>The first certificate and its issuers. Empty if a signature is wrong. Dates don't count.</summary>
+    private ImmutableArray<X509Certificate2> BuildChain(ImmutableArray<X509Certificate2> certificates)
     {
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.AddRange(_certificates);
+        chain.ChainPolicy.CustomTrustStore.AddRange(Files.Certificates.ToArray());
+        chain.ChainPolicy.ExtraStore.AddRange(certificates[1..].ToArray());
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
-        // Its dates are checked elsewhere, and an intermediate CA is enough.
+        // An intermediate CA is enough.
         chain.ChainPolicy.VerificationFlags =
             X509VerificationFlags.IgnoreNotTimeValid | X509VerificationFlags.AllowUnknownCertificateAuthority;
-        var isValid = chain.Build(certificate);
-        if (!isValid || chain.ChainElements.Count < 2)
-            return false;
-        var issuer = chain.ChainElements[1].Certificate;
-        return _key?.Matches(issuer) ?? _certificates.Contains(issuer);
+        return chain.Build(certificates[0]) ? [.. chain.ChainElements.Select(e => e.Certificate)] : [];
     }
 
-    public void Dispose()
+    /// <summary>
+    /// An extra name can do harm: an agent with the name <c>server.dc1.consul</c> counts as a server. Certificates from
+    /// another program may have other extra names.
+    /// </summary>
+    private bool HasNames(X509Certificate2 certificate, RequiredCertificate required)
     {
-        foreach (var certificate in _certificates)
-            certificate.Dispose();
-        _key?.Dispose();
+        var extensions = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().ToList();
+        var actual = extensions
+            .SelectMany(e => e.EnumerateDnsNames())
+            .Select(n => "DNS:" + n.ToLowerInvariant())
+            .Concat(extensions.SelectMany(e => e.EnumerateIPAddresses()).Select(a => "IP:" + a))
+            .ToHashSet(StringComparer.Ordinal);
+        var expected = required.Names.Select(n => n.Split(':', 2) is ["IP", var ip] ? "IP:" + IPAddress.Parse(ip) : n);
+        return actual.IsSupersetOf(expected)
+            && !actual.Except(expected).Any(name => CanIssue || CertificateNames.IsReserved(name, required.Agent));
     }
+
+    private static bool CanSign(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(e => e.CertificateAuthority)
+        && certificate
+            .Extensions.OfType<X509KeyUsageExtension>()
+            .All(e => e.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign));
 
     private static bool IsSelfSigned(X509Certificate2 certificate) =>
         certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
@@ -174,7 +168,7 @@ internal sealed class CertificateAuthority : IDisposable
         return request;
     }
 
-    private static string Sign(
+    private static X509Certificate2 Sign(
         CertificateRequest request,
         X500DistinguishedName issuer,
         PrivateKey key,
@@ -184,111 +178,6 @@ internal sealed class CertificateAuthority : IDisposable
     {
         var serial = RandomNumberGenerator.GetBytes(SerialBytes);
         serial[0] = (byte)((serial[0] & 0x7F) | 0x40); // positive, and never shorter
-        using var certificate = request.Create(issuer, key.CreateSigner(), now - ClockDifference, end, serial);
-        return certificate.ExportCertificatePem() + "\n";
+        return request.Create(issuer, key.CreateSigner(), now - ClockDifference, end, serial);
     }
-}
-
-/// <summary>A private key in a PEM file: ECDSA or RSA.</summary>
-internal sealed class PrivateKey : IDisposable
-{
-    private readonly AsymmetricAlgorithm _algorithm;
-
-    private PrivateKey(AsymmetricAlgorithm algorithm) => _algorithm = algorithm;
-
-    public PublicKey PublicKey => _algorithm is RSA rsa ? new PublicKey(rsa) : new PublicKey((ECDsa)_algorithm);
-
-    public string Pem => _algorithm.ExportPkcs8PrivateKeyPem() + "\n";
-
-    public static PrivateKey Create() => new(ECDsa.Create(ECCurve.NamedCurves.nistP256));
-
-    /// <returns>Null if the text is no such key, or if it is encrypted.</returns>
-    public static PrivateKey? TryParse(string pem) => TryImport(ECDsa.Create(), pem) ?? TryImport(RSA.Create(), pem);
-
-    public bool Matches(X509Certificate2 certificate)
-    {
-        var own = PublicKey.ExportSubjectPublicKeyInfo();
-        return own.AsSpan().SequenceEqual(certificate.PublicKey.ExportSubjectPublicKeyInfo());
-    }
-
-    public X509SignatureGenerator CreateSigner() =>
-        _algorithm is RSA rsa
-            ? X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1)
-            : X509SignatureGenerator.CreateForECDsa((ECDsa)_algorithm);
-
-    public void Dispose() => _algorithm.Dispose();
-
-    private static PrivateKey? TryImport(AsymmetricAlgorithm algorithm, string pem)
-    {
-        try
-        {
-            algorithm.ImportFromPem(pem);
-            return new PrivateKey(algorithm);
-        }
-        catch (Exception e) when (e is ArgumentException or CryptographicException)
-        {
-            algorithm.Dispose();
-            return null;
-        }
-    }
-}
-
-/// <summary>Decides whether a host's certificate can stay.</summary>
-/// <param name="renewBefore">How long before its end a certificate is renewed.</param>
-internal sealed class CertificateCheck(CertificateAuthority ca, DateTimeOffset now, TimeSpan renewBefore)
-{
-    /// <param name="Reason">Why the certificate has to be replaced, as in "its names have changed"; empty if it can
-    /// stay.</param>
-    /// <param name="IsRenewal">It is only too old.</param>
-    public readonly record struct Result(string Reason, bool IsRenewal, DateTimeOffset ExpiresAt)
-    {
-        public static Result Missing { get; } = new("it is missing", IsRenewal: false, default);
-
-        public bool IsMissing => this == Missing;
-
-        public bool IsValid => Reason.Length == 0;
-    }
-
-    public Result Check(string pem, PrivateKey key, RequiredCertificate required)
-    {
-        var certificates = CertificateAuthority.ParseCertificates(pem);
-        if (certificates.Count == 0)
-            return Replace("it can't be read");
-        var certificate = certificates[0];
-        if (!key.Matches(certificate))
-            return Replace("it doesn't match its key");
-        if (!ca.HasIssued(certificate))
-            return Replace("another CA issued it");
-        if (!HasNames(certificate, required))
-            return Replace("its names have changed");
-        var expiresAt = new DateTimeOffset(certificate.NotAfter.ToUniversalTime());
-        var isOld = expiresAt - renewBefore <= now;
-        return new Result(
-            !isOld ? ""
-                : expiresAt <= now ? "it has expired"
-                : "it expires soon",
-            isOld,
-            expiresAt
-        );
-
-        static Result Replace(string reason) => new(reason, IsRenewal: false, default);
-    }
-
-    private bool HasNames(X509Certificate2 certificate, RequiredCertificate required)
-    {
-        var extensions = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().ToList();
-        var actual = extensions
-            .SelectMany(e => e.EnumerateDnsNames())
-            .Select(n => "DNS:" + n.ToLowerInvariant())
-            .Concat(extensions.SelectMany(e => e.EnumerateIPAddresses()).Select(a => "IP:" + a))
-            .ToHashSet(StringComparer.Ordinal);
-        var expected = required.Names.Select(Normalize).ToHashSet(StringComparer.Ordinal);
-        // An extra name can do harm: an agent with the name server.<datacenter>.<domain> counts as a server.
-        // Certificates
-        // from another program may have more names for other reasons.
-        return ca.CanIssue ? actual.SetEquals(expected) : actual.IsSupersetOf(expected);
-    }
-
-    private static string Normalize(string name) =>
-        name.StartsWith("IP:", StringComparison.Ordinal) ? "IP:" + IPAddress.Parse(name["IP:".Length..]) : name;
 }

@@ -1,101 +1,130 @@
 using System.Buffers.Text;
+using System.Diagnostics;
 using System.Security.Cryptography;
 
 namespace ConsulGen.Cli;
 
-/// <summary>Finds the value of each secret, or creates it.</summary>
-/// <param name="source">The directory to take secrets over from; null if there is none.</param>
-/// <param name="isNewCluster">No host has a gossip key, management token or password yet, so new ones break
-/// nothing.</param>
-/// <param name="variable">The value of an environment variable; null if it is not set.</param>
-internal sealed class SecretValues(
-    SecretsDirectory directory,
-    SecretsDirectory? source,
-    bool isNewCluster,
-    Func<string, string?> variable
-)
+/// <summary>Checks, takes over, creates and rotates the secrets that are one line of text.</summary>
+internal sealed class SecretValues(ClusterUpdate update)
 {
-    public const string Created = "created";
-
     private const int GossipKeyBytes = 32;
     private const int PasswordLength = 8;
     private const string PasswordCharacters = "abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789";
 
-    /// <summary>What a running cluster has and only the user can bring: "gossip_key".</summary>
-    public List<string> MissingClusterSecrets { get; } = [];
+    private readonly SecretStore _store = update.Store;
 
-    /// <summary>Environment variables that the user has to set.</summary>
-    public SortedSet<string> MissingVariables { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>Other mistakes, one sentence each.</summary>
-    public List<string> Problems { get; } = [];
-
-    /// <param name="Origin"><see cref="Created"/>, "taken over" or "replaced"; null if nothing has changed.</param>
-    public readonly record struct ResolvedSecret(string Value, string? Origin);
-
-    /// <returns>Null if the value is missing or wrong, which is then in one of the lists.</returns>
-    public ResolvedSecret? Find(RequiredValue required)
+    /// <exception cref="SecretsException">The value is wrong or lost.</exception>
+    public void Update(RequiredValue required)
     {
-        var known = required.Files.Select(f => ReadFrom(directory, f)).FirstOrDefault(v => v is not null);
-        var former = known is null || IsClusterWide(required) ? FindInSource(required) : null;
-        if (known is not null && former is not null && known != former)
+        var reference = required.Reference;
+        var stored = _store.Get(reference)?.TrimEnd('\r');
+        var offered = FindOffered(required);
+        if (update.Rotates(reference))
         {
-            Problems.Add($"The directory already has another {required.Name} than --from. Delete the wrong one.");
-            return null;
+            Rotate(required, stored, offered);
+            return;
         }
 
-        var given = required.Literal ?? ReadVariable(required);
-        if ((given ?? known ?? former) is not { } value)
-            return Create(required);
-        if (FindMistake(required, value) is { } mistake)
-        {
-            var source = given is not null && required.Variable is not null ? $" ({required.Variable})" : "";
-            Problems.Add($"{required.Name}{source} {mistake}.");
-            return null;
-        }
+        if (stored is not null && FindMistake(required.Kind, stored) is { } mistake)
+            throw _store.Damaged(reference, mistake);
+        var isIndexed = _store.Entries.ContainsKey(reference);
+        if (stored is not null && _store.Differs(reference, stored))
+            throw update.Differs(reference, required.Name);
+        if (offered is var (value, origin) && (stored is null ? _store.Differs(reference, value) : stored != value))
+            throw new SecretsException(
+                $"{origin} has another value than {_store.Describe(reference)}. To replace the secret on purpose, add "
+                    + $"{update.RotateOption(required.Name)}."
+            );
+        if (isIndexed && stored is null && offered is null)
+            throw update.Lost(reference, required.Kind == SecretKind.ManagementToken ? null : required.Name);
 
-        return new ResolvedSecret(
-            value,
-            value == known ? null
-                : known is not null ? "replaced"
-                : "taken over"
-        );
+        var found = stored ?? offered?.Value;
+        if (
+            found is null
+            && required.Kind is not (SecretKind.Token or SecretKind.Given)
+            && !update.MayCreate(reference)
+        )
+            return;
+        _store.Set(reference, found ?? Create(required));
+        if (!isIndexed || stored is null)
+            Report(found is null ? "created" : "taken over", required);
     }
 
-    private static string? ReadFrom(SecretsDirectory directory, SecretFile file) =>
-        directory.Read(file.Path) is { } text ? file.Read(text) : null;
-
-    private string? ReadVariable(RequiredValue required) =>
-        required.Variable is { } name && variable(name) is { Length: > 0 } value ? value.TrimEnd('\r', '\n') : null;
-
-    private static bool IsClusterWide(RequiredValue required) =>
-        required.Kind is SecretKind.GossipKey or SecretKind.ManagementToken or SecretKind.Password;
-
-    private ResolvedSecret? Create(RequiredValue required)
+    private void Rotate(RequiredValue required, string? stored, (string Value, string Origin)? offered)
     {
-        if (required.Kind == SecretKind.Given)
-        {
-            if (required.Variable is { } name)
-                MissingVariables.Add(name);
-            else
-                Problems.Add($"The inventory doesn't say where the secret {required.Name} comes from.");
-            return null;
-        }
+        var reference = required.Reference;
+        if (offered is var (same, origin) && _store.Matches(reference, same))
+            throw new SecretsException(
+                $"{origin} still has the current value of {required.Name}. Change it there first."
+            );
+        var value = offered?.Value;
+        if (stored is not null && _store.Matches(reference, stored))
+            _store.KeepPrevious(reference, stored);
+        else if (stored is not null && FindMistake(required.Kind, stored) is null)
+            value ??= stored;
+        else if (value is null && required.Kind == SecretKind.ManagementToken)
+            throw new SecretsException(
+                $"Only a management token can create another one. Put one that works into {_store.Describe(reference)}."
+            );
+        _store.Set(reference, value ?? Create(required));
+        Report("rotated", required);
+    }
 
-        if (IsClusterWide(required) && !isNewCluster)
-        {
-            MissingClusterSecrets.Add(required.Name);
-            return null;
-        }
+    private void Report(string action, RequiredValue required)
+    {
+        if (required.Kind == SecretKind.Token)
+            update.Report(action, "ACL token", required.Name);
+        else
+            update.Report(action, required.Name);
+    }
 
-        var value = required.Kind switch
+    /// <summary>The value in the source that the inventory names, or in the directory of <c>--from</c>.</summary>
+    private (string Value, string Origin)? FindOffered(RequiredValue required)
+    {
+        var (value, origin) = required.Definition switch
         {
+            { Source: SecretSource.Environment, Text: var name } when update.Run.Variable(name) is [_, ..] text => (
+                text,
+                $"The variable {name}"
+            ),
+            { Source: SecretSource.Command } secret => (RunCommand(secret), $"The command of the secret {secret.Name}"),
+            _ => (update.Source?.Get(required.Reference), update.Source?.Describe(required.Reference)),
+        };
+        if (value?.TrimEnd('\r', '\n') is not { } line)
+            return null;
+        return FindMistake(required.Kind, line) is { } mistake
+            ? throw new SecretsException($"{origin} gives a value that {mistake}.")
+            : (line, origin!);
+    }
+
+    /// <summary>The command's own messages aren't shown, because they can contain the secret.</summary>
+    private string RunCommand(SecretDefinition secret)
+    {
+        var directory = update.Run.InventoryDirectory;
+        var program = secret.Command[0].Contains('/', StringComparison.Ordinal)
+            ? Path.GetFullPath(secret.Command[0], directory)
+            : secret.Command[0];
+        var result = ExternalProgram.Run(
+            new ProcessStartInfo(program, secret.Command[1..]) { WorkingDirectory = directory }
+        );
+        return result.ExitCode == 0
+            ? result.Output
+            : throw new SecretsException(
+                $"The command of the secret {secret.Name} failed with exit code {result.ExitCode}. To see why, run it "
+                    + $"yourself in {directory}."
+            );
+    }
+
+    private static string Create(RequiredValue required) =>
+        required.Kind switch
+        {
+            SecretKind.Given => throw new SecretsException(
+                $"Set {required.Definition?.Text} in the environment, as the inventory says."
+            ),
             SecretKind.GossipKey => Convert.ToBase64String(RandomNumberGenerator.GetBytes(GossipKeyBytes)),
             SecretKind.Password => RandomNumberGenerator.GetString(PasswordCharacters, PasswordLength),
             _ => NewUuid(),
         };
-        return new ResolvedSecret(value, Created);
-    }
 
     /// <summary>A version 4 UUID from the system's generator for keys.</summary>
     private static string NewUuid()
@@ -106,43 +135,20 @@ internal sealed class SecretValues(
         return new Guid(bytes, bigEndian: true).ToString();
     }
 
-    private string? FindInSource(RequiredValue required)
-    {
-        if (source is null)
-            return null;
-        foreach (var file in required.Files)
-            if (ReadFrom(source, file) is { } value)
-                return value;
-        // Earlier bundles had no rootfs directory.
-        return required
-            .FormerFiles.Concat(required.Files.Select(f => OldSecretPath.Find(f.Path)))
-            .Select(p => source.Read(p) is { } text ? SecretFile.FirstLine(text) : null)
-            .FirstOrDefault(v => v is not null);
-    }
-
     /// <summary>What is wrong with a value, as the end of a sentence; null if nothing is.</summary>
-    private static string? FindMistake(RequiredValue required, string value) =>
-        required.Kind switch
+    private static string? FindMistake(SecretKind kind, string value) =>
+        kind switch
         {
+            _ when value.Length == 0 => "is empty",
             _ when value.Any(char.IsControl) => "has more than one line",
-            SecretKind.GossipKey when !IsGossipKey(value) => "is not a gossip key: create one with consulgen keygen",
-            SecretKind.Token when !Guid.TryParseExact(value, "D", out _) => "is not a UUID, which Consul requires",
+            SecretKind.GossipKey when !IsGossipKey(value) => "is not a gossip key (16, 24 or 32 bytes in Base64)",
+            SecretKind.Token or SecretKind.ManagementToken when !IsUuid(value) => "is not a UUID",
             _ => null,
         };
 
+    // Both parsers skip spaces, and Consul doesn't.
+    private static bool IsUuid(string value) => !value.Contains(' ') && Guid.TryParseExact(value, "D", out _);
+
     private static bool IsGossipKey(string value) =>
-        Base64.IsValid(Encoding.UTF8.GetBytes(value), out var length) && length is 16 or 24 or 32;
-}
-
-/// <summary>The paths of secrets in earlier bundles, which ca.sh and bootstrap.sh created.</summary>
-internal static class OldSecretPath
-{
-    private const string Root = "/rootfs/";
-
-    /// <summary>Such as <c>hosts/dc1/web1/etc/…</c> for <c>hosts/dc1/web1/rootfs/etc/…</c>.</summary>
-    public static string Find(string path)
-    {
-        var root = path.IndexOf(Root, StringComparison.Ordinal);
-        return root < 0 ? path : path[..root] + path[(root + Root.Length - 1)..];
-    }
+        !value.Contains(' ') && Base64.IsValid(value, out var length) && length is 16 or 24 or 32;
 }

@@ -84,6 +84,9 @@ public enum SecretSource
     /// <summary>An environment variable, which <c>consulgen secrets</c> reads.</summary>
     Environment,
 
+    /// <summary>A program that prints it. Only <c>consulgen secrets</c> runs the program.</summary>
+    Command,
+
     /// <summary>A file on the host.</summary>
     File,
 
@@ -94,8 +97,17 @@ public enum SecretSource
     Generated,
 }
 
-/// <param name="Text">The variable, the path, or the secret itself; empty if it is generated.</param>
-public sealed record SecretDefinition(string Name, SourceSpan Span, SecretSource Source, string Text);
+/// <param name="Text">The variable, the command line, the path, or the secret itself; empty if it is
+/// generated.</param>
+public sealed record SecretDefinition(string Name, SourceSpan Span, SecretSource Source, string Text)
+{
+    /// <summary>The program and its arguments. Empty for other sources.</summary>
+    public ImmutableArray<string> Command { get; init; } = [];
+
+    /// <summary>Whether both stand for one value, also if they have different names.</summary>
+    public bool HasSameValue(SecretDefinition other) =>
+        Name == other.Name || (Source != SecretSource.Generated && (Source, Text) == (other.Source, other.Text));
+}
 
 /// <summary>A level of inheritance: the inventory, a datacenter, a role, a group or a host.</summary>
 /// <param name="Label">For findings and <c>inspect</c>, such as "inventory", "clients of dc1" or "host node4".</param>

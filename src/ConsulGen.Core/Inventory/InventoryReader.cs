@@ -278,7 +278,18 @@ public sealed class InventoryReader
                 continue;
             }
 
-            var sources = definition.Entries.Where(e => e.Key.Text is "env" or "file" or "value").ToList();
+            var sources = definition
+                .Entries.Where(e => e.Key.Text is "env" or "command" or "file" or "value")
+                .Where(e => e.Value is not YamlSequence { Items: [] or [YamlScalar { Text: "" }, ..] })
+                .ToList();
+            if (sources is [{ Key.Text: "command", Value: YamlSequence command }])
+            {
+                ImmutableArray<string> words = [.. command.Items.OfType<YamlScalar>().Select(word => word.Text)];
+                var line = Shell.Line(words);
+                secrets[key.Text] = new(key.Text, key.Span, SecretSource.Command, line) { Command = words };
+                continue;
+            }
+
             if (sources is not [{ Value: YamlScalar text } source])
             {
                 if (sources.Count != 1)
@@ -288,7 +299,7 @@ public sealed class InventoryReader
                         $"The secret `{TruncatedText.Truncate(key.Text)}` has "
                             + $"{(sources.Count == 0 ? "no source" : "several sources")}, but needs exactly one.",
                         "Set only one of these keys: `env: MY_SECRET` to read the value from an environment variable, "
-                            + "or `file: /path/on/the/host`."
+                            + "`command: [program, argument]`, or `file: /path/on/the/host`."
                     );
                 // Still register a literal value, so that no report shows it.
                 secrets[key.Text] = definition["value"] is YamlScalar literal

@@ -107,7 +107,9 @@ public sealed class SecretFinder
             }
 
             foreach (var source in sources.Written)
-                if (source.Value is not YamlScalar text || !IsSource(source.Key.Text, text.Text))
+                if (source is { Key.Text: "command", Value: YamlSequence command })
+                    WalkItems(command);
+                else if (source.Value is not YamlScalar text || !IsSource(source.Key.Text, text.Text))
                     AddAll(source.Value);
         }
     }

@@ -44,11 +44,13 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
 
         void AddToken(Agent agent, AgentToken needed, string secret)
         {
-            // One variable has one value: all agents that use it share a token.
-            var definition = agent.Secrets.GetValueOrDefault(secret);
-            var name = definition is { Source: SecretSource.Environment, Text: var variable }
-                ? variable
-                : $"{agent.Datacenter}.{agent.Name}.{needed.Name}";
+            // A variable, command or literal has one value: all agents that use it share a token.
+            var name = agent.Secrets.GetValueOrDefault(secret) switch
+            {
+                { Source: SecretSource.Environment, Text: var variable } => variable,
+                { Source: SecretSource.Command or SecretSource.Literal } => secret,
+                _ => $"{agent.Datacenter}.{agent.Name}.{needed.Name}",
+            };
             var token = tokens.GetValueOrDefault(name) ?? new AclToken(name);
             var allowed = needed.Services.Select(s => Add(AclPolicies.ForService(s))).ToList();
             // An agent registers the services of machines without an agent over its API, with its own token.
@@ -157,11 +159,12 @@ internal static class AclPolicies
     public static AclPolicy ForApiGateway() =>
         new("api-gateway", "Read the routes and certificates of an API gateway", "mesh = \"read\"\n");
 
+    /// <remarks>The backup asks its agent whether it is the leader, which needs agent:read.</remarks>
     public static AclPolicy ForSnapshots() =>
         new(
             Snapshots,
             "Save snapshots, which contain every token: keep it as safe as a management token",
-            "acl = \"write\"\n"
+            "acl = \"write\"\n" + Rule("agent_prefix", "", "read")
         );
 
     public static AclPolicy ForPrometheus(Monitoring monitoring) =>
@@ -192,11 +195,9 @@ internal static class AclPolicies
 }
 
 /// <summary>An ACL token that the cluster needs: who uses it, and what it allows.</summary>
-/// <param name="Name">Also the name of its file: <c>dc1.server1.agent</c>.</param>
+/// <param name="Name">Also its key in <c>tokens.json</c>: <c>dc1.server1.agent</c>.</param>
 public sealed record AclToken(string Name)
 {
-    private const int UuidBytes = 16;
-
     /// <summary>The secrets of the inventory that stand for it, with the agents that use them.</summary>
     public ImmutableList<(Agent Agent, string Secret)> Users { get; init; } = [];
 
@@ -208,51 +209,6 @@ public sealed record AclToken(string Name)
 
     /// <param name="Datacenter">In lower case, as Consul stores it.</param>
     public readonly record struct NodeIdentity(string NodeName, string Datacenter);
-
-    /// <summary>The body of <c>PUT /v1/acl/token</c>.</summary>
-    /// <param name="secretId">A UUID.</param>
-    public string ToJson(string secretId)
-    {
-        var accessorId = AccessorIdFor(secretId);
-        var rights = new List<(string Key, Value Value)>
-        {
-            ("Policies", new ListValue([.. Policies.Select(p => MapValue.InOrder(("Name", ScalarValue.From(p))))])),
-        };
-        if (!NodeIdentities.IsEmpty)
-            rights.Add(("NodeIdentities", new ListValue([.. NodeIdentities.Select(ToMap)])));
-        return JsonWriter
-            .Write(
-                MapValue.InOrder([
-                    ("AccessorID", ScalarValue.From(accessorId)),
-                    ("SecretID", ScalarValue.From(secretId)),
-                    ("Description", ScalarValue.From(Describe(accessorId, MapValue.InOrder(rights)))),
-                    .. rights,
-                ])
-            )
-            .ToString();
-    }
-
-    /// <summary>
-    /// What Consul stores as the token's description. It ends with a hash of the accessor and of what the token allows,
-    /// so a list of all tokens shows which ones are missing or out of date.
-    /// </summary>
-    private string Describe(string accessorId, MapValue rights) =>
-        $"{Name} (consulgen {ShortHash.Compute(accessorId + JsonWriter.Write(rights))})";
-
-    /// <summary>
-    /// It follows from the secret, so the secret is all that has to be kept. Nobody can compute the secret from it.
-    /// </summary>
-    private static string AccessorIdFor(string secretId)
-    {
-        var hash = System.Security.Cryptography.SHA256.HashData(Encoding.ASCII.GetBytes("accessor of " + secretId));
-        return new Guid(hash.AsSpan(0, UuidBytes)).ToString();
-    }
-
-    private static MapValue ToMap(NodeIdentity node) =>
-        MapValue.InOrder(
-            ("NodeName", ScalarValue.From(node.NodeName)),
-            ("Datacenter", ScalarValue.From(node.Datacenter))
-        );
 }
 
 /// <summary>Eight hex digits of a text's SHA-256: enough to see that two versions differ.</summary>

@@ -14,6 +14,7 @@ public sealed class Topology
     private readonly Lazy<ImmutableArray<ConfigEntry>> _allEntries;
     private readonly Lazy<bool> _usesMesh;
     private readonly Lazy<Topology> _managed;
+    private readonly Lazy<RequiredSecrets> _requiredSecrets;
     private readonly Lazy<OrderedDictionary<string, Machine>> _sharedMachines;
 
     /// <param name="name">The bundle's name.</param>
@@ -33,6 +34,7 @@ public sealed class Topology
             || DistinctConfigs.Any(a => a.Config.At("connect", "enable_mesh_gateway_wan_federation") is not null)
         );
         _managed = new(OnlyManaged);
+        _requiredSecrets = new(() => new RequiredSecrets(this));
         _sharedMachines = new(() => Machine.FindShared(Hosts));
     }
 
@@ -70,15 +72,17 @@ public sealed class Topology
     public ImmutableSortedDictionary<string, SecretDefinition> Secrets { get; init; } =
         ImmutableSortedDictionary<string, SecretDefinition>.Empty;
 
+    public RequiredSecrets RequiredSecrets => _requiredSecrets.Value;
+
     /// <summary>
-    /// The source in a secret's definition: <c>env: NAME</c> or <c>file: PATH</c>. Null if the inventory contains the
-    /// value.
+    /// The source in a secret's definition, such as <c>env: NAME</c>. Null if the inventory contains the value.
     /// </summary>
     public string? SourceOf(string secret) =>
         Secrets.GetValueOrDefault(secret) switch
         {
             { Source: SecretSource.Environment, Text: var variable } => "env: " + variable,
             { Source: SecretSource.File, Text: var path } => "file: " + path,
+            { Source: SecretSource.Command, Command: [var program, ..] } => "command: " + program,
             _ => null,
         };
 

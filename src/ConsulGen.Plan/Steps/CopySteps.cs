@@ -152,7 +152,7 @@ internal sealed class CopySteps
             + "ssh root@$3 \"rm -rf ${4:?}; mkdir $4; tar -xoC $4\"; }";
 
         static IReadOnlySet<string> SecretDirectories(Topology topology) =>
-            RequiredSecrets.ForTopology(topology).HostDirectories;
+            topology.Hosts.Where(h => topology.RequiredSecrets.For(h).Count > 0).Select(h => h.BundlePath).ToHashSet();
     }
 
     private IEnumerable<Copy> CopiesFor(Step step)

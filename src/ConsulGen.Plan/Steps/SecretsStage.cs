@@ -73,10 +73,9 @@ internal static class SecretsStage
     }
 
     private static IEnumerable<string> AskForManagementToken(TopologyChange change) =>
-        RequiredSecrets
-            .ForTopology(change.New)
-            .Values.Where(v => v is { Kind: SecretKind.ManagementToken, Variable: null, Literal: null })
-            .Select(v => $"First save your management token as `{change.Paths.Secrets}/{v.Files[0].Path}`.");
+        change.New.RequiredSecrets
+            .Clusters.SelectMany(c => c.Values).Where(v => v is { Kind: SecretKind.ManagementToken, Definition: null })
+            .Select(v => $"First save your management token as `{change.Paths.Secrets}/{v.Reference}`.");
 
     /// <param name="first">Shared secrets that the cluster doesn't have yet.</param>
     private static IEnumerable<string> DescribeSharedSecrets(
@@ -88,9 +87,9 @@ internal static class SecretsStage
         if (KeyringStage.RotatesKey(change))
         {
             existing = existing.Remove(GossipKey);
-            var values = RequiredSecrets.ForTopology(change.New).Values;
-            if (values.FirstOrDefault(v => v.Kind == SecretKind.GossipKey)?.Variable is { } variable)
-                yield return $"First export the new gossip key as `{variable}`. `consulgen keygen` prints one.";
+            var values = change.New.RequiredSecrets.Clusters.SelectMany(c => c.Values);
+            if (values.FirstOrDefault(v => v.Kind == SecretKind.GossipKey)?.Definition is { Source: SecretSource.Environment, Text: var variable })
+                yield return $"First export the new gossip key as `{variable}`. `consul keygen` prints one.";
         }
 
         var kept = existing is [_, .., var last]
@@ -107,8 +106,8 @@ internal static class SecretsStage
     /// <summary>Secrets that <c>consulgen secrets</c> creates only once for a cluster.</summary>
     private static ImmutableArray<string> SharedSecrets(Topology topology)
     {
-        var required = RequiredSecrets.ForTopology(topology);
-        var values = required.Values.Select(v =>
+        var required = topology.RequiredSecrets;
+        var values = required.Clusters.SelectMany(c => c.Values).Select(v =>
             v.Kind switch
             {
                 SecretKind.GossipKey => GossipKey,
@@ -117,7 +116,7 @@ internal static class SecretsStage
                 _ => null,
             }
         );
-        return [.. values.Prepend(required.Certificates.Count > 0 ? "CA" : null).OfType<string>().Distinct()];
+        return [.. values.Prepend(required.Clusters.Any(c => c.NeedsCa) ? "CA" : null).OfType<string>().Distinct()];
     }
 
     private static bool NeedsSecrets(AgentChange change, Agent next, TopologyChange all) =>

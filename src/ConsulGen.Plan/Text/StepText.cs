@@ -98,7 +98,7 @@ public sealed record StepText(
     private static string Shortcut(ChangePlan plan, int first, int last)
     {
         var paths = plan.Change.Paths;
-        var playbook = paths.Playbook(withSecrets: !RequiredSecrets.ForTopology(plan.Change.New).IsEmpty);
+        var playbook = paths.Playbook(withSecrets: !plan.Change.New.RequiredSecrets.IsEmpty);
         var steps = plan.Stages.SelectMany(s => s.Steps).Take((first - 1)..last);
         var binaries = string.Join(
             " and ",

@@ -1,444 +1,361 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 
 namespace ConsulGen.Tests.Commands;
 
+/// <summary>What the directory of secrets contains, and whose it is.</summary>
 [SupportedOSPlatform("linux")]
-public sealed class SecretsTests : IDisposable
+public sealed class SecretsTests : SecretsFixture
 {
-    private const string Key = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
-    private const string Server1 = "hosts/dc1/server1/rootfs/etc/consul.d/";
-    private const string Web1 = "hosts/dc1/web1/rootfs/etc/consul.d/";
-
-    private const string Hosts = """
-        datacenters:
-          dc1:
-            servers: { hosts: { "server[1:3]": { address: "10.0.0.[1:3]" } } }
-            clients: { hosts: { "web[1:2]": { address: "10.0.1.[1:2]" } } }
+    private const string Separate = $$"""
+        federation: none
+        {{Secured}}  dc2: { servers: { hosts: { server2: { address: 10.2.0.1 } } } }
 
         """;
 
-    private const string Presets = "consul: { version: 1.21.4 }\ngossip: {}\ntls: {}\nacl: {}\n";
-
-    private readonly ScratchDirectory _directory = new();
-    private readonly Dictionary<string, string> _variables = new(StringComparer.Ordinal);
-    private DateTimeOffset _now = new(2026, 12, 23, 0, 0, 0, TimeSpan.Zero);
-
-    private string Keys => _directory["keys"];
-
-    public void Dispose() => _directory.Dispose();
+    public static TheoryData<string> Examples => [.. Repository.Inventories];
 
     [Fact]
     public void a_new_cluster_gets_everything_once()
     {
-        var first = Succeed(Presets + Hosts, "--new-cluster");
-        Says("created     5 certificates", first.Out);
-        Assert.Equal(Read("gossip_key"), Read("hosts/dc1/web1/secrets/gossip_key"));
-        Assert.Equal(SecretOf("dc1.web1.agent"), Read("hosts/dc1/web1/secrets/agent_token"));
-        Assert.Equal($"X-Consul-Token: {Read("acl/dc1/management.token")}", Read("acl/dc1/header"));
+        var first = Succeed(Secured, "--new-cluster");
+        Says("created     certificate of server1, web1, web2", first.Out);
+        Says($"output/prod/deploy/site.yml -e consulgen_secrets={Keys} -e consulgen_new_cluster=true", first.Error);
+        var index = JsonNode.Parse(Read("index.json"))!;
+        Assert.Equal("prod", (string)index["cluster"]!);
+        Assert.Equal("2027-12-23T00:00:00Z", (string)index["secrets"]!["hosts/dc1/web1.pem"]!["expires"]!);
+        Assert.All(index["secrets"]!.AsObject(), entry =>
+            Assert.Equal(
+                Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Read(entry.Key)))),
+                (string)entry.Value!["sha256"]!
+            )
+        );
 
         var files = Files();
-        _now += TimeSpan.FromDays(300);
-        foreach (var option in new[] { "--new-cluster", "--quiet" })
-        {
-            var again = Succeed(Presets + Hosts, option);
-            Assert.Equal("", again.Out);
-            Assert.Equal(files, Files());
-        }
+        Now += TimeSpan.FromDays(300);
+        Assert.Equal("", Succeed(Secured).Out);
+        Assert.Equal(files, Files());
+    }
+
+    [Theory]
+    [MemberData(nameof(Examples))]
+    public void each_value_exists_once_and_each_host_finds_its_own(string example)
+    {
+        var path = Repository.PathOf($"inventories/{example}.yml");
+        Assert.Equal(0, Tool.Run("secrets", path, "-o", Keys, "--new-cluster").ExitCode);
+        var values = Files().Values.SelectMany(text => SecretValue().Matches(text)).Select(m => m.Value).ToList();
+        Assert.Equal(values.Distinct(), values);
+        var topology = Inputs.CompileFile(path).Topology!;
+        foreach (var host in topology.Hosts)
+            foreach (var copy in topology.RequiredSecrets.For(host))
+            {
+                Assert.NotEmpty(Read(topology.RequiredSecrets.ClusterOf(host).PathOf(copy.Reference)));
+                Assert.NotEqual(SecretFiles.CaKey, copy.Reference);
+            }
     }
 
     [Fact]
     public void a_running_cluster_gets_no_second_ca_or_key()
     {
-        var refused = Fail(Presets + Hosts);
-        Says("lacks: CA, management token of dc1, gossip_key.", refused);
+        var refused = Fail(Secured);
+        Says("lacks: gossip.key, management.token, ca.pem.", refused);
         Says("--from DIRECTORY", refused);
         Assert.False(Directory.Exists(Keys));
+        var unmanaged = Edit(Secured, "servers: { hosts", "servers: { managed: false, hosts");
+        Assert.DoesNotContain("--new-cluster", Fail(unmanaged), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void a_certificate_is_renewed_before_it_expires_and_keeps_its_key()
+    public void new_cluster_works_only_on_a_new_directory()
     {
-        Succeed(Presets + Hosts, "--new-cluster");
-        var certificate = Read(Server1 + "tls/agent.pem");
-        var (key, ca) = (Read(Server1 + "tls/agent-key.pem"), Read("ca.pem"));
+        Succeed(Secured, "--new-cluster");
+        Delete("ca.pem", "ca-key.pem");
+        Assert.Equal($"consulgen: {Keys}/ca.pem is missing. Restore it from Git or from a backup.\n", Fail(Secured));
+        Says("already has the secrets of prod", Fail(Secured, "--new-cluster"));
+        Delete("index.json");
+        Says("index.json is missing", Fail(Secured, "--new-cluster"));
+    }
 
-        _now += TimeSpan.FromDays(334);
-        Assert.Equal("", Succeed(Presets + Hosts).Out);
-        Assert.Equal("renewed     5 certificates\n", Succeed(Presets + Hosts, "--renew-before", "5w").Out);
-        Assert.NotEqual(certificate, Read(Server1 + "tls/agent.pem"));
-        Assert.Equal((key, ca), (Read(Server1 + "tls/agent-key.pem"), Read("ca.pem")));
-
-        // The CA is renewed while it is still valid for a certificate's whole lifetime.
-        _now += TimeSpan.FromDays(8 * 365 + 60);
-        Says("renewed     CA", Succeed(Presets + Hosts).Out);
-        Assert.Equal("", Succeed(Presets + Hosts).Out);
+    [Fact]
+    public void a_cluster_gets_the_secrets_of_what_it_turns_on_and_keeps_those_of_what_it_turns_off()
+    {
+        Succeed("gossip: {}\n" + Hosts, "--new-cluster");
+        var key = Read("gossip.key");
+        Says("created     CA", Succeed("tls: {}\n" + Hosts).Out);
+        Says("created     management.token", Succeed(Secured).Out);
+        Assert.Equal(key, Read("gossip.key"));
     }
 
     [Theory]
-    [InlineData("web1: { address: 10.0.1.9 }", "its names have changed")]
-    [InlineData("web1: { address: 10.0.1.1, agent: { tls: { defaults: { cert_file: /etc/other.pem } } } }", "created")]
-    public void a_certificate_is_replaced_when_the_host_changes(string host, string reason)
+    [InlineData("")]
+    [InlineData("--check")]
+    [InlineData("--new-cluster")]
+    public void another_cluster_cannot_use_the_directory(string option)
     {
-        Succeed(Presets + Hosts, "--new-cluster");
-        const string Web = "\"web[1:2]\": { address: \"10.0.1.[1:2]\" }";
-        var changed = Succeed(
-            Presets + Hosts.Replace(Web, host + ", web2: { address: 10.0.1.2 }", StringComparison.Ordinal)
-        );
-        Says("certificate of web1", changed.Out);
-        Assert.Contains(reason, changed.Out, StringComparison.Ordinal);
+        Succeed(Secured, "--new-cluster");
+        string[] options = option == "" ? [] : [option];
+        Says("has the secrets of prod, and this inventory is staging", Fail("name: staging\n" + Secured, options));
+        Says("has the secrets of prod", Fail("name: staging\n" + Separate, options));
     }
 
     [Fact]
-    public void a_client_that_becomes_a_server_gets_a_servers_certificate()
+    public void inventories_without_a_name_are_told_apart_by_their_servers()
     {
-        Succeed(Presets + Hosts, "--new-cluster");
-        var changed = Succeed(
-            Presets
-                + """
-                datacenters:
-                  dc1:
-                    servers:
-                      hosts:
-                        "server[1:3]": { address: "10.0.0.[1:3]" }
-                        "web[1:2]": { address: "10.0.1.[1:2]" }
-
-                """
-        );
-        Says("replaced    certificate of web1, web2: its names have changed", changed.Out);
-        // ACLs aren't set up yet, so this server can also become the first leader.
-        Assert.True(File.Exists(Path.Join(Keys, Web1 + "initial-management.json")));
+        InventoryFile = "inventory.yml";
+        Succeed(Secured, "--new-cluster");
+        Says("a cluster with other servers", Fail(Edit(Secured, "10.0.0.1", "10.9.0.1")));
     }
 
     [Fact]
-    public void damaged_files_and_those_of_another_ca_are_replaced()
+    public void separate_clusters_share_nothing()
     {
-        Succeed(Presets + Hosts, "--new-cluster");
-        var former = Read(Server1 + "tls/agent.pem");
-        File.WriteAllText(Path.Join(Keys, Web1 + "tls/agent.pem"), "half a certif");
-        File.Delete(Path.Join(Keys, "hosts/dc1/web2/rootfs/etc/consul.d/tls/agent-key.pem"));
+        Succeed(Separate, "--new-cluster");
+        Assert.All(["gossip.key", "management.token", "ca.pem", "index.json#id"], reference =>
+            Assert.NotEqual(Read("dc1/" + reference), Read("dc2/" + reference))
+        );
+        Assert.Equal(2, Secrets(Separate, "--rotate", "gossip.key").ExitCode);
+        Assert.Equal("rotated     gossip.key in dc2\n", Succeed(Separate, "--rotate", "dc2/gossip.key").Out);
+        Says("Move the files", Fail(Secured, "--new-cluster"));
+
+        var (third, files) = (
+            Separate + "  dc3: { servers: { hosts: { server3: { address: 10.3.0.1 } } } }\n",
+            Files()
+        );
+        Says("dc3 lacks", Fail(third));
+        Succeed(third, "--new-cluster");
+        Assert.All(ChangedSince(files), file => Assert.StartsWith("dc3/", file, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void only_what_the_command_created_for_a_removed_host_is_deleted()
+    {
+        Succeed(Secured, "--new-cluster");
+        Write("hosts/dc1/web2.txt", "mine");
+        var files = Files();
         Assert.Equal(
-            ["created     certificate of web2", "replaced    certificate of web1: it can't be read"],
-            Succeed(Presets + Hosts).Lines.Order(StringComparer.Ordinal)
+            ["deleted     certificate of web2", "deleted     ACL token of dc1.web2.agent"],
+            Succeed(Edit(Secured, "[1:2]", "[1:1]")).Lines
         );
-
-        File.Delete(Path.Join(Keys, "ca.pem"));
-        File.Delete(Path.Join(Keys, "ca-key.pem"));
-        Says("5 certificates: another CA issued it", Succeed(Presets + Hosts, "--new-cluster").Out);
-        Assert.NotEqual(former, Read(Server1 + "tls/agent.pem"));
+        Assert.Equal(
+            ["hosts/dc1/web2-key.pem", "hosts/dc1/web2.pem", "index.json", "tokens.json"],
+            ChangedSince(files)
+        );
     }
 
     [Fact]
-    public void while_a_ca_is_replaced_its_key_decides_which_one_issues_certificates()
+    public void a_hosts_certificate_is_not_the_key_of_another_host()
     {
-        Succeed(Presets + Hosts, "--new-cluster");
-        var (old, oldKey) = (Read("ca.pem"), Read("ca-key.pem"));
-        File.Delete(Path.Join(Keys, "ca.pem"));
-        File.Delete(Path.Join(Keys, "ca-key.pem"));
-        Succeed(Presets + Hosts, "--new-cluster");
-
-        _directory.Write("keys/ca.pem", old + Read("ca.pem"));
-        Assert.DoesNotContain("certificate", Succeed(Presets + Hosts).Out, StringComparison.Ordinal);
-        _directory.Write("keys/ca-key.pem", oldKey);
-        Says("5 certificates: another CA issued it", Succeed(Presets + Hosts).Out);
+        var inventory = Edit(Secured, "\"web[1:2]\"", "web1-key: { address: 10.0.1.9 }, \"web[1:2]\"");
+        Succeed(inventory, "--new-cluster");
+        Assert.Equal("", Succeed(inventory).Out);
     }
 
-    [Fact]
-    public void only_files_that_the_command_created_are_deleted()
-    {
-        Succeed(Presets + Hosts, "--new-cluster");
-        _directory.Write("keys/hosts/dc1/web1/rootfs/etc/consul.d/license.hclic", "mine");
-        var clients = Hosts.IndexOf("    clients:", StringComparison.Ordinal);
-        var fewer = Succeed(Presets + Hosts[..clients]);
-        Says("that no host needs any more", fewer.Out);
-        var left = Files().Keys.Where(f => f.Contains("web", StringComparison.Ordinal));
-        Assert.Equal(Web1 + "license.hclic", Assert.Single(left));
-
-        // Secrets survive if ACLs are turned off for a while.
-        Succeed("consul: { version: 1.21.4 }\nacl: {}\n" + Hosts);
-        Succeed("consul: { version: 1.21.4 }\ntls: {}\n" + Hosts);
-        Assert.Superset(new HashSet<string> { "gossip_key", "acl/dc1/management.token" }, Files().Keys.ToHashSet());
-    }
-
-    [Fact]
-    public void initial_management_files_do_not_come_back()
-    {
-        Succeed(Presets + Hosts, "--new-cluster");
-        var token = Read("acl/dc1/management.token").TrimEnd();
-        var tokens = JsonNode.Parse(Read(Server1 + "initial-management.json"))!["acl"]!["tokens"]!;
-        Assert.Equal(token, (string)tokens["initial_management"]!);
-        foreach (var server in new[] { "server1", "server2", "server3" })
-            File.Delete(Path.Join(Keys, $"hosts/dc1/{server}/rootfs/etc/consul.d/initial-management.json"));
-        Assert.Equal("", Succeed(Presets + Hosts).Out);
-        Assert.False(File.Exists(Path.Join(Keys, Server1 + "initial-management.json")));
-    }
-
-    [Fact]
-    public void older_servers_call_the_management_token_master()
-    {
-        Succeed((Presets + Hosts).Replace("1.21.4", "1.10.11", StringComparison.Ordinal), "--new-cluster");
-        Says("\"master\"", Read(Server1 + "initial-management.json"));
-    }
-
-    /// <summary>The layout of ca.sh and bootstrap.sh in earlier bundles.</summary>
     [Fact]
     public void a_running_cluster_keeps_its_secrets()
     {
-        Succeed(Presets + Hosts, "--new-cluster");
-        var before = Files();
-        var old = _directory["old"];
-        foreach (var (path, text) in before)
-            if (PathInEarlierBundles(path) is { } former)
-                _directory.Write("old/" + former, text);
+        var old = CreateElsewhere(Secured, "old");
+        Says("has the secrets of prod", Fail("name: staging\n" + Secured, "--from", old));
+        var before = Files(old);
+        File.Delete(old + "/index.json");
+        File.Move(old + "/ca.pem", old + "/consul-agent-ca.pem");
+        File.Move(old + "/ca-key.pem", old + "/consul-agent-ca-key.pem");
 
-        Directory.Delete(Keys, recursive: true);
-        var taken = Succeed(Presets + Hosts, "--from", old);
-        Assert.DoesNotContain("created", taken.Out, StringComparison.Ordinal);
-        var after = Files();
-        after.Remove("created-files.txt");
-        Assert.All(after, f => Assert.Equal((f.Key, f.Value), (f.Key, before[f.Key])));
-        // ACLs are set up, so the management token isn't created again.
-        Assert.Equal(
-            ["created-files.txt", "initial-management.json"],
-            before.Keys.Except(after.Keys).Select(f => Path.GetFileName(f)).Distinct()
-        );
-        Assert.Equal("", Succeed(Presets + Hosts, "--from", old).Out);
-
-        _directory.Write("old/secrets/gossip_key", Key + "\n");
-        Says("already has another gossip_key than --from", Fail(Presets + Hosts, "--from", old));
+        Assert.DoesNotContain("created", Succeed(Secured, "--from", old).Out, StringComparison.Ordinal);
+        Assert.Equal(["index.json"], ChangedSince(before));
+        Assert.Equal("", Succeed(Secured, "--from", old).Out);
+        File.WriteAllText(old + "/gossip.key", Key + "\n");
+        Says($"{old}/gossip.key has another value", Fail(Secured, "--from", old));
     }
 
     [Fact]
     public void variables_of_the_inventory_are_read()
     {
-        const string Inventory =
-            """
-                secrets:
-                  gossip_key: { env: MY_KEY }
-                  license: { env: MY_LICENSE }
-                  mine: { file: /etc/mine }
-                agent:
-                  encrypt: { secret: gossip_key }
-                  http_config: { response_headers: { a: { secret: license }, b: { secret: mine } } }
-
-                """ + Hosts;
+        const string Inventory = $$"""
+            secrets:
+              gossip_key: { env: MY_KEY }
+              license: { env: MY_LICENSE }
+              mine: { file: /etc/mine }
+            agent:
+              encrypt: { secret: gossip_key }
+              http_config: { response_headers: { a: { secret: license }, b: { secret: mine } } }
+            {{Hosts}}
+            """;
         Says("Set MY_LICENSE in the environment", Fail(Inventory, "--new-cluster"));
-        (_variables["MY_LICENSE"], _variables["MY_KEY"]) = ("0123", "no key");
-        Says("gossip_key (MY_KEY) is not a gossip key", Fail(Inventory));
-        _variables["MY_KEY"] = Key;
-        var ran = Succeed(Inventory);
-        Assert.DoesNotContain("0123", ran.Out + ran.Error, StringComparison.Ordinal);
-        Assert.Equal(Key + "\n", Read("hosts/dc1/web1/secrets/gossip_key"));
-        Assert.Equal("0123\n", Read("hosts/dc1/web1/secrets/license"));
-        // The host already has the file.
-        Assert.DoesNotContain(Files().Keys, f => f.Contains("mine", StringComparison.Ordinal));
+        (Variables["MY_LICENSE"], Variables["MY_KEY"]) = ("0123", "no key");
+        Says("MY_KEY gives a value that is not a gossip key", Fail(Inventory));
+        Variables["MY_KEY"] = Key;
+        Succeed(Inventory);
+        Assert.Equal((Key, "0123"), (Read("gossip.key"), Read("values.json#license")));
+        Assert.DoesNotContain(
+            Convert.ToHexStringLower(SHA256.HashData("0123"u8)),
+            Read("index.json"),
+            StringComparison.Ordinal
+        );
 
-        _variables.Clear();
+        Variables.Clear();
         Assert.Equal("", Succeed(Inventory).Out);
-    }
-
-    [Fact]
-    public void a_file_secret_is_written_at_its_path_on_the_host()
-    {
-        const string Secrets = "secrets: { agent_token: { file: \"/etc/consul.d/${node_name}.token\" } }\n";
-        Succeed(Secrets + Presets + Hosts, "--new-cluster");
-        Assert.Equal(SecretOf("dc1.web1.agent"), Read(Web1 + "web1.token"));
-        Assert.NotEqual(Read(Web1 + "web1.token"), Read(Server1 + "server1.token"));
     }
 
     [Fact]
     public void agents_with_one_variable_share_a_token()
     {
-        _variables["AGENT"] = "9f2f5ba2-8d5d-4a6e-a7ee-1d2b9e4c6f01";
-        const string Inventory = "secrets: { agent_token: { env: AGENT } }\n" + Presets + Hosts;
-        Succeed(Inventory, "--new-cluster");
-        var token = JsonNode.Parse(Read("acl/dc1/tokens/AGENT.json"))!;
-        Assert.Equal((_variables["AGENT"], 5), ((string)token["SecretID"]!, token["NodeIdentities"]!.AsArray().Count));
-        _variables["AGENT"] = "no uuid";
-        Says("token AGENT (AGENT) is not a UUID", Fail(Inventory));
+        Variables["AGENT"] = Uuid;
+        Succeed("secrets: { agent_token: { env: AGENT } }\n" + Secured, "--new-cluster");
+        Assert.Equal(Uuid, (string)Assert.Single(JsonNode.Parse(Read("tokens.json"))!.AsObject()).Value!);
     }
 
     [Fact]
-    public void prometheus_and_load_balancers_get_their_secrets()
+    public void only_secrets_runs_the_command_of_a_secret()
     {
-        Succeed(
-            """
+        const string Inventory = "secrets: { gossip_key: { command: [./print, key] } }\n" + Secured;
+        File.SetUnixFileMode(Scratch.Write("print", "#!/bin/sh\ntouch ran\ncat \"$1\"\n"), (UnixFileMode)0b111_000_000);
+        var file = Scratch.Write("prod.yml", Inventory);
+        Assert.Equal(0, Tool.Run("lint", file).ExitCode);
+        Assert.Equal(0, Tool.Run("build", file, "-o", Scratch["output"]).ExitCode);
+        Assert.Equal(0, Tool.Run("plan", file, file).ExitCode);
+        Fail(Inventory, "--check");
+        Assert.False(File.Exists(Scratch["ran"]));
+
+        Says("The command of the secret gossip_key failed with exit code 1", Fail(Inventory, "--new-cluster"));
+        Scratch.Write("key", Key + "\n");
+        Succeed(Inventory, "--new-cluster");
+        Assert.Equal(Key, Read("gossip.key"));
+    }
+
+    [Fact]
+    public void each_host_is_told_where_its_secrets_go()
+    {
+        const string Inventory = """
             consul: { version: 1.21.4 }
-            agent: { client_addr: 0.0.0.0 }
-            tls: { https: true }
             acl: {}
-            secrets: { vip_password: { file: /etc/keepalived/consul.password } }
-            prometheus: { scrape_agents: true, token_file: /etc/prometheus/consul.token }
+            secrets: { vip_password: { file: /etc/vip }, agent_token: { file: "/etc/${node_name}.token" } }
             datacenters:
               dc1:
-                servers: { hosts: { "server[1:3]": { address: "10.0.0.[1:3]" } } }
+                servers: { backup: { token_file: /etc/backup.token }, hosts: { s1: { address: 10.0.0.1 } } }
                 load_balancers:
                   vip: 10.0.0.9
-                  listeners: { servers: [https] }
+                  listeners: { servers: [server] }
                   hosts: { "lb[1:2]": { address: "10.0.0.1[1:2]" } }
-
-            """,
-            "--new-cluster"
-        );
-        Assert.Equal(SecretOf("prometheus"), Read("prometheus/rootfs/etc/prometheus/consul.token"));
-        Assert.Equal(Read("ca.pem"), Read("prometheus/rootfs/etc/prometheus/consul-ca.pem"));
-        var password = Read("hosts/dc1/lb1/rootfs/etc/keepalived/consul.password");
-        Assert.Equal("12345678\n".Length, password.Length);
-        Assert.Equal(password, Read("hosts/dc1/lb2/rootfs/etc/keepalived/consul.password"));
+            """;
+        Succeed(Inventory, "--new-cluster");
+        Assert.Equal(8, Read("values.json#vip_password").Length);
+        var bundle = Inputs.Build(Inventory);
+        Says("source=values.json#vip_password rootfs/etc/vip\n", bundle.Text("hosts/dc1/lb2/install.conf"));
+        var server = bundle.Text("hosts/dc1/s1/install.conf");
+        Says("source=tokens.json#dc1.s1.agent rootfs/etc/s1.token\n", server);
+        Says("source=tokens.json#snapshots rootfs/etc/backup.token\n", server);
+        Says("secret_file=0600 root root /etc/backup.token\n", server);
     }
 
-    [Fact]
-    public void encrypted_files_stop_it_with_the_command_to_decrypt_them()
+    [Theory]
+    [InlineData("1.5.3")]
+    [InlineData("1.14.11")]
+    [InlineData("1.15.10")]
+    [InlineData("1.16.6")]
+    [InlineData("1.21.4")]
+    public void the_default_token_can_only_read(string version)
     {
-        Succeed(Presets + Hosts, "--new-cluster");
-        File.WriteAllText(Path.Join(Keys, "ca-key.pem"), "$ANSIBLE_VAULT;1.1;AES256\n6162\n");
-        Says($"\n  ansible-vault decrypt {Keys}/ca-key.pem\n", Fail(Presets + Hosts));
-        foreach (var file in Directory.GetFiles(Path.Join(Keys, "acl"), "*", SearchOption.AllDirectories))
-            File.WriteAllText(file, "$ANSIBLE_VAULT;1.1;AES256\n6162\n");
-        Says($"grep -rlZ '^\\$ANSIBLE_VAULT' {Keys} | xargs -0 ansible-vault decrypt", Fail(Presets + Hosts));
+        var inventory = $$"""
+            consul: { version: {{version}} }
+            acl: {}
+            services: { web: { port: 80, connect: { sidecar_service: {} } } }
+            agent:
+              connect: { enabled: true }
+              services: [{ name: db, port: 5432 }]
+              checks: [{ name: disk, ttl: 10s }]
+            {{Hosts}}
+            """;
+        var tokens = Inputs.Compile(inventory).Topology!.RequiredSecrets.Acl[0].Tokens;
+        var defaults = tokens.Where(t => t.Name.EndsWith(".default", StringComparison.Ordinal));
+        Assert.All(defaults, t => Assert.Equal(("dns", 0), (string.Join(' ', t.Policies), t.NodeIdentities.Count)));
+        Assert.Superset(
+            new HashSet<string> { "service-db", "service-web", "service-web-sidecar-proxy" },
+            tokens.Single(t => t.Name == "dc1.web1.agent").Policies.ToHashSet()
+        );
     }
 
     [Fact]
     public void secrets_are_for_their_owner_only()
     {
-        if (OperatingSystem.IsWindows())
-            return;
-        Succeed(Presets + Hosts, "--new-cluster");
-        const UnixFileMode others = (UnixFileMode)0x3F;
+        Succeed(Secured, "--new-cluster");
         Assert.All(Directory.GetFileSystemEntries(Keys, "*", SearchOption.AllDirectories).Append(Keys), f =>
-            Assert.Equal((f, default(UnixFileMode)), (f, File.GetUnixFileMode(f) & others))
+            Assert.Equal((f, default(UnixFileMode)), (f, File.GetUnixFileMode(f) & (UnixFileMode)0b000_111_111))
         );
         File.SetUnixFileMode(Keys, File.GetUnixFileMode(Keys) | UnixFileMode.GroupExecute);
-        Says($"chmod 700 {Keys}", Fail(Presets + Hosts));
+        Says($"chmod 700 {Keys}", Fail(Secured));
+    }
+
+    [Fact]
+    public void a_second_run_at_the_same_time_is_refused()
+    {
+        Succeed(Secured, "--new-cluster");
+        using var first = new SecretsDirectory(Keys, isEncrypted: false);
+        string[] command = [.. Tool.Program, "secrets", Scratch["prod.yml"], "-o", Keys, "--rotate", "gossip.key"];
+        var second = Run.Program(command[0], command[1..]);
+        Assert.Equal(1, second.ExitCode);
+        Says("Another run of consulgen", second.Error);
     }
 
     [Fact]
     public void no_secret_gets_into_a_bundle()
     {
-        var inventory = _directory.Write("prod.yml", Presets + Hosts);
-        Assert.Equal(0, Tool.Run("build", inventory, "-o", _directory["output"]).ExitCode);
-        var refused = Tool.Run("secrets", inventory, "-o", _directory["output/prod/deep/keys"], "--new-cluster");
+        var inventory = Scratch.Write("prod.yml", Secured);
+        Assert.Equal(0, Tool.Run("build", inventory, "-o", Scratch["output"]).ExitCode);
+        var refused = Tool.Run("secrets", inventory, "-o", Scratch["output/prod/deep/keys"], "--new-cluster");
         Assert.Equal(1, refused.ExitCode);
         Says("must not contain secrets", refused.Error);
-        Assert.False(Directory.Exists(_directory["output/prod/deep"]));
-    }
-
-    [Fact]
-    public void certificates_expire_no_later_than_your_own_ca()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=Company CA", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
-        using var ca = request.CreateSelfSigned(_now.AddDays(-1), _now.AddDays(90));
-        Directory.CreateDirectory(Keys, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        _directory.Write("keys/ca.pem", ca.ExportCertificatePem());
-        _directory.Write("keys/ca-key.pem", key.ExportPkcs8PrivateKeyPem());
-
-        Says("The first certificate expires on 2027-03-23", Succeed(Presets + Hosts, "--new-cluster").Error);
-    }
-
-    [Fact]
-    public void another_program_may_issue_the_certificates()
-    {
-        Succeed(Presets + Hosts, "--new-cluster");
-        File.Delete(Path.Join(Keys, "ca-key.pem"));
-        Assert.Equal("", Succeed(Presets + Hosts).Out);
-        File.Delete(Path.Join(Keys, Web1 + "tls/agent.pem"));
-        Says("1 certificate could not be created", Succeed(Presets + Hosts).Error);
-        _now += TimeSpan.FromDays(340);
-        Says($"Replace {Server1}tls/agent.pem yourself: it expires soon", Fail(Presets + Hosts));
+        Assert.False(Directory.Exists(Scratch["output/prod/deep"]));
     }
 
     [Theory]
-    [InlineData("30")]
-    [InlineData("-1d")]
-    [InlineData("365d")]
-    [InlineData("soon")]
-    public void a_duration_needs_a_unit(string time) =>
-        Assert.Equal(2, Run(Presets + Hosts, "--renew-before", time).ExitCode);
+    [InlineData("--renew-before", "30")]
+    [InlineData("--renew-before", "365d")]
+    [InlineData("--rotate", "gossip")]
+    [InlineData("--check", "--new-cluster")]
+    public void wrong_options_are_refused(string first, string second) =>
+        Assert.Equal(2, Secrets(Secured, first, second).ExitCode);
 
-    [Fact]
-    public void an_inventory_without_presets_needs_none()
+    [Theory]
+    [InlineData("")]
+    [InlineData("tls: { certificates: external }\n")]
+    public void some_inventories_need_none(string presets)
     {
-        Says("needs no secrets", Succeed("consul: { version: 1.21.4 }\n" + Hosts).Error);
+        Says("needs no secrets", Succeed(presets + Hosts).Error);
         Assert.False(Directory.Exists(Keys));
+        var conf = Inputs.Build(presets + Hosts).Text("hosts/dc1/web1/install.conf");
+        Assert.DoesNotContain("source=", conf, StringComparison.Ordinal);
     }
 
-    private static void Says(string expected, string text) => Assert.Contains(expected, text, StringComparison.Ordinal);
-
-    private ProgramResult Succeed(string inventory, params string[] options)
+    [ConsumerFact("git", "ansible-vault")]
+    public void the_directory_can_live_in_git()
     {
-        var ran = Run(inventory, options);
-        Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
-        NoSecretIn(ran);
-        return ran;
-    }
+        Assert.Equal(0, Run.Program("git", ["init", "-q", Scratch.Path]).ExitCode);
+        Says("warning: Git would commit 7 files with plain", Succeed(Secured, "--new-cluster", "--quiet").Error);
+        Scratch.Write(".gitignore", "keys/\n");
+        Assert.Equal("", Succeed(Secured, "--quiet").Error);
+        File.Delete(Scratch[".gitignore"]);
 
-    private string Fail(string inventory, params string[] options)
-    {
+        string[] vault = ["--vault-password-file", Scratch.Write("password", "correct horse\n"), "--quiet"];
+        var key = Read("gossip.key");
+        Assert.Equal(new ProgramResult(0, "encrypted   7 files\n", ""), Succeed(Secured, vault));
         var files = Files();
-        var ran = Run(inventory, options);
-        Assert.True(ran.ExitCode == 1, ran.Out + ran.Error);
-        Assert.Equal(files, Files());
-        NoSecretIn(ran);
-        return ran.Error;
-    }
+        Assert.All(files.Where(f => f.Key != "index.json"), f => Assert.DoesNotMatch(SecretValue(), f.Value));
+        Assert.Equal(key + "\n", Run.Program("ansible-vault", ["view", .. vault[..2], Keys + "/gossip.key"]).Out);
+        Says("gossip.key is encrypted. Add --vault-password-file", Fail(Secured));
+        Succeed(Secured, "--check");
 
-    private ProgramResult Run(string inventory, params string[] options)
-    {
-        var file = _directory.Write("prod.yml", "consulgen: 1\n" + inventory);
-        using var output = new StringWriter { NewLine = "\n" };
-        using var error = new StringWriter { NewLine = "\n" };
-        var context = new CliContext(TextReader.Null, output, error)
-        {
-            Clock = new Clock(_now),
-            Variable = _variables.GetValueOrDefault,
-        };
-        var code = CommandRunner.Run(["secrets", file, "-o", Keys, .. options], context);
-        return new ProgramResult(code, output.ToString(), error.ToString());
-    }
-
-    private void NoSecretIn(ProgramResult ran)
-    {
-        var secrets = Files().Where(f => f.Key.Split('/') is [.., "secrets", _] or [.., "management.token"]);
-        Assert.All(secrets, s => Assert.DoesNotContain(s.Value.Trim(), ran.Out + ran.Error, StringComparison.Ordinal));
-    }
-
-    private string Read(string path) => File.ReadAllText(Path.Join(Keys, path));
-
-    /// <summary>With a line feed, as in a host's file.</summary>
-    private string SecretOf(string token) => JsonNode.Parse(Read($"acl/dc1/tokens/{token}.json"))!["SecretID"] + "\n";
-
-    /// <summary>Null for files that earlier bundles didn't have.</summary>
-    private static string? PathInEarlierBundles(string path) =>
-        path.Split('/') switch
-        {
-            ["gossip_key"] => "secrets/gossip_key",
-            ["acl", var primary, "management.token"] => primary + "/management.token",
-            ["hosts", var datacenter, var host, "secrets", var secret] when secret != "gossip_key" =>
-                $"tokens/{datacenter}/{host}/{secret.Replace("_token", ".token", StringComparison.Ordinal)}",
-            [.., var file] when file.EndsWith(".pem", StringComparison.Ordinal) => path.Replace(
-                "/rootfs/",
-                "/",
-                StringComparison.Ordinal
-            ),
-            _ => null,
-        };
-
-    private SortedDictionary<string, string> Files() =>
-        new(
-            !Directory.Exists(Keys)
-                ? []
-                : Directory
-                    .GetFiles(Keys, "*", SearchOption.AllDirectories)
-                    .Where(f => Path.GetFileName(f) != ".lock")
-                    .ToDictionary(f => Path.GetRelativePath(Keys, f).Replace('\\', '/'), File.ReadAllText),
-            StringComparer.Ordinal
+        // As after a checkout.
+        File.SetUnixFileMode(Keys, (UnixFileMode)0b111_101_101);
+        var more = Edit(Secured, "[1:2]", "[1:3]");
+        Succeed(more, vault);
+        Assert.Equal(
+            ["hosts/dc1/web3-key.pem", "hosts/dc1/web3.pem", "index.json", "tokens.json"],
+            ChangedSince(files)
         );
-
-    private sealed class Clock(DateTimeOffset now) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => now;
+        (files, Now) = (Files(), Now.AddDays(350));
+        Succeed(more, vault);
+        Assert.DoesNotContain(ChangedSince(files), f => f.EndsWith("-key.pem", StringComparison.Ordinal));
+        Scratch.Write("password", "wrong\n");
+        Says("ansible-vault can't decrypt", Fail(more, vault[..2]));
     }
 }

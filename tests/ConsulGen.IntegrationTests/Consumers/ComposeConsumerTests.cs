@@ -91,7 +91,7 @@ public class ComposeConsumerTests
         );
 
         var secrets = directory["home/secured-compose-secrets"];
-        var token = File.ReadAllText(secrets + "/acl/dc1/management.token");
+        var token = File.ReadAllText(secrets + "/management.token");
         Assert.Equal(token, File.ReadAllText(secrets + "/containers/dc1/web1/etc/consul.d/web1.token"));
         var configuration = File.ReadAllText(secrets + "/containers/dc1/web1/etc/consul.d/secrets.json");
         Assert.Contains($"\"agent\": \"{token.Trim()}\"", configuration, StringComparison.Ordinal);
@@ -132,7 +132,7 @@ public class ComposeConsumerTests
         cd bundle
         ./start.sh
         docker-compose exec -T server1 sh -c 'IFS= read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN && consul members' \
-            <~/secured-compose-secrets/acl/dc1/management.token >../members
+            <~/secured-compose-secrets/management.token >../members
         docker-compose down -v >/dev/null 2>&1
         for role in server client; do echo "$(grep -c "alive *$role" ../members) $role"; done
         """;

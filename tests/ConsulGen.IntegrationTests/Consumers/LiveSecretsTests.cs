@@ -275,7 +275,7 @@ public sealed class LiveSecretsTests : IDisposable
     /// <summary>Does the same as the playbook.</summary>
     private void CreateAclObjects(Topology topology)
     {
-        var acl = Assert.Single(RequiredSecrets.ForTopology(topology).Acl);
+        var acl = Assert.Single(topology.RequiredSecrets.Acl);
         foreach (var policy in acl.Policies)
         {
             var body = new JsonObject

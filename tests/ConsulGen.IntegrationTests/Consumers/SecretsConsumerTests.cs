@@ -30,48 +30,12 @@ public sealed class SecretsConsumerTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    /// <summary>Other users can't open directories of secrets. They must still be able to open <c>/etc</c>.</summary>
-    [ConsumerFact("bash", "tar")]
-    public void copying_secrets_to_prometheus_leaves_its_directories_as_they_are()
-    {
-        const UnixFileMode Open = (UnixFileMode)0b111_101_101;
-        const string Token = "/etc/prometheus/consul.token";
-        const string WithToken = """
-            consul: { version: 1.21.4 }
-            agent: { client_addr: 0.0.0.0 }
-            acl: {}
-            prometheus: { scrape_agents: true, token_file: /etc/prometheus/consul.token }
-            datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
-            """;
-        _directory.Write("inventory.yml", WithToken);
-        Secrets("--new-cluster");
-        string[] directories = [_directory["machine"], _directory["machine/etc"], _directory["machine/etc/prometheus"]];
-        foreach (var directory in directories)
-            Directory.CreateDirectory(directory, Open);
-        var readme = Inputs.Build(WithToken).Text("README.md");
-        var command = Regex
-            .Match(readme, "(?ms)^tar -c -C \\S+/prometheus/.*?(?=^```)")
-            .Value.Replace("~/inventory-secrets", Keys, StringComparison.Ordinal)
-            .Replace("ssh root@prometheus", "bash -c", StringComparison.Ordinal)
-            .Replace(
-                "-C /\n",
-                $"-C {directories[0]}\nchgrp() {{ :; }}; cd {directories[0]}\n",
-                StringComparison.Ordinal
-            )
-            .Replace(" " + Token + ";", " ." + Token + ";", StringComparison.Ordinal);
-
-        Assert.Equal(new ProgramResult(0, "", ""), Run.Program("bash", ["-c", command]));
-
-        Assert.True(File.Exists(directories[0] + Token));
-        Assert.All(directories, d => Assert.Equal(Open, File.GetUnixFileMode(d)));
-    }
-
     [ConsumerFact("openssl")]
     public void every_certificate_has_its_hosts_names_and_no_others()
     {
         Secrets("--new-cluster");
-        var required = RequiredSecrets.ForTopology(Inputs.Compile(Inventory).Topology!);
-        Assert.Equal(6, required.Certificates.Count);
+        var required = Inputs.Compile(Inventory).Topology!.RequiredSecrets.Clusters[0];
+        Assert.Equal(5, required.Certificates.Count);
         Assert.All(required.Certificates, certificate =>
         {
             var file = $"{Keys}/{certificate.Path}";
@@ -113,7 +77,7 @@ public sealed class SecretsConsumerTests : IDisposable
             """
         );
         Secrets("--new-cluster");
-        var file = Keys + "/prometheus/rootfs/etc/prometheus/consul-client.pem";
+        var file = Keys + "/prometheus.pem";
         Openssl("verify", "-CAfile", Ca, "-purpose", "sslclient", file);
         Assert.NotEqual(0, Run.Program("openssl", ["verify", "-CAfile", Ca, "-purpose", "sslserver", file]).ExitCode);
     }
@@ -181,9 +145,9 @@ public sealed class SecretsConsumerTests : IDisposable
         );
         File.AppendAllText(Ca, File.ReadAllText(root));
 
-        Assert.Contains("created     6 certificates", Secrets(), StringComparison.Ordinal);
+        Assert.Contains("created     5 certificates", Secrets(), StringComparison.Ordinal);
         Assert.Equal("", Secrets("--quiet"));
-        foreach (var certificate in RequiredSecrets.ForTopology(Inputs.Compile(Inventory).Topology!).Certificates)
+        foreach (var certificate in Inputs.Compile(Inventory).Topology!.RequiredSecrets.Clusters[0].Certificates)
         {
             var file = $"{Keys}/{certificate.Path}";
             Openssl("verify", "-CAfile", Ca, file);
@@ -192,14 +156,12 @@ public sealed class SecretsConsumerTests : IDisposable
         }
     }
 
-    /// <summary>
-    /// Certificates that ca.sh of earlier bundles issued, and a key type that ConsulGen doesn't create.
-    /// </summary>
+    /// <summary>With a key type that ConsulGen doesn't create.</summary>
     [ConsumerFact("openssl")]
     public void certificates_of_openssl_can_stay()
     {
         Secrets("--new-cluster");
-        var certificate = RequiredSecrets.ForTopology(Inputs.Compile(Inventory).Topology!).Certificates[0];
+        var certificate = Inputs.Compile(Inventory).Topology!.RequiredSecrets.Clusters[0].Certificates[0];
         var (file, key) = ($"{Keys}/{certificate.Path}", $"{Keys}/{certificate.KeyPath}");
         var config = _directory.Write("agent.conf", $"[agent]\nsubjectAltName={string.Join(',', certificate.Names)}\n");
         Openssl(
@@ -235,7 +197,8 @@ public sealed class SecretsConsumerTests : IDisposable
             file
         );
         var before = File.ReadAllText(file);
-        Assert.Equal("", Secrets("--quiet"));
+        File.Delete(Keys + "/index.json");
+        Secrets("--from", Keys);
         Assert.Equal(before, File.ReadAllText(file));
         Assert.Contains("renewed     certificate of", Secrets("--renew-before", "100d"), StringComparison.Ordinal);
         Openssl("verify", "-CAfile", Ca, "-purpose", "sslserver", file);
@@ -245,7 +208,7 @@ public sealed class SecretsConsumerTests : IDisposable
     [ConsumerFact("openssl")]
     public void the_next_run_finishes_what_a_killed_one_began()
     {
-        var certificates = RequiredSecrets.ForTopology(Inputs.Compile(Inventory).Topology!).Certificates;
+        var certificates = Inputs.Compile(Inventory).Topology!.RequiredSecrets.Clusters[0].Certificates;
         var half = 0;
         for (var delay = 0; delay < 10; delay++)
         {
@@ -254,19 +217,20 @@ public sealed class SecretsConsumerTests : IDisposable
             string[] command = [.. Tool.Program, "secrets", _directory["inventory.yml"], "-o", Keys, "--new-cluster"];
             using (var run = Run.Start(command[0], command[1..]))
             {
-                // The command writes this list before any secret.
-                while (!File.Exists(Keys + "/created-files.txt") && !run.HasExited)
-                    Thread.Sleep(1);
-                Thread.Sleep(delay);
+                // Before and after the rename that commits the new files.
+                var stage = Keys + (delay % 2 == 0 ? "/.new" : "/.committed");
+                SpinWait.SpinUntil(() => Directory.Exists(stage) || run.HasExited);
+                Thread.Sleep(delay / 2);
                 run.Kill();
                 run.WaitForExit();
             }
 
             if (certificates.Any(c => !File.Exists($"{Keys}/{c.Path}")))
                 half++;
-            Secrets("--new-cluster");
+            if (Directory.Exists(Keys + "/.committed") || !File.Exists(Keys + "/index.json"))
+                Secrets("--new-cluster");
             Assert.Equal("", Secrets("--quiet"));
-            Assert.False(File.Exists(Keys + "/.new"));
+            Assert.Empty(Directory.GetDirectories(Keys, ".*"));
             foreach (var certificate in certificates)
                 Openssl("verify", "-CAfile", Ca, $"{Keys}/{certificate.Path}");
         }

@@ -182,14 +182,6 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
-    public void keys_are_32_bytes_and_differ()
-    {
-        var (first, second) = (Tool.Run("keygen").Out, Tool.Run("keygen").Out);
-        Assert.Equal(32, Convert.FromBase64String(first.TrimEnd()).Length);
-        Assert.NotEqual(first, second);
-    }
-
-    [Fact]
     public void color_is_used_only_on_request()
     {
         const string yaml = "datacenters: { dc1: { servers: { hosts: { a: { address: 10.0.0.1 } } } } }\n";

@@ -21,7 +21,7 @@ public class SecurityBlocksTests
 
         """;
 
-    /// <summary>In 1.14, the default token registers services, and requests without a token get its rights.</summary>
+    /// <summary>In 1.14, your default token registers services, and requests without a token get its rights.</summary>
     [Theory]
     [InlineData("", false)]
     [InlineData(", token: { secret: gateway }", true)]
@@ -30,7 +30,7 @@ public class SecurityBlocksTests
         var bundle = Inputs.Build(
             $$"""
             consul: { version: 1.14.11 }
-            acl: {}
+            acl: { tokens: { default: { secret: default_token } } }
             secrets: { gateway: { env: GATEWAY_TOKEN } }
             agent: { ports: { grpc: 8502 } }
             services: { mesh: { kind: mesh-gateway, port: 8445{{token}} } }

@@ -116,7 +116,7 @@ public sealed class HelpTests : IDisposable
     [Fact]
     public void its_examples_work()
     {
-        var inventory = File.ReadAllText(Repository.PathOf("inventories/ha-lb.yml"));
+        var inventory = File.ReadAllText(Repository.PathOf("inventories/ha-lb.yml")) + "gossip: {}\n";
         _directory.Write("prod.yml", inventory.Replace("node1", "server1", StringComparison.Ordinal));
         _directory.Write("old.yml", inventory);
         _directory.Write(

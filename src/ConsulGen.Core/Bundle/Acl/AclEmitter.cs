@@ -12,7 +12,7 @@ internal sealed class AclEmitter : ITopologyEmitter
 
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
-        foreach (var acl in RequiredSecrets.ForTopology(topology).Acl.Where(a => !a.Tokens.IsEmpty))
+        foreach (var acl in topology.RequiredSecrets.Acl.Where(a => !a.Tokens.IsEmpty))
         {
             var directory = "acl/" + acl.Primary;
             foreach (var policy in acl.Policies)

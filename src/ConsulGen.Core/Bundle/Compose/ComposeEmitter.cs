@@ -43,9 +43,21 @@ internal static class StartScript
         var text = new StringBuilder().Line("#!/usr/bin/env bash").Line($"# {GeneratedComment.Text}");
         text.Line("set -euo pipefail").Line("umask 077").Line();
         text.Append("secrets=$HOME/").Line(Shell.Word(topology.Name + "-secrets"));
-        var hosts = topology.Agents.Select(a => $"{a.Datacenter}/{a.Name}");
-        Shell.AssignList(text, "hosts", hosts, (t, host) => Shell.Quote(t, host));
+        var secrets = topology.RequiredSecrets;
+        AssignForAgents("hosts", a => $"{a.Datacenter}/{a.Name}");
+        AssignForAgents("clusters", a => secrets.ClusterOf(a).Directory);
+        AssignForAgents("bootstrap_keys", BootstrapKey);
         return new Content(text.Line().Append(Text.Value));
+
+        void AssignForAgents(string name, Func<Agent, string> value) =>
+            Shell.AssignList(text, name, topology.Agents, (t, agent) => Shell.Quote(t, value(agent)));
+
+        // The key with which a server creates the management token. Empty if the inventory does that, or nobody.
+        string BootstrapKey(Agent agent) =>
+            agent is { IsServer: true, Acl: { IsInPrimary: true, FirstToken: null } }
+            && secrets.ClusterOf(agent).ManagementToken?.Reference is not null
+                ? KeySpellings.For("acl.tokens.initial_management", agent.Version)!.Path.Split('.')[^1]
+                : "";
     }
 }
 
@@ -61,20 +73,14 @@ internal sealed record ScrapeFiles(ImmutableArray<(string Source, string Path)> 
         var domains = AclDomain.In(topology);
         if (monitoring.TokenFile is not null && (domains.IsEmpty || ScrapeToken.IsUnknownToSome(monitoring, domains)))
             return null;
-        var files = new List<(string, string)>();
         // Nothing else creates a token in this cluster.
-        foreach (var domain in domains)
-            if (ScrapeToken.FileOf(monitoring, domain.Primary) is { } token)
-                files.Add(($"acl/{domain.Primary}/management.token", token));
-        if (ScrapeTls.Ca(monitoring, topology.Agents) is { } ca)
-            files.Add(InDirectory(ca));
-        if (ScrapeTls.Client(monitoring, topology.Agents) is var (certificate, key))
-            files.AddRange([InDirectory(certificate), InDirectory(key)]);
-        return new ScrapeFiles([.. files]);
+        var files =
+            from cluster in topology.RequiredSecrets.Clusters
+            from copy in cluster.Prometheus
+            let isToken = copy.Reference.StartsWith(SecretFiles.Tokens, StringComparison.Ordinal)
+            select (Source: cluster.PathOf(isToken ? SecretFiles.ManagementToken : copy.Reference), Path: copy.Path!);
+        return new ScrapeFiles([.. files.DistinctBy(f => f.Path)]);
     }
-
-    private static (string Source, string Path) InDirectory(string path) =>
-        (RequiredSecrets.PathForPrometheus(path), path);
 }
 
 /// <summary>The README of a Compose bundle: how to start it, what to try, and how it differs from real hosts.</summary>
@@ -120,7 +126,7 @@ internal static class ComposePage
         var topology = compose.Topology;
         var secrets = $"~/{topology.Name}-secrets";
         text.Line("## Start").Line().Line("```sh");
-        if (!RequiredSecrets.ForTopology(topology).IsEmpty)
+        if (!topology.RequiredSecrets.IsEmpty)
             text.Line($"consulgen secrets INVENTORY -o {secrets} --new-cluster");
         text.Line(compose.IsInstalled ? "./start.sh" : "docker compose up -d");
         var agent = ConsulCommand.FirstWithApi(topology.Agents);
@@ -129,12 +135,13 @@ internal static class ComposePage
             // The images have consul in their PATH.
             var inContainer = agent with { Install = agent.Install with { Binary = "consul" } };
             var members = ConsulCommand.Create(inContainer, "members");
+            var token = topology.RequiredSecrets.ClusterOf(agent).PathOf(SecretFiles.ManagementToken);
             text.Line(
                 AclDomain.In(topology).IsEmpty
                     ? $"docker compose exec {Shell.Word(file.NameOf(agent))} {members}"
                     : $"docker compose exec -T {Shell.Word(file.NameOf(agent))} sh -c "
                         + $"{Shell.Quote($"IFS= read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN && {members}")} "
-                        + $"<{secrets}/acl/{Shell.Word(agent.Acl.Primary)}/management.token"
+                        + $"<{secrets}/{Shell.Word(token)}"
             );
         }
 

@@ -6,17 +6,26 @@ mkdir -p "$secrets"
 work=$(mktemp -d "$secrets/.host.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
-for host in "${hosts[@]}"; do
+read_secret() { # DIRECTORY REFERENCE. Nobody creates ACL tokens here, so all agents use the management token.
+    case $2 in
+        tokens.json*) cat "$1/management.token" ;;
+        values.json*) sed -n "s/^  \"${2#*#}\": \"\(.*\)\",*\$/\1/p" "$1/values.json" | sed 's/\\\(.\)/\1/g' ;;
+        *) cat "$1/$2" ;;
+    esac
+}
+
+for i in "${!hosts[@]}"; do
+    root=$secrets/containers/${hosts[i]} cluster=$secrets/${clusters[i]}
     rm -rf "$work"
-    mkdir -p "$work" "$secrets/containers/$host"
-    cp -R "hosts/$host/." "$work"
-    [[ ! -d $secrets/hosts/$host ]] || cp -R "$secrets/hosts/$host/." "$work"
-    # Nobody creates ACL tokens in this cluster, so all agents use the management token.
-    for acl in "$secrets"/acl/*/; do
-        [[ -d $acl/tokens ]] || continue
-        tokens=$(sed -n 's/.*"SecretID": "\(.*\)",/\1/p' "$acl"tokens/*.json)
-        grep -rlxF "$tokens" "$work" | while IFS= read -r file; do cp "$acl/management.token" "$file"; done || true
-    done
-    ./install.sh --root "$secrets/containers/$host" "$work"
+    mkdir -p "$work" "$root"
+    cp -R "hosts/${hosts[i]}/." "$work"
+    while read -r reference target; do
+        mkdir -p "$work/${target%/*}"
+        read_secret "$cluster" "$reference" >"$work/$target"
+    done < <(sed -n 's/^source=//p' "$work/install.conf")
+    ./install.sh --root "$root" "$work"
+    [[ ! ${bootstrap_keys[i]} ]] ||
+        printf '{"acl": {"tokens": {"%s": "%s"}}}\n' "${bootstrap_keys[i]}" "$(<"$cluster/management.token")" \
+            >"$root$(sed -n 's/^config_dir=//p' "$work/install.conf")/initial-management.json"
 done
 "${compose[@]}" up -d

@@ -38,7 +38,7 @@ public sealed class DeployEmitter : ITopologyEmitter
         yield return ("program", []);
         if (topology.Agents.Any(a => a.IsServer))
             yield return ("servers", ["change", "healthy"]);
-        if (RequiredSecrets.ForTopology(topology).Acl.Any(a => !a.Tokens.IsEmpty))
+        if (topology.RequiredSecrets.Acl.Any(a => !a.Tokens.IsEmpty))
             yield return ("acl", ["acl"]);
         if (!topology.ConfigEntries.IsEmpty)
             yield return ("config-entries", ["leaders"]);
@@ -88,8 +88,7 @@ public static class DeployInventory
     public static StringBuilder Write(Topology topology)
     {
         var names = NamesOf(topology);
-        var primaries = RequiredSecrets
-            .ForTopology(topology)
+        var primaries = topology.RequiredSecrets
             .Acl.Select(o => o.Primary)
             .ToHashSet(StringComparer.Ordinal);
         var datacenters = PrimaryDatacenter.First(topology).ToList();

@@ -22,7 +22,12 @@ internal sealed class InstallEmitter : ITopologyEmitter
 internal static class InstallConf
 {
     /// <param name="hidden">The part of the configuration that <see cref="SecretsTemplate"/> writes.</param>
-    public static StringBuilder Create(Agent agent, MapValue hidden, IReadOnlyList<HostFile> files)
+    public static StringBuilder Create(
+        Agent agent,
+        MapValue hidden,
+        IReadOnlyList<SecretCopy> copies,
+        IReadOnlyList<HostFile> files
+    )
     {
         var install = agent.Install;
         var text = Head(agent, agent.Role, install.Supervisor ? "supervisor" : "systemd", install.Unit);
@@ -50,25 +55,44 @@ internal static class InstallConf
             .RequiredFiles(agent)
             .Select(f => f.Path)
             .Concat(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
+            .Concat(copies.Select(c => c.Path).OfType<string>())
             .Except(files.Select(f => f.Path), StringComparer.Ordinal);
         foreach (var path in needed)
-            Set(text, "secret_file", $"0640 root {install.Group} {path}");
+            Set(
+                text,
+                "secret_file",
+                // The token of backups can read every other token, so the agent's user must not read it.
+                path == agent.ActiveBackup?.TokenFile && !secrets.Exists(s => s.Text == path)
+                    ? $"0600 root root {path}"
+                    : $"0640 root {install.Group} {path}"
+            );
         foreach (var secret in secrets)
             Set(text, "secret", secret.Source == SecretSource.File ? $"{secret.Name} {secret.Text}" : secret.Name);
         foreach (var name in SecretValue.NamesIn(RestartSettings.Select(agent, hidden)))
             Set(text, "restart_secret", name);
+        Sources(text, copies);
         return text;
     }
 
-    /// <param name="vipPassword">The file with the password of load balancers that share an address, if they have
-    /// one.</param>
-    public static StringBuilder Create(LoadBalancer balancer, string? vipPassword, IReadOnlyList<HostFile> files)
+    public static StringBuilder Create(
+        LoadBalancer balancer,
+        IReadOnlyList<SecretCopy> copies,
+        IReadOnlyList<HostFile> files
+    )
     {
         var text = Head(balancer, "load_balancer", balancer.Software, new FirewallUnit(balancer).Unit);
         Files(text, balancer, files);
-        if (balancer.Vip is not null && vipPassword is not null)
-            Set(text, "secret_file", $"0600 root root {vipPassword}");
+        foreach (var copy in copies)
+            Set(text, "secret_file", $"0600 root root {copy.Path}");
+        Sources(text, copies);
         return text;
+    }
+
+    /// <summary>Each secret's reference, and where <c>install.sh</c> finds it below the host's directory.</summary>
+    private static void Sources(StringBuilder text, IReadOnlyList<SecretCopy> copies)
+    {
+        foreach (var (reference, path, name) in copies)
+            Set(text, "source", path is null ? $"{reference} secrets/{name}" : $"{reference} rootfs{path}");
     }
 
     private static StringBuilder Head(Host host, string role, string manager, string unit)

@@ -26,7 +26,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
     {
         private readonly StringBuilder _text = new();
         private readonly Topology _managed = whole.Managed;
-        private readonly RequiredSecrets _secrets = RequiredSecrets.ForTopology(whole);
+        private readonly RequiredSecrets _secrets = whole.RequiredSecrets;
 
         private string SecretsDirectory => $"~/{whole.Name}-secrets";
 
@@ -100,7 +100,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
 
                 """
             );
-            if (_secrets.Certificates.Count > 0)
+            if (_secrets.Clusters.Any(c => c.Certificates.Count > 0))
                 _text.Line(
                     """
                     Certificates are valid for a year. Each month, run it again without `--new-cluster` to renew them,
@@ -109,8 +109,9 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                 );
             _text.Line("You can encrypt the files with Ansible Vault.");
             var given = _secrets
-                .Values.Where(v => v is { Kind: SecretKind.Given, Variable: not null })
-                .Select(v => Markdown.Code(v.Variable!))
+                .Clusters.SelectMany(c => c.Values)
+                .Where(v => v is { Kind: SecretKind.Given, Definition.Source: SecretSource.Environment })
+                .Select(v => Markdown.Code(v.Definition!.Text))
                 .Distinct(StringComparer.Ordinal)
                 .ToList();
             if (given.Count > 0)
@@ -190,7 +191,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
 
         private void WriteByHand()
         {
-            var withSecrets = _secrets.HostDirectories;
+            var withSecrets = whole.Hosts.Where(h => _secrets.For(h).Count > 0).Select(h => h.BundlePath).ToHashSet();
             var first = PrimaryDatacenter.First(_managed).SelectMany(d => d.Agents).FirstOrDefault()
                 ?? _managed.Hosts.First();
             var programs = _managed
@@ -517,14 +518,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                 `prometheus/consul.scrape.yml`.
                 """
             );
-            var files = _secrets
-                .Values.SelectMany(v => v.Files)
-                .Select(f => f.Path)
-                .Concat(_secrets.CaCopies)
-                .Concat(_secrets.Certificates.SelectMany(c => (string[])[c.Path, c.KeyPath]))
-                .Where(p => p.StartsWith(Root + "/", StringComparison.Ordinal))
-                .Select(p => p[Root.Length..])
-                .ToList();
+            var files = _secrets.Clusters.SelectMany(c => c.Prometheus).Select(f => f.Path!).Distinct().ToList();
             // Without directories: tar would give / and /etc the modes that they have in the directory of secrets.
             var archived = files.Select(f => Shell.Word(f[1..]));
             if (files.Count > 0)
@@ -573,7 +567,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
                 _text.Line($"  {members.PadRight(peers.Length)}  # {expected}, all alive");
                 if (voters > 0)
                     _text.Line($"  {peers}  # {Quantity.Format(voters, "voter", "voters")}, one is the leader");
-                var file = $"{SecretsDirectory}/acl/{Shell.Word(agent.Acl.Primary)}/management.token";
+                var file = $"{SecretsDirectory}/{_secrets.ClusterOf(agent).PathOf(SecretFiles.ManagementToken)}";
                 _text.Line(isSecured ? $"' <{file}" : "'");
             }
 

@@ -77,6 +77,8 @@ public sealed record AgentToken(string Name)
 
         if (definitions.OwnChecks.Any(c => !DefinitionKeys.IsSet(c, "token") && !DefinitionKeys.IsSet(c, "service_id")))
             For(files).WritesNode = true;
+        if (definitions.OwnChecks.Any(c => c["token"] is SecretValue { Name: GeneratedSecrets.AgentToken }))
+            OfSecret(GeneratedSecrets.AgentToken, "checks").WritesNode = true;
         if (agent.Ports["dns"] > 0)
             For(agent.Acl.DnsTokenKey is null ? "default" : "dns").ReadsNames = true;
         if (agent.IsServer && !agent.Acl.IsInPrimary)

@@ -58,6 +58,22 @@ public static class CertificateNames
         }
     }
 
+    /// <summary>
+    /// Whether the name would let its holder act as a server of a datacenter in which it is none. Names below
+    /// <c>server.&lt;dc&gt;.&lt;domain&gt;</c> count too, because mesh gateways use them.
+    /// </summary>
+    /// <param name="name">In the format of <see cref="ForAgent"/>.</param>
+    /// <param name="holder">Null for a program that is no agent.</param>
+    public static bool IsReserved(string name, Agent? holder)
+    {
+        const StringComparison IgnoreCase = StringComparison.OrdinalIgnoreCase;
+        var domain = "." + (holder is null ? "consul" : DnsService.DomainOf(holder));
+        var dns = name.Split(':', 2)[1].TrimEnd('.');
+        return dns.EndsWith(domain, IgnoreCase)
+            && dns[..^domain.Length].Split('.') is [.., "server" or "*", var datacenter]
+            && !(holder is { IsServer: true } && datacenter.Equals(holder.Datacenter, IgnoreCase));
+    }
+
     /// <summary>Keys with addresses that others can use for the agent.</summary>
     private static readonly ImmutableArray<string> AddressKeys =
     [

@@ -275,7 +275,7 @@ internal sealed class HostResolver
             ),
         };
         agent = _tokens.AddTo(agent, draft.Security, draft.Agent);
-        return agent with { Secrets = _secrets.Read(agent.Config, draft.Services, draft.Placeholders) };
+        return agent with { Secrets = _secrets.Read(agent.Config, agent.Services, draft.Placeholders) };
     }
 
     private ConsulInstall Install(EffectiveLevel level, Placeholders placeholders)

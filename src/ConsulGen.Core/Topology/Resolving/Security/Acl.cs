@@ -91,18 +91,21 @@ internal sealed class AgentTokens
         var written = declared.Map("acl");
         if (AreRemoved(preset) || AreRemoved(written))
             return agent;
+        var registration = AgentToken.ServiceRegistration;
+        var registers =
+            !agent.Acl.HasDefaultToken
+            && !IsRemoved(preset.At("tokens", registration))
+            && !IsRemoved(written.At("tokens", registration));
+        if (registers && !agent.Version.Has(Feature.FileServiceToken))
+            agent = AddToDefinitions(agent, new SecretValue(GeneratedSecrets.AgentToken) { Origin = preset.Origin });
         var needed = AgentToken
             .FromAgent(agent, first: null)
-            .Where(t => t.Secret is null)
+            .Where(t => t.Secret is null && t.Name != registration)
             .Select(t => t.Name)
-            .ToHashSet();
-        // Consul 1.15 and 1.16 answer DNS queries with the default token. It registers services too, as in earlier
-        // releases: so an upgrade takes no right from a token that running agents still use. Later releases always get
-        // a token for services, so that the first service changes no other file.
-        if (needed.Contains("default") || agent.Acl.HasDefaultToken)
-            needed.Remove(AgentToken.ServiceRegistration);
-        else if (agent.Version.Has(Feature.FileServiceToken))
-            needed.Add(AgentToken.ServiceRegistration);
+            .ToList();
+        // Also without services, so that the first service changes no other file.
+        if (registers && agent.Version.Has(Feature.FileServiceToken))
+            needed.Add(registration);
         var purposes = needed
             .Where(p => agent.Acl.TokenFor(p) is null)
             .Where(p => !IsRemoved(preset.At("tokens", p)) && !IsRemoved(written.At("tokens", p)))
@@ -127,6 +130,31 @@ internal sealed class AgentTokens
     /// way, or ACLs are being introduced and no token exists yet.
     /// </summary>
     public static bool AreRemoved(MapValue acl) => IsRemoved(acl["tokens"]) || IsRemoved(acl.At("tokens", "agent"));
+
+    /// <summary>
+    /// Before 1.15.0, services and checks without a token use the default token, which every request without a token
+    /// gets too (agent/local/state.go).
+    /// </summary>
+    private static Agent AddToDefinitions(Agent agent, SecretValue token)
+    {
+        var addition = MapValue.Derived(("token", token));
+        return agent with
+        {
+            Services = [.. agent.Services.Select(s => s with { Definition = (MapValue)Add(s.Definition) })],
+            Config = agent.Config.Select(e =>
+                e.Key is "service" or "services" or "check" or "checks" ? Add(e.Value) : e.Value
+            ),
+        };
+
+        Value Add(Value value) =>
+            value switch
+            {
+                MapValue definition when definition["token"] is null && Tenancy.IsDefault(definition) =>
+                    MapValue.Sorted([.. definition.Entries, .. addition.Entries], definition.Origin),
+                ListValue list => new ListValue([.. list.Items.Select(Add)]) { Origin = list.Origin },
+                _ => value,
+            };
+    }
 
     private static bool IsRemoved(Value? value) => value is ScalarValue { Kind: ScalarKind.Null };
 }

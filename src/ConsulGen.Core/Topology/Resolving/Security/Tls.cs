@@ -11,6 +11,9 @@ public static class Tls
     /// <summary>Whether clients get their certificates from servers.</summary>
     public static bool IsAutomatic(MapValue? block) => block?.Text("clients") == "auto_encrypt";
 
+    /// <summary>Whether another program keeps the agent's CA, certificate and key on its host.</summary>
+    public static bool HasExternalCertificates(Agent agent) => agent.Security.Tls?.Text("certificates") == "external";
+
     public static MapValue Resolve(MapValue block, AgentSecurity agent)
     {
         var keys = new SecurityKeys(block, agent);

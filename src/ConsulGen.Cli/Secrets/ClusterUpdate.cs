@@ -1,0 +1,174 @@
+using static ConsulGen.Core.SecretFiles;
+
+namespace ConsulGen.Cli;
+
+/// <summary>Decides what changes in the directory of one cluster. It writes nothing.</summary>
+/// <param name="source">The directory of <c>--from</c>; null if there is none.</param>
+internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, SecretStore store, SecretStore? source)
+{
+    private readonly List<string> _missing = [];
+
+    public SecretsRun Run => run;
+
+    public ClusterSecrets Required => required;
+
+    public SecretStore Store => store;
+
+    public SecretStore? Source => source;
+
+    /// <summary>The references that <c>--rotate</c> names.</summary>
+    public HashSet<string> Rotated { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The references that <c>--drop-previous</c> names.</summary>
+    public HashSet<string> Dropped { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>What can be rotated: each reference with its short name.</summary>
+    public IEnumerable<(string Reference, string Name)> Rotatable =>
+        [
+            .. required.NeedsCa ? [(Ca, "ca")] : Array.Empty<(string, string)>(),
+            .. required.Values.Select(v => (v.Reference, v.Name)),
+            .. required.Certificates.Select(c => (c.KeyPath, c.Holder)),
+        ];
+
+    public bool Rotates(string reference) => Rotated.Contains(reference);
+
+    public bool Drops(string reference) => Dropped.Contains(reference);
+
+    /// <summary>Problems go to <see cref="SecretsRun.Problems"/>.</summary>
+    public void Update()
+    {
+        if (
+            store.Index is null
+            && source is null
+            && (store.Has(Tokens) || (store.Has("hosts") && !run.Options.NewCluster))
+        )
+            throw new SecretsException(
+                $"{store.Describe(SecretFiles.Index)} is missing. Restore it, because hosts remember the cluster's "
+                    + $"ID. If the directory never had one, add {Shell.Line("--from", run.Options.Output)}."
+            );
+        foreach (var reference in Dropped)
+        {
+            if (store.Entries.GetValueOrDefault(reference)?.Previous is null)
+                throw new SecretsException($"{store.Describe(reference)} has no previous value.");
+            store.DropPrevious(reference);
+            Report("dropped", "previous value", reference.Split('#')[^1]);
+        }
+
+        store.CheckPrevious();
+        var values = new SecretValues(this);
+        foreach (var value in required.Values)
+            run.Try(() => values.Update(value));
+        var certificates = new CertificateUpdate(this);
+        if (required.NeedsCa && certificates.UpdateCa() is { } ca)
+            foreach (var certificate in required.Certificates)
+                run.Try(() => certificates.Update(certificate, ca));
+        if (_missing.Count > 0)
+            throw new SecretsException(DescribeMissing());
+        DeleteUnneeded();
+    }
+
+    /// <summary>Like <see cref="Update"/> for <c>--check</c>. It reads only the index and certificates.</summary>
+    public void Check()
+    {
+        if (store.Index is null)
+            throw new SecretsException($"{store.Describe(SecretFiles.Index)} is missing.");
+        foreach (var value in required.Values.Where(v => !store.Entries.ContainsKey(v.Reference)))
+            run.Problems.Add($"{store.Describe(value.Reference)} is missing.");
+        if (!required.NeedsCa)
+            return;
+        var ca = new CertificateAuthority(ReadPublic(Ca), store);
+        CheckExpiry(Ca, ca.Dates.Expires);
+        // Without the CA's key, nothing creates certificates for unmanaged hosts.
+        foreach (var certificate in required.Certificates)
+            if (certificate.Agent is not { IsManaged: false } || store.Entries.ContainsKey(certificate.Path))
+                run.Try(() => CheckCertificate(certificate, ca));
+    }
+
+    /// <summary>
+    /// Whether a secret that all hosts share may be created: for a new cluster, or if the index shows that the cluster
+    /// never had one. Otherwise, it is reported as missing.
+    /// </summary>
+    public bool MayCreate(string reference)
+    {
+        if (store.Index is null ? run.Options.NewCluster : source is null)
+            return true;
+        _missing.Add(reference.Split('#')[^1]);
+        return false;
+    }
+
+    public void Report(string action, string kind, string name = "", string? reason = null) =>
+        run.Changes.Add(new SecretsRun.Change(required.Directory, action, kind, name, reason));
+
+    /// <summary>The name with which the user can rotate a secret of this cluster.</summary>
+    public string Qualify(string name) => required.PathOf(name);
+
+    public string RotateOption(string name) => Shell.Line("--rotate", Qualify(name));
+
+    public SecretsException Differs(string reference, string rotateName) =>
+        new(
+            $"{store.Describe(reference)} is not the one in {SecretFiles.Index}. Restore it. To replace it on "
+                + $"purpose, add {RotateOption(rotateName)}."
+        );
+
+    /// <param name="rotateName">Null if the cluster can't work without the value.</param>
+    public SecretsException Lost(string reference, string? rotateName) =>
+        new(
+            store.Damaged(reference, "is missing").Message
+                + (rotateName is null ? "" : $" To replace it, add {RotateOption(rotateName)}.")
+        );
+
+    private void CheckCertificate(RequiredCertificate certificate, CertificateAuthority ca)
+    {
+        var certificates = ReadPublic(certificate.Path).Certificates;
+        if (ca.FindFault(certificates, certificate, run.Now.UtcDateTime) is { } fault)
+            throw new SecretsException($"{store.Describe(certificate.Path)} must be replaced, because {fault}.");
+        CheckExpiry(certificate.Path, CertificateAuthority.DatesOf(certificates).Expires);
+    }
+
+    private PemFile ReadPublic(string file)
+    {
+        var pem = PemFile.Read(store, file, keyFile: null);
+        if (pem.Certificates.IsEmpty)
+            throw new SecretsException($"{store.Describe(file)} is missing.");
+        return store.Matches(file, store.Get(file)!)
+            ? pem
+            : throw store.Damaged(file, $"is not the one in {SecretFiles.Index}");
+    }
+
+    private void CheckExpiry(string file, DateTime expires)
+    {
+        if (expires <= run.Now + run.RenewBefore)
+            run.Problems.Add($"{store.Describe(file)} is valid only until {expires:yyyy-MM-dd}.");
+    }
+
+    private string DescribeMissing()
+    {
+        var command = Shell.Line("consulgen", "secrets", run.Options.Inventory, "-o", run.Options.Output);
+        var lacks = source is null ? $"{store.Directory} lacks" : $"{store.Directory} and {source.Directory} lack";
+        var mayBeNew = store.Index is null && required.Datacenters.Any(d => d.Servers.Any(s => s.IsManaged));
+        return $"{lacks}: {string.Join(", ", _missing)}.\n"
+            + $"  If the cluster already runs, put its secrets into files with these names: {command} --from DIRECTORY"
+            + (mayBeNew ? $"\n  If it never ran with them, create them: {command} --new-cluster" : "");
+    }
+
+    /// <summary>Deletes the certificates and tokens that no host needs. Other secrets may be the last copy.</summary>
+    private void DeleteUnneeded()
+    {
+        var needed = required
+            .Values.Select(v => v.Reference)
+            .Concat(required.Certificates.SelectMany(c => new[] { c.Path, c.KeyPath }))
+            .Concat(required.NeedsCa ? [Ca, CaKey, NextCaKey] : []);
+        foreach (var reference in store.Entries.Keys.Except(needed, StringComparer.Ordinal).ToList())
+        {
+            var isToken = SecretStore.FileOf(reference) == Tokens;
+            var isCertificate = reference.Split('/') is ["hosts", _, _] or ["prometheus.pem" or "prometheus-key.pem"];
+            if (!isToken && !isCertificate && store.Get(reference) is not null)
+                continue;
+            if (isToken)
+                Report("deleted", "ACL token", reference.Split('#', 2)[1]);
+            else if (isCertificate && store.Entries[reference].Expires is not null)
+                Report("deleted", "certificate", Path.GetFileNameWithoutExtension(reference));
+            store.Remove(reference);
+        }
+    }
+}

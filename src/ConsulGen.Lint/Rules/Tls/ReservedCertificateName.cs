@@ -1,0 +1,24 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ReservedCertificateName()
+    : LintRule(
+        "reserved-certificate-name",
+        Severity.Error,
+        "A certificate would have a name that only servers may have"
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var certificate in topology.RequiredSecrets.Clusters.SelectMany(c => c.Certificates))
+            if (
+                certificate.Agent is { } agent
+                && certificate.Names.FirstOrDefault(n => CertificateNames.IsReserved(n, agent)) is { } name
+            )
+                report(
+                    agent.PlaceOf(agent.Config["node_name"]),
+                    $"{agent.Name} could act as a server, because its certificate would have the name "
+                        + $"`{TruncatedText.Truncate(name["DNS:".Length..])}`.",
+                    "Use another name for the node, its address or its load balancer."
+                );
+    }
+}

@@ -1,0 +1,143 @@
+namespace ConsulGen.Tests.Commands;
+
+/// <summary>A secret changes only on purpose.</summary>
+public sealed class SecretsRotationTests : SecretsFixture
+{
+    private const string WithPassword = $$"""
+        secrets: { password: { env: PASSWORD } }
+        agent: { http_config: { response_headers: { a: { secret: password } } } }
+        {{Secured}}
+        """;
+
+    private static readonly string[] Kinds =
+    [
+        "index.json",
+        "ca.pem",
+        "ca-key.pem",
+        "next-ca-key.pem",
+        "gossip.key",
+        "management.token",
+        "tokens.json",
+        "values.json",
+        "previous.json",
+        "hosts/dc1/web1.pem",
+        "hosts/dc1/web1-key.pem",
+    ];
+
+    public static TheoryData<string> KindsOfFiles => [.. Kinds];
+
+    [Theory]
+    [MemberData(nameof(KindsOfFiles))]
+    public void a_damaged_file_is_an_error_that_names_it(string file)
+    {
+        Create();
+        var other = Read(file);
+        Directory.Delete(Keys, recursive: true);
+        Create();
+        Variables.Clear();
+        var own = Read(file);
+        string[] damages =
+        [
+            "",
+            own[..(own.Length / 2)],
+            $"<<<<<<< HEAD\n{own}\n=======\n{other}\n>>>>>>> theirs\n",
+            other,
+            .. Kinds.Where(k => k != file).Select(Read),
+        ];
+        foreach (var damaged in damages)
+        {
+            Write(file, damaged);
+            var message = Fail(WithPassword);
+            // An index of another cluster with the same name shows as files that don't match it.
+            Says(file == "index.json" && damaged == other ? Keys : Path.GetFileName(file), message);
+        }
+
+        void Create()
+        {
+            Variables["PASSWORD"] = "hunter2";
+            Succeed(WithPassword, "--new-cluster");
+            Succeed(WithPassword, "--rotate", "ca");
+        }
+    }
+
+    [Theory]
+    [InlineData("gossip.key", "--rotate gossip.key")]
+    [InlineData("tokens.json", "--rotate dc1.web1.agent")]
+    [InlineData("management.token", "Restore it")]
+    public void a_lost_secret_does_not_come_back_by_itself(string file, string advice)
+    {
+        Succeed(Secured, "--new-cluster");
+        Delete(file);
+        Says(advice, Fail(Secured));
+        Assert.Equal(file == "management.token" ? 1 : 0, Secrets(Secured, "--rotate", file).ExitCode);
+    }
+
+    [Fact]
+    public void a_lost_certificate_or_key_of_a_host_is_replaced()
+    {
+        Succeed(Secured, "--new-cluster");
+        Delete("hosts/dc1/web1.pem", "hosts/dc1/web2-key.pem");
+        Assert.Equal(
+            ["replaced    certificate of web1: it is missing", "replaced    certificate of web2: its key is missing"],
+            Succeed(Secured).Lines
+        );
+    }
+
+    [Theory]
+    [InlineData("gossip.key", "gossip.key")]
+    [InlineData("management.token", "management.token")]
+    [InlineData("dc1.web1.agent", "tokens.json#dc1.web1.agent")]
+    [InlineData("web1", "hosts/dc1/web1-key.pem")]
+    public void a_rotated_secret_keeps_its_previous_value_until_you_drop_it(string name, string reference)
+    {
+        Succeed(Secured, "--new-cluster");
+        var (old, other) = (Read(reference), Read("tokens.json#dc1.web2.agent"));
+        Says($"-o {Keys} --drop-previous {name}\n", Succeed(Secured, "--rotate", name).Error);
+        Assert.NotEqual(old, Read(reference));
+        Assert.Equal((old, other), (Read("previous.json#" + reference), Read("tokens.json#dc1.web2.agent")));
+        Assert.Equal("", Succeed(Secured).Out);
+        Says("isn't finished", Fail(Secured, "--rotate", name));
+
+        var files = Files();
+        Succeed(Secured, "--drop-previous", name);
+        Assert.Equal(["index.json", "previous.json"], ChangedSince(files));
+        Says("has no previous value", Fail(Secured, "--drop-previous", name));
+    }
+
+    [Fact]
+    public void another_value_in_a_file_or_variable_needs_a_rotation()
+    {
+        const string Inventory = "secrets: { gossip_key: { env: KEY } }\n" + Secured;
+        Succeed(Inventory, "--new-cluster");
+        var old = Read("gossip.key");
+        Variables["KEY"] = old;
+        Says("Change it there first", Fail(Inventory, "--rotate", "gossip.key"));
+        Variables["KEY"] = Key;
+        Says("KEY has another value", Fail(Inventory));
+        Succeed(Inventory, "--rotate", "gossip.key");
+        Assert.Equal((Key, old), (Read("gossip.key"), Read("previous.json#gossip.key")));
+
+        Write("management.token", Uuid);
+        Says("management.token is not the one in index.json", Fail(Inventory));
+        Succeed(Inventory, "--rotate", "management.token");
+        Assert.Equal(Uuid, Read("management.token"));
+    }
+
+    [Fact]
+    public void hosts_trust_a_new_ca_before_it_issues_their_certificates()
+    {
+        Succeed(Secured, "--new-cluster");
+        var (files, old) = (Files(), Read("ca.pem"));
+        Says("--rotate ca\n", Succeed(Secured, "--rotate", "ca").Error);
+        Assert.Equal(["ca.pem", "index.json", "next-ca-key.pem", "previous.json"], ChangedSince(files));
+        var next = Edit(Read("ca.pem"), old + "\n", "");
+        Assert.Equal("", Succeed(Secured).Out);
+        Says("The old CA still issues", Fail(Secured, "--drop-previous", "ca"));
+
+        Says("server1, web1, web2: another CA issued it", Succeed(Secured, "--rotate", "ca").Out);
+        Assert.Equal($"{next}\n{old}", Read("ca.pem"));
+        Assert.Equal("dropped     previous value of ca.pem\n", Succeed(Secured, "--drop-previous", "ca").Out);
+        Assert.Equal(next, Read("ca.pem"));
+        Assert.Equal(files.Keys, Files().Keys);
+    }
+}
