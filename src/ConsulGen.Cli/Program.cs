@@ -1,5 +1,5 @@
 using ConsulGen.Cli;
 
 var context = CliContext.ForConsole();
-StandardStream.KeepPlaces();
+StandardStream.ReserveDescriptors();
 return CommandRunner.Run(args, context);

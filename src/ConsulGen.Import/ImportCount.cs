@@ -17,13 +17,13 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
         var imported = new HashSet<(string, int, int)>();
         foreach (var host in hosts)
         {
-            AddPlaces(host.Agent, imported);
-            AddPlaces(host.Services, imported);
+            AddPositions(host.Agent, imported);
+            AddPositions(host.Services, imported);
         }
 
         var reported = findings
             .Findings.Where(f => ImportRules.SeverityOf(f.Rule) > Severity.Info)
-            .Select(f => Place(f.Span))
+            .Select(f => Position(f.Span))
             .ToHashSet();
         var owners = hosts
             .SelectMany(h => h.Found.Files.Select(f => (File: f, Host: h)))
@@ -34,15 +34,15 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
             foreach (var setting in file.Settings)
             {
                 // A file can be imported twice.
-                if (!counted.Add(Place(setting.Key)))
+                if (!counted.Add(Position(setting.Key)))
                     continue;
-                if (setting.Values.Append(setting.Key).Any(p => imported.Contains(Place(p))))
+                if (setting.Values.Append(setting.Key).Any(p => imported.Contains(Position(p))))
                     continue;
                 if (IsRepeated(file, setting, owners[file]))
                     continue;
                 toCheck++;
                 if (
-                    !setting.Around.Concat(setting.Values).Append(setting.Key).Any(p => reported.Contains(Place(p)))
+                    !setting.Around.Concat(setting.Values).Append(setting.Key).Any(p => reported.Contains(Position(p)))
                     && owners[file].Any()
                 )
                     findings.Add(
@@ -84,26 +84,26 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
         return (flags, lost);
     }
 
-    private static (string Path, int Line, int Column) Place(SourceSpan span) => (span.Path, span.Line, span.Column);
+    private static (string Path, int Line, int Column) Position(SourceSpan span) => (span.Path, span.Line, span.Column);
 
-    private static void AddPlaces(Value value, HashSet<(string, int, int)> places)
+    private static void AddPositions(Value value, HashSet<(string, int, int)> places)
     {
         if (value.Span.Exists && value is not MapValue)
-            places.Add(Place(value.Span));
+            places.Add(Position(value.Span));
         switch (value)
         {
             case MapValue map:
                 foreach (var entry in map.Entries)
                 {
                     if (entry.KeySpan.Exists && entry.Value is not MapValue { IsEmpty: false })
-                        places.Add(Place(entry.KeySpan));
-                    AddPlaces(entry.Value, places);
+                        places.Add(Position(entry.KeySpan));
+                    AddPositions(entry.Value, places);
                 }
 
                 break;
             case ListValue list:
                 foreach (var item in list.Items)
-                    AddPlaces(item, places);
+                    AddPositions(item, places);
                 break;
         }
     }
@@ -111,7 +111,7 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
     /// <summary>The host has the same value from another place, or a service has it as its key.</summary>
     private static bool IsRepeated(ConfigFile file, Setting setting, IEnumerable<ImportedHost> hosts)
     {
-        var found = Find(file.Config, Place(setting.Key), []);
+        var found = Find(file.Config, Position(setting.Key), []);
         if (found is not var (path, value))
             return false;
         return hosts.Any(h =>
@@ -132,7 +132,7 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
     {
         foreach (var entry in map.Entries)
         {
-            if (Place(entry.KeySpan) == place)
+            if (Position(entry.KeySpan) == place)
                 return ([.. around, entry.Key], entry.Value);
             IEnumerable<MapValue> inner = entry.Value switch
             {

@@ -61,7 +61,7 @@ public sealed record ImportNote(Finding Finding, int Others)
     }
 
     /// <summary>Such as <c>old/server1.json:3:5 and 2 other places: </c>. Empty without a position.</summary>
-    public string Place
+    public string Position
     {
         get
         {
@@ -73,5 +73,5 @@ public sealed record ImportNote(Finding Finding, int Others)
         }
     }
 
-    private string Text => Place + Finding.Message;
+    private string Text => Position + Finding.Message;
 }

@@ -26,7 +26,7 @@ public sealed class Compilation
     public Topology? Topology { get; }
 
     /// <summary>The positions of secrets in the inventory. Reports don't show their text.</summary>
-    public IReadOnlySet<SourceSpan> SecretPlaces { get; private init; } = ImmutableHashSet<SourceSpan>.Empty;
+    public IReadOnlySet<SourceSpan> SecretSpans { get; private init; } = ImmutableHashSet<SourceSpan>.Empty;
 
     private SecretFinder? Secrets { get; init; }
 
@@ -47,11 +47,11 @@ public sealed class Compilation
     {
         var findings = new FindingBag();
         var readable = new List<YamlMapping>();
-        var room = Limits.Nodes;
+        var remainingNodes = Limits.Nodes;
         foreach (var source in sources)
         {
             var unread = new FindingBag();
-            var document = YamlReader.Read(source, unread, ref room);
+            var document = YamlReader.Read(source, unread, ref remainingNodes);
             if (OtherFileFormat.Report(source, document, findings))
                 continue;
             findings.Add(unread);
@@ -88,7 +88,7 @@ public sealed class Compilation
         return new Compilation([.. shown], inventory, topology)
         {
             Sources = [.. sources],
-            SecretPlaces = secrets.Places,
+            SecretSpans = secrets.Spans,
             Secrets = secrets,
         };
     }
@@ -122,7 +122,7 @@ public sealed class Compilation
         new(findings, Inventory, Topology)
         {
             Sources = Sources,
-            SecretPlaces = SecretPlaces,
+            SecretSpans = SecretSpans,
             Secrets = Secrets,
         };
 
@@ -131,7 +131,7 @@ public sealed class Compilation
         new(Findings, Inventory, topology)
         {
             Sources = Sources,
-            SecretPlaces = SecretPlaces,
+            SecretSpans = SecretSpans,
             Secrets = Secrets,
         };
 

@@ -4,12 +4,12 @@ namespace ConsulGen.Lint;
 public sealed class Fixer
 {
     private readonly string _defaultName;
-    private readonly HashSet<Place> _refused = [];
+    private readonly HashSet<FixId> _refused = [];
 
     private Fixer(string defaultName) => _defaultName = defaultName;
 
     /// <summary>Identifies a fix in any state of the file, because no fix changes line numbers.</summary>
-    private readonly record struct Place(string Path, int Line, string Before, string After);
+    private readonly record struct FixId(string Path, int Line, string Before, string After);
 
     /// <summary>The files with the number of fixes in each, and their findings.</summary>
     private sealed record State(ImmutableArray<(SourceText Source, int Count)> Files, ImmutableArray<Finding> Findings)
@@ -40,24 +40,24 @@ public sealed class Fixer
 
     /// <summary>Applies the fixes that cause no error. The others aren't tried again.</summary>
     /// <param name="waiting">These fixes, and those to try afterwards.</param>
-    private State Try(State state, List<Place> places, HashSet<Place> waiting)
+    private State Try(State state, List<FixId> ids, HashSet<FixId> waiting)
     {
-        var all = FixAll(ApplyFixes(state, [.. places]), waiting);
+        var all = FixAll(ApplyFixes(state, [.. ids]), waiting);
         if (all.Errors.IsSubsetOf(state.Errors))
             return all;
-        if (places.Count == 1)
+        if (ids.Count == 1)
         {
-            _refused.Add(places[0]);
+            _refused.Add(ids[0]);
             return state;
         }
 
-        var half = places.Count / 2;
-        var first = Try(state, places[..half], waiting);
-        return Try(first, places[half..], waiting);
+        var half = ids.Count / 2;
+        var first = Try(state, ids[..half], waiting);
+        return Try(first, ids[half..], waiting);
     }
 
     /// <summary>Repeats until nothing is left to fix, because fixing a key can reveal problems below it.</summary>
-    private State FixAll(State state, HashSet<Place> waiting)
+    private State FixAll(State state, HashSet<FixId> waiting)
     {
         for (var pass = 0; pass < YamlReader.MaxDepth; pass++)
         {
@@ -72,9 +72,9 @@ public sealed class Fixer
         return state;
     }
 
-    private State ApplyFixes(State state, HashSet<Place> places)
+    private State ApplyFixes(State state, HashSet<FixId> ids)
     {
-        var findings = state.Findings.Where(f => f.Fix is { } fix && places.Contains(PlaceOf(fix))).ToList();
+        var findings = state.Findings.Where(f => f.Fix is { } fix && ids.Contains(IdOf(fix))).ToList();
         return Lint([
             .. state.Files.Select(f =>
                 Core.Fixes.Apply(f.Source, findings) is var (source, count) ? (source, f.Count + count) : f
@@ -82,12 +82,12 @@ public sealed class Fixer
         ]);
     }
 
-    private List<Place> Fixes(State state) =>
+    private List<FixId> Fixes(State state) =>
         [
             .. state
                 .Findings.Select(f => f.Fix)
                 .OfType<Fix>()
-                .Select(PlaceOf)
+                .Select(IdOf)
                 .Distinct()
                 .Where(p => !_refused.Contains(p)),
         ];
@@ -95,5 +95,5 @@ public sealed class Fixer
     private State Lint(ImmutableArray<(SourceText Source, int Count)> files) =>
         new(files, Compilation.Run([.. files.Select(f => f.Source)], _defaultName).Findings);
 
-    private static Place PlaceOf(Fix fix) => new(fix.Span.Source?.Path ?? "", fix.Span.Line, fix.Span.Text, fix.Text);
+    private static FixId IdOf(Fix fix) => new(fix.Span.Source?.Path ?? "", fix.Span.Line, fix.Span.Text, fix.Text);
 }

@@ -6,7 +6,7 @@ public static class Linter
     /// <summary>
     /// The largest number of findings by one rule at one position, because a range can have thousands of hosts.
     /// </summary>
-    private const int MaxPerPlace = 3;
+    private const int MaxPerSpan = 3;
 
     /// <summary>
     /// With fewer agents, starting a second thread takes longer than the rules. With 10,000, it saves a third of the
@@ -121,14 +121,14 @@ public static class Linter
     private static IEnumerable<Finding> LimitPerPosition(IGrouping<(string Rule, SourceSpan Span), Finding> place)
     {
         var findings = place.ToList();
-        if (findings.Count <= MaxPerPlace || RuleCatalog.All[place.Key.Rule].ReportsList)
+        if (findings.Count <= MaxPerSpan || RuleCatalog.All[place.Key.Rule].ReportsList)
             return findings;
-        var last = findings[MaxPerPlace - 1];
+        var last = findings[MaxPerSpan - 1];
         var more = string.Create(
             CultureInfo.InvariantCulture,
-            $"{last.Message} {Quantity.Format(findings.Count - MaxPerPlace, "more finding")} like this "
-                + $"{(findings.Count - MaxPerPlace == 1 ? "is" : "are")} not shown."
+            $"{last.Message} {Quantity.Format(findings.Count - MaxPerSpan, "more finding")} like this "
+                + $"{(findings.Count - MaxPerSpan == 1 ? "is" : "are")} not shown."
         );
-        return [.. findings.Take(MaxPerPlace - 1), last with { Message = more }];
+        return [.. findings.Take(MaxPerSpan - 1), last with { Message = more }];
     }
 }

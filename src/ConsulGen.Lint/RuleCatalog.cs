@@ -208,7 +208,7 @@ public static class RuleCatalog
     ];
 
     /// <summary>Findings from reading the inventory, without a rule class. An error prevents the build.</summary>
-    public static readonly ImmutableArray<RuleDescriptor> OfReading =
+    public static readonly ImmutableArray<RuleDescriptor> InventoryRules =
     [
         InventoryRule("duplicate-key", "A key is defined twice"),
         InventoryRule("forbidden-character", "A character can break configuration files"),
@@ -255,7 +255,7 @@ public static class RuleCatalog
         string,
         RuleDescriptor
     >(
-        OfReading.Concat(Control).Concat(Rules.Select(r => r.Descriptor)).ToDictionary(r => r.Name),
+        InventoryRules.Concat(Control).Concat(Rules.Select(r => r.Descriptor)).ToDictionary(r => r.Name),
         StringComparer.Ordinal
     );
 

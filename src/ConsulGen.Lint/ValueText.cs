@@ -60,7 +60,7 @@ public sealed class ValueText(params ImmutableArray<Compilation> compilations)
 
     private const string Hidden = "(hidden)";
 
-    private bool IsHidden(Value value) => compilations.Any(c => c.SecretPlaces.Contains(value.Span));
+    private bool IsHidden(Value value) => compilations.Any(c => c.SecretSpans.Contains(value.Span));
 
     private string Write(Value value) =>
         IsHidden(value)
@@ -88,14 +88,14 @@ public static class OriginText
 {
     public static string Describe(HostValue value)
     {
-        if (value.Places is not [var nearest, .. var others])
+        if (value.Origins is not [var nearest, .. var others])
             return value.IsDefault ? "default" : "derived";
         return others.IsEmpty
-            ? Place(nearest)
-            : $"{Place(nearest)}, added to {string.Join(" and ", others.Select(Place))}";
+            ? DescribeOrigin(nearest)
+            : $"{DescribeOrigin(nearest)}, added to {string.Join(" and ", others.Select(DescribeOrigin))}";
     }
 
-    private static string Place(Origin origin) =>
+    private static string DescribeOrigin(Origin origin) =>
         FormattableString.Invariant($"{origin.Span.Path}:{origin.Span.Line}:{origin.Span.Column}")
         + (origin.Level.Length > 0 ? $" ({origin.Level})" : "");
 }
@@ -114,6 +114,6 @@ public sealed record HostValue(string Key, Value Value)
     /// The positions in the inventory, the nearest first. A list can have several, because lists can be added. Empty
     /// for derived values and defaults.
     /// </summary>
-    public ImmutableArray<Origin> Places { get; } =
+    public ImmutableArray<Origin> Origins { get; } =
     [.. ((Value as ListValue)?.AddedTo ?? []).Prepend(Value.Origin).Where(o => o.Span.Exists)];
 }

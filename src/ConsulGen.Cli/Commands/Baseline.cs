@@ -138,7 +138,7 @@ internal sealed partial class Baseline
 
     // Positions in a message ("already used at line 9") change as lines do.
     private static string Key(string file, string rule, string message) =>
-        $"{file}: {rule}: {Place().Replace(message, "*")}";
+        $"{file}: {rule}: {Position().Replace(message, "*")}";
 
     /// <summary>Something that isn't a file, such as standard input, keeps its name.</summary>
     private string ToRelativePath(string path) =>
@@ -150,5 +150,5 @@ internal sealed partial class Baseline
                     : path;
 
     [GeneratedRegex("[0-9]+:[0-9]+|line [0-9]+", RegexOptions.CultureInvariant)]
-    private static partial Regex Place();
+    private static partial Regex Position();
 }

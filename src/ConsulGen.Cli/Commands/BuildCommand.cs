@@ -71,7 +71,7 @@ internal static class BuildCommand
         LinkPolicy.Check(options.Output);
         using var progress = new ProgressLine(
             context.IsQuiet ? null : context.Screen,
-            $"writing {Place(options, bundle)}"
+            $"writing {Target(options, bundle)}"
         );
         var writer = new BundleWriter(options.Output, progress.Count);
         return options.Check ? Check(writer, bundle, options, context) : Write(writer, bundle, options, context);
@@ -81,11 +81,11 @@ internal static class BuildCommand
     {
         var changes = writer.Compare(bundle);
         foreach (var change in changes.Changes)
-            context.Out.WriteLine($"{Word(change.Kind),-8} {Place(options, bundle)}/{change.Path}");
+            context.Out.WriteLine($"{Word(change.Kind),-8} {Target(options, bundle)}/{change.Path}");
         context.Note(
             changes.IsUpToDate
-                ? $"{Place(options, bundle)} is up to date."
-                : $"{Place(options, bundle)} is out of date: "
+                ? $"{Target(options, bundle)} is up to date."
+                : $"{Target(options, bundle)} is out of date: "
                     + $"{Quantity.Format(changes.Changes.Length, "file differs", "files differ")}. Run: consulgen "
                     + $"build {options.Inventory}{(options.Output == "output" ? "" : $" -o {options.Output}")}"
                     + (options.Format == Hosts ? "" : $" --format {options.Format}")
@@ -101,14 +101,14 @@ internal static class BuildCommand
         foreach (var change in kept)
             context.Out.WriteLine(
                 change.Kind == ChangeKind.Edited
-                    ? $"edited   {Place(options, bundle)}/{change.Path}: kept, because someone edited it. Move the "
+                    ? $"edited   {Target(options, bundle)}/{change.Path}: kept, because someone edited it. Move the "
                         + $"change to the inventory{orForce}."
-                    : $"foreign  {Place(options, bundle)}/{change.Path}: kept, because no build wrote it. Remove "
+                    : $"foreign  {Target(options, bundle)}/{change.Path}: kept, because no build wrote it. Remove "
                         + $"it{orForce}."
             );
-        context.Note($"{Place(options, bundle)}: {Summary(changes)}");
+        context.Note($"{Target(options, bundle)}: {Summary(changes)}");
         if (changes.Changes.Count(c => c.Kind == ChangeKind.Added) == changes.Files)
-            context.Note($"To deploy it, follow {Place(options, bundle)}/README.md.");
+            context.Note($"To deploy it, follow {Target(options, bundle)}/README.md.");
         return kept.Count == 0 ? ExitCode.Ok : ExitCode.GateFails;
     }
 
@@ -122,7 +122,7 @@ internal static class BuildCommand
         return $"{Quantity.Format(changes.Files, "file")}, " + string.Join(", ", counts);
     }
 
-    private static string Place(BuildOptions options, Bundle bundle) => $"{options.Output.TrimEnd('/')}/{bundle.Name}";
+    private static string Target(BuildOptions options, Bundle bundle) => $"{options.Output.TrimEnd('/')}/{bundle.Name}";
 
     private static string Word(ChangeKind kind) =>
         kind switch

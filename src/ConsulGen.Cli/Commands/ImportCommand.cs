@@ -125,7 +125,7 @@ internal static class ImportCommand
             // The line itself isn't printed, because it can contain a secret.
             context.Error.WriteLine(
                 SafeText.Sanitize(
-                    $"{note.Place}{FindingText.Describe(note.Finding.Severity)} {note.Finding.Rule}: "
+                    $"{note.Position}{FindingText.Describe(note.Finding.Severity)} {note.Finding.Rule}: "
                         + note.Finding.Message
                 )
             );

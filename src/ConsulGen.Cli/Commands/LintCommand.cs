@@ -64,20 +64,20 @@ internal static class LintCommand
     private static int Report(LintOptions options, IFindingsFormat format, CliContext context)
     {
         // Fix all inventories first, because they can share files.
-        var isWhole = !options.Fix || ForEach(options, context, path => InventoryFixer.Run(path, options, context));
+        var isComplete = !options.Fix || ForEach(options, context, path => InventoryFixer.Run(path, options, context));
         var compilations = new List<Compilation>();
-        if (isWhole)
-            isWhole = ForEach(options, context, path =>
+        if (isComplete)
+            isComplete = ForEach(options, context, path =>
                 compilations.Add(FindingReport.Compile(path, context, options.Profile))
             );
 
         // A baseline can't hide that an inventory can't be read.
-        if (!isWhole || options.Baseline is null || compilations.Any(c => c.Topology is null))
+        if (!isComplete || options.Baseline is null || compilations.Any(c => c.Topology is null))
         {
             var code = FindingReport.Write(compilations, format, options, context);
-            if (isWhole)
+            if (isComplete)
                 ReportSuccess(compilations, context);
-            return isWhole ? code : ExitCode.Usage;
+            return isComplete ? code : ExitCode.Usage;
         }
         return options.WriteBaseline
             ? Write(compilations, options, options.Baseline, context)
@@ -87,7 +87,7 @@ internal static class LintCommand
     /// <summary>False if an inventory can't be read. The others are still checked.</summary>
     private static bool ForEach(LintOptions options, CliContext context, Action<string> action)
     {
-        var isWhole = true;
+        var isComplete = true;
         foreach (var path in options.Inventories)
         {
             try
@@ -97,11 +97,11 @@ internal static class LintCommand
             catch (InputException e)
             {
                 context.Error.WriteLine("consulgen: " + e.Message);
-                isWhole = false;
+                isComplete = false;
             }
         }
 
-        return isWhole;
+        return isComplete;
     }
 
     private static void ReportSuccess(

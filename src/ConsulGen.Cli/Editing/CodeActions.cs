@@ -5,7 +5,7 @@ internal static class CodeActions
 {
     public static Diagnostic Diagnostic(Finding finding) =>
         new(
-            Places.ToRange(finding.Span),
+            Ranges.ToRange(finding.Span),
             finding.Severity switch
             {
                 Severity.Error => 1,
@@ -46,6 +46,6 @@ internal static class CodeActions
         );
 
         CodeAction Action(string title, bool isPreferred, SourceSpan span, string text) =>
-            new(title, "quickfix", [Diagnostic(finding)], isPreferred, Places.Edit(file, [(span, text)]));
+            new(title, "quickfix", [Diagnostic(finding)], isPreferred, Ranges.Edit(file, [(span, text)]));
     }
 }

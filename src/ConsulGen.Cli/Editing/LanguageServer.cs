@@ -122,11 +122,11 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
                 Answer(id, Definition(uri, parameters), ProtocolContext.Default.IReadOnlyListLocation);
                 break;
             case "textDocument/prepareRename":
-                var renamed = At(uri, parameters)?.Place;
+                var renamed = At(uri, parameters)?.Cursor;
                 if (HostRename.FindProblem(renamed) is { } objection)
                     Fail(id, Refused, objection);
                 else
-                    Answer(id, Places.ToRange(renamed!.Word), ProtocolContext.Default.Range);
+                    Answer(id, Ranges.ToRange(renamed!.Word), ProtocolContext.Default.Range);
                 break;
             case "textDocument/rename":
                 Rename(id, uri, parameters);
@@ -145,13 +145,13 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
             completion.Type,
             completion.IsKey ? new Markup("plaintext", completion.Description) : null,
             completion.IsDeprecated ? [CompletionItem.Deprecated] : null,
-            new TextEdit(Places.ToRange(completion.Replaced), completion.Text)
+            new TextEdit(Ranges.ToRange(completion.Replaced), completion.Text)
         );
 
     private Hover? Hover(string uri, Parameters? parameters) =>
         At(uri, parameters) is var (file, place)
         && HoverText.Create(file.View, Path.GetFileName(file.Source.Path), file.Findings, place) is { } text
-            ? new Hover(new Markup("markdown", text), Places.ToRange(place.Word))
+            ? new Hover(new Markup("markdown", text), Ranges.ToRange(place.Word))
             : null;
 
     private IReadOnlyList<Location> Definition(string uri, Parameters? parameters) =>
@@ -161,7 +161,7 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
                 .. Definitions
                     .Find(view, place)
                     .Where(s => file.Uris.ContainsKey(s.Source!))
-                    .Select(s => new Location(file.Uris[s.Source!], Places.ToRange(s))),
+                    .Select(s => new Location(file.Uris[s.Source!], Ranges.ToRange(s))),
             ]
             : [];
 
@@ -176,10 +176,10 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
         else if ((HostRename.FindProblem(place) ?? HostRename.FindProblem(view, name)) is { } objection)
             Fail(id, Refused, objection);
         else
-            Answer(id, Places.Edit(file, HostRename.Edits(view, place, name)), ProtocolContext.Default.WorkspaceEdit);
+            Answer(id, Ranges.Edit(file, HostRename.Edits(view, place, name)), ProtocolContext.Default.WorkspaceEdit);
     }
 
-    private (OpenFile File, CursorPosition Place)? At(string uri, Parameters? parameters) =>
+    private (OpenFile File, CursorPosition Cursor)? At(string uri, Parameters? parameters) =>
         _files.Find(uri) is { } file
         && parameters?.Position is var (line, character)
         && CursorPosition.At(file.Source, line + 1, character + 1) is { } place

@@ -100,7 +100,7 @@ internal static class Capabilities
 }
 
 /// <summary>Converts positions to the protocol's, which start at 0.</summary>
-internal static class Places
+internal static class Ranges
 {
     public static Range ToRange(SourceSpan span)
     {

@@ -51,7 +51,7 @@ internal static class InputFile
         catch (DecoderFallbackException e)
         {
             var before = new SourceText(path, Encoding.UTF8.GetString(bytes, 0, Math.Clamp(e.Index, 0, bytes.Length)));
-            var (line, column) = before.PlaceOf(before.Text.Length);
+            var (line, column) = before.PositionOf(before.Text.Length);
             throw new InputException(
                 FormattableString.Invariant($"{path}:{line}:{column}: This byte isn't UTF-8. Save the file as UTF-8.")
             );

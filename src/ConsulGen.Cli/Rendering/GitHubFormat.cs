@@ -17,7 +17,7 @@ internal sealed class GitHubFormat : IFindingsFormat
 
     internal static string Command(Finding finding) =>
         $"::{Kind(finding.Severity)} "
-        + $"{Place(finding)}title={Property(finding.Rule)}::{Data(FindingText.WithHelp(finding, "\n"))}";
+        + $"{DescribePosition(finding)}title={Property(finding.Rule)}::{Data(FindingText.WithHelp(finding, "\n"))}";
 
     /// <summary>Escapes a message, which ends at a line break.</summary>
     internal static string Data(string text) =>
@@ -29,7 +29,7 @@ internal sealed class GitHubFormat : IFindingsFormat
     internal static string Property(string text) =>
         Data(text).Replace(":", "%3A", StringComparison.Ordinal).Replace(",", "%2C", StringComparison.Ordinal);
 
-    private static string Place(Finding finding)
+    private static string DescribePosition(Finding finding)
     {
         if (!finding.Span.Exists)
             return "";

@@ -29,10 +29,10 @@ internal static class InventoryKeyPage
     {
         var path = key.Split('.');
         var places = Levels
-            .Select(l => (l.Name, Place: SchemaNode.At([.. l.Path, .. path])))
-            .Where(l => l.Place?.Description is not null)
+            .Select(l => (l.Name, Schema: SchemaNode.At([.. l.Path, .. path])))
+            .Where(l => l.Schema?.Description is not null)
             .ToList();
-        if (places is not [{ Place: { } place }, ..])
+        if (places is not [{ Schema: { } place }, ..])
             return false;
 
         output.WriteLine($"# {key}");

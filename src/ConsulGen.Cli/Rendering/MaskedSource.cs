@@ -12,7 +12,7 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
 
     private readonly bool _isUnreadable = compilations.Any(c => c.Topology is null);
     private readonly ILookup<(SourceText? Source, int Line), SourceSpan> _secrets = compilations
-        .SelectMany(c => c.SecretPlaces)
+        .SelectMany(c => c.SecretSpans)
         .ToLookup(s => (s.Source, s.Line));
 
     private (SourceText? Source, int Line, string? Text)? _last;

@@ -14,7 +14,7 @@ internal static unsafe partial class Descriptors
     private const int TypeMask = 0xf000;
 
     // EAGAIN of Linux and of macOS. The program that started us can have made a pipe non-blocking.
-    private static readonly int[] NotNow = [11, 35];
+    private static readonly int[] WouldBlock = [11, 35];
 
     /// <summary>
     /// Whether the descriptor existed when the program started. .NET closes the descriptors that it opens itself before
@@ -73,7 +73,7 @@ internal static unsafe partial class Descriptors
             return;
         if (error == BrokenPipe)
             throw new BrokenPipeException(Marshal.GetPInvokeErrorMessage(error));
-        if (!NotNow.Contains(error))
+        if (!WouldBlock.Contains(error))
             throw new IOException(Marshal.GetPInvokeErrorMessage(error));
         var waited = new PollDescriptor(descriptor, events, 0);
         _ = Poll(&waited, 1, -1);

@@ -44,7 +44,7 @@ internal sealed class StandardStream : Stream
     /// Replaces closed standard streams with /dev/null. Otherwise, the next opened file would get their number, and our
     /// output would be written into it.
     /// </summary>
-    public static void KeepPlaces()
+    public static void ReserveDescriptors()
     {
         if (OperatingSystem.IsWindows())
             return;

@@ -2,13 +2,6 @@ using System.Runtime.CompilerServices;
 
 namespace ConsulGen.Core;
 
-public enum Role
-{
-    Server,
-    Client,
-    LoadBalancer,
-}
-
 /// <summary>The content of an inventory, with expanded host ranges, before inheritance.</summary>
 public sealed record Inventory(string Name)
 {

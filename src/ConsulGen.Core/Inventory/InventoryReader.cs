@@ -6,13 +6,6 @@ namespace ConsulGen.Core;
 /// </summary>
 public sealed class InventoryReader
 {
-    private static readonly (string Key, Role Role)[] RoleGroups =
-    [
-        ("servers", Role.Server),
-        ("clients", Role.Client),
-        ("load_balancers", Role.LoadBalancer),
-    ];
-
     private readonly FindingBag _findings;
     private readonly ValueReader _values;
     private Traits? _traits;
@@ -130,9 +123,9 @@ public sealed class InventoryReader
                 continue;
             var level = ReadLevel(map, "datacenter " + name, WithTraits(map, parent));
             var hosts = new List<HostEntry>();
-            foreach (var (group, role) in RoleGroups)
-                if (map[group] is YamlMapping groupMap)
-                    ReadGroup(groupMap, $"{group} of {name}", level, role, hosts);
+            foreach (var role in Role.All)
+                if (map[role.Key] is YamlMapping groupMap)
+                    ReadGroup(groupMap, $"{role.Key} of {name}", level, role, hosts);
             var servers = map.Entries.FirstOrDefault(e => e.Key.Text == "servers").Key;
             yield return new DatacenterEntry(name, key.Span, StableOrder.Sort(hosts, Compare))
             {
@@ -163,7 +156,7 @@ public sealed class InventoryReader
     }
 
     private static int Compare(HostEntry a, HostEntry b) =>
-        a.Role != b.Role ? a.Role.CompareTo(b.Role) : NaturalOrder.Instance.Compare(a.Name, b.Name);
+        a.Role != b.Role ? a.Role.Order.CompareTo(b.Role.Order) : NaturalOrder.Instance.Compare(a.Name, b.Name);
 
     private void ReadGroup(YamlMapping map, string label, Level parent, Role role, List<HostEntry> hosts)
     {

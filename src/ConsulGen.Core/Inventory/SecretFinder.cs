@@ -48,13 +48,13 @@ public sealed class SecretFinder
             .ToHashSet(StringComparer.OrdinalIgnoreCase)
     );
 
-    private readonly HashSet<SourceSpan> _places = [];
+    private readonly HashSet<SourceSpan> _spans = [];
     private readonly HashSet<string> _texts = new(StringComparer.Ordinal);
     private readonly HashSet<string> _defined = new(StringComparer.Ordinal);
     private readonly Dictionary<string, bool> _telling = new(StringComparer.Ordinal);
     private SearchValues<string>? _search;
 
-    public IReadOnlySet<SourceSpan> Places => _places;
+    public IReadOnlySet<SourceSpan> Spans => _spans;
 
     public static SecretFinder Find(YamlMapping root)
     {
@@ -88,7 +88,7 @@ public sealed class SecretFinder
     }
 
     /// <summary>Whether the position or the text can contain a secret.</summary>
-    public bool MayContainSecret(SourceSpan place, string text) => _places.Contains(place) || Hide(text) != text;
+    public bool MayContainSecret(SourceSpan place, string text) => _spans.Contains(place) || Hide(text) != text;
 
     private void AddDefinitions(YamlNode node)
     {
@@ -174,11 +174,11 @@ public sealed class SecretFinder
         Names.Contains(key)
         && !(
             Shared.Value.Contains(key)
-            && (text is "true" or "false" || IsListener(text) || IsPlaceOfListener(parent, text))
+            && (text is "true" or "false" || IsListener(text) || IsListenerAddress(parent, text))
         );
 
     /// <summary>In other places, a placeholder can stand for a secret.</summary>
-    private static bool IsPlaceOfListener(string parent, string text) =>
+    private static bool IsListenerAddress(string parent, string text) =>
         parent is "addresses" or "ports" && text.Contains("${", StringComparison.Ordinal);
 
     /// <summary>In other blocks, <c>key</c> is a path or a key of the KV store.</summary>
@@ -235,7 +235,7 @@ public sealed class SecretFinder
         switch (node)
         {
             case YamlScalar { Text.Length: > 0 } scalar when scalar.Text is not ("null" or "~" or "true" or "false"):
-                _places.Add(scalar.Span);
+                _spans.Add(scalar.Span);
                 if (scalar.Text.Length < Shortest)
                     break;
                 _texts.Add(scalar.Text);

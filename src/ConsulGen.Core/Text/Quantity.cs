@@ -23,12 +23,12 @@ public static class TruncatedText
     {
         if (text.Length <= maxLength)
             return text;
-        int room = maxLength - Dots.Length,
+        int available = maxLength - Dots.Length,
             end = 0;
-        for (var next = 0; end + next <= room; next = StringInfo.GetNextTextElementLength(text, end))
+        for (var next = 0; end + next <= available; next = StringInfo.GetNextTextElementLength(text, end))
             end += next;
         // A character can have any number of combining marks. Then it is cut anyway.
-        return text[..(end < room - LongestCharacter ? Border(text, room) : end)] + Dots;
+        return text[..(end < available - LongestCharacter ? Border(text, available) : end)] + Dots;
     }
 
     /// <summary>The index, or the one before if it is within a surrogate pair.</summary>

@@ -21,7 +21,7 @@ public sealed class SourceText(string path, string text)
     public int IndexOf(int line, int column) => LineStarts[line - 1] + column - 1;
 
     /// <summary>The line and column of an index, which start at 1.</summary>
-    public (int Line, int Column) PlaceOf(int index)
+    public (int Line, int Column) PositionOf(int index)
     {
         var found = Array.BinarySearch(LineStarts, index);
         var line = found >= 0 ? found : ~found - 1;

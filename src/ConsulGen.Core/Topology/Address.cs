@@ -99,6 +99,9 @@ public static class Address
             $"{(address.Contains(':', StringComparison.Ordinal) ? $"[{address}]" : address)}:{port}"
         );
 
+    /// <inheritdoc cref="WithPort(string, int)"/>
+    public static string WithPort(string address, Port port) => WithPort(address, port.Number);
+
     private static bool IsLabel(string label) =>
         label.Length is >= 1 and <= 63
         && label.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')

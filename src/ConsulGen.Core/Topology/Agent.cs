@@ -6,7 +6,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
 {
     public required bool IsServer { get; init; }
 
-    public string Role => IsServer ? "server" : "client";
+    public override Role Role => IsServer ? Role.Server : Role.Client;
 
     public required ConsulInstall Install { get; init; }
 
@@ -74,7 +74,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     }
 
     /// <summary>Identifies the agent's gossip port. Agents on one machine differ in address or port.</summary>
-    public (string Place, int Port) GossipEndpoint => (Place, Ports["serf_lan"]);
+    public (NetworkAddress Address, Port Port) GossipEndpoint => (NetworkAddress, Ports.SerfLan);
 
     public string NodeName => Config.Text("node_name") ?? Name;
 

@@ -15,7 +15,7 @@ public static class AgentsByAddress
         );
 
     private static string?[] LanAddresses(Agent agent) =>
-        [agent.Address, agent.Config.Text("advertise_addr"), agent.Config.Text("bind_addr")];
+        [agent.Address, agent.Config.Text("advertise_addr"), agent.BindAddress];
 
     private static Dictionary<string, List<Agent>> Index(IEnumerable<Agent> hosts, Func<Agent, string?[]> known)
     {

@@ -24,7 +24,7 @@ public sealed record ConfigEntry(string Kind, string Name, MapValue Body)
     public static IEnumerable<ConfigEntry> FindBootstrapped(IEnumerable<Datacenter> datacenters) =>
         datacenters
             .SelectMany(d => d.Servers)
-            .Select(s => s.Config.At("config_entries", "bootstrap"))
+            .Select(s => s.BootstrapEntries)
             .OfType<ListValue>()
             .Distinct<ListValue>(ReferenceEqualityComparer.Instance)
             .SelectMany(list => list.Items.OfType<MapValue>())

@@ -8,17 +8,17 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>The position of the address, or of the host if it has none.</summary>
     public SourceSpan AddressSpan { get; init; }
 
-    /// <summary>
-    /// Identifies the address across datacenters, which can use the same private addresses if hosts also have WAN
-    /// addresses.
-    /// </summary>
-    public string Place => Sources.WanAddress is null ? Address : $"{Address} of {Datacenter}";
+    public abstract Role Role { get; }
 
     /// <summary>
-    /// Hosts with the same ID are on the same <see cref="Machine"/>. All loopback addresses are one
-    /// machine.
+    /// The datacenter in which <see cref="Address"/> is valid, if any host with this address has a WAN address there.
+    /// Other datacenters can then use the same private address. Null if the address is valid everywhere.
     /// </summary>
-    public string MachineId => Core.Address.IsLoopback(Address) ? "localhost" : Place;
+    public string? Network { get; init; }
+
+    public NetworkAddress NetworkAddress => new(Address, Network);
+
+    public MachineId MachineId => new(NetworkAddress);
 
     /// <summary>The address for other datacenters. Null if it is the same as <see cref="Address"/>.</summary>
     public string? WanAddress { get; init; }

@@ -4,6 +4,8 @@ namespace ConsulGen.Core;
 public sealed record LoadBalancer(string Name, string Datacenter, string Address, SourceSpan Span)
     : Host(Name, Datacenter, Address, Span)
 {
+    public override Role Role => Role.LoadBalancer;
+
     /// <summary>In the order of Consul's ports, servers before clients.</summary>
     public ImmutableArray<Listener> Listeners { get; init; } = [];
 
@@ -33,7 +35,21 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
 
 /// <param name="Port">The load balancer's own port, with its offset.</param>
 /// <param name="Backends">The agents of this role with an open port. If there are none, a rule reports it.</param>
-public sealed record Listener(PortName Name, int Port, string Role, ImmutableArray<Agent> Backends, SourceSpan Span);
+public sealed record Listener(PortName Name, int Port, Role Role, ImmutableArray<Agent> Backends, SourceSpan Span)
+{
+    /// <summary>Enough for Consul's default of 10 minutes, and its random delay.</summary>
+    public const int DefaultTimeoutMinutes = 11;
+
+    /// <summary>haproxy rejects timeouts of 25 days.</summary>
+    private const int MaxTimeoutMinutes = 24 * 24 * 60;
+
+    /// <summary>How long a blocking query through it can take. 0 if it isn't for the HTTP API.</summary>
+    public double LongestQuerySeconds { get; init; }
+
+    /// <summary>How long the load balancer keeps an idle connection.</summary>
+    public int TimeoutMinutes =>
+        (int)Math.Clamp(Math.Floor(LongestQuerySeconds / 60) + 1, DefaultTimeoutMinutes, MaxTimeoutMinutes);
+}
 
 /// <summary>The password that load balancers with a shared address use between them.</summary>
 public static class VipPassword

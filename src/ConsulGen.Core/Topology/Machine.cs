@@ -15,20 +15,20 @@ public sealed record Machine(ImmutableArray<Host> Hosts)
     /// The machines with several hosts, by <see cref="Host.MachineId"/>, in the order of their first hosts. A host
     /// without an address is alone.
     /// </summary>
-    public static OrderedDictionary<string, Machine> FindShared(IEnumerable<Host> hosts)
+    public static OrderedDictionary<MachineId, Machine> FindShared(IEnumerable<Host> hosts)
     {
-        var known = new HashSet<string>(StringComparer.Ordinal);
-        var shared = new HashSet<string>(StringComparer.Ordinal);
+        var known = new HashSet<MachineId>();
+        var shared = new HashSet<MachineId>();
         foreach (var host in hosts)
             if (host.Address.Length > 0 && !known.Add(host.MachineId))
                 shared.Add(host.MachineId);
-        var machines = new OrderedDictionary<string, Machine>(StringComparer.Ordinal);
+        var machines = new OrderedDictionary<MachineId, Machine>();
         if (shared.Count == 0)
             return machines;
         foreach (
             var group in hosts
                 .Where(h => h.Address.Length > 0 && shared.Contains(h.MachineId))
-                .GroupBy(h => h.MachineId, StringComparer.Ordinal)
+                .GroupBy(h => h.MachineId)
         )
             machines.Add(group.Key, new Machine([.. group]));
         return machines;

@@ -1,6 +1,6 @@
 namespace ConsulGen.Core;
 
-/// <summary>An agent's ports, with its port set and offset. 0 means off.</summary>
+/// <summary>An agent's ports, with its port set and offset.</summary>
 public sealed class Ports
 {
     // In the order of PortName.All, without the offset.
@@ -22,7 +22,24 @@ public sealed class Ports
     /// <summary>Whether all open ports have different numbers.</summary>
     public bool AreDistinct { get; }
 
-    public int this[string name] => Moved(Find(name).Port);
+    public Port Server => this["server"];
+
+    public Port SerfLan => this["serf_lan"];
+
+    public Port SerfWan => this["serf_wan"];
+
+    public Port Http => this["http"];
+
+    public Port Https => this["https"];
+
+    public Port Grpc => this["grpc"];
+
+    public Port GrpcTls => this["grpc_tls"];
+
+    public Port Dns => this["dns"];
+
+    /// <param name="name">A key of Consul's <c>ports</c>. Any other port is off.</param>
+    public Port this[string name] => new(Moved(Find(name).Port));
 
     /// <summary>The port without the offset. 0 means off.</summary>
     public int WithoutOffset(string name) => Find(name).Port;

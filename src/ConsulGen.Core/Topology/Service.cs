@@ -5,8 +5,8 @@ public sealed record Service(string Id, MapValue Definition)
     public string Name => Definition.Text("name") ?? Id;
 }
 
-/// <param name="Place">The position of its id, or of the check if it has none.</param>
-public sealed record ServiceCheck(string Id, MapValue Definition, SourceSpan Place)
+/// <param name="Span">The position of its id, or of the check if it has none.</param>
+public sealed record ServiceCheck(string Id, MapValue Definition, SourceSpan Span)
 {
     /// <summary>
     /// Without an id, a check gets <c>service:ID</c>, with a number if there are several (<c>addServiceInternal</c> of

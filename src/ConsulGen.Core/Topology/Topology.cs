@@ -15,7 +15,7 @@ public sealed class Topology
     private readonly Lazy<bool> _usesMesh;
     private readonly Lazy<Topology> _managed;
     private readonly Lazy<RequiredSecrets> _requiredSecrets;
-    private readonly Lazy<OrderedDictionary<string, Machine>> _sharedMachines;
+    private readonly Lazy<OrderedDictionary<MachineId, Machine>> _sharedMachines;
 
     /// <param name="name">The bundle's name.</param>
     /// <param name="datacenters">In ordinal order of names.</param>
@@ -143,7 +143,7 @@ public sealed class Topology
         [
             .. LoadBalancers
                 .Where(b => b.Vip?.Text == vip && datacenters.Contains(b.Datacenter))
-                .DistinctBy(b => b.MachineId, StringComparer.Ordinal),
+                .DistinctBy(b => b.MachineId),
         ];
     }
 

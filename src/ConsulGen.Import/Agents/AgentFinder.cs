@@ -53,16 +53,16 @@ internal sealed class AgentFinder
         agents.AddRange(Started(left, open));
         // A directory with several agents, or with the directories of other agents, isn't named after one of them.
         var shared = agents
-            .GroupBy(a => a.Place.Host, StringComparer.Ordinal)
+            .GroupBy(a => a.Location.Host, StringComparer.Ordinal)
             .Where(g => g.Skip(1).Any())
             .Select(g => g.Key)
-            .Concat(agents.SelectMany(a => ImportPath.ListParents(a.Place.Host)))
+            .Concat(agents.SelectMany(a => ImportPath.ListParents(a.Location.Host)))
             .ToHashSet(StringComparer.Ordinal);
         return
         [
             .. agents
-                .Select(a => a.Name == a.Place.Name && shared.Contains(a.Place.Host) ? a with { Name = null } : a)
-                .Select(a => _found.Hosts.TryGetValue(a.Place.Host, out var host) ? a with { Host = host } : a),
+                .Select(a => a.Name == a.Location.Name && shared.Contains(a.Location.Host) ? a with { Name = null } : a)
+                .Select(a => _found.Hosts.TryGetValue(a.Location.Host, out var host) ? a with { Host = host } : a),
         ];
     }
 
@@ -151,7 +151,7 @@ internal sealed class AgentFinder
         if (definitions.Count == 0)
             return agents;
 
-        var machines = known.Concat(agents).ToLookup(a => a.Place.Host, StringComparer.Ordinal);
+        var machines = known.Concat(agents).ToLookup(a => a.Location.Host, StringComparer.Ordinal);
         var more = new Dictionary<FoundAgent, List<ConfigFile>>(ReferenceEqualityComparer.Instance);
         foreach (var directory in definitions)
         {
@@ -271,7 +271,7 @@ internal sealed class AgentFinder
 
         foreach (var agent in started)
         {
-            if (agent is { Launch.Command.Paths: [var path, ..], Place.OnHost: { } directory } && path != directory)
+            if (agent is { Launch.Command.Paths: [var path, ..], Location.OnHost: { } directory } && path != directory)
                 _findings.Add(
                     ImportRules.Todo,
                     agent.Launch.Span,
@@ -317,7 +317,7 @@ internal sealed class AgentFinder
 
     private static Launch? Near(FoundAgent agent, ILookup<string, Launch> machines)
     {
-        for (var above = agent.Place.Host; ; above = ImportPath.ParentOf(above))
+        for (var above = agent.Location.Host; ; above = ImportPath.ParentOf(above))
         {
             var near = machines[above].ToList();
             if (near.Count == 1)

@@ -222,7 +222,7 @@ internal sealed class HostReader(FindingBag findings)
         var directory = agent
             .Launch?.Command.Paths.Select(p => IsFile(p) ? ImportPath.ParentOf(p) : p)
             .FirstOrDefault()
-            ?? agent.Place.OnHost;
+            ?? agent.Location.OnHost;
         if (directory is not null and not "/etc/consul.d" && NamePatterns.IsAbsolutePath(directory))
             install.Add(("config_dir", ScalarValue.From(directory)));
         if (!agent.Files.IsEmpty && agent.Files.All(f => f.Path.EndsWith(".json", StringComparison.OrdinalIgnoreCase)))
@@ -265,7 +265,7 @@ internal sealed class HostReader(FindingBag findings)
         var name = Unique(datacenter, found ?? (config.Flag("server") is true ? "server" : "client"), span);
         const string help = "Use the name in `consul members`. Another name makes a host a new member of the cluster.";
         // One directory per host usually has the agent's name. Files and units often don't.
-        var isDirectoryPerHost = found == agent.Place.Name && _hasSeveralAgents;
+        var isDirectoryPerHost = found == agent.Location.Name && _hasSeveralAgents;
         if (found is not null && isDirectoryPerHost && !IsGeneral(found))
             Assume(name, "No file sets `node_name`, so the inventory assumes", help);
         else

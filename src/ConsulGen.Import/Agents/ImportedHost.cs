@@ -32,7 +32,7 @@ public sealed record ImportedHost(string Name, string Datacenter, bool IsServer,
 
 /// <summary>An agent's files and start command, as far as they were found.</summary>
 /// <param name="Name">The name that its path contains. Null if there is none.</param>
-public sealed record FoundAgent(ImportPath Place, string? Name, ImmutableArray<ConfigFile> Files)
+public sealed record FoundAgent(ImportPath Location, string? Name, ImmutableArray<ConfigFile> Files)
 {
     public Launch? Launch { get; init; }
 

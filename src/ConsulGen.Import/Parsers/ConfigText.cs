@@ -29,7 +29,7 @@ internal static class ConfigText
         {
             findings.Add(
                 SyntaxRule,
-                PlaceOf(source, e.Start, e.Length),
+                SpanOf(source, e.Start, e.Length),
                 $"The file is not valid {(isJson ? "JSON" : "HCL")}. {e.Message}",
                 e.Help
             );
@@ -38,9 +38,9 @@ internal static class ConfigText
     }
 
     /// <summary>The position of a part of the text, up to the end of its first line.</summary>
-    public static SourceSpan PlaceOf(SourceText source, int start, int length)
+    public static SourceSpan SpanOf(SourceText source, int start, int length)
     {
-        var (line, column) = source.PlaceOf(Math.Min(start, source.Text.Length));
+        var (line, column) = source.PositionOf(Math.Min(start, source.Text.Length));
         return new SourceSpan(
             source,
             line,

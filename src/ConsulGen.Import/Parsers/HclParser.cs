@@ -27,7 +27,7 @@ internal sealed class HclParser
 
     private string Text => _source.Text.Substring(_token.Start, _token.Length);
 
-    private SourceSpan Place => ConfigText.PlaceOf(_source, _token.Start, _token.Length);
+    private SourceSpan Span => ConfigText.SpanOf(_source, _token.Start, _token.Length);
 
     private void Take() => _token = _scanner.Next();
 
@@ -89,8 +89,8 @@ internal sealed class HclParser
     {
         var key = _token.Kind switch
         {
-            HclTokenKind.Identifier => (Text, Place),
-            HclTokenKind.Text => (HclLiterals.Text(Text, _token.Start), Place),
+            HclTokenKind.Identifier => (Text, Span),
+            HclTokenKind.Text => (HclLiterals.Text(Text, _token.Start), Span),
             HclTokenKind.End => throw SyntaxError("A block is not closed.", "Add the missing `}`."),
             _ => throw SyntaxError(
                 $"Expected a key{(end == HclTokenKind.End ? "" : " or `}`")}.",
@@ -103,7 +103,7 @@ internal sealed class HclParser
 
     private Value Value()
     {
-        var origin = new Origin(Place, "");
+        var origin = new Origin(Span, "");
         Value value;
         switch (_token.Kind)
         {
@@ -139,7 +139,7 @@ internal sealed class HclParser
     private MapValue Map()
     {
         EnterNesting();
-        var span = Place;
+        var span = Span;
         Take();
         var map = Entries(HclTokenKind.CloseBrace, span);
         Take();
@@ -150,7 +150,7 @@ internal sealed class HclParser
     private ListValue List()
     {
         EnterNesting();
-        var origin = new Origin(Place, "");
+        var origin = new Origin(Span, "");
         Take();
         var items = ImmutableArray.CreateBuilder<Value>();
         while (_token.Kind != HclTokenKind.CloseBracket)

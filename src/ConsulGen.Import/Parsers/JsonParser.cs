@@ -25,7 +25,7 @@ internal sealed class JsonParser(SourceText source, FindingBag findings)
 
     private char Current => _at < _text.Length ? _text[_at] : '\0';
 
-    private SourceSpan Place(int start) => ConfigText.PlaceOf(source, start, _at - start);
+    private SourceSpan SpanFrom(int start) => ConfigText.SpanOf(source, start, _at - start);
 
     private Value Value()
     {
@@ -40,7 +40,7 @@ internal sealed class JsonParser(SourceText source, FindingBag findings)
                 return List();
             case '"':
                 var text = Text();
-                return new ScalarValue(ScalarKind.String, text) { Origin = new Origin(Place(start), "") };
+                return new ScalarValue(ScalarKind.String, text) { Origin = new Origin(SpanFrom(start), "") };
             case '-' or (>= '0' and <= '9'):
                 return Number();
         }
@@ -51,9 +51,9 @@ internal sealed class JsonParser(SourceText source, FindingBag findings)
         {
             "true" or "false" => new ScalarValue(ScalarKind.Boolean, _text[start.._at])
             {
-                Origin = new Origin(Place(start), ""),
+                Origin = new Origin(SpanFrom(start), ""),
             },
-            "null" => new ScalarValue(ScalarKind.Null, "null") { Origin = new Origin(Place(start), "") },
+            "null" => new ScalarValue(ScalarKind.Null, "null") { Origin = new Origin(SpanFrom(start), "") },
             [] => throw SyntaxError(1, "Expected a value.", "Add a string, number, boolean, list or object."),
             _ => throw SyntaxErrorAt(start, "This string has no quotes.", "Put it in double quotes."),
         };
@@ -63,7 +63,7 @@ internal sealed class JsonParser(SourceText source, FindingBag findings)
     {
         EnterNesting();
         var start = _at++;
-        var span = Place(start);
+        var span = SpanFrom(start);
         var map = new ObjectBuilder();
         for (SkipBlanks(); Current != '}'; SkipBlanks())
         {
@@ -71,7 +71,7 @@ internal sealed class JsonParser(SourceText source, FindingBag findings)
             if (Current != '"')
                 throw SyntaxError(1, "Expected a key in double quotes, or `}`.", "Add a key, or remove this text.");
             var key = Text();
-            var keySpan = Place(keyStart);
+            var keySpan = SpanFrom(keyStart);
             SkipBlanks();
             if (Current != ':')
                 throw SyntaxError(1, "Expected a colon after the key.", "Add `:` here.");
@@ -96,7 +96,7 @@ internal sealed class JsonParser(SourceText source, FindingBag findings)
     {
         EnterNesting();
         var start = _at++;
-        var span = Place(start);
+        var span = SpanFrom(start);
         var items = ImmutableArray.CreateBuilder<Value>();
         for (SkipBlanks(); Current != ']'; SkipBlanks())
         {
@@ -122,7 +122,7 @@ internal sealed class JsonParser(SourceText source, FindingBag findings)
             return;
         findings.Add(
             ConfigText.FormRule,
-            ConfigText.PlaceOf(source, comma, 1),
+            ConfigText.SpanOf(source, comma, 1),
             $"Consul rejects a trailing comma in {what}.",
             "Remove the comma."
         );
@@ -136,7 +136,7 @@ internal sealed class JsonParser(SourceText source, FindingBag findings)
         var written = _text[start.._at];
         if (!Numbers.IsJsonNumber(written))
             throw SyntaxErrorAt(start, "This is not a number.", "Put it in double quotes.");
-        var origin = new Origin(Place(start), "");
+        var origin = new Origin(SpanFrom(start), "");
         if (!written.AsSpan().ContainsAny('.', 'e', 'E'))
             return new ScalarValue(ScalarKind.Integer, written) { Origin = origin };
         return Numbers.FromFloat(written) is { } number
@@ -224,7 +224,7 @@ internal sealed class JsonParser(SourceText source, FindingBag findings)
         _hasReportedComment = true;
         findings.Add(
             ConfigText.FormRule,
-            Place(start),
+            SpanFrom(start),
             "Consul rejects comments in JSON files.",
             "Remove the comments, or convert the file to HCL."
         );

@@ -71,7 +71,7 @@ internal static class DerivedValues
                         SourceSpan.None,
                         [
                             .. g.Select(h => Entry(h, root))
-                                .OrderBy(h => h.Role)
+                                .OrderBy(h => h.Role.Order)
                                 .ThenBy(h => h.Name, NaturalOrder.Instance),
                         ]
                     )),

@@ -49,7 +49,7 @@ internal static class SettingComparison
                 .Items.Where(i => !SelfJoin.IsSelf(agent, i))
                 .Select(i =>
                     JoinEntry.Parse(i) is { } entry
-                        ? (entry.Host, entry.Port ?? agent.Ports[port])
+                        ? (entry.Host, entry.Port ?? agent.Ports[port].Number)
                         : ((i as ScalarValue)?.Text ?? "", (int?)null)
                 ),
         ];

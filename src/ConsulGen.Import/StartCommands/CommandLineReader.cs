@@ -14,7 +14,7 @@ internal static partial class CommandLineReader
                 continue;
             if (AgentLine().Match(line.Value).Groups["command"] is not { Success: true } found)
                 return [];
-            var (row, column) = file.PlaceOf(line.Index + found.Index);
+            var (row, column) = file.PositionOf(line.Index + found.Index);
             var span = new SourceSpan(file, row, column, found.Length);
             if (AgentCommand.Find(ShellWords.Split(line.Value[found.Index..]), span, notes) is not { } command)
                 return [];

@@ -42,7 +42,7 @@ public sealed class ImportVerification
                 continue;
             if (!old.Remove((agent.Datacenter, agent.Name), out var host))
             {
-                verification.Add(agent, "", null, ScalarValue.From(agent.Role));
+                verification.Add(agent, "", null, ScalarValue.From(agent.Role.Name));
                 continue;
             }
 
@@ -53,7 +53,7 @@ public sealed class ImportVerification
             if (old.Remove((agent.Datacenter, agent.Name)))
                 verification._gaps.Add((agent.Name, "A build writes no files, because of `managed: false`."));
             else
-                verification.Add(agent, "", null, ScalarValue.From(agent.Role));
+                verification.Add(agent, "", null, ScalarValue.From(agent.Role.Name));
         foreach (var host in old.Values)
             verification._found.Add(
                 (host.Datacenter, host.Name, "", ScalarValue.From(host.IsServer ? "server" : "client"), null)
@@ -173,7 +173,7 @@ public sealed class ImportVerification
     {
         var files = host.Found.Files.Select(f => f.Source);
         if (host.Found.Host is not null)
-            files = files.Concat(_imported.Where(f => f.Path == host.Found.Place.Host + "/secrets.json"));
+            files = files.Concat(_imported.Where(f => f.Path == host.Found.Location.Host + "/secrets.json"));
         // Each host can have its own value for a variable.
         var start = host.Found.Launch?.Source.Path ?? "";
         var nearestFirst = _imported.OrderByDescending(f => f.Path.AsSpan().CommonPrefixLength(start));

@@ -11,7 +11,7 @@ internal static class DnsIssues
             "1.1.0",
             "1.2.3",
             "two or more `recursors`",
-            (a, _) => a.Config["recursors"] is ListValue { Items.Length: > 1 },
+            (a, _) => a.Recursors is { Items.Length: > 1 },
             "If one recursor answers SERVFAIL or REFUSED, Consul doesn't ask the next one.",
             "CHANGELOG 1.2.3 (4461)"
         ),
@@ -19,7 +19,7 @@ internal static class DnsIssues
             "1.1.0",
             "1.7.1",
             "`recursors` with an IPv6 address that has no port",
-            (a, _) => a.Config["recursors"] is ListValue list && list.Items.Any(IsBareIPv6),
+            (a, _) => a.Recursors is { } list && list.Items.Any(IsBareIPv6),
             "Consul ignores a recursor with an IPv6 address and no port, and can use a whole CPU core.",
             "CHANGELOG 1.7.1 (6120); agent/dns.go of 1.6.5 and 1.7.3"
         )
@@ -100,7 +100,7 @@ internal static class DnsIssues
             "1.19.0",
             "1.19.2",
             "agents that Prometheus scrapes",
-            (a, _) => HasNewDns(a) && a.Ports["dns"] > 0 && a.Metrics.AreForPrometheus,
+            (a, _) => HasNewDns(a) && a.Ports.Dns.IsOpen && a.Metrics.AreForPrometheus,
             "Metrics of DNS queries, such as `consul_dns_domain_query`, are missing.",
             "github.com/hashicorp/consul issue 21574; CHANGELOG 1.19.2"
         )

@@ -45,7 +45,7 @@ internal static class GeneralIssues
             "1.2.1",
             "1.2.3",
             "`ports.http` and `ports.https` off",
-            (a, _) => a.Ports["http"] <= 0 && a.Ports["https"] <= 0,
+            (a, _) => a.Ports.Http.IsOff && a.Ports.Https.IsOff,
             "Agents don't start if both HTTP and HTTPS are off.",
             "CHANGELOG 1.2.3 (4655); agent/agent.go of 1.2.0 and 1.2.1"
         )

@@ -84,7 +84,7 @@ public static class IssueConditions
     public static bool IsFederated(Topology topology) => topology.Datacenters.Length > 1 && !topology.AreSeparate;
 
     public static bool HasOwnWanAddress(Agent agent) =>
-        agent.Ports["serf_wan"] > 0
+        agent.Ports.SerfWan.IsOpen
         && agent.Config.Text("advertise_addr_wan") is { Length: > 0 } wan
         && wan != agent.AdvertisedAddress
         && wan != agent.Address;

@@ -77,7 +77,7 @@ internal static class MeshIssues
             "1.16.0",
             "1.16.2",
             "servers with service mesh",
-            (a, _) => a.IsServer && a.Mesh.IsOn && (a.Ports["grpc"] > 0 || a.Ports["grpc_tls"] > 0),
+            (a, _) => a.IsServer && a.Mesh.IsOn && (a.Ports.Grpc.IsOpen || a.Ports.GrpcTls.IsOpen),
             "After you restore a snapshot, proxies that connect to servers get wrong upstreams.",
             GeneralIssues.Docs + " (18636)"
         ),

@@ -11,7 +11,7 @@ internal static class RpcIssues
             "1.1.0",
             "1.2.1",
             "`watches` with `ports.http` off",
-            (a, _) => a.Watches.Any() && a.Ports["http"] <= 0,
+            (a, _) => a.Watches.Any() && a.Ports.Http.IsOff,
             "Watches don't run on agents that have only HTTPS.",
             "CHANGELOG 1.2.0 and 1.2.1 (4076, 4358)"
         ),
@@ -39,7 +39,7 @@ internal static class RpcIssues
             "1.2.0",
             "1.3.0",
             "`watches` with `ports.https`, and CONSUL_TLS_SERVER_NAME in the agent's environment",
-            (a, _) => a.Watches.Any() && a.Ports["https"] > 0 && SetsServerName(a),
+            (a, _) => a.Watches.Any() && a.Ports.Https.IsOpen && SetsServerName(a),
             "Watches ignore CONSUL_TLS_SERVER_NAME, and fail unless the agent's certificate contains its IP address.",
             "CHANGELOG 1.3.0 (4727); issue 4718; agent/config/runtime.go of 1.2.2 and 1.3.0"
         )
@@ -89,7 +89,7 @@ internal static class RpcIssues
             (a, d) =>
                 a.IsServer
                 && d.Servers.Length > 1
-                && a.Ports["serf_wan"] > 0
+                && a.Ports.SerfWan.IsOpen
                 && !DefinitionKeys.IsSet(a.Config, "retry_join_wan")
                 && AdvertisesIPv6(a),
             "Servers with IPv6 addresses don't join the WAN through other servers of their datacenter, and keep "

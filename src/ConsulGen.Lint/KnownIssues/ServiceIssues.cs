@@ -28,7 +28,7 @@ public static class ServiceIssues
             "1.15.0",
             "a socket in `addresses.https`",
             (a, _) =>
-                a.Ports["https"] > 0
+                a.Ports.Https.IsOpen
                 && a.Config.Map("addresses").Text("https")?.Contains("unix://", StringComparison.Ordinal) is true,
             "The Unix socket for HTTPS serves plain HTTP.",
             "CHANGELOG 1.15.0 (16301); agent/agent.go of 1.14.11 and 1.15.0"

@@ -45,7 +45,7 @@ internal static class TlsIssues
             "1.3.0",
             "1.4.3",
             "`ports.grpc` and a certificate, without `ports.https`",
-            (a, _) => a.Ports["grpc"] > 0 && a.Ports["https"] <= 0 && a.Tls.HasCertificate(TlsSettings.Grpc),
+            (a, _) => a.Ports.Grpc.IsOpen && a.Ports.Https.IsOff && a.Tls.HasCertificate(TlsSettings.Grpc),
             "gRPC uses TLS even if HTTPS is off, but Envoy connects without TLS and fails.",
             "CHANGELOG 1.4.3 (5287)"
         ),
@@ -121,7 +121,7 @@ internal static class TlsIssues
             "1.5.2",
             "1.6.0",
             "`auto_encrypt.tls` where servers have another `ports.server`",
-            (a, d) => GetsByAutoEncrypt(a) && d.Servers.Any(s => s.Ports["server"] is not 8300),
+            (a, d) => GetsByAutoEncrypt(a) && d.Servers.Any(s => s.Ports.Server.Number is not 8300),
             "Clients with `auto_encrypt` only try port 8300 of the servers.",
             "CHANGELOG 1.6.0 (6287)"
         ),
@@ -179,7 +179,7 @@ internal static class TlsIssues
             "1.13.0",
             "1.13.2",
             "`cert_file` at the top, with `ports.https` and `ports.grpc`",
-            (a, _) => a.Ports["https"] > 0 && a.Ports["grpc"] > 0 && DefinitionKeys.IsSet(a.Config, "cert_file"),
+            (a, _) => a.Ports.Https.IsOpen && a.Ports.Grpc.IsOpen && DefinitionKeys.IsSet(a.Config, "cert_file"),
             "gRPC ignores the top-level `cert_file` and `key_file`, and runs without TLS. Consul 1.11 and earlier used "
                 + "them.",
             "CHANGELOG 1.13.2 (14668)"
@@ -191,7 +191,7 @@ internal static class TlsIssues
             "1.13.0",
             "1.13.2",
             "`auto_encrypt.tls` or `auto_config` with `ports.grpc`",
-            (a, _) => a.Tls.GetsCertificate && a.Ports["grpc"] > 0,
+            (a, _) => a.Tls.GetsCertificate && a.Ports.Grpc.IsOpen,
             "With `auto_encrypt` or `auto_config`, gRPC requires TLS. Proxies connect without TLS, and fail.",
             GeneralIssues.Docs + " (14269)"
         ),
@@ -199,7 +199,7 @@ internal static class TlsIssues
             "1.14.0",
             "1.14.1",
             "`ports.https` with `ports.grpc`",
-            (a, _) => a.Ports["https"] > 0 && a.Ports["grpc"] > 0,
+            (a, _) => a.Ports.Https.IsOpen && a.Ports.Grpc.IsOpen,
             "If the API uses HTTPS, `consul connect envoy` wrongly uses TLS for the plaintext gRPC port.",
             GeneralIssues.Docs + " (15466)"
         ),
@@ -216,12 +216,12 @@ internal static class TlsIssues
     private static bool GetsByAutoEncrypt(Agent agent) => !agent.IsServer && agent.Automatic.RequestsCertificate;
 
     private static bool JoinsOverCloud(Agent agent) =>
-        agent.Config["retry_join"] is ListValue list
+        agent.RetryJoin is { } list
         && list.Items.Any(i => i is ScalarValue entry && CloudJoin.IsCloudJoin(entry.Text));
 
     /// <summary>False if the list has an entry that only the host can resolve, such as cloud discovery.</summary>
     private static bool AllJoinEntries(Agent agent, Func<JoinEntry, bool> matches) =>
-        agent.Config["retry_join"] is ListValue { Items: [_, ..] items }
+        agent.RetryJoin is { Items: [_, ..] items }
         && items.All(i => JoinEntry.Parse(i) is { } entry && matches(entry));
 
     private static bool IsStrictServer(Agent agent) =>

@@ -86,10 +86,10 @@ public sealed class RuleMessage
 public static class AgentSpans
 {
     /// <summary>The position of a value, or of the host if the value is derived or missing.</summary>
-    public static SourceSpan PlaceOf(this Agent agent, Value? value) => (value?.Span ?? SourceSpan.None).PlaceOr(agent);
+    public static SourceSpan SpanOf(this Agent agent, Value? value) => (value?.Span ?? SourceSpan.None).SpanOr(agent);
 
     /// <summary>The position, or that of the host if there is none.</summary>
-    public static SourceSpan PlaceOr(this SourceSpan span, Agent agent) => span.Exists ? span : agent.Span;
+    public static SourceSpan SpanOr(this SourceSpan span, Agent agent) => span.Exists ? span : agent.Span;
 }
 
 public static class PinnedVersion
@@ -97,7 +97,7 @@ public static class PinnedVersion
     public static bool IsPinned(Agent agent) => agent.Install.IsPinned;
 
     /// <summary>The position of the agent's version in the inventory.</summary>
-    public static SourceSpan PlaceOf(Agent agent) => agent.PlaceOf(agent.Install.Source["version"]);
+    public static SourceSpan SpanOf(Agent agent) => agent.SpanOf(agent.Install.Source["version"]);
 }
 
 public static class KeyPlaceholder

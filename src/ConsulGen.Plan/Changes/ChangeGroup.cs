@@ -36,7 +36,7 @@ public sealed record ChangeGroup(
     public static ImmutableArray<ChangeGroup> GroupHosts(TopologyChange change, bool withFiles) =>
         [
             .. change
-                .Agents.Select(a => new HostChange(a.Old, a.New, a.Agent.Role, a.Keys))
+                .Agents.Select(a => new HostChange(a.Old, a.New, a.Agent.Role.Name, a.Keys))
                 .Concat(change.LoadBalancers.Select(b => new HostChange(b.Old, b.New, "load_balancer", b.Keys)))
                 .Where(h => h.Kind != HostChangeKind.Changed || !h.Keys.IsEmpty)
                 .GroupBy(h => h.Signature, StringComparer.Ordinal)

@@ -85,7 +85,7 @@ public static class KeyEffects
         var effect = FindInventoryKeyEffect(path, old, next, after)
             ?? FindEquivalence(path, old, next, before, after)
             ?? FindSpecialCase(path, isReplaced: old is not null && next is not null, before, after)
-            ?? GetUsualEffect(path, before, after);
+            ?? GetDefaultEffect(path, before, after);
         var port = path switch
         {
             "retry_join" => "serf_lan",
@@ -96,7 +96,7 @@ public static class KeyEffects
         {
             Note = effect.Note,
             KeepsValue = effect.KeepsValue,
-            Ports = port is null ? default : (Math.Max(before.Ports[port], 0), Math.Max(after.Ports[port], 0)),
+            Ports = port is null ? default : (before.Ports[port], after.Ports[port]),
         };
     }
 
@@ -170,7 +170,7 @@ public static class KeyEffects
         return null;
     }
 
-    private static Effect GetUsualEffect(string path, Agent before, Agent after)
+    private static Effect GetDefaultEffect(string path, Agent before, Agent after)
     {
         if (Known(path) is var (server, client, note))
             return new(before.IsServer || after.IsServer ? server : client, DescribeChange(path, before, after, note));
@@ -209,8 +209,8 @@ public static class KeyEffects
 
     /// <summary>Only servers open this port by default.</summary>
     private static string DescribeClosedPort(Agent before, Agent after) =>
-        before.Ports["grpc_tls"] is > 0 and var port
-        && after.Ports["grpc_tls"] <= 0
+        before.Ports.GrpcTls is { IsOpen: true, Number: var port }
+        && after.Ports.GrpcTls.IsOff
         && PortName.Find("grpc_tls")?.ExistsIn(before.Version) is true
             ? FormattableString.Invariant($", which closes the grpc_tls port {port}")
             : "";
@@ -242,7 +242,7 @@ public static class KeyEffects
 
     /// <summary>Kinds and names. The leader creates an entry only if none with the same ones exists.</summary>
     private static HashSet<(string? Kind, string? Name)> BootstrapEntries(Agent agent) =>
-        agent.Config.At("config_entries", "bootstrap") is ListValue list
+        agent.BootstrapEntries is { } list
             ? [.. list.Items.OfType<MapValue>().Select(e => (e.Text("kind"), e.Text("name")))]
             : [];
 
@@ -284,7 +284,7 @@ public static class KeyEffects
             default:
                 if (PortName.At(path) is not { Name: var port } || before.Ports[port] != after.Ports[port])
                     return null;
-                return after.Ports[port] > 0 ? "the same port" : "the agent doesn't open this port";
+                return after.Ports[port].IsOpen ? "the same port" : "the agent doesn't open this port";
         }
     }
 

@@ -140,7 +140,7 @@ public sealed record AgentChange(Agent? Old, Agent? New)
         );
 
     /// <summary>The position of the first changed key, or of the host for a derived one.</summary>
-    public SourceSpan PlaceOf(params ReadOnlySpan<string> paths)
+    public SourceSpan SpanOf(params ReadOnlySpan<string> paths)
     {
         foreach (var path in paths)
             if (ChangesUnder(path).Select(k => k.Span).FirstOrDefault(s => s.Exists) is { Exists: true } span)
@@ -177,10 +177,10 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
     public bool IsRename { get; init; }
 
     /// <summary>
-    /// For a port or a join list: the agent's port before and after, which applies where the value names none. 0 if
-    /// the port is closed, and for other keys.
+    /// For a port or a join list: the agent's port before and after, which applies where the value names none. Off for
+    /// other keys.
     /// </summary>
-    public (int Old, int New) Ports { get; init; }
+    public (Port Old, Port New) Ports { get; init; }
 
     /// <summary>Why the change has this class, if it isn't obvious.</summary>
     public string? Note { get; init; }

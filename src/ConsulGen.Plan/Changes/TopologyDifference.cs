@@ -22,13 +22,13 @@ internal static class TopologyDifference
             .Concat(balancers.Select(b => ((Host?)b.Old, (Host?)b.New)))
             .Where(h => h.Item1 is not null && h.Item1.MachineId == h.Item2?.MachineId)
             .Select(h => h.Item1!.MachineId)
-            .ToHashSet(StringComparer.Ordinal);
+            .ToHashSet();
         for (var i = 0; i < matches.Length; i++)
             if (MovesToOtherMachine(matches[i].Old, matches[i].New))
                 matches[i] = matches[i] with { MovesToOtherMachine = true };
         var agents = StableOrder.Sort(matches, (a, b) => Compare(a.Agent, b.Agent));
         var byDatacenter = agents
-            .SelectMany(a => Places(a).Select(name => (Name: name, Agent: a)))
+            .SelectMany(a => Identities(a).Select(name => (Name: name, Agent: a)))
             .ToLookup(a => a.Name, a => a.Agent, StringComparer.Ordinal);
         var names = old
             .Datacenters.Concat(next.Datacenters)
@@ -65,7 +65,7 @@ internal static class TopologyDifference
             ? order
             : NaturalOrder.Instance.Compare(a.Name, b.Name);
 
-    private static IEnumerable<string> Places(AgentChange change) =>
+    private static IEnumerable<string> Identities(AgentChange change) =>
         new[] { change.Old?.Datacenter, change.New?.Datacenter }.OfType<string>().Distinct(StringComparer.Ordinal);
 
     private static Datacenter? Find(Topology topology, string name) =>
@@ -121,7 +121,7 @@ internal static class TopologyDifference
             balancer
                 .Listeners.Select(l =>
                     (
-                        $"listeners.{l.Role}.{l.Name.Name}",
+                        $"listeners.{l.Role.Key}.{l.Name.Name}",
                         (Value)
                             ListValue.From(
                                 l.Backends.Select(b => Listening.EndpointFromOutside(b, l.Name.Name))
@@ -168,7 +168,7 @@ internal static class HostMatching
         var left = old.Agents.ToHashSet(ReferenceEqualityComparer.Instance);
         var matched = new Dictionary<Agent, Agent>(ReferenceEqualityComparer.Instance);
         foreach (
-            var key in new Func<Agent, string?>[] { a => a.NodeId, Name, a => $"{a.Name} {a.Address}", Place, Unit }
+            var key in new Func<Agent, string?>[] { a => a.NodeId, Name, a => $"{a.Name} {a.Address}", Endpoint, Unit }
         )
         {
             var before = Unique(old.Agents.Where(left.Contains), key);
@@ -198,10 +198,10 @@ internal static class HostMatching
     private static string Name(Agent agent) => $"{agent.Datacenter}/{agent.Name}";
 
     /// <summary>Two names at the same address and port are the same agent.</summary>
-    private static string? Place(Agent agent) =>
-        At(agent, agent.Place, agent.Ports["serf_lan"].ToString(CultureInfo.InvariantCulture));
+    private static string? Endpoint(Agent agent) =>
+        At(agent, agent.NetworkAddress.ToString(), agent.Ports.SerfLan.ToString());
 
-    private static string? Unit(Agent agent) => At(agent, agent.MachineId, agent.Install.Unit);
+    private static string? Unit(Agent agent) => At(agent, agent.MachineId.ToString(), agent.Install.Unit);
 
     private static string? At(Agent agent, string place, string part) =>
         agent.Address.Length > 0 ? $"{agent.Datacenter}/{place} {part}" : null;

@@ -117,14 +117,14 @@ public sealed class DriftCheck
                 "role-differs",
                 dc,
                 node,
-                agent.Role,
+                agent.Role.Name,
                 Role(member.IsServer),
                 $"runs as a {Role(member.IsServer)}, expected a {agent.Role}"
             );
         if (!IsAt(agent, member) && Address.IsIP(agent.AdvertisedAddress))
         {
             var (meant, live) = (
-                Address.WithPort(agent.AdvertisedAddress, agent.Ports["serf_lan"]),
+                Address.WithPort(agent.AdvertisedAddress, agent.Ports.SerfLan),
                 Address.WithPort(member.Address, member.Port)
             );
             Add("address-differs", dc, node, meant, live, $"has the address {live}, expected {meant}");
@@ -273,7 +273,7 @@ public sealed class DriftCheck
                 "role-differs",
                 agent.Datacenter,
                 agent.NodeName,
-                agent.Role,
+                agent.Role.Name,
                 Role(live.IsServer),
                 $"runs as a {Role(live.IsServer)}, expected a {agent.Role}"
             );
@@ -291,10 +291,10 @@ public sealed class DriftCheck
     /// <summary>Compares names or addresses, because old servers list addresses instead of names.</summary>
     private static bool IsSameServer(Agent server, LivePeer peer) =>
         string.Equals(server.NodeName, peer.Node, StringComparison.OrdinalIgnoreCase)
-        || peer.Address == Address.WithPort(server.AdvertisedAddress, server.Ports["server"]);
+        || peer.Address == Address.WithPort(server.AdvertisedAddress, server.Ports.Server);
 
     private static bool IsAt(Agent agent, LiveMember member) =>
-        member.Port == agent.Ports["serf_lan"]
+        member.Port == agent.Ports.SerfLan.Number
         && Address.IsIP(member.Address)
         && Address.Canonical(member.Address) == Address.Canonical(agent.AdvertisedAddress);
 

@@ -9,8 +9,8 @@ internal sealed class CopySteps
     private readonly TopologyChange _change;
     private readonly Dictionary<(string Datacenter, string Name), HostChange> _hosts = [];
     private readonly List<Copy> _copies;
-    private readonly HashSet<(bool IsOld, string Machine)> _sharedMachines;
-    private readonly HashSet<string> _vacatedMachines;
+    private readonly HashSet<(bool IsOld, MachineId Machine)> _sharedMachines;
+    private readonly HashSet<MachineId> _vacatedMachines;
     private readonly UnmanagedHostSteps _unmanaged;
 
     private CopySteps(TopologyChange change, List<Step> steps)
@@ -26,7 +26,7 @@ internal sealed class CopySteps
                 _hosts.TryAdd((host.Datacenter, host.Name), both);
         _vacatedMachines = [.. hosts.Select(h => h.Old).OfType<Host>().Select(h => h.MachineId)];
         _vacatedMachines.ExceptWith(
-            hosts.Where(h => h.Old?.MachineId == h.New?.MachineId).Select(h => h.New?.MachineId ?? "")
+            hosts.Where(h => h.Old?.MachineId == h.New?.MachineId).Select(h => h.New?.MachineId ?? default)
         );
         _copies = [.. steps.SelectMany(CopiesFor).DistinctBy(c => (c.IsOld, c.Files.BundlePath, c.Machine.MachineId))];
         _sharedMachines =
@@ -176,7 +176,8 @@ internal sealed class CopySteps
     private string DirectoryOf(Host files, bool isOld)
     {
         var host = _hosts[(files.Datacenter, files.Name)];
-        var isShared = new[] { host.Old, host.New }.Any(h => _sharedMachines.Contains((isOld, h?.MachineId ?? "")));
+        Host?[] both = [host.Old, host.New];
+        var isShared = both.Any(h => _sharedMachines.Contains((isOld, h?.MachineId ?? default)));
         var suffix = files is Agent agent ? agent.Install.Unit : $"{files.Datacenter}.{files.Name}";
         return Shell.Word(InstallFiles.DirectoryFor(isOld) + (isShared && suffix != "consul" ? "." + suffix : ""));
     }

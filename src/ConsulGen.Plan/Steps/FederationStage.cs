@@ -62,7 +62,7 @@ internal static class FederationStage
         static string? WanAddressOf(Agent server) =>
             AdvertisedAddress.FindWan(server) is var host
             && Address.IsIP(host)
-            && server.Ports["serf_wan"] is > 0 and var port
+            && server.Ports.SerfWan is { IsOpen: true, Number: var port }
                 ? Address.WithPort(Address.Canonical(host), port)
                 : null;
     }

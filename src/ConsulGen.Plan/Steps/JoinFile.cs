@@ -13,7 +13,7 @@ internal static class JoinFile
     {
         var list = string.Join(
             ", ",
-            present.Select(s => JsonWriter.Quote(Address.WithPort(s.AdvertisedAddress, s.Ports["serf_lan"])))
+            present.Select(s => JsonWriter.Quote(Address.WithPort(s.AdvertisedAddress, s.Ports.SerfLan)))
         );
         // The agent's user reads it, whatever umask root has.
         return new(

@@ -109,8 +109,8 @@ internal static class KeyringStage
     /// them from joining (github.com/hashicorp/consul issue 719).
     /// </summary>
     public static List<AgentChange> FindAgentsWithWrongKey(DatacenterChange datacenter) =>
-        datacenter.KeptServers.FirstOrDefault(s => s.Key("encrypt") is null)?.Agent.Config["encrypt"] is { } key
-            ? [.. datacenter.Agents.Where(a => HasNewKey(a) && TokensToCreate.IsSame(key, a.Agent.Config["encrypt"]))]
+        datacenter.KeptServers.FirstOrDefault(s => s.Key("encrypt") is null)?.Agent.GossipKey is { } key
+            ? [.. datacenter.Agents.Where(a => HasNewKey(a) && TokensToCreate.IsSame(key, a.Agent.GossipKey))]
             : [];
 
     private static bool HasNewKey(AgentChange agent) =>

@@ -160,7 +160,7 @@ internal sealed class PlanSimulator
             && there.Count > 0
             && LanJoins.HasJoinList(next)
             && _targets.Find(next) is { Count: > 0 } targets
-            && !targets.Exists(t => _holders.ContainsKey(Place(t)))
+            && !targets.Exists(t => _holders.ContainsKey(Endpoint(t)))
         )
             Note(agent, $"{next.Name} only joins agents that don't run");
         Run(agent, next);
@@ -193,7 +193,7 @@ internal sealed class PlanSimulator
                 Note(
                     agent,
                     $"{next.Name} starts while {_holders[held].Name} still has the same "
-                        + (held == Place(next) ? "address" : "name")
+                        + (held == Endpoint(next) ? "address" : "name")
                 );
         foreach (var pool in Pools(next))
         {
@@ -218,10 +218,10 @@ internal sealed class PlanSimulator
     private void Note(AgentChange agent, string message) => _faults.Add(new Disconnection(agent.Name, message));
 
     private static IEnumerable<(string, string)> Held(Agent agent) =>
-        [Place(agent), (agent.Datacenter, agent.NodeName.ToLowerInvariant())];
+        [Endpoint(agent), (agent.Datacenter, agent.NodeName.ToLowerInvariant())];
 
-    private static (string, string) Place(Agent agent) =>
-        (agent.Place, agent.Ports["serf_lan"].ToString(CultureInfo.InvariantCulture));
+    private static (string, string) Endpoint(Agent agent) =>
+        (agent.NetworkAddress.ToString(), agent.Ports.SerfLan.ToString());
 
     private static IEnumerable<string> Pools(Agent agent) =>
         agent.IsServer && WanJoins.IsJoined(agent) ? [agent.Datacenter, ""] : [agent.Datacenter];
@@ -286,7 +286,7 @@ internal static class JoinSimulator
         foreach (var (address, agents) in old.Addresses)
             known[address] = known.TryGetValue(address, out var more) ? [.. more, .. agents] : agents;
         var targets = new JoinTargets(known, "serf_lan");
-        var clients = old.Clients.Select(Place).ToHashSet();
+        var clients = old.Clients.Select(Endpoint).ToHashSet();
         var servers = old.Servers.ToList();
         foreach (var move in ServerSchedule.Create(datacenter))
         {
@@ -320,9 +320,9 @@ internal static class JoinSimulator
             LanJoins.HasJoinList(joiner)
             && (
                 targets.Find(joiner) is not { } meant
-                || meant.Exists(t => clients.Contains(Place(t)) || servers.Exists(s => Place(s) == Place(t)))
+                || meant.Exists(t => clients.Contains(Endpoint(t)) || servers.Exists(s => Endpoint(s) == Endpoint(t)))
             );
     }
 
-    private static (string, int) Place(Agent agent) => (agent.AdvertisedAddress, agent.Ports["serf_lan"]);
+    private static (string, int) Endpoint(Agent agent) => (agent.AdvertisedAddress, agent.Ports.SerfLan.Number);
 }

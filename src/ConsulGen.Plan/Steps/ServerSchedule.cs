@@ -14,7 +14,7 @@ internal sealed class ServerSchedule
     private readonly List<PendingServer> _changes = [];
 
     /// <summary>The server at each gossip address.</summary>
-    private readonly Dictionary<(string, int), string> _places = [];
+    private readonly Dictionary<(NetworkAddress, Port), string> _places = [];
 
     private readonly List<ServerMove> _given = [];
     private readonly int _most;
@@ -32,7 +32,7 @@ internal sealed class ServerSchedule
         var kept = datacenter.KeptServers.Select(a => new PendingServer(a, Unused(names, a.Name))).ToList();
         _changes.AddRange(kept.Where(k => AgentUpdates.Find(k.Change) >= AgentUpdate.Restart));
         foreach (var pending in _leaves.Concat(kept))
-            _places[PlaceOf(pending.Change.Old)] = pending.Server;
+            _places[EndpointOf(pending.Change.Old)] = pending.Server;
         var before = new Dictionary<Agent, string>(ReferenceEqualityComparer.Instance);
         foreach (var pending in _leaves.Concat(kept))
             if (pending.Change.Old is { } old)
@@ -72,7 +72,7 @@ internal sealed class ServerSchedule
             any ??= pending;
             if (
                 list != _leaves
-                && _places.TryGetValue(PlaceOf(pending.Change.New), out var holder)
+                && _places.TryGetValue(EndpointOf(pending.Change.New), out var holder)
                 && holder != pending.Server
             )
                 continue;
@@ -113,9 +113,9 @@ internal sealed class ServerSchedule
         }
 
         if (list != _joins)
-            _places.Remove(PlaceOf(pending.Change.Old));
+            _places.Remove(EndpointOf(pending.Change.Old));
         if (list != _leaves)
-            _places[PlaceOf(pending.Change.New)] = pending.Server;
+            _places[EndpointOf(pending.Change.New)] = pending.Server;
         list.Remove(pending);
     }
 
@@ -151,7 +151,7 @@ internal sealed class ServerSchedule
     private string? ZoneOf(Agent? server) =>
         MayVote(server) && server is { Version.IsEnterprise: true } ? Autopilot.ZoneOf(server, _zoneTag) : null;
 
-    private static (string, int) PlaceOf(Agent? agent) => agent?.GossipEndpoint ?? default;
+    private static (NetworkAddress, Port) EndpointOf(Agent? agent) => agent?.GossipEndpoint ?? default;
 
     private static string Unused(HashSet<string> names, string name)
     {
@@ -187,7 +187,7 @@ internal sealed record ServerMove(ServerMoveKind Kind, AgentChange Change, Quoru
 /// </summary>
 internal sealed class AddressHandovers
 {
-    private readonly Dictionary<(string, int), AgentChange> _leavers = [];
+    private readonly Dictionary<(NetworkAddress, Port), AgentChange> _leavers = [];
     private readonly HashSet<AgentChange> _awaited = new(ReferenceEqualityComparer.Instance);
 
     public AddressHandovers(DatacenterChange datacenter)

@@ -239,8 +239,8 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
         if (change is not { Old: { } old, New: { Firewall: null } next })
             yield break;
         var ports = ClusterPorts
-            .Where(p => next.Ports[p] > 0 && next.Ports[p] != old.Ports[p])
-            .Select(p => next.Ports[p].ToString(CultureInfo.InvariantCulture))
+            .Where(p => next.Ports[p].IsOpen && next.Ports[p] != old.Ports[p])
+            .Select(p => next.Ports[p].ToString())
             .ToList();
         if (ports.Count > 0)
             yield return $"If {old.Name} has a firewall, first open {(ports.Count == 1 ? "port" : "ports")} "
@@ -472,7 +472,7 @@ internal sealed class ServerSteps(TopologyChange change, DatacenterChange datace
             : _removed.All(o => o.MachineId != next.MachineId);
         if (isNamesake || !Address.IsIP(next.Address))
             return (next.NodeName, Row(next));
-        var address = Address.WithPort(next.Address, next.Ports["server"]);
+        var address = Address.WithPort(next.Address, next.Ports.Server);
         return (address, " " + ExpectedLine.Escape(address));
     }
 

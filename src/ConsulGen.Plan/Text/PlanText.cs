@@ -304,7 +304,7 @@ public static class PlanChangeText
                 return "the same items in another order";
         }
 
-        var (before, after) = (OrDefault(key.Old, key.Ports.Old), OrDefault(key.New, key.Ports.New));
+        var (before, after) = (OrDefault(key.Old, key.Ports.Old.Number), OrDefault(key.New, key.Ports.New.Number));
         return before == after ? $"{after}, updated" : $"{before} -> {after}";
 
         string OrDefault(Value? value, int port) =>
@@ -313,12 +313,12 @@ public static class PlanChangeText
                 : Short(value);
         string Difference(ImmutableArray<Value> removed, ImmutableArray<Value> added)
         {
-            var kept = removed.Select(v => Endpoint(v, key.Ports.Old)).OfType<string>().ToHashSet();
-            kept.IntersectWith(added.Select(v => Endpoint(v, key.Ports.New)).OfType<string>());
+            var kept = removed.Select(v => Endpoint(v, key.Ports.Old.Number)).OfType<string>().ToHashSet();
+            kept.IntersectWith(added.Select(v => Endpoint(v, key.Ports.New.Number)).OfType<string>());
             string?[] parts =
             [
-                Items("+", added.RemoveAll(v => kept.Contains(Endpoint(v, key.Ports.New) ?? ""))),
-                Items("-", removed.RemoveAll(v => kept.Contains(Endpoint(v, key.Ports.Old) ?? ""))),
+                Items("+", added.RemoveAll(v => kept.Contains(Endpoint(v, key.Ports.New.Number) ?? ""))),
+                Items("-", removed.RemoveAll(v => kept.Contains(Endpoint(v, key.Ports.Old.Number) ?? ""))),
             ];
             return parts is [null, null] ? "the same addresses and ports" : string.Join("; ", parts.OfType<string>());
         }

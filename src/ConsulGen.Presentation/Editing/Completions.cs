@@ -53,7 +53,7 @@ public static class Completions
             );
         return SchemaNode
             .At(place.Path)
-            ?.Keys.Select(k => Key(place, k.Name, k.Place.IsBlock, k.Place.Description ?? ""))
+            ?.Keys.Select(k => Key(place, k.Name, k.Schema.IsBlock, k.Schema.Description ?? ""))
             ?? [];
     }
 

@@ -20,7 +20,7 @@ public sealed class SchemaNode
     public bool IsBlock => Types.FirstOrDefault() is "object" or "array";
 
     /// <summary>The keys that the schema names, in its order.</summary>
-    public IEnumerable<(string Name, SchemaNode Place)> Keys =>
+    public IEnumerable<(string Name, SchemaNode Schema)> Keys =>
         Members("properties")
             .Select(p => (p.Name, new SchemaNode(p.Value)))
             .Concat(

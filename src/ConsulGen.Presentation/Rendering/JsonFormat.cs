@@ -19,7 +19,7 @@ public sealed class JsonFormat : IFindingsFormat
         if (finding.Span.Exists)
         {
             json.WriteString("path", finding.Span.Path);
-            WritePlace(finding.Span, json);
+            WritePosition(finding.Span, json);
         }
 
         json.WriteString("severity", FindingText.Describe(finding.Severity));
@@ -30,7 +30,7 @@ public sealed class JsonFormat : IFindingsFormat
         if (finding.Fix is { } fix)
         {
             json.WriteStartObject("fix");
-            WritePlace(fix.Span, json);
+            WritePosition(fix.Span, json);
             json.WriteString("text", fix.Text);
             json.WriteEndObject();
         }
@@ -38,7 +38,7 @@ public sealed class JsonFormat : IFindingsFormat
         json.WriteEndObject();
     }
 
-    private static void WritePlace(SourceSpan span, Utf8JsonWriter json)
+    private static void WritePosition(SourceSpan span, Utf8JsonWriter json)
     {
         json.WriteNumber("line", span.Line);
         json.WriteNumber("column", span.Column);

@@ -32,7 +32,7 @@ public class NginxDirectivesTests
             directive =>
             {
                 // nginx reports only the first error, so each directive is tried alone.
-                var places = NginxDirectives.PlacesOf(directive).ToList();
+                var places = NginxDirectives.SpansOf(directive).ToList();
                 var server = Refusal(directory, directive, $"server {{ {directive} }}");
                 if (server.Contains("unknown directive", StringComparison.Ordinal))
                     return;

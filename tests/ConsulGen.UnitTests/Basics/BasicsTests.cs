@@ -100,7 +100,7 @@ public class BasicsTests
     public void positions_and_indexes_convert_both_ways(string text, int index, int line, int column)
     {
         var source = new SourceText("x", text);
-        Assert.Equal((line, column), source.PlaceOf(index));
+        Assert.Equal((line, column), source.PositionOf(index));
         Assert.Equal(index, source.IndexOf(line, column));
     }
 

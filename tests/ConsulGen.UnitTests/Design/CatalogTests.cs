@@ -36,8 +36,8 @@ public class CatalogTests
             RuleCatalog.Rules.Select(r => r.Descriptor.Name)
         );
         Assert.Equal(
-            RuleCatalog.OfReading.Select(r => r.Name).Order(StringComparer.Ordinal),
-            RuleCatalog.OfReading.Select(r => r.Name)
+            RuleCatalog.InventoryRules.Select(r => r.Name).Order(StringComparer.Ordinal),
+            RuleCatalog.InventoryRules.Select(r => r.Name)
         );
     }
 

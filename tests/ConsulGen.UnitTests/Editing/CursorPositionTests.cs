@@ -33,7 +33,7 @@ public sealed class CursorPositionTests
         // One text also contains a bar of YAML, before the cursor.
         var index = text.LastIndexOf('|');
         var source = new SourceText("a.yml", text.Remove(index, 1));
-        var (line, column) = source.PlaceOf(index);
+        var (line, column) = source.PositionOf(index);
         var place = CursorPosition.At(source, line, column);
         if (path is null)
             (path, word) = ("vars", "key y");
@@ -49,7 +49,7 @@ public sealed class CursorPositionTests
     {
         var index = text.IndexOf('|', StringComparison.Ordinal);
         var source = new SourceText("a.yml", text.Remove(index, 1));
-        var (line, column) = source.PlaceOf(index);
+        var (line, column) = source.PositionOf(index);
         Assert.Null(CursorPosition.At(source, line, column));
     }
 }

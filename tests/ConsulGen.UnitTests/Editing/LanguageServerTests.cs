@@ -209,7 +209,7 @@ public sealed class LanguageServerTests
                 .Append(new string('{', 5000))
         )
         {
-            var (line, column) = new SourceText("", typed).PlaceOf(typed.Length);
+            var (line, column) = new SourceText("", typed).PositionOf(typed.Length);
             messages.Add(Editor.Notification("textDocument/didOpen", Editor.Text(Uri, typed)));
             foreach (var method in (string[])["hover", "completion", "definition", "prepareRename"])
                 messages.Add(
@@ -306,7 +306,7 @@ public sealed class LanguageServerTests
     {
         var start = text.IndexOf(place.Replace("|", "", StringComparison.Ordinal), StringComparison.Ordinal);
         Assert.True(start >= 0, place);
-        var (line, column) = new SourceText("", text).PlaceOf(start + place.IndexOf('|', StringComparison.Ordinal));
+        var (line, column) = new SourceText("", text).PositionOf(start + place.IndexOf('|', StringComparison.Ordinal));
         return Editor.At(Uri, line - 1, column - 1);
     }
 

@@ -13,9 +13,9 @@ public sealed class RulePageTests
     public static TheoryData<string> Rules => [.. RuleCatalog.All.Keys];
 
     [Fact]
-    public void every_page_has_the_usual_form() => Assert.All(RuleCatalog.All.Keys, AssertUsualForm);
+    public void every_page_has_the_same_structure() => Assert.All(RuleCatalog.All.Keys, AssertStructure);
 
-    private static void AssertUsualForm(string rule)
+    private static void AssertStructure(string rule)
     {
         var (page, descriptor) = (RulePage.Of(rule), RuleCatalog.All[rule]);
 

@@ -11,9 +11,9 @@ public sealed partial class RiskPageTests
     public static TheoryData<string> Rules => [.. RiskCatalog.All.Keys];
 
     [Fact]
-    public void every_page_has_the_usual_form() => Assert.All(RiskCatalog.All.Keys, AssertUsualForm);
+    public void every_page_has_the_same_structure() => Assert.All(RiskCatalog.All.Keys, AssertStructure);
 
-    private static void AssertUsualForm(string rule)
+    private static void AssertStructure(string rule)
     {
         var (text, risk) = (RiskPage.Of(rule).Text, RiskCatalog.All[rule]);
         var prose = CodeBlock().Replace(text, "").Split('\n');

@@ -154,17 +154,17 @@ internal sealed class HostJsonFormat(ValueText text) : IHostFormat
         json.WriteString(
             "from",
             value.IsDefault ? "default"
-                : value.Places.IsEmpty ? "derived"
+                : value.Origins.IsEmpty ? "derived"
                 : "inventory"
         );
         json.WriteStartArray("places");
-        foreach (var place in value.Places)
-            WritePlace(json, place);
+        foreach (var place in value.Origins)
+            WritePosition(json, place);
         json.WriteEndArray();
         json.WriteEndObject();
     }
 
-    private void WritePlace(Utf8JsonWriter json, Origin origin)
+    private void WritePosition(Utf8JsonWriter json, Origin origin)
     {
         json.WriteStartObject();
         json.WriteString("path", origin.Span.Path);

@@ -37,7 +37,7 @@ internal sealed class HostValues
 
     private void AddAgent(Agent agent)
     {
-        Add("role", agent.Role, new Origin(agent.Span, ""));
+        Add("role", agent.Role.Name, new Origin(agent.Span, ""));
         AddIfSet("wan_address", agent.WanAddress, agent.Sources.WanAddress);
         AddIfSet("zone", agent.Zone, agent.Sources.Zone);
         AddPlacement(agent);
@@ -89,7 +89,7 @@ internal sealed class HostValues
         AddIfSet("vip", balancer.Vip?.Text, balancer.Vip);
         foreach (var listener in balancer.Listeners)
             Add(
-                $"listeners.{listener.Role}.{listener.Name.Name}",
+                $"listeners.{listener.Role.Key}.{listener.Name.Name}",
                 Address.WithPort(balancer.PublicAddress, listener.Port),
                 new Origin(listener.Span, "")
             );

@@ -22,7 +22,7 @@ internal sealed class PlanAnsibleFormat : IPlanFormat
             return;
         }
 
-        var hosts = new HostNamesInAnsible(plan);
+        var hosts = new AnsibleAliases(plan);
         hosts.WriteOldHosts(output);
         var playbook = PlanText.PlaybookSteps(steps);
         for (var i = 0; i < steps.Count; i++)
@@ -55,12 +55,12 @@ internal sealed class PlanAnsibleFormat : IPlanFormat
         ) + YamlWriter.Quote(text);
 
     /// <summary>The names of all hosts in Ansible. The new bundle's inventory doesn't contain removed hosts.</summary>
-    internal sealed class HostNamesInAnsible
+    internal sealed class AnsibleAliases
     {
         private readonly Dictionary<(string Datacenter, string Name), string> _names = [];
         private readonly List<(string Name, Host Host)> _old = [];
 
-        public HostNamesInAnsible(ChangePlan plan)
+        public AnsibleAliases(ChangePlan plan)
         {
             foreach (var (host, name) in DeployInventory.NamesOf(plan.Change.New.Managed))
                 _names[(host.Datacenter, host.Name)] = name;
@@ -95,7 +95,7 @@ internal sealed class PlanAnsibleFormat : IPlanFormat
 }
 
 /// <summary>One step of a plan as a play.</summary>
-internal sealed class AnsiblePlay(int number, Step step, PlanAnsibleFormat.HostNamesInAnsible hosts)
+internal sealed class AnsiblePlay(int number, Step step, PlanAnsibleFormat.AnsibleAliases hosts)
 {
     /// <summary>Ansible shows the output of a task, but no token.</summary>
     private const string Token =

@@ -50,13 +50,13 @@ internal sealed class PlanJsonFormat : IPlanFormat
     private static void WriteMessage(Utf8JsonWriter json, string rule, SourceSpan span, string message, string? help)
     {
         json.WriteString("rule", rule);
-        WritePlace(json, span);
+        WritePosition(json, span);
         json.WriteString("message", message);
         if (help is not null)
             json.WriteString("help", help);
     }
 
-    private static void WritePlace(Utf8JsonWriter json, SourceSpan span)
+    private static void WritePosition(Utf8JsonWriter json, SourceSpan span)
     {
         if (!span.Exists)
             return;
@@ -114,7 +114,7 @@ internal sealed class PlanJsonFormat : IPlanFormat
         if (!key.Span.Exists)
             return;
         json.WriteStartObject("origin");
-        WritePlace(json, key.Span);
+        WritePosition(json, key.Span);
         json.WriteEndObject();
     }
 

@@ -66,7 +66,7 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
         void WriteItem(Severity severity, string rule, SourceSpan span, string message, string? help)
         {
             output.WriteLine(
-                $"- **{FindingText.Describe(severity)}** `{rule}` at {Place(span)}: {Markdown.Code(message)}"
+                $"- **{FindingText.Describe(severity)}** `{rule}` at {DescribePosition(span)}: {Markdown.Code(message)}"
             );
             if (help is not null)
                 output.WriteLine($"  - help: {Markdown.Code(help)}");
@@ -158,7 +158,7 @@ internal sealed class PlanMarkdownFormat(bool isVerbose) : IPlanFormat
         }
     }
 
-    private static string Place(SourceSpan span) =>
+    private static string DescribePosition(SourceSpan span) =>
         span.Exists
             ? Markdown.Code(FormattableString.Invariant($"{span.Path}:{span.Line}:{span.Column}"))
             : "the inventory";

@@ -122,7 +122,7 @@ internal sealed class SystemdEmitter : IAgentEmitter
     private static bool IsPrivileged(Agent agent)
     {
         foreach (var name in PortName.All)
-            if (agent.Ports[name.Name] is > 0 and < 1024)
+            if (agent.Ports[name.Name].Number is > 0 and < 1024)
                 return true;
         return false;
     }

@@ -122,11 +122,11 @@ internal sealed class ComposeFile
                     )
                 )
             );
-        service.Add(("networks", MapValue.InOrder((Network, Place(host.Address)))));
+        service.Add(("networks", MapValue.InOrder((Network, NetworkSettings(host.Address)))));
         return MapValue.InOrder(service);
     }
 
-    private MapValue Place(string address)
+    private MapValue NetworkSettings(string address)
     {
         if (Address.IsIPv4(address))
             return MapValue.InOrder(("ipv4_address", ScalarValue.From(address)));
@@ -189,7 +189,7 @@ internal sealed class ComposeFile
                 a is { IsServer: true, WanAddress: not null } && a.Datacenter != agent.Datacenter
             )
         )
-            yield return "-retry-join-wan=" + Address.WithPort(other.Address, other.Ports["serf_wan"]);
+            yield return "-retry-join-wan=" + Address.WithPort(other.Address, other.Ports.SerfWan);
     }
 
     /// <param name="balancers">All load balancers that share the proxy.</param>
@@ -244,7 +244,7 @@ internal sealed class ComposeFile
             ),
             ("user", ScalarValue.From("0")),
         };
-        service.Add(("networks", MapValue.InOrder((Network, Place(Prometheus)))));
+        service.Add(("networks", MapValue.InOrder((Network, NetworkSettings(Prometheus)))));
         return MapValue.InOrder(service);
     }
 

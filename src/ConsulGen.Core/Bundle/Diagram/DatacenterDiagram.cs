@@ -159,7 +159,7 @@ internal sealed class DatacenterDiagram
         balancers
             .SelectMany(b => b.Listeners)
             .Where(l => !l.Backends.IsEmpty)
-            .GroupBy(l => (l.Role, To: NodesOf(l.Backends)))
+            .GroupBy(l => (Role: l.Role.Key, To: NodesOf(l.Backends)))
             .Select(g =>
                 (
                     PortLabels.Join(

@@ -9,7 +9,7 @@ internal static class HostLabels
     {
         var (first, isOne) = (agents[0], agents.Count == 1);
         var kind = first.IsServer ? NodeKind.Server : NodeKind.Client;
-        var role = first.IsServer && isOne && !Voters.MayVote(first) ? "read replica" : first.Role;
+        var role = first.IsServer && isOne && !Voters.MayVote(first) ? "read replica" : first.Role.Name;
         var lines = new List<string>();
         lines.AddRange(
             isOne
@@ -61,7 +61,7 @@ internal static class HostLabels
     public static IEnumerable<string> Listeners(IReadOnlyList<LoadBalancer> balancers) =>
         balancers
             .SelectMany(b => b.Listeners)
-            .GroupBy(l => l.Role, StringComparer.Ordinal)
+            .GroupBy(l => l.Role.Key, StringComparer.Ordinal)
             .Select(role =>
                 $"{role.Key}: "
                 + PortLabels.Join(
@@ -129,7 +129,7 @@ internal static class PortLabels
 
     /// <summary>The open ports of the agents. Empty if all are off.</summary>
     public static string Describe(IEnumerable<Agent> agents, string port) =>
-        Describe(DisplayName(port), agents.Select(a => a.Ports[port]));
+        Describe(DisplayName(port), agents.Select(a => a.Ports[port].Number));
 
     /// <summary>Skips ports that are off.</summary>
     public static string All(IReadOnlyCollection<Agent> agents, params IEnumerable<string> ports) =>
@@ -161,7 +161,7 @@ internal static class PortLabels
             open.Add(Describe(agents, "serf_lan"));
         foreach (var port in Interfaces)
             if (Describe(agents, port) is { Length: > 0 } words)
-                (agents.All(a => a.Ports[port] <= 0 || Listening.IsLocalOnly(a, port)) ? local : open).Add(words);
+                (agents.All(a => a.Ports[port].IsOff || Listening.IsLocalOnly(a, port)) ? local : open).Add(words);
         if (Join(open) is { Length: > 0 } reached)
             yield return reached;
         if (local.Count > 0)
@@ -172,9 +172,9 @@ internal static class PortLabels
     public static string KeyOf(Agent agent)
     {
         var key = new StringBuilder();
-        key.Append(agent.Ports["serf_lan"]);
+        key.Append(agent.Ports.SerfLan.Number);
         foreach (var port in Interfaces)
-            if (agent.Ports[port] is > 0 and var number)
+            if (agent.Ports[port] is { IsOpen: true, Number: var number })
                 key.Append(
                     CultureInfo.InvariantCulture,
                     $" {port}{number}{(Listening.IsLocalOnly(agent, port) ? "l" : "")}"

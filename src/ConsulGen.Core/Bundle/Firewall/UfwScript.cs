@@ -43,7 +43,7 @@ internal static class UfwScript
         ];
     }
 
-    /// <summary>What ufw is told, a rule on each line.</summary>
+    /// <summary>The rules for ufw, one on each line.</summary>
     public static StringBuilder Write(PortRules rules)
     {
         var text = new StringBuilder();

@@ -256,7 +256,7 @@ public static class NginxDirectives
         OfServer.Concat(OfUpstream).Concat(OfStream).Distinct(StringComparer.Ordinal);
 
     /// <summary>Empty if nginx doesn't know the directive.</summary>
-    public static IEnumerable<NginxContext> PlacesOf(string directive)
+    public static IEnumerable<NginxContext> SpansOf(string directive)
     {
         if (OfServer.Contains(directive))
             yield return NginxContext.Server;

@@ -79,9 +79,11 @@ internal sealed class HaproxyEmitter : ILoadBalancerEmitter
     {
         var answers = Connections.ChecksLeader(balancer, listener);
         var check = answers && listener.Name.Name == "https" ? "check check-ssl verify none" : "check";
-        text.Line().Line($"listen {prefix}_{listener.Role}_{listener.Name.Name}");
+        text.Line().Line($"listen {prefix}_{listener.Role.Key}_{listener.Name.Name}");
         foreach (var address in balancer.Addresses)
             text.Line($"    bind {Address.WithPort(address, listener.Port)}");
+        if (listener.TimeoutMinutes is not Listener.DefaultTimeoutMinutes and var minutes)
+            text.Line(FormattableString.Invariant($"    timeout client {minutes}m\n    timeout server {minutes}m"));
         if (answers)
             text.Line("    option httpchk GET /v1/status/leader")
                 // A server without a leader answers with 200 and an empty string. A client that reaches no server

@@ -30,7 +30,7 @@ internal static class InstallConf
     )
     {
         var install = agent.Install;
-        var text = Head(agent, agent.Role, install.Supervisor ? "supervisor" : "systemd", install.Unit);
+        var text = Head(agent, agent.Role.Name, install.Supervisor ? "supervisor" : "systemd", install.Unit);
         Set(text, "binary", install.Binary);
         Set(text, "version", install.Version.ToString());
         Set(text, "config_dir", install.ConfigDir);

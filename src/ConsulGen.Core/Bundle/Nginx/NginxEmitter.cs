@@ -75,10 +75,10 @@ internal sealed class NginxEmitter : ILoadBalancerEmitter
         // nginx rejects an empty upstream. The rule listener-without-backend reports it.
         foreach (var listener in balancer.Listeners.Where(l => !l.Backends.IsEmpty))
         {
-            var upstream = $"{ProxyNames.Prefix(balancer, balancers)}_{listener.Role}_{listener.Name.Name}";
+            var upstream = $"{ProxyNames.Prefix(balancer, balancers)}_{listener.Role.Key}_{listener.Name.Name}";
             var datacenter = balancers.Length == 1 ? "" : " of " + balancer.Datacenter;
             file.Comment(
-                $"{listener.Name.Name} of the {listener.Role}{datacenter}"
+                $"{listener.Name.Name} of the {listener.Role.Key}{datacenter}"
                     + (IsJoinSeed(listener) ? ": TCP only, which is enough to join" : "")
             );
             file.Add(Upstream(balancer, listener, upstream));
@@ -160,13 +160,13 @@ internal sealed class NginxEmitter : ILoadBalancerEmitter
                 .Add("proxy_requests", "1")
                 .Add("proxy_responses", "1")
                 .Add("proxy_timeout", "2s");
-        // A blocking query takes up to 10 minutes and a sixteenth, which is longer than nginx's default. Without
-        // keepalive, a client would wait as long for a server that lost its power.
+        // A blocking query takes longer than nginx's default timeout. Without keepalive, a client would wait as long
+        // for a server that lost its power.
         else
             server
                 .Add("proxy_pass", upstream)
                 .Add("proxy_connect_timeout", "3s")
-                .Add("proxy_timeout", "11m")
+                .Add("proxy_timeout", FormattableString.Invariant($"{listener.TimeoutMinutes}m"))
                 .Add("proxy_socket_keepalive", "on");
         server.Override(NginxOverrides.Find(balancer.Nginx, listener.Name, upstream: false));
         return server;

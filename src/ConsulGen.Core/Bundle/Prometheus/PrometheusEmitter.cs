@@ -143,7 +143,7 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
                 MapValue.InOrder([
                     ("datacenter", ScalarValue.From(agent.Datacenter)),
                     ("node", ScalarValue.From(agent.NodeName)),
-                    ("role", ScalarValue.From(agent.Role)),
+                    ("role", ScalarValue.From(agent.Role.Name)),
                     .. agent.Zone is { } zone
                         ? [("zone", (Value)ScalarValue.From(zone))]
                         : Array.Empty<(string, Value)>(),

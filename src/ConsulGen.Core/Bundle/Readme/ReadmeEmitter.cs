@@ -430,7 +430,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
         /// <remarks>github.com/hashicorp/consul issue 8636.</remarks>
         private string? MeshCa() =>
             _managed.Agents.Any(a =>
-                !a.IsServer && a.Ports["https"] > 0 && a.Tls.GetsCertificate && !a.Tls.HasCertificate(TlsSettings.Https)
+                !a.IsServer && a.Ports.Https.IsOpen && a.Tls.GetsCertificate && !a.Tls.HasCertificate(TlsSettings.Https)
             )
                 ? """
                     The service mesh CA signs the HTTPS certificates of clients, so `ca_file` doesn't verify them.

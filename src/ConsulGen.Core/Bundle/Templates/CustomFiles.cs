@@ -19,7 +19,7 @@ public sealed class CustomFiles
     private readonly Dictionary<string, ListValue> _servers;
 
     /// <summary>By name and position. Null for a template that can't be used.</summary>
-    private readonly Dictionary<(string Name, SourceSpan Place), (SourceText? Text, Template Template)?> _templates =
+    private readonly Dictionary<(string Name, SourceSpan Span), (SourceText? Text, Template Template)?> _templates =
     [];
     private long _characters;
 
@@ -135,7 +135,7 @@ public sealed class CustomFiles
         var span = file.Source.Span;
         if (source is not null)
         {
-            var (line, column) = source.PlaceOf(Math.Min(problem.Offset, source.Text.Length));
+            var (line, column) = source.PositionOf(Math.Min(problem.Offset, source.Text.Length));
             span = new SourceSpan(source, line, column, problem.Length);
         }
 

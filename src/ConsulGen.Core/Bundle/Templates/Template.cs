@@ -149,11 +149,11 @@ internal sealed class Template
             at = text.IndexOf(word, at + 1, StringComparison.Ordinal)
         )
         {
-            var isWhole =
+            var isComplete =
                 (at == 0 || !IsPart(text[at - 1]))
                 && (at + word.Length == text.Length || !IsPart(text[at + word.Length]));
             var open = text.LastIndexOf('{', at);
-            if (isWhole && open > 0 && text.IndexOf('}', open, at - open) < 0)
+            if (isComplete && open > 0 && text.IndexOf('}', open, at - open) < 0)
                 return at;
         }
 

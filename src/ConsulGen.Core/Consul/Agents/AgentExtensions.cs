@@ -24,6 +24,26 @@ public static class AgentExtensions
 
         public string AdvertisedAddress => Core.AdvertisedAddress.Find(agent);
 
+        /// <summary><c>bind_addr</c>: an IP address or a template. Null if it isn't set.</summary>
+        public string? BindAddress => agent.Config.Text("bind_addr");
+
+        /// <summary><c>encrypt</c>: usually a secret reference. Null if it isn't set.</summary>
+        public Value? GossipKey => agent.Config["encrypt"];
+
+        /// <summary><c>bootstrap</c>: whether the server elects itself without waiting for others.</summary>
+        public bool BootstrapsAlone => agent.Config.Flag("bootstrap") is true;
+
+        public ListValue? RetryJoin => agent.Config["retry_join"] as ListValue;
+
+        public ListValue? RetryJoinWan => agent.Config["retry_join_wan"] as ListValue;
+
+        public ListValue? PrimaryGateways => agent.Config["primary_gateways"] as ListValue;
+
+        public ListValue? Recursors => agent.Config["recursors"] as ListValue;
+
+        /// <summary>The configuration entries that a leader creates if they don't exist yet.</summary>
+        public ListValue? BootstrapEntries => agent.Config.At("config_entries", "bootstrap") as ListValue;
+
         public int RaftProtocol => Core.RaftProtocol.UsedBy(agent);
 
         /// <summary>
@@ -39,6 +59,13 @@ public static class AgentExtensions
 
         /// <summary>How long a blocking query without <c>wait</c> blocks, in seconds.</summary>
         public double DefaultQueryTime => GoDuration.Seconds(agent.Config.Text("default_query_time")) ?? 300;
+
+        /// <summary>
+        /// How long any blocking query can block, in seconds. <c>max_query_time</c> doesn't limit queries without
+        /// <c>wait</c>. Consul adds up to 1/16, so that queries don't all end at the same time.
+        /// </summary>
+        public double LongestQueryTime =>
+            Math.Max(GoDuration.Seconds(agent.Config.Text("max_query_time")) ?? 600, agent.DefaultQueryTime) * 17 / 16;
 
         /// <summary>The list <c>watches</c>. Null if it is missing or empty.</summary>
         public ListValue? WatchesSetting =>

@@ -79,7 +79,7 @@ public sealed record AgentToken(string Name)
             For(files).WritesNode = true;
         if (definitions.OwnChecks.Any(c => c["token"] is SecretValue { Name: GeneratedSecrets.AgentToken }))
             OfSecret(GeneratedSecrets.AgentToken, "checks").WritesNode = true;
-        if (agent.Ports["dns"] > 0)
+        if (agent.Ports.Dns.IsOpen)
             For(agent.Acl.DnsTokenKey is null ? "default" : "dns").ReadsNames = true;
         if (agent.IsServer && !agent.Acl.IsInPrimary)
             For("replication").Replicates = true;

@@ -8,8 +8,8 @@ public sealed record DnsService(string Address, int Port)
 
     /// <summary>Null if DNS is off, or if only the host knows the address.</summary>
     public static DnsService? FromAgent(Agent agent) =>
-        agent.Ports["dns"] > 0 && Listening.LocalAddressOf(agent, "dns") is { } address
-            ? new DnsService(address, agent.Ports["dns"])
+        agent.Ports.Dns.IsOpen && Listening.LocalAddressOf(agent, "dns") is { } address
+            ? new DnsService(address, agent.Ports.Dns.Number)
             : null;
 
     /// <summary>In lower case, without dots at its ends. An empty domain means all names, as in Consul.</summary>

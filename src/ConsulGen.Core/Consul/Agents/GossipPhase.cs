@@ -49,5 +49,5 @@ public readonly record struct GossipPhase(bool HasKey, bool VerifiesIncoming, bo
         other.HasKey && other.VerifiesOutgoing ? HasKey : !VerifiesIncoming;
 
     private static bool HasKeyIn(Agent agent) =>
-        agent.Config["encrypt"] is SecretValue or ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 };
+        agent.GossipKey is SecretValue or ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 };
 }

@@ -84,13 +84,13 @@ public sealed record HttpApi
     public string Url => Socket is null ? Address : "http://localhost";
 
     private static HttpApi? Plain(Agent agent) =>
-        agent.Ports["http"] > 0 && At(agent, "http") is var (address, guessed)
+        agent.Ports.Http.IsOpen && At(agent, "http") is var (address, guessed)
             ? new HttpApi { Address = address, IsGuessed = guessed }
             : null;
 
     private static HttpApi? Encrypted(Agent agent)
     {
-        if (agent.Ports["https"] <= 0 || At(agent, "https") is not var (address, guessed))
+        if (agent.Ports.Https.IsOff || At(agent, "https") is not var (address, guessed))
             return null;
         var tls = agent.Tls;
         var (file, directory) = (Text(tls, "ca_file"), Text(tls, "ca_path"));

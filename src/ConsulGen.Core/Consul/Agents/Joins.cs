@@ -39,7 +39,7 @@ public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> address
     /// The agents that an agent joins in its datacenter. Null if that isn't known, or if it uses <c>start_join</c>.
     /// </summary>
     public List<Agent>? Find(Agent joiner) =>
-        joiner.Config["start_join"] is null && joiner.Config["retry_join"] is ListValue list
+        joiner.Config["start_join"] is null && joiner.RetryJoin is { } list
             ? Find(list, joiner)
             : null;
 
@@ -47,7 +47,7 @@ public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> address
     public List<Agent>? Find(ListValue list, Agent joiner)
     {
         // 127.0.0.1 is a different machine for each agent. Derived lists don't contain it.
-        var key = (list, joiner.Ports[port], list.Span.Exists ? joiner.Address : "");
+        var key = (list, joiner.Ports[port].Number, list.Span.Exists ? joiner.Address : "");
         return _known.TryGetValue(key, out var targets) ? targets : _known[key] = Resolve(list, joiner);
     }
 
@@ -64,7 +64,7 @@ public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> address
                 && !(entry.IsLoopback && addresses.TryGetValue(joiner.Address, out there))
             )
                 return null;
-            var meant = there.FindAll(t => t.Ports[port] == (entry.Port ?? joiner.Ports[port]));
+            var meant = there.FindAll(t => t.Ports[port].Number == (entry.Port ?? joiner.Ports[port].Number));
             // If no agent uses this port, the entry has a wrong port, which retry-join-port reports.
             targets.AddRange(meant.Count > 0 || entry.IsLoopback ? meant : there);
         }
@@ -77,14 +77,14 @@ public static class LanJoins
 {
     /// <summary>Whether the inventory gives the agent <c>retry_join: []</c>, and no other join list.</summary>
     public static bool HasOnlyEmptyList(Agent agent) =>
-        agent.Config["retry_join"] is ListValue { Span.Exists: true, Items.IsEmpty: true } && !HasJoinList(agent);
+        agent.RetryJoin is { Span.Exists: true, Items.IsEmpty: true } && !HasJoinList(agent);
 
     /// <summary>
     /// Whether the agent knows which servers to join in its datacenter. With <c>auto_config</c>, a client joins the
     /// servers of that block.
     /// </summary>
     public static bool HasJoinList(Agent agent) =>
-        agent.Config["retry_join"] is ListValue { Items.IsEmpty: false }
+        agent.RetryJoin is { Items.IsEmpty: false }
         || agent.Config["start_join"] is ListValue { Items.IsEmpty: false }
         || agent.Config.Map("auto_config")["server_addresses"] is ListValue { Items.IsEmpty: false };
 }
@@ -110,7 +110,7 @@ public static class SelfJoin
     /// <param name="port">The port of the list: <c>serf_lan</c> or <c>serf_wan</c>.</param>
     public static bool IsSelf(Agent agent, Value entry, string port = "serf_lan") =>
         JoinEntry.Parse(entry) is { } join
-        && (join.Port ?? agent.Ports[port]) == agent.Ports[port]
+        && (join.Port ?? agent.Ports[port].Number) == agent.Ports[port].Number
         && join.Host.Length > 0
         && (
             join.Host == agent.Address

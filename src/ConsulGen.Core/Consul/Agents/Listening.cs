@@ -38,7 +38,7 @@ public static partial class Listening
 
     /// <summary>Whether the port is bound to an address that other machines can reach.</summary>
     public static bool IsOpen(Agent agent, string port) =>
-        agent.Ports[port] > 0 && BindsOf(agent, port) is { } binds && !binds.All(Address.IsLoopback);
+        agent.Ports[port].IsOpen && BindsOf(agent, port) is { } binds && !binds.All(Address.IsLoopback);
 
     /// <summary>The addresses as text for a message.</summary>
     public static string Describe(Agent agent, string port) =>

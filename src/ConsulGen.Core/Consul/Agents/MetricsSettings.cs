@@ -62,7 +62,7 @@ public static class MetricsPort
     /// The port's name. Null if the agent has no HTTP API. Prefers TLS, so that tokens are encrypted.
     /// </summary>
     public static string? Find(Agent agent) =>
-        agent.Ports["https"] > 0 && (agent.Ports["http"] <= 0 || !Listening.IsLocalOnly(agent, "https")) ? "https"
-        : agent.Ports["http"] > 0 ? "http"
+        agent.Ports.Https.IsOpen && (agent.Ports.Http.IsOff || !Listening.IsLocalOnly(agent, "https")) ? "https"
+        : agent.Ports.Http.IsOpen ? "http"
         : null;
 }

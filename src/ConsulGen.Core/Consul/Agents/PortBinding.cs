@@ -17,8 +17,8 @@ public sealed record PortBinding(Host Host, string Name, int Port, ImmutableArra
     {
         foreach (var name in PortName.All)
         {
-            var port = agent.Ports[name.Name];
-            if (port == 0)
+            var port = agent.Ports[name.Name].Number;
+            if (port < 1)
                 continue;
             var span = agent.Ports.SpanOf(name.Name);
             // If only the host can know the addresses, assume all. An agent that listens only on sockets or not at all
@@ -36,7 +36,7 @@ public sealed record PortBinding(Host Host, string Name, int Port, ImmutableArra
     private static IEnumerable<PortBinding> Find(LoadBalancer balancer) =>
         balancer.Listeners.Select(l => new PortBinding(
             balancer,
-            $"the `{l.Name.Name}` listener for {l.Role}",
+            $"the `{l.Name.Name}` listener for {l.Role.Key}",
             l.Port,
             balancer.Addresses,
             l.Span
@@ -75,9 +75,9 @@ public static class GrpcPorts
     public static IReadOnlyDictionary<int, bool> Find(Agent agent)
     {
         var ports = new Dictionary<int, bool>();
-        if (agent.Ports["grpc"] is > 0 and var grpc)
+        if (agent.Ports.Grpc is { IsOpen: true, Number: var grpc })
             ports[grpc] = IsEncrypted(agent);
-        if (agent.Version.Has(Feature.GrpcTlsPort) && agent.Ports["grpc_tls"] is > 0 and var tls)
+        if (agent.Version.Has(Feature.GrpcTlsPort) && agent.Ports.GrpcTls is { IsOpen: true, Number: var tls })
             ports[tls] = true;
         return ports;
     }
@@ -106,8 +106,8 @@ public static class GrpcPorts
     public static IEnumerable<string> EnvoyOptions(Agent agent)
     {
         var ports = Find(agent);
-        var name = agent.Ports["grpc"] > 0 ? "grpc" : "grpc_tls";
-        if (!ports.TryGetValue(agent.Ports[name], out var usesTls))
+        var name = agent.Ports.Grpc.IsOpen ? "grpc" : "grpc_tls";
+        if (!ports.TryGetValue(agent.Ports[name].Number, out var usesTls))
             return [];
         var host = Listening.LocalAddressOf(agent, name);
         var address =
@@ -133,7 +133,7 @@ public static class GrpcPorts
             return false;
         var tls = agent.Version.Has(Feature.TlsStanza) ? agent.Config.Map("tls") : MapValue.Empty;
         var isNew = tls.Map("grpc")["cert_file"] is not null || tls.Map("defaults")["cert_file"] is not null;
-        var hasHttps = agent.Ports["https"] > 0;
+        var hasHttps = agent.Ports.Https.IsOpen;
         return isNew
             ? hasHttps || agent.Version.Has(Feature.GrpcTlsWithoutHttps)
             : hasHttps && agent.Config["cert_file"] is not null;

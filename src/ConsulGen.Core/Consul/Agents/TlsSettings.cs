@@ -78,8 +78,8 @@ public readonly struct TlsSettings(Agent agent)
     public bool NeedsRestartForGrpc(string key) =>
         key is "cert_file" or "key_file"
         && !agent.Version.Has(Feature.GrpcCertificateReloaded)
-        && agent.Ports["grpc"] > 0
-        && agent.Ports["https"] > 0;
+        && agent.Ports.Grpc.IsOpen
+        && agent.Ports.Https.IsOpen;
 
     /// <summary>The setting that makes the interface require client certificates. Null if none does.</summary>
     public TlsSetting? VerifyIncoming(string side)
@@ -180,7 +180,7 @@ public static class TlsMaterial
     /// </summary>
     private static bool IsChecked(Agent agent, string side) =>
         agent.Version.Has(Feature.TlsMaterialAlwaysChecked)
-        || (side == TlsSettings.Rpc ? agent.IsServer : agent.Ports["https"] > 0);
+        || (side == TlsSettings.Rpc ? agent.IsServer : agent.Ports.Https.IsOpen);
 
     /// <summary>1.6.5 needs files even with auto_encrypt, and 1.8.4 doesn't.</summary>
     private static bool IsProvidedByServers(Agent agent, TlsSettings settings) =>

@@ -81,7 +81,7 @@ public sealed class Connections
             listeners.SelectMany(l => l.Backends, (l, a) => new Connection(purpose, a, l.Name.Name, (balancer, l)));
 
         IEnumerable<Connection> Locally(IEnumerable<Agent> agents) =>
-            agents.Select(a => new Connection(purpose, a, a.Ports["http"] > 0 ? "http" : "https"));
+            agents.Select(a => new Connection(purpose, a, a.Ports.Http.IsOpen ? "http" : "https"));
     }
 
     /// <summary>
@@ -160,7 +160,7 @@ public sealed class Connections
         var side = _sides[agent.Datacenter];
         foreach (var name in PortName.All)
         {
-            if (agent.Ports[name.Name] is not (> 0 and var port))
+            if (agent.Ports[name.Name].Number is not (> 0 and var port))
                 continue;
             var from = new List<Callers>();
             if (name.Name is "server" or "serf_lan")
@@ -305,7 +305,7 @@ public sealed class Connections
         public Dictionary<(string Port, bool IsServer), Callers> Balancers { get; } =
             datacenter
                 .LoadBalancers.SelectMany(b =>
-                    b.Listeners.Select(l => (Balancer: b, Key: (l.Name.Name, l.Role == "servers")))
+                    b.Listeners.Select(l => (Balancer: b, Key: (l.Name.Name, l.Role == Role.Server)))
                 )
                 .GroupBy(l => l.Key, l => l.Balancer)
                 .ToDictionary(

@@ -9,7 +9,7 @@ namespace ConsulGen.Core;
 /// </summary>
 public sealed class MeshServices
 {
-    private static readonly ImmutableArray<string> Places =
+    private static readonly ImmutableArray<string> TenancyKeys =
     [
         "destination_peer",
         "destination_namespace",
@@ -105,7 +105,8 @@ public sealed class MeshServices
     public bool IsRouted(string service) => _chained.Contains(service);
 
     private static bool IsService(MapValue upstream) =>
-        upstream.Text("destination_type") is null or "service" && !Places.Any(p => DefinitionKeys.IsSet(upstream, p));
+        upstream.Text("destination_type") is null or "service"
+        && !TenancyKeys.Any(p => DefinitionKeys.IsSet(upstream, p));
 
     private static string? NameOf(MapValue service) => service.Text("name") ?? service.Text("id");
 
@@ -217,7 +218,7 @@ public sealed class Intentions
             Add(new EntryFields(entry.Body), isWritten: true);
         // The leader writes bootstrap entries only if they don't exist yet.
         foreach (var server in reported.Agents.Where(a => a.IsServer))
-            if (server.Config.At("config_entries", "bootstrap") is ListValue entries)
+            if (server.BootstrapEntries is { } entries)
                 foreach (var entry in entries.Items.OfType<MapValue>())
                     Add(new EntryFields(entry), isWritten: false);
     }

@@ -39,7 +39,7 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port)
             where server.Address.Length > 0
             let scheme = MetricsPort.Find(server)
             where scheme is not null
-            select new ServiceDiscovery(server, scheme, server.Ports[scheme])
+            select new ServiceDiscovery(server, scheme, server.Ports[scheme].Number)
         ).ToImmutableArray();
         return servers.All(s => s.IsUnreachable) ? servers : servers.RemoveAll(s => s.IsUnreachable);
     }
@@ -48,9 +48,9 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port)
 /// <summary>The TLS files with which Prometheus connects to agents.</summary>
 public static class ScrapeTls
 {
-    private const string UsualCa = "/etc/prometheus/consul-ca.pem";
+    private const string DefaultCa = "/etc/prometheus/consul-ca.pem";
 
-    private static readonly (string Certificate, string Key) UsualClient = (
+    private static readonly (string Certificate, string Key) DefaultClient = (
         "/etc/prometheus/consul-client.pem",
         "/etc/prometheus/consul-client-key.pem"
     );
@@ -59,12 +59,12 @@ public static class ScrapeTls
     /// The CA file. Null if no agent has a CA of its own, so that the CAs of Prometheus' machine apply.
     /// </summary>
     public static string? Ca(Monitoring monitoring, IEnumerable<Agent> asked) =>
-        monitoring.CaFile ?? (Encrypted(asked).Any(a => a.Tls.HasCa(TlsSettings.Https)) ? UsualCa : null);
+        monitoring.CaFile ?? (Encrypted(asked).Any(a => a.Tls.HasCa(TlsSettings.Https)) ? DefaultCa : null);
 
     /// <summary>The client certificate. Null if no agent requires one.</summary>
     public static (string Certificate, string Key)? Client(Monitoring monitoring, IEnumerable<Agent> asked) =>
         monitoring.Client
-        ?? (Encrypted(asked).Any(a => a.Tls.VerifyIncoming(TlsSettings.Https) is not null) ? UsualClient : null);
+        ?? (Encrypted(asked).Any(a => a.Tls.VerifyIncoming(TlsSettings.Https) is not null) ? DefaultClient : null);
 
     /// <summary>
     /// Whether some agents have certificates from <c>auto_encrypt</c>. Prometheus also needs the roots of the mesh's CA

@@ -97,7 +97,7 @@ public static class BootstrapExpect
         ValueOf(server) switch
         {
             1 => Key,
-            null or <= 0 when server.Config.Flag("bootstrap") is true => "bootstrap",
+            null or <= 0 when server.BootstrapsAlone => "bootstrap",
             _ => null,
         };
 }
@@ -138,7 +138,7 @@ public sealed record Peer(
     {
         var address = server.AdvertisedAddress;
         return Core.Address.IsIP(address) && !Core.Address.IsAny(address)
-            ? Core.Address.WithPort(address, server.Ports["server"])
+            ? Core.Address.WithPort(address, server.Ports.Server)
             : null;
     }
 

@@ -8,7 +8,7 @@ public sealed record WanPool(ImmutableArray<Datacenter> Members, bool IsCertain)
     /// <summary>Pools with at least two datacenters.</summary>
     public static IEnumerable<WanPool> Find(Topology topology)
     {
-        var joining = topology.Datacenters.Where(d => d.Servers.Any(s => s.Ports["serf_wan"] > 0)).ToList();
+        var joining = topology.Datacenters.Where(d => d.Servers.Any(s => s.Ports.SerfWan.IsOpen)).ToList();
         if (joining.Count < 2)
             return [];
         if (JoinedDatacenters.Find(joining) is { } groups)
@@ -52,8 +52,8 @@ public sealed class JoinedDatacenters(List<Datacenter> datacenters)
                 if (IsOpen(server))
                     return null;
                 // Servers share the list of their group.
-                var port = server.Ports["serf_wan"];
-                if (server.Config["retry_join_wan"] is not ListValue list || !known.Add((list, port)))
+                var port = server.Ports.SerfWan.Number;
+                if (server.RetryJoinWan is not { } list || !known.Add((list, port)))
                     continue;
                 foreach (var item in list.Items)
                 {
@@ -62,7 +62,7 @@ public sealed class JoinedDatacenters(List<Datacenter> datacenters)
                         || !addresses.TryGetValue(entry.Host, out var there)
                     )
                         return null;
-                    foreach (var other in there.Where(t => t.Ports["serf_wan"] == (entry.Port ?? port)))
+                    foreach (var other in there.Where(t => t.Ports.SerfWan.Number == (entry.Port ?? port)))
                         groups._next[groups.Root(other.Datacenter)] = groups.Root(datacenter.Name);
                 }
             }

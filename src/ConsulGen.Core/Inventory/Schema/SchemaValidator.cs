@@ -127,7 +127,7 @@ public static class SchemaValidator
                 "unknown-key",
                 node.Span,
                 $"`{Abbreviate(key)}` is not a valid key here.",
-                Place(node, key, schema)
+                SuggestMove(node, key, schema)
                     ?? (
                         close is null ? $"Use one of these keys: {Choices(known, "and")}."
                         : key == close + "+" ? "Remove the `+`. It works only for lists that hosts inherit."
@@ -140,7 +140,7 @@ public static class SchemaValidator
         }
 
         /// <summary>Where a key belongs that is one level too high. Null for other keys.</summary>
-        private string? Place(YamlNode node, string key, JsonSchema schema)
+        private string? SuggestMove(YamlNode node, string key, JsonSchema schema)
         {
             if (KeySynonyms.Find(key, schema.Properties.Keys) is not null)
                 return null;

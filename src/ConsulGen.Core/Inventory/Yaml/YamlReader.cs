@@ -27,7 +27,7 @@ public sealed class YamlReader
     private readonly List<YamlEntry> _entries = [];
     private readonly List<YamlNode> _items = [];
     private readonly Stack<SourceSpan> _openBrackets = [];
-    private int _room;
+    private int _remainingNodes;
 
     private YamlReader(SourceText source, FindingBag findings)
     {
@@ -40,13 +40,13 @@ public sealed class YamlReader
     /// <summary>The root mapping. Null if the text isn't a YAML mapping, which the findings explain.</summary>
     public static YamlMapping? Read(SourceText source, FindingBag findings)
     {
-        var room = Limits.Nodes;
-        return Read(source, findings, ref room);
+        var remainingNodes = Limits.Nodes;
+        return Read(source, findings, ref remainingNodes);
     }
 
     /// <summary>Reads one of several files.</summary>
-    /// <param name="room">How many more keys and values the inventory can have.</param>
-    public static YamlMapping? Read(SourceText source, FindingBag findings, ref int room)
+    /// <param name="remainingNodes">How many more keys and values the inventory can have.</param>
+    public static YamlMapping? Read(SourceText source, FindingBag findings, ref int remainingNodes)
     {
         var forbidden = ForbiddenCharacters.IndexIn(source.Text, allowLineFeed: true, allowCarriageReturn: true);
         if (forbidden >= 0)
@@ -55,11 +55,11 @@ public sealed class YamlReader
             return null;
         }
 
-        var reader = new YamlReader(source, findings) { _room = room };
+        var reader = new YamlReader(source, findings) { _remainingNodes = remainingNodes };
         try
         {
             var root = reader.ReadDocument();
-            room = reader._room;
+            remainingNodes = reader._remainingNodes;
             return root;
         }
         catch (YamlSyntaxException)
@@ -85,7 +85,7 @@ public sealed class YamlReader
 
     private static void ReportForbidden(SourceText source, int index, FindingBag findings)
     {
-        var (line, column) = source.PlaceOf(index);
+        var (line, column) = source.PositionOf(index);
         findings.Add(
             "forbidden-character",
             new SourceSpan(source, line, column, 1),
@@ -154,7 +154,7 @@ public sealed class YamlReader
     private YamlNode ReadNode(int depth)
     {
         var start = Current;
-        if (--_room < 0)
+        if (--_remainingNodes < 0)
             throw Stop(
                 Limits.Rule,
                 Span(start),

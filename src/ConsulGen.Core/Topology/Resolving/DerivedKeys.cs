@@ -119,7 +119,7 @@ internal sealed class DerivedKeys(
     /// </summary>
     private ListValue Join(Member member, Member[] local)
     {
-        var own = member.Ports["serf_lan"];
+        var own = member.Ports.SerfLan.Number;
         var named = local.Where(s => s.Advertised.Length > 0);
         var isNamed = member.IsServer && named.Take(EnoughToJoin).Any(IsItself);
         var key = (member.Datacenter, own, member.IsServer);
@@ -127,26 +127,26 @@ internal sealed class DerivedKeys(
             return known;
         var join = ListValue.From(
             (member.IsServer ? named.Where(s => !IsItself(s)).Take(EnoughToJoin) : named).Select(s =>
-                Entry(s.Advertised, s.Ports["serf_lan"], own, StandardSerfLan)
+                Entry(s.Advertised, s.Ports.SerfLan.Number, own, StandardSerfLan)
             )
         );
         if (!isNamed)
             _joins[key] = join;
         return join;
 
-        bool IsItself(Member other) => other.Advertised == member.Advertised && other.Ports["serf_lan"] == own;
+        bool IsItself(Member other) => other.Advertised == member.Advertised && other.Ports.SerfLan.Number == own;
     }
 
     private Value? WanJoin(Member member)
     {
-        var own = member.Ports["serf_wan"];
+        var own = member.Ports.SerfWan.Number;
         if (_wanJoins.TryGetValue((member.Datacenter, own), out var known))
             return known;
         var others = _byDatacenter
             .Where(d => d.Key != member.Datacenter)
             .SelectMany(d => d.Value)
-            .Where(s => s.Ports["serf_wan"] > 0 && (s.WanAddress ?? s.Advertised).Length > 0)
-            .Select(s => Entry(s.WanAddress ?? s.Advertised, s.Ports["serf_wan"], own, StandardSerfWan))
+            .Where(s => s.Ports.SerfWan.IsOpen && (s.WanAddress ?? s.Advertised).Length > 0)
+            .Select(s => Entry(s.WanAddress ?? s.Advertised, s.Ports.SerfWan.Number, own, StandardSerfWan))
             .ToList();
         return _wanJoins[(member.Datacenter, own)] = own > 0 && others.Count > 0 ? ListValue.From(others) : null;
     }

@@ -74,6 +74,9 @@ internal sealed class HostResolver
         /// <summary>Null for a load balancer.</summary>
         public ConsulInstall? Install { get; init; }
 
+        /// <inheritdoc cref="Core.Host.Network"/>
+        public string? Network { get; init; }
+
         /// <summary>Null for a load balancer.</summary>
         public DerivedKeys.Member? Member { get; init; }
 
@@ -268,6 +271,7 @@ internal sealed class HostResolver
             PortSet = draft.PortSet,
             PortOffsetSpan = draft.Offset == 0 ? SourceSpan.None : draft.Level.PortOffset?.Span ?? SourceSpan.None,
             Zone = Text(sources.Zone) is { Length: > 0 } zone ? zone : null,
+            Network = draft.Network,
             Sources = sources,
             WanAddress = member.WanAddress,
             Settings = draft.Placeholders.Expand(

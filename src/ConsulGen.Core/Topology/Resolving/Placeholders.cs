@@ -8,7 +8,7 @@ namespace ConsulGen.Core;
 /// Consul's own templates, <c>{{ … }}</c>, stay as they are.
 /// </summary>
 /// <param name="facts">Null for values that belong to no host.</param>
-public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit room, FindingBag findings)
+public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit limit, FindingBag findings)
 {
     private const int MaxDepth = 16;
 
@@ -185,7 +185,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
             return new ScalarValue(ScalarKind.String, "") { Origin = scalar.Origin };
         }
 
-        if (!room.TryTake(length, scalar.Span))
+        if (!limit.TryTake(length, scalar.Span))
             return scalar;
         return new ScalarValue(ScalarKind.String, result.ToStringAndClear()) { Origin = scalar.Origin };
     }
@@ -196,7 +196,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
         var count = ExpansionLimit.Count(found);
         HasExpandedCollection = true;
         if (count <= Limits.ExpandedValues)
-            return room.TryTake(count, scalar.Span) ? At(found, scalar.Origin) : scalar;
+            return limit.TryTake(count, scalar.Span) ? At(found, scalar.Origin) : scalar;
         Limits.Report(
             findings,
             scalar.Span,
@@ -391,12 +391,7 @@ public sealed class HostFacts(string inventory, string datacenter, HostEntry hos
                 fact = host.Name;
                 return true;
             case "role":
-                fact = host.Role switch
-                {
-                    Role.Server => "server",
-                    Role.Client => "client",
-                    _ => "load_balancer",
-                };
+                fact = host.Role.Name;
                 return true;
             case "zone":
                 fact = Zone;

@@ -36,6 +36,7 @@ public sealed class TopologyResolver
             drafts[i] = resolvers[half].CreateDraft(hosts[i].Datacenter, hosts[i].Host, hosts[i].Index)
         );
 
+        AssignNetworks(drafts);
         var servers = drafts
             .Select(d => d.Member)
             .OfType<DerivedKeys.Member>()
@@ -98,6 +99,24 @@ public sealed class TopologyResolver
         };
     }
 
+    /// <summary>
+    /// Sets <see cref="Host.Network"/>. One host with a WAN address decides for its whole machine. A machine with the
+    /// same two addresses in several datacenters gets the first of them.
+    /// </summary>
+    private static void AssignNetworks(Draft[] drafts)
+    {
+        var networks = new Dictionary<(string Datacenter, string Address), string>();
+        var machines = drafts
+            .Where(d => d.Sources.WanAddress is not null)
+            .GroupBy(d => (d.Address, d.Member?.WanAddress ?? d.Datacenter.Name));
+        foreach (var machine in machines)
+            foreach (var draft in machine)
+                networks.TryAdd((draft.Datacenter.Name, draft.Address), machine.First().Datacenter.Name);
+        for (var i = 0; i < drafts.Length; i++)
+            if (networks.TryGetValue((drafts[i].Datacenter.Name, drafts[i].Address), out var network))
+                drafts[i] = drafts[i] with { Network = network };
+    }
+
     /// <summary>Runs each half on its own thread, so that neighbors can still share results.</summary>
     private static void RunOnTwoThreads(int count, Action<int, int> action)
     {
@@ -136,25 +155,32 @@ public sealed class TopologyResolver
     {
         var ports = Ports.Resolve(true, ConsulVersion.Newest, draft.Agent.Map("ports"), draft.PortSet, 0);
         var listeners = ImmutableArray.CreateBuilder<Listener>();
-        foreach (var (group, server) in new[] { ("servers", true), ("clients", false) })
+        foreach (var role in new[] { Role.Server, Role.Client })
         {
-            if (draft.Level.Listeners[group] is not ListValue names)
+            if (draft.Level.Listeners[role.Key] is not ListValue names)
                 continue;
             var wanted = names.Items.OfType<ScalarValue>().ToLookup(n => n.Text, StringComparer.Ordinal);
             foreach (var name in PortName.All.Where(p => wanted.Contains(p.Name)))
             {
                 ImmutableArray<Agent> backends =
                 [
-                    .. agents.Where(a => a.IsServer == server && a.Ports[name.Name] > 0 && a.Address.Length > 0),
+                    .. agents.Where(a => a.Role == role && a.Ports[name.Name].IsOpen && a.Address.Length > 0),
                 ];
                 listeners.Add(
                     new Listener(
                         name,
                         PortOf(name, backends) + draft.Offset,
-                        group,
+                        role,
                         backends,
                         wanted[name.Name].First().Span
                     )
+                    {
+                        // Clients forward blocking queries to the servers.
+                        LongestQuerySeconds =
+                            name.Name is "http" or "https" && !backends.IsEmpty
+                                ? agents.Where(a => a.IsServer).Concat(backends).Max(a => a.LongestQueryTime)
+                                : 0,
+                    }
                 );
             }
         }
@@ -164,13 +190,14 @@ public sealed class TopologyResolver
             !resolver.HasOwnPort(draft, name.Name)
             && backends.Select(b => b.Ports.WithoutOffset(name.Name)).Distinct().Take(2).ToList() is [var common]
                 ? common
-            : ports[name.Name] > 0 ? ports[name.Name]
+            : ports[name.Name].IsOpen ? ports[name.Name].Number
             : name.Standard;
 
         var isHaproxy = draft.Level.Software is { Text: "haproxy" };
         return new LoadBalancer(draft.Host.Name, draft.Datacenter.Name, draft.Address, draft.Host.Span)
         {
             AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
+            Network = draft.Network,
             Sources = draft.Sources,
             IsManaged = draft.Level.IsManaged,
             Firewall = resolver.Firewall(draft),

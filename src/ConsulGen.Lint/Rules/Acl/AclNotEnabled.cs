@@ -32,7 +32,7 @@ internal sealed class AclNotEnabled()
             if (settings is not [var (_, place), ..])
                 continue;
             report(
-                place.PlaceOr(agent),
+                place.SpanOr(agent),
                 $"{string.Join(", ", settings.Select(s => $"`{s.Item1}`"))} {(settings.Count == 1 ? "has" : "have")} "
                     + $"no effect without `acl.enabled`. Anyone can read and change everything.",
                 "Set `acl.enabled: true`. For a running cluster, `consulgen transition acl old.yml new.yml` splits "
@@ -53,7 +53,7 @@ internal sealed class AclNotEnabled()
             )
             {
                 report(
-                    entry.KeySpan.PlaceOr(server),
+                    entry.KeySpan.SpanOr(server),
                     $"ACLs are off, because `acl_datacenter` is not set. `{entry.Key}` has no effect, and anyone can "
                         + $"read and change everything.",
                     $"Set `acl_datacenter: {datacenter.Name}` for all agents. If you don't want ACLs, remove "
@@ -72,7 +72,7 @@ internal sealed class AclNotEnabled()
             && datacenter.Clients.FirstOrDefault(c => c.Acl.IsOn) is { } client
         )
             report(
-                client.PlaceOf(client.Config.At("acl", "enabled") ?? client.Config["acl_datacenter"]),
+                client.SpanOf(client.Config.At("acl", "enabled") ?? client.Config["acl_datacenter"]),
                 (client.Version.Has(Feature.ClientAclsNeedServerAcls)
                     ? "Clients with ACLs reject service registrations with \"ACL not found\""
                     : "The ACL settings of clients have no effect")

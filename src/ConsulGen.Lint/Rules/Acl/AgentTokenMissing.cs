@@ -23,7 +23,7 @@ internal sealed class AgentTokenMissing()
             if (bare is not [var first, ..])
                 continue;
             report(
-                first.Config.At("acl", "enabled")?.Span.PlaceOr(first) ?? first.Span,
+                first.Config.At("acl", "enabled")?.Span.SpanOr(first) ?? first.Span,
                 $"No agent token is set for {HostList.Summarize(bare)}. Servers in {datacenter.Name} reject node "
                     + $"updates without it, so addresses and health checks are missing in the catalog.",
                 $"Create a token with `node:write`. Set `{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}`, and "

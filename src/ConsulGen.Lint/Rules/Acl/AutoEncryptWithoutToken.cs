@@ -18,7 +18,7 @@ internal sealed class AutoEncryptWithoutToken()
             if (bare is not [var client, ..])
                 continue;
             report(
-                client.PlaceOf(client.Config.Map("auto_encrypt")["tls"]!),
+                client.SpanOf(client.Config.Map("auto_encrypt")["tls"]!),
                 $"No ACL token is set for {HostList.Summarize(bare)}, so servers in {datacenter.Name} don't issue "
                     + $"`auto_encrypt` certificates. A new client hangs at its first start.",
                 client.Acl.IsOn

@@ -17,7 +17,7 @@ internal sealed class DefaultPolicyDiffers()
             if (denying is not [var first, ..])
                 continue;
             report(
-                first.Acl.DefaultPolicy?.Span.PlaceOr(first) ?? first.Span,
+                first.Acl.DefaultPolicy?.Span.SpanOr(first) ?? first.Span,
                 $"{HostList.Summarize(denying)} {(denying.Count == 1 ? "denies" : "deny")} API requests without a "
                     + $"token, but the servers in {datacenter.Name} allow such requests. Without a token, Prometheus "
                     + $"can't read this client's metrics, and services can't register on it.",

@@ -19,7 +19,7 @@ internal sealed class DefaultTokenManages()
             if (exposed is not [var agent, ..])
                 continue;
             report(
-                agent.PlaceOf(agent.Acl.DefaultToken),
+                agent.SpanOf(agent.Acl.DefaultToken),
                 $"The default token of {HostList.Summarize(exposed)} is the management token. Requests without a "
                     + $"token use it, so anyone who can reach the API has full access.",
                 $"Set `{agent.Acl.KeyOf("default")}` to a token that allows only what the local services need."

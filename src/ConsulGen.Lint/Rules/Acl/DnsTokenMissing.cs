@@ -14,12 +14,12 @@ internal sealed class DnsTokenMissing()
                 continue;
             var agents = datacenter.Servers.Concat(datacenter.Clients).ToList();
             if (
-                !agents.Exists(a => a.Ports["dns"] > 0 && (server.Acl.DnsTokenKey is not null || IsDnsUsed(a)))
+                !agents.Exists(a => a.Ports.Dns.IsOpen && (server.Acl.DnsTokenKey is not null || IsDnsUsed(a)))
                 || agents.Exists(a => a.Acl.HasDnsToken || a.Acl.GetsTokensFromApi)
             )
                 continue;
             report(
-                server.Acl.DefaultPolicy?.Span.PlaceOr(server) ?? server.Span,
+                server.Acl.DefaultPolicy?.Span.SpanOr(server) ?? server.Span,
                 $"Agents in {datacenter.Name} have no ACL token for DNS. All DNS lookups return NXDOMAIN, unless the "
                     + $"anonymous token can read nodes and services.",
                 server.Acl.DnsTokenKey is { } key
@@ -37,6 +37,6 @@ internal sealed class DnsTokenMissing()
     /// </summary>
     private static bool IsDnsUsed(Agent agent) =>
         agent.DnsForward is not null
-        || agent.Ports["dns"] == DnsService.StandardPort
+        || agent.Ports.Dns.Number == DnsService.StandardPort
         || DefinitionKeys.IsSet(agent.Config, "recursors");
 }

@@ -29,7 +29,7 @@ internal sealed class InvalidManagementToken()
     private static (string Text, SourceSpan Span)? FindPlaintextToken(Value? value, Agent agent, Topology topology) =>
         value switch
         {
-            ScalarValue { Text.Length: > 0, HasPlaceholders: false } token => (token.Text, agent.PlaceOf(token)),
+            ScalarValue { Text.Length: > 0, HasPlaceholders: false } token => (token.Text, agent.SpanOf(token)),
             SecretValue reference
                 when topology.Secrets.GetValueOrDefault(reference.Name) is { Source: SecretSource.Literal } secret => (
                 secret.Text,

@@ -14,7 +14,7 @@ internal sealed class ManagementTokenIgnored()
                 && !TokensToCreate.IsSame(token, AclDomain.FirstToken(acl.Primary, topology))
             )
                 report(
-                    server.PlaceOf(token),
+                    server.SpanOf(token),
                     $"This management token has no effect, because only the primary datacenter {acl.Primary} creates "
                         + $"one. Requests with it fail with \"ACL not found\".",
                     $"Remove it, and use the management token of {acl.Primary} in {datacenter.Name} too."

@@ -20,7 +20,7 @@ internal sealed class RecoveryTokenShared()
                 { } purpose
             )
                 report(
-                    agent.PlaceOf(recovery),
+                    agent.SpanOf(recovery),
                     $"The {purpose} token and the recovery token have the same value. Servers reject requests with "
                         + $"this value, because a recovery token works only for the agent's own API.",
                     "Give the recovery token its own secret, with a new value from `uuidgen`."

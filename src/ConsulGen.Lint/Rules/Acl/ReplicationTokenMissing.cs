@@ -27,7 +27,7 @@ internal sealed class ReplicationTokenMissing()
                     first.Config.At("acl", "enable_token_replication")
                     ?? first.Config["enable_acl_replication"]
                     ?? first.Config.At("acl", "enabled")
-                )?.Span.PlaceOr(first) ?? first.Span,
+                )?.Span.SpanOr(first) ?? first.Span,
                 $"{HostList.Summarize(bare)} {(bare.Count == 1 ? "has" : "have")} no token to copy ACLs from "
                     + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check "
                     + $"tokens.",

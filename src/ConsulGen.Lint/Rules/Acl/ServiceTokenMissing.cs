@@ -34,7 +34,7 @@ internal sealed class ServiceTokenMissing()
             var names =
                 string.Join(", ", definitions.Select(d => d.Id).Take(3)) + (definitions.Count > 3 ? " and others" : "");
             report(
-                definitions[0].Definition.Span.PlaceOr(agent),
+                definitions[0].Definition.Span.SpanOr(agent),
                 $"Servers in {datacenter.Name} reject the registration of {(areServices ? "" : "checks ")}{names} on "
                     + $"{HostList.Summarize([.. bare.Select(b => b.Agent)])}, because the ACL token is missing.",
                 $"Create a token with `{(areServices ? "service" : "node")}:write`. Set "

@@ -39,7 +39,7 @@ internal sealed class UnknownAclPolicy()
         Report report
     ) =>
         report(
-            agent.PlaceOf(word),
+            agent.SpanOf(word),
             key == IntentionPolicy
                 ? $"Consul ignores `{key}: {TruncatedText.Truncate(word.Text)}`, and uses `acl.default_policy` instead."
                 : $"Consul {agent.Version} refuses to start, because it doesn't support `{key}: "

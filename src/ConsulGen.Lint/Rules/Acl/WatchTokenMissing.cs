@@ -17,7 +17,7 @@ internal sealed class WatchTokenMissing()
                     foreach (var watch in agent.Watches)
                         if (!watch.HasToken)
                             report(
-                                watch.Definition.Span.PlaceOr(agent),
+                                watch.Definition.Span.SpanOr(agent),
                                 $"This `{TruncatedText.Truncate(watch.Type ?? "")}` watch has no ACL token. "
                                     + $"Its handler never runs, unless the anonymous token can read the data.",
                                 "Create a token that can read the watched data. Add `token: { secret: watch_token }` "

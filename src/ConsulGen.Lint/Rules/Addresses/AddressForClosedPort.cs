@@ -14,8 +14,8 @@ internal sealed class AddressForClosedPort()
                     // `tls.https` derives such an address, which the author didn't write.
                     && address.Span.Text.Contains(address.Text, StringComparison.Ordinal)
                     && agent.Config.At("addresses", tls) is null
-                    && agent.Ports[plain] <= 0
-                    && agent.Ports[tls] > 0
+                    && agent.Ports[plain].IsOff
+                    && agent.Ports[tls].IsOpen
                     && agent.Config.Text("client_addr") is { } actual and not "127.0.0.1"
                     && actual != address.Text
                 )

@@ -38,20 +38,20 @@ internal sealed class AddressNotUsable()
                     && OfSingle(value.Text, advertised, family) is var (message, help)
                     && IsKnown(key, agent.Version)
                 )
-                    report(agent.PlaceOf(value), $"`{key}` {message}", help);
+                    report(agent.SpanOf(value), $"`{key}` {message}", help);
             if (
                 agent.Config["client_addr"] is ScalarValue client
                 && !IsOpen(client)
                 && OfList(client.Text, sockets: false) is var (problem, fix)
             )
-                report(agent.PlaceOf(client), $"`client_addr` {problem}", fix);
+                report(agent.SpanOf(client), $"`client_addr` {problem}", fix);
             foreach (var entry in agent.Config.Map("addresses").Entries)
                 if (
                     entry.Value is ScalarValue value
                     && !IsOpen(value)
                     && OfList(value.Text, sockets: entry.Key != "dns") is var (message, help)
                 )
-                    report(agent.PlaceOf(value), $"`addresses.{entry.Key}` {message}", help);
+                    report(agent.SpanOf(value), $"`addresses.{entry.Key}` {message}", help);
         }
     }
 

@@ -9,7 +9,7 @@ internal sealed class AddressOfAnotherHost()
         {
             CheckShared(datacenter.Agents, "advertise_addr", "serf_lan", report);
             CheckShared(
-                datacenter.Servers.Where(s => WanJoins.HasJoinList(s) && s.Ports["serf_wan"] > 0),
+                datacenter.Servers.Where(s => WanJoins.HasJoinList(s) && s.Ports.SerfWan.IsOpen),
                 "advertise_addr_wan",
                 "serf_wan",
                 report
@@ -34,7 +34,7 @@ internal sealed class AddressOfAnotherHost()
                 foreach (var part in text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Address.Canonical))
                     if (owners.TryGetValue(part, out var owner) && owner.MachineId != agent.MachineId)
                         report(
-                            agent.PlaceOf(value),
+                            agent.SpanOf(value),
                             $"`{key}` is {part} on {agent.Name}, but this address belongs to {owner.Name}. "
                                 + (
                                     key == "advertise_addr"
@@ -53,7 +53,7 @@ internal sealed class AddressOfAnotherHost()
     {
         var endpoints = agents
             .Where(a => a.Config.Text(key) is { } address && address != a.Address && Address.IsIP(address))
-            .GroupBy(a => (Address: Address.Canonical(a.Config.Text(key)!), Port: a.Ports[port]))
+            .GroupBy(a => (Address: Address.Canonical(a.Config.Text(key)!), Port: a.Ports[port].Number))
             .Where(e => !Address.IsAny(e.Key.Address) && !Address.IsLoopback(e.Key.Address));
         foreach (var endpoint in endpoints)
             if (
@@ -61,7 +61,7 @@ internal sealed class AddressOfAnotherHost()
                 && !agents.Any(a => a.Address == endpoint.Key.Address)
             )
                 report(
-                    first.PlaceOf(first.Config[key]),
+                    first.SpanOf(first.Config[key]),
                     $"{HostList.Summarize(hosts)} advertise the same address, "
                         + $"{Address.WithPort(endpoint.Key.Address, endpoint.Key.Port)}. Other agents reach only one "
                         + $"of them, and mark the rest as failed.",

@@ -50,7 +50,7 @@ internal sealed class AddressTemplate()
             && Keys.Contains(visit.Path)
         )
             report(
-                agent.PlaceOf(address),
+                agent.SpanOf(address),
                 $"Consul refuses to start, because the template in `{visit.Name}` {problem}.",
                 help
             );

@@ -45,7 +45,7 @@ internal sealed class AdvertiseAddressGuessed()
         foreach (var key in (ReadOnlySpan<string>)["bind_addr", "advertise_addr", "advertise_addr_wan"])
             if (agent.Config.Text(key) is { } template && GoTemplate.ReturnsList(template))
                 report(
-                    agent.PlaceOf(agent.Config[key]),
+                    agent.SpanOf(agent.Config[key]),
                     $"The template in `{key}` returns all matching addresses. Consul refuses to start if the host has "
                         + $"more than one, for example with Docker.",
                     "Use the function that ends in `IP`, not `IPs`. Or write `\"${address}\"`."

@@ -17,15 +17,15 @@ internal sealed class AdvertiseAddressNotBound()
         foreach (var agent in topology.Agents)
         {
             if (
-                agent.Config.Text("bind_addr") is { } local
+                agent.BindAddress is { } local
                 && Address.IsLoopback(local)
                 // Clients listen only for gossip, and `serf_lan` overrides its address.
                 && (agent.IsServer || agent.Config["serf_lan"] is null)
                 && AdvertisedAddress.FindIn(agent.Config) is not null
-                && reported.Add(agent.PlaceOf(agent.Config["bind_addr"]))
+                && reported.Add(agent.SpanOf(agent.Config["bind_addr"]))
             )
                 report(
-                    agent.PlaceOf(agent.Config["bind_addr"]),
+                    agent.SpanOf(agent.Config["bind_addr"]),
                     $"{agent.Name} advertises {agent.AdvertisedAddress}, but listens only on {local}. Other agents "
                         + $"can't reach it.",
                     "Remove `bind_addr`. ConsulGen then sets it to the host's address."
@@ -55,13 +55,13 @@ internal sealed class AdvertiseAddressNotBound()
             // An address that the host doesn't listen on can still lead to it through NAT.
             if (!ports.Any(p => IsAt(agent, p, advertised)))
                 return;
-            foreach (var port in ports.Where(p => agent.Ports[p] > 0))
+            foreach (var port in ports.Where(p => agent.Ports[p].IsOpen))
                 if (
                     Listening.BindsOf(agent, port) is [var bind]
                     && Address.IsIP(bind)
                     && !Address.IsAny(bind)
                     && bind != advertised
-                    && Listening.SpanOf(agent, port).PlaceOr(agent) is var place
+                    && Listening.SpanOf(agent, port).SpanOr(agent) is var place
                     && reported.Add(place)
                 )
                     report(

@@ -22,7 +22,7 @@ internal sealed class BlockedEndpointUsed()
             var (caller, effect) = Describe(first);
             var hosts = conflict.Select(c => c.Connection.Agent).DistinctBy(a => a.BundlePath).ToList();
             report(
-                first.Agent.PlaceOf(conflict.Key),
+                first.Agent.SpanOf(conflict.Key),
                 $"{HostList.Summarize(hosts)} {(hosts.Count == 1 ? "blocks" : "block")} the API path {path}, which "
                     + $"{caller} needs. {effect}.",
                 $"Remove the prefix `{conflict.Key.Text}` from `block_endpoints`. Restrict access with ACLs instead."

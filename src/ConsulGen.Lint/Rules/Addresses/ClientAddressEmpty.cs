@@ -8,7 +8,7 @@ internal sealed class ClientAddressEmpty()
         foreach (var agent in topology.DistinctConfigs)
             if (ClientAddress.FindEmpty(agent) is { } address)
                 report(
-                    agent.PlaceOf(address),
+                    agent.SpanOf(address),
                     "`client_addr` is empty, so the agent opens no port for HTTP and DNS. Even `consul members` can't "
                         + "reach the agent.",
                     "Remove `client_addr`. To disable a single port, use -1, such as `ports.dns: -1`."

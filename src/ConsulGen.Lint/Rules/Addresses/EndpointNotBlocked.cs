@@ -13,7 +13,7 @@ internal sealed class EndpointNotBlocked()
             foreach (var prefix in prefixes.Items.OfType<ScalarValue>())
                 if (prefix.Text is not (['/', 'v', .., not '*'] or "/v" or "/" or ""))
                     report(
-                        agent.PlaceOf(prefix),
+                        agent.SpanOf(prefix),
                         $"`{TruncatedText.Truncate(prefix.Text)}` blocks nothing, because no path of the API begins "
                             + $"with it.",
                         "Write the beginning of a path without `*`, such as `/v1/kv`. To turn off the web UI, set "

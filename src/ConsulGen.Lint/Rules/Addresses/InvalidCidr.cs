@@ -30,7 +30,7 @@ internal sealed class InvalidCidr() : LintRule("invalid-cidr", Severity.Error, "
         )
             return;
         report(
-            agent.PlaceOf(value),
+            agent.SpanOf(value),
             $"`connect.{key}` is \"{TruncatedText.Truncate(value.Text)}\", which is not an "
                 + $"{(isIPv4 ? "IPv4" : "IPv6")} network with at least 4 addresses. Consul refuses to start.",
             $"Use a network such as `{(isIPv4 ? "240.0.0.0/4" : "2000::/3")}`."
@@ -45,7 +45,7 @@ internal sealed class InvalidCidr() : LintRule("invalid-cidr", Severity.Error, "
                 .Where(i => !i.HasPlaceholders && !Network.IsCidr(i.Text.Trim()))
         )
             report(
-                agent.PlaceOf(item),
+                agent.SpanOf(item),
                 $"`{key}` contains \"{TruncatedText.Truncate(item.Text)}\", which is not in CIDR notation. Consul "
                     + $"refuses to start.",
                 Address.IsIP(item.Text.Trim())

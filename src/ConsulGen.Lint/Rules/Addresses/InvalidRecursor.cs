@@ -8,7 +8,7 @@ internal sealed class InvalidRecursor()
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctConfigs)
-            if (agent.Config["recursors"] is ListValue list)
+            if (agent.Recursors is { } list)
                 foreach (
                     var item in list
                         .Items.OfType<ScalarValue>()
@@ -18,7 +18,7 @@ internal sealed class InvalidRecursor()
                     foreach (var part in item.Text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries))
                         if (Problem(part) is { } problem)
                             report(
-                                agent.PlaceOf(item),
+                                agent.SpanOf(item),
                                 $"`recursors` contains {TruncatedText.Truncate(part)}, which is {problem}. Consul "
                                     + $"refuses to start.",
                                 "Write one DNS server per entry, such as `10.0.0.53` or `10.0.0.53:5353`."

@@ -36,7 +36,7 @@ internal sealed class LoopbackAddress()
         var hosts = known
             .Select(a => a.Agent)
             .Where(a => a.Address.Length > 0 && !Address.IsLoopback(a.Address))
-            .DistinctBy(a => a.MachineId, StringComparer.Ordinal)
+            .DistinctBy(a => a.MachineId)
             .Take(2)
             .ToList();
         foreach (var one in known.Where(a => Address.IsLoopback(a.Advertised.Address)))
@@ -52,13 +52,13 @@ internal sealed class LoopbackAddress()
     }
 
     private static (string Address, SourceSpan Span) Lan(Agent agent) =>
-        PlaceOfAddress(agent, AdvertisedAddress.SettingOf(agent));
+        FindAddress(agent, AdvertisedAddress.SettingOf(agent));
 
     private static (string Address, SourceSpan Span) Wan(Agent agent) =>
-        PlaceOfAddress(agent, AdvertisedAddress.WanSettingOf(agent));
+        FindAddress(agent, AdvertisedAddress.WanSettingOf(agent));
 
     /// <summary>Empty for a template. A derived address has the position of the host's address.</summary>
-    private static (string Address, SourceSpan Span) PlaceOfAddress(Agent agent, ScalarValue? setting) =>
+    private static (string Address, SourceSpan Span) FindAddress(Agent agent, ScalarValue? setting) =>
         setting is null ? (agent.Address, agent.AddressSpan)
         : setting.HasPlaceholders || setting.Text.Contains("{{", StringComparison.Ordinal) ? ("", setting.Span)
         : (setting.Text, setting.Span.Exists ? setting.Span : agent.AddressSpan);

@@ -43,7 +43,7 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
                     foreach (var listener in new EntryFields(entry.Body).Items("listeners"))
                         if (listener["port"] is ScalarValue port && FindUser(agent, port.Text) is { } user)
                             report(
-                                agent.PlaceOf(port),
+                                agent.SpanOf(port),
                                 $"Port {port.Text} is used twice on the same host, by a listener of the gateway "
                                     + $"{entry.Name} and by {user}. Only one of them can start.",
                                 "Change one of the two ports."
@@ -56,7 +56,7 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
 
         static string? FindUser(Agent agent, string port) =>
             agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is { } service ? $"the service {service.Id}"
-            : PortName.All.Any(p => agent.Ports[p.Name].ToString(CultureInfo.InvariantCulture) == port) ? "the agent"
+            : PortName.All.Any(p => agent.Ports[p.Name].ToString() == port) ? "the agent"
             : null;
     }
 
@@ -75,7 +75,7 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
                 && agent.Services.FirstOrDefault(s => IsAt(s.Definition, port.Text)) is { } service
             )
                 report(
-                    agent.PlaceOf(port),
+                    agent.SpanOf(port),
                     $"Port {port.Text} is used twice on the same host, by {name} and by the service {service.Id}. Only "
                         + $"one of them can start.",
                     "Change one of the two ports."
@@ -155,7 +155,7 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
     {
         // Agents with the same gossip port are already reported.
         var ranges = agents
-            .DistinctBy(a => a.Ports["serf_lan"])
+            .DistinctBy(a => a.Ports.SerfLan.Number)
             .Where(a => PortRange.Sidecars.CountFor(a) > 0)
             .Select(a => (Agent: a, Range: UsedSidecarPorts(a)))
             .OrderBy(a => a.Range.First)
@@ -168,7 +168,7 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
             var ((earlier, before), (later, range)) = (ranges[highest], ranges[i]);
             if (range.First <= before.Last)
                 report(
-                    later.PlaceOf(later.Config.Map("ports")[PortRange.Sidecars.FirstKey]),
+                    later.SpanOf(later.Config.Map("ports")[PortRange.Sidecars.FirstKey]),
                     $"{later.DescribeWith(earlier)} are on the same machine, and their port ranges for sidecars "
                         + $"overlap at port {Math.Max(range.First, before.First)}. If two sidecars get the same port, "
                         + $"only one can start.",
@@ -191,7 +191,7 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
         report(
             later.Span,
             $"Port {later.Port} is used twice on the same host, by {Describe(later)} and by "
-                + $"{Describe(earlier)}{(earlier.Span == earlier.Host.Span ? "" : Place(earlier, later.Span))}. Only "
+                + $"{Describe(earlier)}{(earlier.Span == earlier.Host.Span ? "" : Where(earlier, later.Span))}. Only "
                 + $"one of them can start.",
             "Change one of the two ports."
         );
@@ -203,7 +203,7 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
     private static void ReportBetween(List<(PortBinding Later, PortBinding Earlier)> collisions, Report report)
     {
         var (later, earlier) = collisions[0];
-        var areAtOnePlace = later.Host.Address == earlier.Host.Address;
+        var haveSameAddress = later.Host.Address == earlier.Host.Address;
         // One finding for two agents on one machine without an offset.
         var span = collisions.Count == 1 ? later.Span : later.Host.Span;
         var ports = string.Join(
@@ -212,10 +212,10 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
         );
         report(
             span,
-            $"{later.Host.DescribeWith(earlier.Host)}{Place(earlier, span, collisions.Count > 1)} both use "
+            $"{later.Host.DescribeWith(earlier.Host)}{Where(earlier, span, collisions.Count > 1)} both use "
                 + $"port{(collisions.Count == 1 ? "" : "s")} {ports} on "
-                + $"{(areAtOnePlace ? later.Host.Address : "the same machine")}. Only one of them can start.",
-            areAtOnePlace
+                + $"{(haveSameAddress ? later.Host.Address : "the same machine")}. Only one of them can start.",
+            haveSameAddress
                 ? "Give one of them another address. Or set `port_offset: 10000` on one of them, which adds 10000 to "
                     + "its ports."
                 : "Set `client_addr: \"${address}\"`, so that each host listens only on its own address. Or set "
@@ -223,7 +223,7 @@ internal sealed class PortCollision() : LintRule("port-collision", Severity.Erro
         );
     }
 
-    private static string Place(PortBinding claim, SourceSpan from, bool host = false)
+    private static string Where(PortBinding claim, SourceSpan from, bool host = false)
     {
         var span = host ? claim.Host.Span : claim.Span;
         return span == from ? "" : $" (see {span.Describe(from)})";

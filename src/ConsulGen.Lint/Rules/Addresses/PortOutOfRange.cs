@@ -24,7 +24,7 @@ internal sealed class PortOutOfRange()
             else
                 foreach (var entry in beyond)
                     report(
-                        agent.PlaceOf(entry.Value),
+                        agent.SpanOf(entry.Value),
                         $"`ports.{entry.Key}` is {entry.Value}, but the highest port is {Highest}.",
                         entry.Key.EndsWith("_port", StringComparison.Ordinal)
                             ? "Use a lower port."
@@ -49,7 +49,7 @@ internal sealed class PortOutOfRange()
                     && (agent.IsServer || name == "serf_lan" || agent.Version.Has(Feature.NeededPortsRefused))
                 )
                     report(
-                        agent.PlaceOf(off),
+                        agent.SpanOf(off),
                         $"`ports.{name}` is {off.Text}, but Consul can't run without this port. The agent "
                             + $"{(agent.Version.Has(Feature.NeededPortsRefused) ? "refuses to start" : "crashes")}.",
                         $"Remove `ports.{name}` to use the default port."

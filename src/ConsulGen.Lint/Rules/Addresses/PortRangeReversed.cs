@@ -21,7 +21,7 @@ internal sealed class PortRangeReversed()
                 )
                     continue;
                 report(
-                    agent.PlaceOf(ports[first] ?? ports[last]),
+                    agent.SpanOf(ports[first] ?? ports[last]),
                     $"`ports.{first}` is {from}{Default(ports[first])}, but `ports.{last}` is "
                         + $"{to}{Default(ports[last])}. Consul refuses to start, because the minimum is above the "
                         + $"maximum.",

@@ -6,11 +6,11 @@ internal sealed class RecursorLoop()
     public override void Check(Topology topology, Report report)
     {
         var forwarders = topology
-            .Agents.Where(a => a.Config["recursors"] is ListValue { Items.Length: > 0 } && Listening.IsOpen(a, "dns"))
-            .ToLookup(a => (a.Address, a.Ports["dns"]));
-        foreach (var agent in topology.Agents.Where(a => a.Ports["dns"] > 0))
+            .Agents.Where(a => a.Recursors is { Items.Length: > 0 } && Listening.IsOpen(a, "dns"))
+            .ToLookup(a => (a.Address, a.Ports.Dns.Number));
+        foreach (var agent in topology.Agents.Where(a => a.Ports.Dns.IsOpen))
             if (
-                agent.Config["recursors"] is ListValue { Items.Length: > 0 } list
+                agent.Recursors is { Items.Length: > 0 } list
                 && Listening.BindsOf(agent, "dns") is { } binds
             )
                 foreach (var item in list.Items.OfType<ScalarValue>())
@@ -20,7 +20,7 @@ internal sealed class RecursorLoop()
                             is { } cause
                     )
                         report(
-                            agent.PlaceOf(item),
+                            agent.SpanOf(item),
                             $"`recursors` contains {TruncatedText.Truncate(item.Text)}, {cause}. Queries for external "
                                 + $"names loop thousands of times per second.",
                             "Replace it with the address of a DNS server outside Consul, such as your network's "
@@ -31,7 +31,7 @@ internal sealed class RecursorLoop()
     private static string? CauseOfLoop(Topology topology, Agent agent, ImmutableArray<string> binds, JoinEntry recursor)
     {
         var port = recursor.Port ?? DnsService.StandardPort;
-        if (port == agent.Ports["dns"] && ListensOn(agent, binds, recursor.Host))
+        if (port == agent.Ports.Dns.Number && ListensOn(agent, binds, recursor.Host))
             return "where the agent itself listens for DNS";
         return
             topology.LoadBalancers.FirstOrDefault(b =>
@@ -47,11 +47,11 @@ internal sealed class RecursorLoop()
     private static string? FindMutual(ILookup<(string, int), Agent> forwarders, Agent agent, JoinEntry recursor) =>
         forwarders[(recursor.Host, recursor.Port ?? DnsService.StandardPort)].FirstOrDefault() is { } other
         && other.Datacenter != agent.Datacenter
-        && other.Config["recursors"] is ListValue list
+        && other.Recursors is { } list
         && list.Items.Any(i =>
             JoinEntry.Parse(i) is { } back
             && back.Host == agent.Address
-            && (back.Port ?? DnsService.StandardPort) == agent.Ports["dns"]
+            && (back.Port ?? DnsService.StandardPort) == agent.Ports.Dns.Number
         )
         && Listening.IsOpen(agent, "dns")
             ? $"where {other.Name} forwards queries back to {agent.Name}"

@@ -18,12 +18,12 @@ internal sealed class WritesFromHostDenied()
             if (networks.Count == 0 || !networks.TrueForAll(Network.IsCidr))
                 continue;
             var denied = group
-                .Select(a => (Agent: a, Address: Listening.LocalAddressOf(a, a.Ports["http"] > 0 ? "http" : "https")))
+                .Select(a => (Agent: a, Address: Listening.LocalAddressOf(a, a.Ports.Http.IsOpen ? "http" : "https")))
                 .Where(a => a.Address is { } address && !networks.Exists(n => Network.Contains(n, address)))
                 .ToList();
             if (denied.Count > 0)
                 report(
-                    denied[0].Agent.PlaceOf(group.Key),
+                    denied[0].Agent.SpanOf(group.Key),
                     $"{HostList.Summarize([.. denied.Select(d => d.Agent)])} "
                         + $"{(denied.Count == 1 ? "denies" : "deny")} API writes from local programs. These programs "
                         + $"can't register services, and `consul leave` fails.",

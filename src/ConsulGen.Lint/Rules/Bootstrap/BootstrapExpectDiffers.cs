@@ -21,8 +21,8 @@ internal sealed class BootstrapExpectDiffers()
             {
                 var other = expecting.First(s => BootstrapExpect.ValueOf(s) != BootstrapExpect.ValueOf(server));
                 var (span, place) = (
-                    server.PlaceOf(server.Config[BootstrapExpect.Key]),
-                    other.PlaceOf(other.Config[BootstrapExpect.Key])
+                    server.SpanOf(server.Config[BootstrapExpect.Key]),
+                    other.SpanOf(other.Config[BootstrapExpect.Key])
                 );
                 report(
                     span,

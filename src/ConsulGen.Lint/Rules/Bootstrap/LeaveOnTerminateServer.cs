@@ -8,7 +8,7 @@ internal sealed class LeaveOnTerminateServer()
         foreach (var agent in topology.Agents.Where(a => a.IsServer))
             if (agent.Stop is { Leaves: true } stop)
                 report(
-                    agent.PlaceOf(stop.Value),
+                    agent.SpanOf(stop.Value),
                     $"Your `{stop.Setting}` setting makes servers leave the cluster each time they stop. Each reboot "
                         + $"then removes a voter from Raft until the server joins again.",
                     stop.Setting == "ExecStop"

@@ -19,7 +19,7 @@ internal sealed class MinQuorumCount()
                 continue;
             var voters = Quantity.Format(quorum.Voters, quorum.VoterNoun(datacenter.Servers.Length));
             report(
-                server.PlaceOf(Autopilot.MinQuorumSetting(server)),
+                server.SpanOf(Autopilot.MinQuorumSetting(server)),
                 $"`min_quorum: {least}` is too {(least < quorum.Size ? "low" : "high")} for the {voters} in "
                     + $"{datacenter.Name}. "
                     + (

@@ -9,7 +9,7 @@ internal sealed class OldRaftProtocol()
         foreach (var agent in topology.Agents.Where(a => a.IsServer && !a.Version.Has(Feature.RaftProtocolThreeOnly)))
             if (agent.RaftProtocol < RaftProtocol.WithIds)
                 report(
-                    agent.PlaceOf(agent.Config["raft_protocol"]),
+                    agent.SpanOf(agent.Config["raft_protocol"]),
                     $"`raft_protocol` is {agent.Config["raft_protocol"]}. After an upgrade to Consul "
                         + $"{Feature.RaftProtocolThreeOnly.Since} or later, servers refuse to start.",
                     RaftProtocol.Rejects(RaftProtocol.WithIds, agent.RaftProtocol)

@@ -15,11 +15,11 @@ internal sealed class OnlyReadReplicas()
                 continue;
             // The voters can be outside the inventory.
             var known = new JoinTargets(datacenter.Addresses, "serf_lan");
-            if (datacenter.Servers.Any(s => s.Config["retry_join"] is not null && known.Find(s) is null))
+            if (datacenter.Servers.Any(s => s.RetryJoin is not null && known.Find(s) is null))
                 continue;
             var first = datacenter.Servers[0];
             report(
-                first.PlaceOf(first.Config["read_replica"] ?? first.Config["non_voting_server"]),
+                first.SpanOf(first.Config["read_replica"] ?? first.Config["non_voting_server"]),
                 $"All servers in {datacenter.Name} are read replicas, so they never elect a leader.",
                 "Use 3 or 5 voters. Set `read_replica` only on additional servers."
             );

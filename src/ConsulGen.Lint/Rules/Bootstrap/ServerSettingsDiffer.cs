@@ -90,8 +90,8 @@ internal sealed class ServerSettingsDiffer()
             foreach (var server in values.Skip(1))
             {
                 var first = values[0];
-                var span = server.PlaceOf(setting.Value(server));
-                var other = first.PlaceOf(setting.Value(first));
+                var span = server.SpanOf(setting.Value(server));
+                var other = first.SpanOf(setting.Value(first));
                 report(
                     span,
                     $"Servers disagree about `{setting.Path}`. {Describe(server)}, but {Describe(first)}"

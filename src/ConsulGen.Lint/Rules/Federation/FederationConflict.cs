@@ -15,7 +15,7 @@ internal sealed class FederationConflict()
         foreach (var agent in topology.Agents)
             if (Contradiction(topology, agent, targets) is var (value, message, help))
                 report(
-                    agent.PlaceOf(value),
+                    agent.SpanOf(value),
                     $"{message}, but `federation` is `{topology.Federation.Span.Text}`, which "
                         + $"{DescribeKind(topology.Federation.Kind)}.",
                     help
@@ -97,7 +97,7 @@ internal sealed class FederationConflict()
     {
         foreach (var server in topology.Agents.Where(a => a.IsServer && !a.Version.Has(Feature.MeshGatewayFederation)))
             report(
-                PinnedVersion.PlaceOf(server),
+                PinnedVersion.SpanOf(server),
                 $"`federation: mesh_gateways` needs Consul {Feature.MeshGatewayFederation.Since}, but servers run "
                     + $"{server.Version}.",
                 "Upgrade the servers first, or set `federation: wan`."

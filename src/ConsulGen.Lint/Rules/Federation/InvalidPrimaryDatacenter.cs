@@ -15,7 +15,7 @@ internal sealed class InvalidPrimaryDatacenter()
             && !DatacenterName.IsValid(name.Text)
         )
             report(
-                agent.PlaceOf(name),
+                agent.SpanOf(name),
                 $"Consul refuses to start, because `{visit.Name}` contains a character other than letters, digits, `-` "
                     + $"and `_`.",
                 "Use the exact name of the primary datacenter."

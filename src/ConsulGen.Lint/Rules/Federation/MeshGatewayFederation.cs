@@ -12,7 +12,7 @@ internal sealed class MeshGatewayFederation()
             var connect = agent.Config.Map("connect");
             if (connect.Flag(Key) is true && Conflict(agent, connect) is var (value, message, help))
                 report(
-                    agent.PlaceOf(value is { Span.Exists: true } ? value : connect[Key]),
+                    agent.SpanOf(value is { Span.Exists: true } ? value : connect[Key]),
                     $"{message}. Consul refuses to start.",
                     help
                 );
@@ -24,18 +24,18 @@ internal sealed class MeshGatewayFederation()
                 && agent.NodeName.Contains('.', StringComparison.Ordinal)
             )
                 report(
-                    agent.PlaceOf(agent.Config["node_name"]),
+                    agent.SpanOf(agent.Config["node_name"]),
                     $"Other datacenters can't reach the server {agent.NodeName} through mesh gateways, because its "
                         + $"name contains a dot.",
                     $"Give it a name without dots, such as `{agent.NodeName.Replace('.', '-')}`."
                 );
             // Consul ignores empty entries.
             if (
-                agent.Config["primary_gateways"] is ListValue gateways
+                agent.PrimaryGateways is { } gateways
                 && gateways.Items.Any(g => g is not ScalarValue { Text: "" })
                 && Misplaced(agent) is var (why, fix)
             )
-                report(agent.PlaceOf(gateways), $"`primary_gateways` is set {why}. Consul refuses to start.", fix);
+                report(agent.SpanOf(gateways), $"`primary_gateways` is set {why}. Consul refuses to start.", fix);
         }
 
         foreach (var datacenter in topology.Datacenters)
@@ -47,7 +47,7 @@ internal sealed class MeshGatewayFederation()
                 report(
                     place is { Span.Exists: true } ? place.Span
                         : topology.FederationSpan.Exists ? topology.FederationSpan
-                        : server.PlaceOf(server.Config.At("connect", Key)),
+                        : server.SpanOf(server.Config.At("connect", Key)),
                     $"The servers of {datacenter.Name} can't federate through mesh gateways, because {reason}.",
                     help
                 );
@@ -56,7 +56,7 @@ internal sealed class MeshGatewayFederation()
     /// <remarks>
     /// tlsutil/config.go, <c>OutgoingALPNRPCWrapper</c>; agent/consul/gateway_locator.go. Tested with 1.21.4.
     /// </remarks>
-    private static (Value? Place, string Reason, string Help)? FindObstacle(Agent server)
+    private static (Value? Setting, string Reason, string Help)? FindObstacle(Agent server)
     {
         foreach (var gateway in new EntryFields(server.Config).Scalars("primary_gateways"))
             if (Address.IsValid(gateway.Text))

@@ -27,7 +27,7 @@ internal sealed class PrimaryGatewaysMissing()
                 ?.Agents.SelectMany(a => a.Services)
                 .FirstOrDefault(s => s.Definition.Text("kind") == "mesh-gateway");
             report(
-                lost.Config["primary_gateways"] is { Span.Exists: true } empty ? empty.Span : datacenter.ServersSpan,
+                lost.PrimaryGateways is { Span.Exists: true } empty ? empty.Span : datacenter.ServersSpan,
                 $"{datacenter.Name} has no `primary_gateways`, so its servers can't reach the primary datacenter "
                     + $"{lost.Acl.Primary}.",
                 gateway is null

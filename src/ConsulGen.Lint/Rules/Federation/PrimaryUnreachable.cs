@@ -21,7 +21,7 @@ internal sealed class PrimaryUnreachable()
                         : null
                     )
                         is { } off
-                    && agent.PlaceOf(agent.Acl.PrimaryValue) is var place
+                    && agent.SpanOf(agent.Acl.PrimaryValue) is var place
                     && reported.Add(place)
                 )
                     report(
@@ -38,5 +38,5 @@ internal sealed class PrimaryUnreachable()
         PrimaryDatacenter.IsPrimary(datacenter.Name, agent.Acl.Primary);
 
     private static bool IsOff(Datacenter datacenter) =>
-        !datacenter.Servers.IsEmpty && datacenter.Servers.All(s => s.Ports["serf_wan"] == 0);
+        !datacenter.Servers.IsEmpty && datacenter.Servers.All(s => s.Ports.SerfWan.IsOff);
 }

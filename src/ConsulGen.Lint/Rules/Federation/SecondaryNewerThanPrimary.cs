@@ -39,8 +39,8 @@ internal sealed class SecondaryNewerThanPrimary()
                 || UpgradePath.AreTooFarApart(oldest.Version, server.Version)
             )
                 continue;
-            var place = PinnedVersion.PlaceOf(server);
-            var other = PinnedVersion.PlaceOf(oldest);
+            var place = PinnedVersion.SpanOf(server);
+            var other = PinnedVersion.SpanOf(oldest);
             report(
                 place,
                 $"{server.Name} in {datacenter.Name} runs Consul {server.Version}, but {oldest.Name} in the primary "

@@ -5,12 +5,12 @@ internal sealed class ServerNotInWan()
 {
     public override void Check(Topology topology, Report report)
     {
-        if (!topology.Datacenters.SelectMany(d => d.Servers).Any(s => s.Ports["serf_wan"] > 0 && WanJoins.IsJoined(s)))
+        if (!topology.Datacenters.SelectMany(d => d.Servers).Any(s => s.Ports.SerfWan.IsOpen && WanJoins.IsJoined(s)))
             return;
         var reported = new HashSet<SourceSpan>();
-        foreach (var server in topology.Datacenters.SelectMany(d => d.Servers).Where(s => s.Ports["serf_wan"] == 0))
+        foreach (var server in topology.Datacenters.SelectMany(d => d.Servers).Where(s => s.Ports.SerfWan.IsOff))
         {
-            var place = server.Ports.SpanOf("serf_wan").PlaceOr(server);
+            var place = server.Ports.SpanOf("serf_wan").SpanOr(server);
             if (reported.Add(place))
                 report(
                     place,

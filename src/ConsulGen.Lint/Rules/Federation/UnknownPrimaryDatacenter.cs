@@ -15,7 +15,7 @@ internal sealed class UnknownPrimaryDatacenter()
                     && !names.Contains(primary.Text)
                 )
                     report(
-                        agent.PlaceOf(primary),
+                        agent.SpanOf(primary),
                         $"`{key}` is {TruncatedText.Truncate(primary.Text)}, which is not in this inventory. If agents "
                             + $"can't reach it, they get no new ACL tokens and policies.",
                         Suggestion.For(primary.Text, names) is { } close

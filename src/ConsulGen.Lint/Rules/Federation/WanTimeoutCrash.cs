@@ -12,7 +12,7 @@ internal sealed class WanTimeoutCrash()
                 && agent.Config.Map("ports").Number("serf_wan") <= 0
             )
                 report(
-                    agent.PlaceOf(timeout),
+                    agent.SpanOf(timeout),
                     $"Consul {agent.Version} crashes at the start, because `reconnect_timeout_wan` is set and "
                         + $"`ports.serf_wan` is disabled.",
                     "Remove `reconnect_timeout_wan`. It has no effect without WAN gossip."

@@ -31,8 +31,8 @@ internal sealed class GossipKeyDiffers()
             var (first, agent) = (keys[0], one.Agents[0]);
             if ((one.Key is null && first.Transition) || (first.Key is null && one.Transition))
                 continue;
-            var span = agent.PlaceOf(agent.Config["encrypt"]);
-            var other = first.Agents[0].PlaceOf(first.Agents[0].Config["encrypt"]);
+            var span = agent.SpanOf(agent.GossipKey);
+            var other = first.Agents[0].SpanOf(first.Agents[0].GossipKey);
             var difference =
                 one.Key is null ? "no gossip key, unlike"
                 : first.Key is null ? "a gossip key, unlike"
@@ -52,7 +52,7 @@ internal sealed class GossipKeyDiffers()
 
     /// <summary>Null if the agent has no key.</summary>
     private static GossipKey? KeyOf(Agent agent, Topology topology) =>
-        agent.Config["encrypt"] switch
+        agent.GossipKey switch
         {
             // Another rule reports undefined secrets.
             SecretValue reference => topology.Secrets.GetValueOrDefault(reference.Name) is { } secret
@@ -64,7 +64,7 @@ internal sealed class GossipKeyDiffers()
 
     /// <summary>With <c>auto_config</c> (1.8.0), a client gets its key from a server.</summary>
     private static bool GetsKeyFromServers(Agent agent) =>
-        !agent.IsServer && agent.Config["encrypt"] is null && agent.Automatic.RequestsConfiguration;
+        !agent.IsServer && agent.GossipKey is null && agent.Automatic.RequestsConfiguration;
 
     /// <summary>
     /// During the transition to encryption, an agent with a key can communicate with agents without one.

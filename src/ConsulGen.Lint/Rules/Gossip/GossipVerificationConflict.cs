@@ -13,7 +13,7 @@ internal sealed class GossipVerificationConflict()
                 && topology.Datacenters.Any(d => d.Name == agents.Key && d.Agents.Length > 1)
             )
                 report(
-                    sender.PlaceOf(sender.Config["encrypt_verify_outgoing"]),
+                    sender.SpanOf(sender.Config["encrypt_verify_outgoing"]),
                     $"Agents with `encrypt_verify_outgoing: false` send unencrypted gossip, which agents in "
                         + $"{agents.Key} reject. They can't form a cluster.",
                     "Remove `encrypt_verify_outgoing`. While you introduce encryption, set "

@@ -12,10 +12,10 @@ internal sealed class InvalidGossipKey()
 
     /// <summary>The key, if the inventory contains its value.</summary>
     private static (string Text, SourceSpan Span)? FindPlaintextKey(Agent agent, Topology topology) =>
-        agent.Config["encrypt"] switch
+        agent.GossipKey switch
         {
             // An empty value means no key.
-            ScalarValue { Text.Length: > 0, HasPlaceholders: false } key => (key.Text, agent.PlaceOf(key)),
+            ScalarValue { Text.Length: > 0, HasPlaceholders: false } key => (key.Text, agent.SpanOf(key)),
             SecretValue reference
                 when topology.Secrets.GetValueOrDefault(reference.Name) is { Source: SecretSource.Literal } secret => (
                 secret.Text,

@@ -10,7 +10,7 @@ internal sealed class AgentUsesSystemDirectory()
             foreach (var written in WritableDirectory.UsedBy(agent))
                 if (KindOf(agent, written) is { } kind)
                     report(
-                        agent.PlaceOf(written.Source),
+                        agent.SpanOf(written.Source),
                         $"`{written.Key}` is {(written.File.Length > 1 ? "in " : "")}the {kind} {written.Path}. The "
                             + $"generated install.sh doesn't give the user `{agent.Install.User}` access to this "
                             + $"directory, so Consul refuses to start.",
@@ -19,7 +19,7 @@ internal sealed class AgentUsesSystemDirectory()
             var directory = agent.Install.ConfigDir;
             if (StandardDirectories.OwnerOf(directory) == DirectoryOwner.System)
                 report(
-                    agent.PlaceOf(agent.Install.Source["config_dir"]),
+                    agent.SpanOf(agent.Install.Source["config_dir"]),
                     $"`config_dir` is the system directory {directory}. The generated install.sh restricts the "
                         + $"permissions of this directory, so other programs can lose access to it.",
                     "Use a separate directory, such as /etc/consul.d."

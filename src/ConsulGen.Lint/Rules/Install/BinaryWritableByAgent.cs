@@ -16,7 +16,7 @@ internal sealed class BinaryWritableByAgent()
                 && StandardDirectories.OwnerOf(data) == DirectoryOwner.Program
             )
                 report(
-                    (install.Source["binary"]?.Span ?? SourceSpan.None).PlaceOr(agent),
+                    (install.Source["binary"]?.Span ?? SourceSpan.None).SpanOr(agent),
                     $"The user `{install.User}` can replace {install.Binary}, which root also runs. Anyone who takes "
                         + $"over the agent can become root.",
                     "Move the program to a directory that only root can change, and set its new path, such as "

@@ -12,7 +12,7 @@ internal sealed class DataInConfigDirectory()
         foreach (var agent in topology.Agents.Where(a => a.IsServer && a.Version.Has(Feature.ServerMetadataFile)))
             if (agent.DataDirectory is { } data && data == agent.Install.ConfigDir.TrimEnd('/'))
                 report(
-                    agent.PlaceOf(agent.Config["data_dir"]),
+                    agent.SpanOf(agent.Config["data_dir"]),
                     $"`data_dir` and `config_dir` are both {data}. After the first start, Consul reads its own "
                         + $"server_metadata.json as configuration and refuses to start.",
                     "Use a separate `data_dir`, such as /opt/consul."

@@ -11,7 +11,7 @@ internal sealed class DataInTemporaryDirectory()
         foreach (var server in topology.Datacenters.SelectMany(d => d.Servers))
             if (StartCommand(server) is { } command && command.Text.Split(' ').Any(w => w is "-dev" or "--dev"))
                 report(
-                    server.PlaceOf(command),
+                    server.SpanOf(command),
                     "Servers lose the cluster's data at each restart, because `-dev` keeps it only in memory.",
                     "Remove this line. ConsulGen's own command keeps the data in `data_dir`."
                 );
@@ -22,7 +22,7 @@ internal sealed class DataInTemporaryDirectory()
                     is { } directory
             )
                 report(
-                    server.PlaceOf(path),
+                    server.SpanOf(path),
                     $"`data_dir` is in {directory}, which a reboot or a cleanup can clear. Servers would lose the "
                         + $"cluster's data.",
                     "Use a directory on disk, such as /opt/consul."

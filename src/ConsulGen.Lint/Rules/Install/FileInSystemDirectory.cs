@@ -12,7 +12,7 @@ internal sealed class FileInSystemDirectory()
                     && !(written.File.Length > 0 && StandardDirectories.IsOpen(written.Path))
                 )
                     report(
-                        agent.PlaceOf(written.Source),
+                        agent.SpanOf(written.Source),
                         $"`{written.Key}` is "
                             + $"{(written.File.Length > 1 ? "in " : "")}"
                             + $"{(written.Path.Length == 0 ? "/" : written.Path)}, "

@@ -26,7 +26,7 @@ internal sealed class FileLimitTooLow()
                     : $"`{Key}`";
                 var fix = set.Text.Split(':') is [_, var hard] && IsEnough(hard, needed) ? $":{hard}" : "";
                 report(
-                    set.Span.PlaceOr(agent),
+                    set.Span.SpanOr(agent),
                     $"{subject} is {allowed}, but the agent needs {needed} file descriptors "
                         + $"(`limits.http_max_conns_per_client` plus {RequiredFileLimit.Overhead}). Consul refuses to "
                         + $"start.",

@@ -18,7 +18,7 @@ internal sealed class FileUnreadableByAgent()
             foreach (var files in AgentFiles.RequiredFiles(agent).GroupBy(f => FindDirectory(f.Path)))
                 if (files.Key is { } directory && files.Select(f => f.Key).ToList() is [var first, .. var more])
                     report(
-                        agent.PlaceOf(agent.Config.At(first.Split('.'))),
+                        agent.SpanOf(agent.Config.At(first.Split('.'))),
                         $"The user `{agent.Install.User}` can't read "
                             + $"`{first}`"
                             + $"{(more.Count == 0 ? "" : $" and {Quantity.Format(more.Count, "other file")}")} "
@@ -30,7 +30,7 @@ internal sealed class FileUnreadableByAgent()
             foreach (var check in IsRestricted(agent) ? checks : [])
                 if (AgentCommands.WordsOf(check).FirstOrDefault(c => FindDirectory(c) is not null) is { } command)
                     report(
-                        agent.PlaceOf(check["args"]),
+                        agent.SpanOf(check["args"]),
                         $"The user `{agent.Install.User}` can't run this check's program in {FindDirectory(command)}, "
                             + $"so the check is always critical.",
                         "Move the program to a directory that everyone can read, such as /usr/local/bin."

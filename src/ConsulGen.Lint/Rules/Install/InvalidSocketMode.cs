@@ -12,7 +12,7 @@ internal sealed class InvalidSocketMode()
                 && !group.Text.All(char.IsAsciiDigit)
             )
                 report(
-                    agent.PlaceOf(group),
+                    agent.SpanOf(group),
                     "`unix_sockets.group` is a name, but must be the number of a group. Consul refuses to start.",
                     "Use the number that `getent group NAME` shows, in quotes."
                 );
@@ -23,7 +23,7 @@ internal sealed class InvalidSocketMode()
                 && !mode.Text.All(c => c is >= '0' and <= '7')
             )
                 report(
-                    agent.PlaceOf(mode),
+                    agent.SpanOf(mode),
                     $"`unix_sockets.mode` is \"{TruncatedText.Truncate(mode.Text)}\", but must contain only the digits "
                         + $"0 to 7. Consul refuses to start.",
                     "Use a value such as \"0770\"."

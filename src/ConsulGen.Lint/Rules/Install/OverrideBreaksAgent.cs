@@ -20,7 +20,7 @@ internal sealed class OverrideBreaksAgent()
         foreach (var agent in topology.DistinctConfigs.Where(a => !a.Install.Supervisor))
             foreach (var entry in agent.Systemd.Map("Service").Entries)
                 if (entry.Value is ScalarValue value && FindEffect(agent, entry.Key, value.Text) is { } effect)
-                    report(agent.PlaceOf(value), effect, $"Remove `{entry.Key}` from `systemd.Service`.");
+                    report(agent.SpanOf(value), effect, $"Remove `{entry.Key}` from `systemd.Service`.");
         foreach (var defined in topology.Definitions)
             CheckProxy(defined, report);
     }
@@ -71,7 +71,7 @@ internal sealed class OverrideBreaksAgent()
             )
         )
             report(
-                defined.Agent.PlaceOf(environment),
+                defined.Agent.SpanOf(environment),
                 "The agent sends its HTTP health checks to the proxy in `Environment`. They fail if the proxy can't "
                     + "reach the services.",
                 "Add `NO_PROXY` with the addresses of the services, such as `NO_PROXY=10.0.0.0/8`."

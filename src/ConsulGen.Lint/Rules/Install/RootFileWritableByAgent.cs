@@ -15,7 +15,7 @@ internal sealed class RootFileWritableByAgent()
             foreach (var (what, path, place, harm) in Files(agent))
                 if (directories.Find(f => StandardDirectories.IsBelow(path, f)) is { } directory)
                     report(
-                        agent.PlaceOf(place),
+                        agent.SpanOf(place),
                         $"{what} is in {directory}, which the user `{agent.Install.User}` can change. Anyone who takes "
                             + $"over the agent {harm}.",
                         $"Use a path outside {directory}, in a directory that only root can change."
@@ -23,7 +23,7 @@ internal sealed class RootFileWritableByAgent()
         }
     }
 
-    private static IEnumerable<(string What, string Path, Value? Place, string Harm)> Files(Agent agent)
+    private static IEnumerable<(string What, string Path, Value? Setting, string Harm)> Files(Agent agent)
     {
         const string Obeyed = "can become root";
         const string Written = "can overwrite any file on the machine";

@@ -12,7 +12,7 @@ internal sealed class UnitCommandRejected()
             if (
                 service.IsEmpty
                 || agent.Install.Supervisor
-                || !(agent.Acl.DeniesByDefault || agent.Ports["http"] <= 0)
+                || !(agent.Acl.DeniesByDefault || agent.Ports.Http.IsOff)
                 // They can contain the token and the address.
                 || service["Environment"] is not null
                 || service["EnvironmentFile"] is not null
@@ -22,7 +22,7 @@ internal sealed class UnitCommandRejected()
             )
                 continue;
             report(
-                agent.PlaceOf(reload),
+                agent.SpanOf(reload),
                 $"`systemctl reload` fails, because `consul reload` has no "
                     + $"{(agent.Acl.DeniesByDefault ? "ACL token" : "plain HTTP API to connect to")}.",
                 "Remove `ExecReload`. By default, systemd reloads the agent with a signal."

@@ -6,13 +6,13 @@ internal sealed class DatacenterNotJoined()
     public override void Check(Topology topology, Report report)
     {
         // server-not-in-wan reports datacenters without a WAN port.
-        var datacenters = topology.Datacenters.Where(d => d.Servers.Any(s => s.Ports["serf_wan"] > 0)).ToList();
+        var datacenters = topology.Datacenters.Where(d => d.Servers.Any(s => s.Ports.SerfWan.IsOpen)).ToList();
         if (datacenters.Count < 2 || JoinedDatacenters.Find(datacenters) is not { } groups)
             return;
         var first = groups.Largest;
         foreach (var datacenter in datacenters.Where(d => !groups.AreJoined(d, first)))
             report(
-                Place(datacenter),
+                FindSpan(datacenter),
                 $"Datacenters {datacenter.Name} and {first.Name} can't find each other's services, because neither "
                     + $"lists a server of the other in `retry_join_wan`.",
                 $"Remove your `retry_join_wan`, so that ConsulGen generates the complete list. Or add a server of "
@@ -20,9 +20,9 @@ internal sealed class DatacenterNotJoined()
             );
     }
 
-    private static SourceSpan Place(Datacenter datacenter) =>
+    private static SourceSpan FindSpan(Datacenter datacenter) =>
         datacenter
-            .Servers.Select(s => s.Config["retry_join_wan"]?.Span ?? SourceSpan.None)
+            .Servers.Select(s => s.RetryJoinWan?.Span ?? SourceSpan.None)
             .FirstOrDefault(s => s.Exists)
             is { Exists: true } span
             ? span

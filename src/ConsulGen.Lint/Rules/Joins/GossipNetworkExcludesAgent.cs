@@ -36,7 +36,7 @@ internal sealed class GossipNetworkExcludesAgent()
                 .ToList();
             if (excluded.Count > 0)
                 report(
-                    group.First().PlaceOf(group.Key),
+                    group.First().SpanOf(group.Key),
                     $"`{key}` doesn't contain the address of {HostList.Summarize(excluded)}. Consul ignores gossip "
                         + $"from other addresses, so {(excluded.Count == 1 ? "this host" : "these hosts")} can't join.",
                     $"Add a network that contains {address(excluded[0])} to `{key}`, in CIDR notation."

@@ -11,7 +11,7 @@ internal sealed class JoinListMissing()
         foreach (var datacenter in topology.Datacenters)
             if (datacenter.Servers is [var first, _, ..] && datacenter.Servers.All(HasRemovedList))
                 report(
-                    PlaceOf(first),
+                    SpanOf(first),
                     $"No server in {datacenter.Name} has `retry_join`. New servers don't find each other, and elect "
                         + $"no leader until you run `consul join`.",
                     Help
@@ -24,7 +24,7 @@ internal sealed class JoinListMissing()
             )
         )
             report(
-                PlaceOf(client),
+                SpanOf(client),
                 "Clients have no `retry_join`. They answer \"No known Consul servers\" until you run `consul join`"
                     + (client.Stop.Leaves && client.Config.Flag("rejoin_after_leave") is not true
                         ? ", also after each restart."
@@ -52,5 +52,5 @@ internal sealed class JoinListMissing()
             ? list.Items.Any(HasJoinFlag)
             : command is ScalarValue text && text.Text.Contains("-join", StringComparison.Ordinal);
 
-    private static SourceSpan PlaceOf(Agent agent) => agent.PlaceOf(agent.DeclaredConfig["retry_join"]);
+    private static SourceSpan SpanOf(Agent agent) => agent.SpanOf(agent.DeclaredConfig["retry_join"]);
 }

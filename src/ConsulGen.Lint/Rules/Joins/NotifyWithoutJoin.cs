@@ -13,7 +13,7 @@ internal sealed class NotifyWithoutJoin()
             )
                 continue;
             report(
-                type.Span.PlaceOr(agent),
+                type.Span.SpanOr(agent),
                 $"With `Type: {type.Text}`, systemd stops the {agent.Role} after a timeout, "
                     + $"{(HasJoinList(agent) ? "if it can't join another agent" : "because it has no agent to join")}.",
                 "Remove `Type` from `systemd.Service`. ConsulGen then sets `Type: exec`, which doesn't wait until the "
@@ -28,6 +28,6 @@ internal sealed class NotifyWithoutJoin()
     /// <summary>Then it joins itself at once.</summary>
     private static bool IsServerOfItself(Agent agent) =>
         agent.IsServer
-        && agent.Config["retry_join"] is ListValue join
+        && agent.RetryJoin is { } join
         && join.Items.Any(entry => SelfJoin.IsSelf(agent, entry));
 }

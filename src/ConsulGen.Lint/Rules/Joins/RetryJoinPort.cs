@@ -21,7 +21,7 @@ internal sealed class RetryJoinPort()
             Check(Lan, agents, datacenter.Addresses, report);
             CheckCloudJoin(datacenter, report);
             // Clients don't read this list, and servers without a WAN port don't join.
-            Check(Wan, datacenter.Servers.Where(s => s.Ports["serf_wan"] > 0), everywhere, report);
+            Check(Wan, datacenter.Servers.Where(s => s.Ports.SerfWan.IsOpen), everywhere, report);
         }
     }
 
@@ -38,7 +38,7 @@ internal sealed class RetryJoinPort()
                 && !entry.Text.Contains("provider=k8s", StringComparison.Ordinal)
             )
                 report(
-                    client.PlaceOf(entry),
+                    client.SpanOf(entry),
                     $"Cloud discovery finds only addresses, so clients try their own port {client.Ports[Lan.Port]}. "
                         + $"But the servers listen for gossip on {ports[0]}.",
                     "Use the same `ports.serf_lan` on servers and clients."
@@ -56,11 +56,11 @@ internal sealed class RetryJoinPort()
         var lists = new HashSet<(ListValue, int)>();
         var reported = new HashSet<SourceSpan>();
         foreach (var agent in agents)
-            if (agent.Config[joining.List] is ListValue list && lists.Add((list, agent.Ports[joining.Port])))
+            if (agent.Config[joining.List] is ListValue list && lists.Add((list, agent.Ports[joining.Port].Number)))
                 foreach (var item in list.Items.Where(i => i.Span.Exists))
                     if (
                         JoinEntry.Parse(item) is { IsLoopback: false } entry
-                        && Problem(joining, entry, agent.Ports[joining.Port], addresses, out var correct)
+                        && Problem(joining, entry, agent.Ports[joining.Port].Number, addresses, out var correct)
                             is { } problem
                         && reported.Add(item.Span)
                     )
@@ -85,9 +85,9 @@ internal sealed class RetryJoinPort()
         var port = entry.Port ?? own;
         if (addresses.TryGetValue(entry.Host, out var targets))
         {
-            if (targets.Exists(t => t.Ports[joining.Port] == port))
+            if (targets.Exists(t => t.Ports[joining.Port].Number == port))
                 return null;
-            var (name, gossip) = (targets[0].Name, targets[0].Ports[joining.Port]);
+            var (name, gossip) = (targets[0].Name, targets[0].Ports[joining.Port].Number);
             if (gossip == 0)
                 return $"`{joining.List}` contains {entry.Host}, but `{joining.Port}` is disabled on {name}.";
             correct = Address.WithPort(entry.Host, gossip);
@@ -101,7 +101,7 @@ internal sealed class RetryJoinPort()
         if (
             entry.Host.LastIndexOf(':') is > 0 and var colon
             && addresses.TryGetValue(Address.Canonical(entry.Host[..colon]), out targets)
-            && targets.Find(t => IsNumber(entry.Host[(colon + 1)..], t.Ports[joining.Port])) is { } meant
+            && targets.Find(t => IsNumber(entry.Host[(colon + 1)..], t.Ports[joining.Port].Number)) is { } meant
         )
         {
             correct = Address.WithPort(entry.Host[..colon], meant.Ports[joining.Port]);

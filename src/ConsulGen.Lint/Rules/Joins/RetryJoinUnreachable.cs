@@ -30,7 +30,7 @@ internal sealed class RetryJoinUnreachable()
     {
         if (datacenter.Agents is [var first, _, ..] && datacenter.Agents.All(LanJoins.HasOnlyEmptyList))
             report(
-                first.PlaceOf(first.Config["retry_join"]),
+                first.SpanOf(first.RetryJoin),
                 $"The agents in the datacenter {datacenter.Name} don't form a cluster, because `retry_join` is empty "
                     + $"on all of them.",
                 "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers. If you want to run "
@@ -56,7 +56,7 @@ internal sealed class RetryJoinUnreachable()
 
     /// <summary>The list in the inventory. A derived list contains all servers.</summary>
     private static ListValue? DeclaredJoinList(Agent agent) =>
-        agent.Config["retry_join"] is ListValue { Span.Exists: true, Items.IsEmpty: false } list ? list : null;
+        agent.RetryJoin is { Span.Exists: true, Items.IsEmpty: false } list ? list : null;
 
     /// <summary>A join connects both agents, so one of them needs the entry.</summary>
     private sealed class Joins

@@ -14,7 +14,7 @@ internal sealed class SegmentNotJoined()
                 && FindProblem(client, name, server) is var (problem, help)
             )
                 report(
-                    client.PlaceOf(client.Config["segment"]),
+                    client.SpanOf(client.Config["segment"]),
                     $"Clients can't join the segment `{TruncatedText.Truncate(name)}`, because {problem}.",
                     help
                 );
@@ -29,8 +29,10 @@ internal sealed class SegmentNotJoined()
             return ("the servers don't define it", "Add its name and port to `segments` on the servers.");
         if (
             segment.Number("port") is { } port
-            && client.Config["retry_join"] is ListValue { Items.IsEmpty: false } list
-            && list.Items.All(i => JoinEntry.Parse(i) is { } entry && (entry.Port ?? client.Ports["serf_lan"]) != port)
+            && client.RetryJoin is { Items.IsEmpty: false } list
+            && list.Items.All(i =>
+                JoinEntry.Parse(i) is { } entry && (entry.Port ?? client.Ports.SerfLan.Number) != port
+            )
         )
             return (
                 $"they don't join its port {port}",

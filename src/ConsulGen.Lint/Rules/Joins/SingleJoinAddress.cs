@@ -13,18 +13,18 @@ internal sealed class SingleJoinAddress()
                 // A name, cloud discovery or a virtual IP can lead to several servers. retry-join-port reports wrong
                 // ports.
                 if (
-                    client.Config["retry_join"] is ListValue { Span.Exists: true, Items: [var item] } list
+                    client.RetryJoin is { Span.Exists: true, Items: [var item] } list
                     && reported.Add(list)
                     && JoinEntry.Parse(item) is { IsLoopback: false } entry
                     && Address.IsIP(entry.Host)
                     && addresses.TryGetValue(entry.Host, out var targets)
                     && targets.Exists(t =>
-                        t.IsServer && t.Ports["serf_lan"] == (entry.Port ?? client.Ports["serf_lan"])
+                        t.IsServer && t.Ports.SerfLan.Number == (entry.Port ?? client.Ports.SerfLan.Number)
                     )
                     && client.Config["start_join"] is null
                 )
                     report(
-                        item.Span.PlaceOr(client),
+                        item.Span.SpanOr(client),
                         $"`retry_join` of {client.Name} contains only {entry.Host}, one of {datacenter.Servers.Length} "
                             + $"servers. While this server is down, a starting client can't join.",
                         "Remove `retry_join`. ConsulGen then sets it to the addresses of all servers."

@@ -11,7 +11,7 @@ internal sealed class StartJoinOnce()
             // agent/retry_join.go; tried with 1.21.4.
             if (agent.Config.Number("retry_max_wan") > 0 && agent.IsServer && WanJoins.HasJoinList(agent))
                 report(
-                    agent.PlaceOf(agent.Config["retry_max_wan"]),
+                    agent.SpanOf(agent.Config["retry_max_wan"]),
                     $"With `retry_max_wan`, a server exits if the other datacenters are unreachable at its start. "
                         + $"Their outage can then stop {agent.Datacenter} too.",
                     "Remove `retry_max_wan`. By default, servers keep running and try again."
@@ -27,7 +27,7 @@ internal sealed class StartJoinOnce()
                     && (agent.IsServer || key == "start_join")
                 )
                     report(
-                        agent.PlaceOf(list),
+                        agent.SpanOf(list),
                         $"Consul {agent.Version} tries `{key}` only once, and exits if no agent answers. After a power "
                             + $"failure, all agents start at the same time, so none gets an answer, and all exit.",
                         $"Use `{better}` instead."

@@ -11,7 +11,7 @@ internal sealed class InvalidUiSetting()
             var directory = ui["dir"] ?? agent.Config["ui_dir"];
             if (agent.UiSetting is not null && directory is ScalarValue { Text.Length: > 0 })
                 report(
-                    agent.PlaceOf(directory),
+                    agent.SpanOf(directory),
                     "Consul refuses to start, because the built-in UI is enabled, and a directory with a custom UI is "
                         + "also set.",
                     "Remove the setting for the directory (`ui_config.dir` or `ui_dir`), or disable the built-in UI."
@@ -67,7 +67,7 @@ internal sealed class InvalidUiSetting()
             {
                 if (NameProblem(template.Key) is { } problem)
                     report(
-                        template.KeySpan.PlaceOr(agent),
+                        template.KeySpan.SpanOr(agent),
                         $"Consul refuses to start, because the name `{TruncatedText.Truncate(template.Key)}` in "
                             + $"`ui_config.dashboard_url_templates` {problem}.",
                         "Use only lower-case letters, digits, `_` and `-` in the name."
@@ -104,7 +104,7 @@ internal sealed class InvalidUiSetting()
                 && (value.Text.Length > 0 || setting is ListValue)
                 && findProblem(value.Text) is { } problem
             )
-                report(agent.PlaceOf(value), $"Consul refuses to start, because `{prefix}{key}` {problem}.", help);
+                report(agent.SpanOf(value), $"Consul refuses to start, because `{prefix}{key}` {problem}.", help);
     }
 
     /// <summary>

@@ -12,7 +12,7 @@ internal sealed class KeyNotForRole()
             return;
         var others = agent.IsServer ? "clients" : "servers";
         report(
-            agent.PlaceOf(visit.Entry.Value),
+            agent.SpanOf(visit.Entry.Value),
             $"{(agent.IsServer ? "Servers" : "Clients")} refuse to start with `{visit.Name}`, because it is only for "
                 + $"{others}.",
             $"Move it to `{others}.agent`."

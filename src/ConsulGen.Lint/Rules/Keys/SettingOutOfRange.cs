@@ -13,7 +13,7 @@ internal sealed class SettingOutOfRange()
         if (visit.Entry.Value is not ScalarValue value || Problem(agent, visit.Path, value) is not { } expected)
             return;
         report(
-            agent.PlaceOf(value),
+            agent.SpanOf(value),
             $"`{visit.Name}` is {TruncatedText.Truncate(value.Text)}, but must be {expected}. Consul {agent.Version} "
                 + $"refuses to start.",
             visit.Path == ListenerPort

@@ -12,7 +12,7 @@ internal sealed class StreamingNotServed()
                 && server.Streaming is { UsesStreaming: true, Serves: false } streaming
             )
                 report(
-                    server.PlaceOf(streaming.ServesValue ?? server.Config["use_streaming_backend"]),
+                    server.SpanOf(streaming.ServesValue ?? server.Config["use_streaming_backend"]),
                     "Service lookups on this server can fail. They use streaming (`use_streaming_backend`), but "
                         + "`rpc.enable_streaming` is off.",
                     "Set `rpc.enable_streaming: true` on the servers, or `use_streaming_backend: false` on all agents."

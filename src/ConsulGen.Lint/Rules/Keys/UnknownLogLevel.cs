@@ -17,7 +17,7 @@ internal sealed class UnknownLogLevel()
             if (known.Contains(level, StringComparer.OrdinalIgnoreCase))
                 continue;
             report(
-                agent.PlaceOf(agent.Config["log_level"]),
+                agent.SpanOf(agent.Config["log_level"]),
                 $"Consul {agent.Version} refuses to start, because it doesn't support `log_level: "
                     + $"{TruncatedText.Truncate(level)}`.",
                 $"Use one of {string.Join(", ", known)}."

@@ -19,7 +19,7 @@ internal sealed class UnknownSyslogFacility()
                 && !Facilities.Contains(facility.Text, StringComparer.OrdinalIgnoreCase)
             )
                 report(
-                    agent.PlaceOf(facility),
+                    agent.SpanOf(facility),
                     $"The agent doesn't start, because `{TruncatedText.Truncate(facility.Text)}` is not a syslog "
                         + $"facility.",
                     "Use `DAEMON`, or one of `LOCAL0` to `LOCAL7`."

@@ -17,7 +17,7 @@ internal sealed class BackendOnLoopback()
                     + $"{Listening.Describe(agents.First(), name)}.",
                 name is "server" or "serf_lan" or "serf_wan"
                     ? "Set `bind_addr` to the host's address."
-                    : $"On the {listener.Role}, set `client_addr` (or `addresses.{name}`) to `\"127.0.0.1 "
+                    : $"On the {listener.Role.Key}, set `client_addr` (or `addresses.{name}`) to `\"127.0.0.1 "
                         + $"${{address}}\"`. This opens the port to the network, so protect it with ACLs or a firewall."
             );
         }

@@ -10,9 +10,9 @@ internal sealed class ListenerWithoutBackend()
                 report(
                     listener.Span,
                     $"This listener has no backend, because the port `{listener.Name.Name}` is off on all "
-                        + $"{listener.Role} in {balancer.Datacenter}. "
+                        + $"{listener.Role.Key} in {balancer.Datacenter}. "
                         + $"{(balancer.IsHaproxy ? "haproxy rejects its connections" : "nginx doesn't start")}.",
-                    $"Set `ports.{listener.Name.Name}: {listener.Name.Standard}` on the {listener.Role}, or remove "
+                    $"Set `ports.{listener.Name.Name}: {listener.Name.Standard}` on the {listener.Role.Key}, or remove "
                         + $"the listener."
                 );
     }

@@ -17,7 +17,7 @@ internal sealed class NginxRefusesDirective()
                     || !directive.Key.All(c => char.IsAsciiLetterLower(c) || c == '_')
                 )
                     continue;
-                var places = NginxDirectives.PlacesOf(directive.Key).ToList();
+                var places = NginxDirectives.SpansOf(directive.Key).ToList();
                 if (places.Contains(place))
                     continue;
                 report(

@@ -3,12 +3,10 @@ namespace ConsulGen.Lint;
 internal sealed class ShortProxyTimeout()
     : LintRule("short-proxy-timeout", Severity.Warning, "A load balancer interrupts blocking queries")
 {
-    private const double Standard = 600;
-
     public override void Check(Topology topology, Report report)
     {
         foreach (var balancer in topology.LoadBalancers)
-            foreach (var listener in balancer.Listeners.Where(IsHttp))
+            foreach (var listener in balancer.Listeners.Where(l => l.LongestQuerySeconds > 0))
             {
                 var own = balancer.Nginx.Map(listener.Name.Name);
                 var timeout = own["proxy_timeout"] ?? balancer.Nginx["proxy_timeout"];
@@ -17,8 +15,7 @@ internal sealed class ShortProxyTimeout()
                     || Seconds(value.Text) is not { } seconds
                 )
                     continue;
-                // Consul adds up to 1/16, so that queries don't all end at the same time.
-                var longest = listener.Backends.Max(LongestQuery) * 17 / 16;
+                var longest = listener.LongestQuerySeconds;
                 if (seconds > longest)
                     continue;
                 report(
@@ -29,20 +26,10 @@ internal sealed class ShortProxyTimeout()
                             + $"{Math.Ceiling(longest)} seconds (Consul's query time plus a random delay)."
                     ),
                     $"Set `proxy_timeout` to more than {(int)Math.Ceiling(longest)} seconds. Or remove the key, and "
-                        + $"ConsulGen sets 11m (660 seconds)."
+                        + $"ConsulGen sets {listener.TimeoutMinutes}m."
                 );
             }
     }
-
-    /// <summary>In seconds, from <c>max_query_time</c> (since 1.7.0); 0 if it is unknown.</summary>
-    private static double LongestQuery(Agent agent) =>
-        agent.Config["max_query_time"] switch
-        {
-            null => Standard,
-            // It doesn't limit queries without `wait`.
-            ScalarValue time when GoDuration.Seconds(time.Text) is { } limit => Math.Max(limit, agent.DefaultQueryTime),
-            _ => 0,
-        };
 
     /// <summary>Parses <c>90</c>, <c>10m</c> or <c>1h 30m</c>; null for other text.</summary>
     private static double? Seconds(string text)
@@ -52,7 +39,4 @@ internal sealed class ShortProxyTimeout()
         var compact = text.Replace(" ", "", StringComparison.Ordinal);
         return compact.All(c => char.IsAsciiDigit(c) || c is 'm' or 's' or 'h') ? GoDuration.Seconds(compact) : null;
     }
-
-    private static bool IsHttp(Listener listener) =>
-        listener is { Name.Name: "http" or "https", Backends.IsEmpty: false };
 }

@@ -8,7 +8,7 @@ internal sealed class ConfigEntryBody()
         foreach (var (agent, entry, refusal) in WrittenEntry.In(topology))
             EntryBody.Check(entry, agent.Version, (place, message, help) =>
                 report(
-                    place is { Span.Exists: true } ? place.Span : entry.Map.Span.PlaceOr(agent),
+                    place is { Span.Exists: true } ? place.Span : entry.Map.Span.SpanOr(agent),
                     $"{refusal}, because the {entry.Kind} entry {message}.",
                     help
                 )

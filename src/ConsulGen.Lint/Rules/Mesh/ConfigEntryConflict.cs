@@ -11,14 +11,14 @@ public sealed class ConfigEntryConflict()
     {
         // Consul ignores the entries of secondary datacenters.
         foreach (var server in topology.DistinctAgents.Where(a => a.IsServer && a.Acl.IsInPrimary))
-            if (server.Config.At("config_entries", "bootstrap") is ListValue list)
+            if (server.BootstrapEntries is { } list)
                 Check(
                     list.Items.OfType<MapValue>(),
                     server,
                     "The datacenter gets no leader until you fix this entry of `config_entries.bootstrap`. Servers "
                         + "reject it",
-                    isWhole: true,
-                    saysProtocols: true,
+                    isComplete: true,
+                    hasAllProtocols: true,
                     report
                 );
         CheckAgainstBootstrap(topology, report);
@@ -27,9 +27,9 @@ public sealed class ConfigEntryConflict()
                 topology.ConfigEntries.OrderBy(e => e.Order).Select(e => e.Body),
                 datacenter.Agents[0],
                 "Consul rejects this entry",
-                isWhole: false,
+                isComplete: false,
                 // Entries in the files of servers may set protocols too.
-                saysProtocols: datacenter.Servers.All(s => s.Config.At("config_entries", "bootstrap") is null),
+                hasAllProtocols: datacenter.Servers.All(s => s.BootstrapEntries is null),
                 report
             );
     }
@@ -37,7 +37,8 @@ public sealed class ConfigEntryConflict()
     /// <summary>The entries that Consul rejects in a cluster that has exactly these.</summary>
     public static IEnumerable<ConfigEntry> FindRejected(IReadOnlyList<ConfigEntry> entries, Agent server)
     {
-        var set = new EntrySet([.. entries.Select(e => new EntryFields(e.Body))], isWhole: true, saysProtocols: true);
+        List<EntryFields> fields = [.. entries.Select(e => new EntryFields(e.Body))];
+        var set = new EntrySet(fields, isComplete: true, hasAllProtocols: true);
         return entries.Where(e =>
             new EntryFields(e.Body) is var entry
             && !EntrySet.IsElsewhere(entry)
@@ -52,7 +53,7 @@ public sealed class ConfigEntryConflict()
             return;
         var created = new Dictionary<(string, string, string), (MapValue Entry, Agent Server)>();
         foreach (var server in topology.DistinctAgents.Where(a => a.IsServer && a.Acl.IsInPrimary))
-            if (server.Config.At("config_entries", "bootstrap") is ListValue list)
+            if (server.BootstrapEntries is { } list)
                 foreach (var entry in list.Items.OfType<MapValue>())
                     created.TryAdd(EntrySet.IdentityOf(new EntryFields(entry)), (entry, server));
         var reported = topology.ConfigEntries.Select(e => new EntryFields(e.Body));
@@ -62,7 +63,7 @@ public sealed class ConfigEntryConflict()
                 continue;
             if (ValueComparison.AreEqual(entry.Map, other.Entry))
                 continue;
-            var place = other.Entry.Span.PlaceOr(other.Server).Describe(entry.Map.Span);
+            var place = other.Entry.Span.SpanOr(other.Server).Describe(entry.Map.Span);
             report(
                 entry.Map.Span,
                 $"The {Describe(entry)} is also defined in `config_entries.bootstrap` at {place}, with different "
@@ -76,19 +77,19 @@ public sealed class ConfigEntryConflict()
         IEnumerable<MapValue> maps,
         Agent agent,
         string refusal,
-        bool isWhole,
-        bool saysProtocols,
+        bool isComplete,
+        bool hasAllProtocols,
         Report report
     )
     {
         var entries = maps.Select(m => new EntryFields(m)).ToList();
-        var set = new EntrySet(entries, isWhole, saysProtocols);
+        var set = new EntrySet(entries, isComplete, hasAllProtocols);
         var written = new Dictionary<(string, string, string), EntryFields>();
         var chains = new HashSet<string>(StringComparer.Ordinal);
         for (var i = 0; i < entries.Count; i++)
         {
             var entry = entries[i];
-            var place = entry.Map.Span.PlaceOr(agent);
+            var place = entry.Map.Span.SpanOr(agent);
             var what = Describe(entry);
             if (entry["name"] is not SecretValue && !written.TryAdd(EntrySet.IdentityOf(entry), entry))
             {
@@ -97,7 +98,7 @@ public sealed class ConfigEntryConflict()
                     report(
                         place,
                         $"Consul ignores this {what}, because it is already defined at "
-                            + $"{former.Map.Span.PlaceOr(agent).Describe(place)}.",
+                            + $"{former.Map.Span.SpanOr(agent).Describe(place)}.",
                         "Merge the two entries into one."
                     );
                 continue;
@@ -105,13 +106,13 @@ public sealed class ConfigEntryConflict()
 
             if (EntrySet.IsElsewhere(entry) || !EntryBody.IsValid(entry, agent.Version))
                 continue;
-            set.Place = place;
+            set.Span = place;
             if (OtherGateway(entry) is { } other && set.FindEarlier(i, other) is { } gateway)
             {
                 report(
                     place,
                     $"{refusal}, because the {what} and the {other} at "
-                        + $"{gateway.Map.Span.PlaceOr(agent).Describe(place)} have the same name.",
+                        + $"{gateway.Map.Span.SpanOr(agent).Describe(place)} have the same name.",
                     "Rename one of them."
                 );
                 continue;

@@ -117,7 +117,7 @@ internal sealed class ConfigEntryKey()
             _ => "a list",
         };
         report(
-            written.Agent.PlaceOf(value),
+            written.Agent.SpanOf(value),
             $"{written.Refusal}, because `{key.Name}` in the {KindOf(key)} entry must be {wanted}, but is {given}.",
             wanted switch
             {
@@ -130,7 +130,7 @@ internal sealed class ConfigEntryKey()
 
     private static void CheckNew(WrittenEntry written, Entry entry, EntryKey key, Report report) =>
         report(
-            entry.KeySpan.PlaceOr(written.Agent),
+            entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because Consul {written.Agent.Version} doesn't support the key `{key.Name}` in "
                 + $"{KindOf(key)} entries.",
             $"Remove it, or upgrade to Consul {key.Since.FirstAfter(written.Agent.Version)} or later."
@@ -140,7 +140,7 @@ internal sealed class ConfigEntryKey()
     {
         var joined = key.Name.Replace("_", "", StringComparison.Ordinal);
         report(
-            entry.KeySpan.PlaceOr(written.Agent),
+            entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because Consul {written.Agent.Version} doesn't allow underscores in `{key.Name}`.",
             $"Write `{joined}`."
         );
@@ -180,7 +180,7 @@ internal sealed class ConfigEntryKey()
         )
             return;
         report(
-            entry.KeySpan.PlaceOr(written.Agent),
+            entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because `{prefix[(kind.Length + 1)..]}{TruncatedText.Truncate(entry.Key)}` is not a "
                 + $"valid key in {kind} entries.",
             close is null ? $"Remove it. The valid keys are {string.Join(", ", names)}." : $"Did you mean `{close}`?"
@@ -189,7 +189,7 @@ internal sealed class ConfigEntryKey()
 
     private static void RefuseEnterprise(WrittenEntry written, Entry entry, string kind, Report report) =>
         report(
-            entry.KeySpan.PlaceOr(written.Agent),
+            entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because `{TruncatedText.Truncate(entry.Key)}` in {kind} entries needs Consul "
                 + $"Enterprise.",
             $"Remove it. If you run Enterprise, set `consul.version: \"{written.Agent.Version}+ent\"`."

@@ -12,7 +12,7 @@ internal sealed class InvalidConfigEntry()
     private static void Check(WrittenEntry written, Report report)
     {
         var (agent, entry, refusal) = written;
-        var place = entry.Map.Span.PlaceOr(agent);
+        var place = entry.Map.Span.SpanOr(agent);
         var kind = entry["kind"];
         var known = AllowedValues.ConfigEntryKinds.KnownTo(agent.Version).ToList();
         if (kind is not ScalarValue { Text: { Length: > 0 } word })
@@ -23,7 +23,7 @@ internal sealed class InvalidConfigEntry()
             );
         else if (!known.Contains(word, StringComparer.Ordinal))
             report(
-                agent.PlaceOf(kind),
+                agent.SpanOf(kind),
                 $"{refusal}, because Consul {agent.Version} doesn't support the configuration entry kind "
                     + $"`{TruncatedText.Truncate(word)}`.",
                 AllowedValues.ConfigEntryKinds.NextWith(word, agent.Version) is { } next
@@ -49,7 +49,7 @@ internal sealed class InvalidConfigEntry()
             && !agent.Version.Has(Feature.ExportedServicesWithoutEnterprise)
         )
             report(
-                agent.PlaceOf(kind),
+                agent.SpanOf(kind),
                 $"{refusal}, because Consul {agent.Version} supports exported-services entries only in the Enterprise "
                     + $"edition.",
                 "Use Consul 1.13 or later, or remove this entry."

@@ -25,7 +25,7 @@ internal sealed class MeshNotEnabled()
                 continue;
             var first = services[0];
             report(
-                first.Span.PlaceOr(agent),
+                first.Span.SpanOr(agent),
                 $"The proxy of {DefinitionKeys.Describe(first)} gets no certificate, because the service mesh is off "
                     + $"on the servers of {(off == datacenter ? "" : "the primary ")}datacenter {off.Name}.",
                 "Set `connect.enabled: true` for these servers."

@@ -44,7 +44,7 @@ internal sealed class ProxyDefinition()
                     value is { Span.Exists: true } ? value.Span
                     : service.Span.Exists ? service.Span
                     : service.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists)
-                ).PlaceOr(agent),
+                ).SpanOr(agent),
                 message,
                 help
             );

@@ -21,7 +21,7 @@ internal sealed class ProxyWithoutGrpc()
             )
                 continue;
             report(
-                service.Span.PlaceOr(defined.Agent),
+                service.Span.SpanOr(defined.Agent),
                 $"The proxy of {DefinitionKeys.Describe(service)} gets no configuration, because the agent's gRPC port "
                     + $"is off.",
                 defined.Agent.Version.Has(Feature.GrpcTlsPort)

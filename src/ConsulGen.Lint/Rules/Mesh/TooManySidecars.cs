@@ -8,18 +8,18 @@ internal sealed class TooManySidecars()
     {
         foreach (var agent in topology.DistinctAgents)
         {
-            var room = PortRange.Sidecars.CountFor(agent);
+            var available = PortRange.Sidecars.CountFor(agent);
             var sidecars = agent.Services.Where(s => PortRange.IsChosenByConsul(s.Definition)).ToList();
-            if (sidecars.Count <= room)
+            if (sidecars.Count <= available)
                 continue;
-            var first = sidecars[room].Definition;
+            var first = sidecars[available].Definition;
             report(
-                first.Span.PlaceOr(agent),
+                first.Span.SpanOr(agent),
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"The agent on {agent.Name} doesn't start, because it has "
                         + $"{Quantity.Format(sidecars.Count, "sidecar")}, but the port range for sidecars "
-                        + $"{(room == 0 ? "is empty" : "has only " + Quantity.Format(room, "port"))}."
+                        + $"{(available == 0 ? "is empty" : "has only " + Quantity.Format(available, "port"))}."
                 ),
                 "Increase `ports.sidecar_max_port`, or set `port` in each `sidecar_service`."
             );

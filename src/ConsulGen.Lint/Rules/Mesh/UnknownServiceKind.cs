@@ -16,7 +16,7 @@ internal sealed class UnknownServiceKind()
         if (known.Contains(kind, StringComparer.Ordinal))
             return;
         report(
-            agent.PlaceOf(value),
+            agent.SpanOf(value),
             $"Consul {agent.Version} doesn't know the service kind `{TruncatedText.Truncate(kind)}`, and registers a "
                 + $"normal service.",
             Suggestion.For(kind, known) is { } close

@@ -22,7 +22,7 @@ internal sealed class UpstreamDenied()
                 var isRouted = set.Find("service-router", call.Destination) is not null;
                 if (denied.Count > 0 && (!isRouted || denied.Count == targets.Count))
                     Deny(
-                        (call.Upstream["destination_name"]?.Span ?? call.Upstream.Span).PlaceOr(call.Agent),
+                        (call.Upstream["destination_name"]?.Span ?? call.Upstream.Span).SpanOr(call.Agent),
                         call.Caller,
                         denied[0],
                         denied[0] == call.Destination ? " Or remove the upstream." : RouteHint(call.Destination)
@@ -35,7 +35,7 @@ internal sealed class UpstreamDenied()
                     && FindTargets(link.Name).Find(t => intentions.For(link.Gateway, t).Allows is false) is { } target
                 )
                     Deny(
-                        agent.PlaceOf(link.Service["name"]),
+                        agent.SpanOf(link.Service["name"]),
                         link.Gateway,
                         target,
                         target == link.Name ? "" : RouteHint(link.Name)

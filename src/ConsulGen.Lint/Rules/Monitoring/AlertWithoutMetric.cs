@@ -37,7 +37,7 @@ internal sealed class AlertWithoutMetric()
         foreach (var agent in topology.DistinctAgents)
             if (agent.Config.Map("telemetry").Map("certificate") is var watch && watch.Flag("enabled") is false)
                 report(
-                    agent.PlaceOf(watch["enabled"]),
+                    agent.SpanOf(watch["enabled"]),
                     "`telemetry.certificate` is off, so no alert warns you before certificates expire.",
                     "Remove `enabled: false`."
                 );
@@ -45,7 +45,7 @@ internal sealed class AlertWithoutMetric()
         {
             if (server.Install.IsPinned && server.Version.Has(Feature.RaftMetricsMissing))
                 report(
-                    PinnedVersion.PlaceOf(server),
+                    PinnedVersion.SpanOf(server),
                     $"Consul {server.Version} has no Raft metrics, so the alerts ConsulSlowLeaderContact and "
                         + $"ConsulSlowCommit never fire.",
                     $"Use a Consul release before {Feature.RaftMetricsMissing.Since}, or test whether "
@@ -55,14 +55,14 @@ internal sealed class AlertWithoutMetric()
             var metrics = server.Metrics;
             if (metrics.OtherPrefix is { } prefix)
                 report(
-                    server.PlaceOf(prefix),
+                    server.SpanOf(prefix),
                     $"Alerts don't work, because they need metrics that begin with `consul`, but `metrics_prefix` is "
                         + $"`{TruncatedText.Truncate(prefix.Text)}`.",
                     "Remove `metrics_prefix`."
                 );
             else if (MetricsOf(server).FirstOrDefault(m => !metrics.Allows(m)) is { } metric)
                 report(
-                    server.PlaceOf(metrics.Filter),
+                    server.SpanOf(metrics.Filter),
                     $"Some alerts never fire, because `telemetry` filters out `{metric}`.",
                     $"Add `+{metric}` to `telemetry.prefix_filter`."
                 );

@@ -22,7 +22,7 @@ internal sealed class InvalidMetricsAddress()
                     && DialAddress.FindProblem(address) is var (problem, _)
                 )
                     report(
-                        agent.PlaceOf(value),
+                        agent.SpanOf(value),
                         $"{effect}, because `{TruncatedText.Truncate(address)}` in `{key}` {problem}.",
                         "Write `HOST:PORT`, such as `127.0.0.1:8125` or `[::1]:8125`."
                     );

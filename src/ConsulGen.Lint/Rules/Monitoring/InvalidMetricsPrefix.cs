@@ -11,7 +11,7 @@ internal sealed class InvalidMetricsPrefix()
                 && (char.IsAsciiDigit(prefix.Text[0]) || !prefix.Text.All(IsAllowed))
             )
                 report(
-                    agent.PlaceOf(prefix),
+                    agent.SpanOf(prefix),
                     $"The agent doesn't start, because `{TruncatedText.Truncate(prefix.Text)}` is not a valid name "
                         + $"for Prometheus metrics.",
                     "Use only letters, digits and `_` in `metrics_prefix`, and begin with a letter."

@@ -11,7 +11,7 @@ internal sealed class InvalidPrefixFilter()
             if (agent.Config.At("telemetry", "prefix_filter") is ListValue filters)
                 foreach (var filter in filters.Items.OfType<ScalarValue>().Where(f => f.Text is not ['+' or '-', ..]))
                     report(
-                        agent.PlaceOf(filter),
+                        agent.SpanOf(filter),
                         $"Consul ignores the filter `{TruncatedText.Truncate(filter.Text)}`, because it doesn't begin "
                             + $"with `+` or `-`.",
                         filter.Text.Length == 0
@@ -29,7 +29,7 @@ internal sealed class InvalidPrefixFilter()
         foreach (var filter in filters.Items.OfType<ScalarValue>())
             if (filter.Text is ['+' or '-', .. var name] && name.StartsWith("consul_", StringComparison.Ordinal))
                 report(
-                    agent.PlaceOf(filter),
+                    agent.SpanOf(filter),
                     $"The filter `{TruncatedText.Truncate(filter.Text)}` matches no metric, because it has the "
                         + $"spelling of Prometheus.",
                     "Use Consul's names with dots, such as `consul.rpc.server.call`."

@@ -16,7 +16,7 @@ internal sealed class MetricsNeedConsulDns()
                     && !Retries(agent)
                 )
                     report(
-                        agent.PlaceOf(value),
+                        agent.SpanOf(value),
                         $"The agent doesn't start, because it must resolve {TruncatedText.Truncate(address)} before "
                             + $"its own DNS server runs.",
                         "Use an IP address, or a name outside Consul."

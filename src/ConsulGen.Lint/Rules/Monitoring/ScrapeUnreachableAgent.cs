@@ -18,7 +18,7 @@ internal sealed class ScrapeUnreachableAgent()
         var (first, name) = (local[0].Agent, local[0].Port);
 
         report(
-            Listening.SpanOf(first, name).PlaceOr(first),
+            Listening.SpanOf(first, name).SpanOr(first),
             $"Prometheus can't {(monitoring.ScrapeAgents ? "scrape" : "discover services from")} "
                 + $"{HostList.Summarize([.. local.Select(c => c.Agent)])}, because {name.ToUpperInvariant()} listens "
                 + $"on {Listening.Describe(first, name)}.",

@@ -16,13 +16,13 @@ internal sealed class ScrapeWithoutTelemetry()
         {
             if (!agent.Metrics.AreForPrometheus)
                 report(
-                    Place(agent, "prometheus_retention_time"),
+                    FindSpan(agent, "prometheus_retention_time"),
                     "Prometheus can't scrape this agent, because `prometheus_retention_time` is 0 or `null`.",
                     "Set `telemetry.prometheus_retention_time` to at least twice the scrape interval, such as `60s`."
                 );
             else if (agent.Metrics.Retention is > 0 and var retention && retention < interval)
                 report(
-                    Place(agent, "prometheus_retention_time"),
+                    FindSpan(agent, "prometheus_retention_time"),
                     string.Create(
                         CultureInfo.InvariantCulture,
                         $"Most metrics are missing, because the agent deletes them after {retention:0.###}s, but "
@@ -32,7 +32,7 @@ internal sealed class ScrapeWithoutTelemetry()
                 );
             if (agent.Metrics.HasHostNames)
                 report(
-                    Place(agent, "disable_hostname"),
+                    FindSpan(agent, "disable_hostname"),
                     "Alerts and dashboards don't find metrics of this agent, because the metric names contain "
                         + "the host name.",
                     "Set `telemetry.disable_hostname: true`."
@@ -47,7 +47,7 @@ internal sealed class ScrapeWithoutTelemetry()
         foreach (var agent in topology.DistinctConfigs)
             if (agent.Metrics is { Retention: > 0, HasHostNames: true, AreSent: false })
                 report(
-                    Place(agent, "prometheus_retention_time"),
+                    FindSpan(agent, "prometheus_retention_time"),
                     "Prometheus gets gauges with the host name in their names. The usual names, such as "
                         + "`consul_autopilot_healthy`, are missing or have wrong values.",
                     "Set `telemetry.disable_hostname: true`."
@@ -55,9 +55,9 @@ internal sealed class ScrapeWithoutTelemetry()
     }
 
     /// <summary>The value, or the null that removes it.</summary>
-    private static SourceSpan Place(Agent agent, string key)
+    private static SourceSpan FindSpan(Agent agent, string key)
     {
         var declared = agent.DeclaredConfig["telemetry"];
-        return (((declared as MapValue)?[key] ?? declared)?.Span ?? SourceSpan.None).PlaceOr(agent);
+        return (((declared as MapValue)?[key] ?? declared)?.Span ?? SourceSpan.None).SpanOr(agent);
     }
 }

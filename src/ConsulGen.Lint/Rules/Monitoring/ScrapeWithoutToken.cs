@@ -22,7 +22,7 @@ internal sealed class ScrapeWithoutToken()
             .Where(c => c.DenyingPolicy is not null);
         foreach (var connection in denied.DistinctBy(c => c.Agent.Datacenter))
             report(
-                connection.Agent.PlaceOf(connection.DenyingPolicy),
+                connection.Agent.SpanOf(connection.DenyingPolicy),
                 $"Prometheus can't {(monitoring.ScrapeAgents ? "scrape agents" : "discover services")}, "
                     + $"because it has no ACL token.",
                 "Set `prometheus.token_file`. The token needs `agent:read`, `node:read` and `service:read`."

@@ -17,7 +17,7 @@ internal sealed class AltDomainConflict()
                     is { } word
             )
                 report(
-                    agent.PlaceOf(agent.Config["alt_domain"]),
+                    agent.SpanOf(agent.Config["alt_domain"]),
                     $"The agent doesn't start, because `alt_domain` begins with `{word}.`, which is reserved for "
                         + $"Consul's own DNS names.",
                     $"Use a domain that doesn't begin with `{word}.`."

@@ -17,7 +17,7 @@ internal sealed class ClientDomainDiffers()
                     .Clients.Where(c => !domains.Contains(DnsService.DomainOf(c)))
                     .Select(c => (Client: c, Consequence: ConsequenceFor(c, server)))
                     .Where(c => c.Consequence is not null)
-                    .GroupBy(c => (c.Client.PlaceOf(c.Client.Config["domain"]), c.Consequence))
+                    .GroupBy(c => (c.Client.SpanOf(c.Client.Config["domain"]), c.Consequence))
             )
                 report(
                     different.Key.Item1,

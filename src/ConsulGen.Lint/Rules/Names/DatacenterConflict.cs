@@ -12,7 +12,7 @@ internal sealed class DatacenterConflict()
                 && !string.Equals(name, agent.Datacenter, StringComparison.OrdinalIgnoreCase)
             )
                 report(
-                    agent.PlaceOf(agent.Config["datacenter"]),
+                    agent.SpanOf(agent.Config["datacenter"]),
                     $"This host is listed under {agent.Datacenter}, but its `datacenter` is "
                         + $"`{TruncatedText.Truncate(name)}`. "
                         + (IsSecondCluster(topology, agent, name)

@@ -9,7 +9,7 @@ internal sealed class DnsForwardUnusable()
         {
             if (agent.DnsForward is not { } forward)
                 continue;
-            if (agent.Ports["dns"] <= 0)
+            if (agent.Ports.Dns.IsOff)
                 report(
                     forward.Span,
                     $"{forward.Text} can't forward queries to {agent.Name}, because the agent's DNS port is off.",
@@ -22,7 +22,7 @@ internal sealed class DnsForwardUnusable()
                         + $"is a template.",
                     "Add 127.0.0.1 to `client_addr`, or set `addresses.dns`."
                 );
-            else if (agent.Ports["dns"] == DnsService.StandardPort && Clashes(agent, forward.Text))
+            else if (agent.Ports.Dns.Number == DnsService.StandardPort && Clashes(agent, forward.Text))
                 report(
                     forward.Span,
                     $"{forward.Text} and Consul both use port 53 on {agent.Name}. Only one of them can "
@@ -31,7 +31,7 @@ internal sealed class DnsForwardUnusable()
                 );
             else if (agent.Config.Text("domain") is { Length: > 0 } domain && domain.Trim('.').Length == 0)
                 report(
-                    agent.PlaceOf(agent.Config["domain"]),
+                    agent.SpanOf(agent.Config["domain"]),
                     $"{forward.Text} and {agent.Name} forward all names to each other, because the agent's `domain` is "
                         + $"empty.",
                     "Set a domain, such as `domain: consul`."

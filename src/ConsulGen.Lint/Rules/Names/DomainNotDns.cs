@@ -14,7 +14,7 @@ internal sealed class DomainNotDns()
                     && !Address.IsName(name)
                 )
                     report(
-                        agent.PlaceOf(agent.Config[key]),
+                        agent.SpanOf(agent.Config[key]),
                         $"`{key}` is `{TruncatedText.Truncate(domain)}`, which is not valid in DNS names and "
                             + $"certificates.",
                         name[0] == '.'

@@ -24,13 +24,13 @@ internal sealed class DuplicateNodeId()
         {
             var id = agent.NodeId ?? "";
             // One finding for an ID that is set for a group.
-            if (first.TryAdd(id, agent) || !reported.Add(Place(agent)))
+            if (first.TryAdd(id, agent) || !reported.Add(FindSpan(agent)))
                 continue;
             var other = first[id];
             report(
-                Place(agent),
+                FindSpan(agent),
                 $"{agent.Name} and {other.Name} reject each other, because both have the same `node_id` (at "
-                    + $"{Place(other).Describe(Place(agent))}).",
+                    + $"{FindSpan(other).Describe(FindSpan(agent))}).",
                 "Remove `node_id` from the host that hasn't joined yet. Consul then generates a unique ID."
             );
         }
@@ -39,7 +39,7 @@ internal sealed class DuplicateNodeId()
     /// <summary>Agents of one machine derive the same ID from it. Tested with 1.1.0 to 1.10.11.</summary>
     private static void CheckSharedMachines(IEnumerable<Agent> agents, Report report)
     {
-        var first = new Dictionary<(string Machine, string Datacenter), Agent>();
+        var first = new Dictionary<(MachineId Machine, string Datacenter), Agent>();
         foreach (var agent in agents)
         {
             if (first.TryAdd((agent.MachineId, agent.Datacenter), agent))
@@ -57,5 +57,5 @@ internal sealed class DuplicateNodeId()
     /// <summary>False for an empty ID, which Consul ignores.</summary>
     private static bool HasId(Agent agent) => agent.NodeId is not null;
 
-    private static SourceSpan Place(Agent agent) => agent.Config["node_id"]?.Span ?? agent.Span;
+    private static SourceSpan FindSpan(Agent agent) => agent.Config["node_id"]?.Span ?? agent.Span;
 }

@@ -12,7 +12,7 @@ internal sealed class InvalidNodeId() : LintRule("invalid-node-id", Severity.Err
                 && !NodeId.IsUuid(id.Text)
             )
                 report(
-                    agent.PlaceOf(id),
+                    agent.SpanOf(id),
                     $"The agent doesn't start, because `{TruncatedText.Truncate(id.Text)}` in `node_id` is not a UUID.",
                     "Remove `node_id`. Consul then generates one."
                 );

@@ -12,7 +12,7 @@ internal sealed class NodeNameNotDns()
                 && DnsLabel.ProblemOf(agent.NodeName) is { } problem
             )
                 report(
-                    agent.PlaceOf(agent.Config["node_name"]),
+                    agent.SpanOf(agent.Config["node_name"]),
                     $"DNS can't find this node, because its name {problem}.",
                     "Rename the node. Use up to 63 letters, digits and hyphens."
                 );

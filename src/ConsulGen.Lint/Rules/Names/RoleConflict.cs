@@ -26,7 +26,7 @@ internal sealed class RoleConflict()
 
     private static void ReportServer(Agent agent, Report report) =>
         report(
-            agent.PlaceOf(agent.Config["server"]),
+            agent.SpanOf(agent.Config["server"]),
             agent.IsServer
                 ? "This host is listed under `servers`, but `server` is not true. It won't vote, and the other servers "
                     + "can wait for it forever."
@@ -37,15 +37,15 @@ internal sealed class RoleConflict()
 
     private static void CheckClient(Agent agent, Report report)
     {
-        if (agent.Config.Flag("bootstrap") is true)
+        if (agent.BootstrapsAlone)
             report(
-                agent.PlaceOf(agent.Config["bootstrap"]),
+                agent.SpanOf(agent.Config["bootstrap"]),
                 "This client doesn't start, because `bootstrap` is only for servers.",
                 "Remove `bootstrap`."
             );
         if (BootstrapExpect.ValueOf(agent) > 0)
             report(
-                agent.PlaceOf(agent.Config["bootstrap_expect"]),
+                agent.SpanOf(agent.Config["bootstrap_expect"]),
                 "This client doesn't start, because `bootstrap_expect` is only for servers.",
                 "Remove `bootstrap_expect`. ConsulGen sets it for servers."
             );
@@ -57,7 +57,7 @@ internal sealed class RoleConflict()
             return;
         var derived = agent.Config["bootstrap_expect"] is { Span.Exists: true } ? "" : ", the number of servers";
         report(
-            agent.PlaceOf(agent.Config["bootstrap"]),
+            agent.SpanOf(agent.Config["bootstrap"]),
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"The agent doesn't start, because both `bootstrap` and `bootstrap_expect` ({expect}{derived}) are set."
@@ -76,13 +76,13 @@ internal sealed class RoleConflict()
             return;
         foreach (
             var server in alone
-                .OrderBy(s => s.PlaceOf(s.Config[BootstrapExpect.SelfElectionKey(s) ?? ""]), SourceOrder.Instance)
+                .OrderBy(s => s.SpanOf(s.Config[BootstrapExpect.SelfElectionKey(s) ?? ""]), SourceOrder.Instance)
                 .Skip(1)
         )
         {
             var key = BootstrapExpect.SelfElectionKey(server) ?? "";
             report(
-                server.PlaceOf(server.Config[key]),
+                server.SpanOf(server.Config[key]),
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"{alone.Count} servers in {datacenter.Name} start separate clusters, because each one has "

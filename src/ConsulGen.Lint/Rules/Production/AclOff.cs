@@ -18,7 +18,7 @@ internal sealed class AclOff()
                 );
             foreach (var agent in datacenter.Agents.Where(a => a.Acl is { IsOn: true, DeniesByDefault: false }))
                 report(
-                    agent.PlaceOf(agent.Acl.DefaultPolicy),
+                    agent.SpanOf(agent.Acl.DefaultPolicy),
                     "`default_policy` allows requests without a token. Anyone who can reach the API can read and "
                         + "change nearly everything.",
                     "Set `acl: { default_policy: deny }` when all clients have tokens."

@@ -13,7 +13,7 @@ internal sealed class ApiUnencrypted()
         foreach (
             var group in topology
                 .Agents.Where(a => Listening.IsOpen(a, "http"))
-                .GroupBy(a => Listening.SpanOf(a, "http").PlaceOr(a))
+                .GroupBy(a => Listening.SpanOf(a, "http").SpanOr(a))
         )
         {
             var first = group.First();
@@ -21,7 +21,7 @@ internal sealed class ApiUnencrypted()
             report(
                 group.Key,
                 $"The HTTP API of {HostList.Summarize([.. group])} listens on {string.Join(" and ", binds)}, port "
-                    + $"{first.Ports["http"]}, without TLS. Attackers on the network can read tokens and data.",
+                    + $"{first.Ports.Http}, without TLS. Attackers on the network can read tokens and data.",
                 "Set `tls: { https: true }`. Plain HTTP is then available only on the host itself."
             );
         }

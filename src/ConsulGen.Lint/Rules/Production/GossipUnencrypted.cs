@@ -22,7 +22,7 @@ internal sealed class GossipUnencrypted()
                 )
             )
                 report(
-                    agent.PlaceOf(
+                    agent.SpanOf(
                         agent.Config[
                             agent.Gossip.VerifiesOutgoing ? "encrypt_verify_incoming" : "encrypt_verify_outgoing"
                         ]

@@ -17,7 +17,7 @@ internal sealed class RpcUnencrypted()
                 .ToList();
             if (plain.Count > 0)
                 report(
-                    PlaceOf(plain, datacenter, "verify_outgoing"),
+                    SpanOf(plain, datacenter, "verify_outgoing"),
                     $"{AgentNames.Describe(plain, datacenter)} {(plain.Count == 1 ? "connects" : "connect")} to "
                         + $"servers without verified TLS. Attackers on the network can read and change tokens and "
                         + $"data.",
@@ -29,9 +29,9 @@ internal sealed class RpcUnencrypted()
                 .ToList();
             if (open.Count > 0)
                 report(
-                    PlaceOf(open, datacenter, "verify_incoming"),
+                    SpanOf(open, datacenter, "verify_incoming"),
                     $"{(open.Count == 1 ? $"{open[0].Name} accepts" : $"The servers in {datacenter.Name} accept")} "
-                        + $"connections without a certificate. Anyone who can reach port {open[0].Ports["server"]} can "
+                        + $"connections without a certificate. Anyone who can reach port {open[0].Ports.Server} can "
                         + $"send requests.",
                     "Set `tls: { verify: full }` when all agents have certificates."
                 );
@@ -39,7 +39,7 @@ internal sealed class RpcUnencrypted()
     }
 
     /// <summary>The position of the setting, or of the agent or datacenter if it is missing.</summary>
-    private static SourceSpan PlaceOf(List<Agent> agents, Datacenter datacenter, string setting)
+    private static SourceSpan SpanOf(List<Agent> agents, Datacenter datacenter, string setting)
     {
         var written = agents[0].Tls.Find(TlsSettings.Rpc, setting)?.Value.Span ?? SourceSpan.None;
         return written.Exists ? written

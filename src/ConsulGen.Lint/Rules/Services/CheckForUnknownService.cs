@@ -21,7 +21,7 @@ internal sealed class CheckForUnknownService()
             return;
         foreach (var check in checks.Where(c => !known.Contains(c.Text)))
             report(
-                check.Span.PlaceOr(defined.Agent),
+                check.Span.SpanOr(defined.Agent),
                 $"The agent doesn't start, because this check belongs to the unknown service `{check.Text}`.",
                 Suggestion.For(check.Text, known) is { } close
                     ? $"Did you mean `{close}`?"

@@ -13,7 +13,7 @@ internal sealed class CheckWithTwoTypes()
                     && DefinitionKeys.FindCheckType(check, used) is { } ignored
                 )
                     report(
-                        defined.Agent.PlaceOf(check[ignored]),
+                        defined.Agent.SpanOf(check[ignored]),
                         $"`{ignored}` has no effect, because this check also has `{used}`, and Consul runs only that.",
                         "Write a separate check for each of them, in the list `checks`."
                     );

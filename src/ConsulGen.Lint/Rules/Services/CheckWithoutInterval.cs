@@ -12,7 +12,7 @@ internal sealed class CheckWithoutInterval()
                     && DefinitionKeys.IsKnown(check, "check.", defined.Agent.Version)
                 )
                     report(
-                        PlaceOf(key, check).PlaceOr(defined.Agent),
+                        SpanOf(key, check).SpanOr(defined.Agent),
                         $"The agent doesn't start, because {problem}.",
                         help
                     );
@@ -51,7 +51,7 @@ internal sealed class CheckWithoutInterval()
         return null;
     }
 
-    private static SourceSpan PlaceOf(string? key, MapValue check) =>
+    private static SourceSpan SpanOf(string? key, MapValue check) =>
         key is not null ? check.Find(key)?.KeySpan ?? SourceSpan.None
         : check.Span.Exists ? check.Span
         : check.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists);

@@ -16,7 +16,7 @@ internal sealed class DuplicateCheckId()
             foreach (var check in defined.OwnChecks)
                 if (DefinitionKeys.IdOf(check) is { Text: "serfHealth" } own)
                     report(
-                        defined.Agent.PlaceOf(own),
+                        defined.Agent.SpanOf(own),
                         "Consul's own check of each node has the ID `serfHealth`. The two checks overwrite each other.",
                         "Use another `id`."
                     );
@@ -29,7 +29,7 @@ internal sealed class DuplicateCheckId()
                     continue;
                 var first = places[id];
                 report(
-                    place.PlaceOr(defined.Agent),
+                    place.SpanOr(defined.Agent),
                     $"Another check{(first == place || !first.Exists ? "" : " at " + first.Describe(place))} already "
                         + $"has the ID `{id}`. The agent runs only one of them.",
                     "Use another `id`. For a service's check, you can remove `id`, and Consul generates one."
@@ -38,11 +38,11 @@ internal sealed class DuplicateCheckId()
         }
     }
 
-    private static IEnumerable<(string Id, SourceSpan Place)> Ids(AgentDefinitions defined)
+    private static IEnumerable<(string Id, SourceSpan Span)> Ids(AgentDefinitions defined)
     {
         foreach (var service in defined.Services)
             foreach (var check in ServiceCheck.FromService(service))
-                yield return (check.Id, check.Place);
+                yield return (check.Id, check.Span);
         foreach (var check in defined.OwnChecks)
             if (DefinitionKeys.IdOf(check) is { } id)
                 yield return (id.Text, id.Span);

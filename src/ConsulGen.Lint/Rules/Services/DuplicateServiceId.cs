@@ -12,7 +12,7 @@ internal sealed class DuplicateServiceId()
             // agent/consul/leader.go, handleAliveMember. Tried with 1.21.4.
             if (defined.Agent.IsServer && defined.Services.FirstOrDefault(IsConsul) is { } own)
                 report(
-                    Place(own, defined.Agent),
+                    FindSpan(own, defined.Agent),
                     "The leader registers each server with the service ID `consul`, and overwrites this service's "
                         + "port and tags.",
                     "Use another name, such as `consul-ui`."
@@ -35,7 +35,7 @@ internal sealed class DuplicateServiceId()
         var places = new Dictionary<string, (string Id, SourceSpan Span)>(StringComparer.OrdinalIgnoreCase);
         foreach (
             var (id, span) in defined
-                .Services.Select(d => (DefinitionKeys.IdOf(d), Place(d, defined.Agent)))
+                .Services.Select(d => (DefinitionKeys.IdOf(d), FindSpan(d, defined.Agent)))
                 .Where(s => s.Item1 is not null)
                 .OrderBy(s => s.Item2, SourceOrder.Instance)
         )
@@ -65,13 +65,13 @@ internal sealed class DuplicateServiceId()
     }
 
     /// <summary>The position of the ID, or of the name that replaces it.</summary>
-    private static SourceSpan Place(MapValue service, Agent agent)
+    private static SourceSpan FindSpan(MapValue service, Agent agent)
     {
         var id = DefinitionKeys.IdOf(service)?.Span ?? SourceSpan.None;
         if (id.Exists)
             return id;
         if (service.Span.Exists)
             return service.Span;
-        return service.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists).PlaceOr(agent);
+        return service.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists).SpanOr(agent);
     }
 }

@@ -12,7 +12,7 @@ internal sealed class ExternalServiceDeregistered()
             foreach (var check in AgentDefinitions.ChecksOf(external.Service.Definition))
                 if (check.Find(Key) is { } entry)
                     report(
-                        entry.KeySpan.PlaceOr(external.Agent),
+                        entry.KeySpan.SpanOr(external.Agent),
                         $"If the external service `{external.Service.Name}` on host `{external.Machine}` fails for "
                             + $"{check.Text(Key)}, Consul removes it, and no agent registers it again.",
                         $"Remove `{Key}`."

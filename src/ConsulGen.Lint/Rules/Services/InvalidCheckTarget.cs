@@ -48,7 +48,7 @@ internal sealed class InvalidCheckTarget()
 
                 void Say(ScalarValue value, string problem, string help) =>
                     report(
-                        value.Span.PlaceOr(defined.Agent),
+                        value.Span.SpanOr(defined.Agent),
                         $"This check always fails, because `{TruncatedText.Truncate(value.Text)}` {problem}.",
                         help
                     );
@@ -72,7 +72,7 @@ internal sealed class InvalidCheckTarget()
                 && DnsService.IsNameOf(service, agent, HostOf(target.Text).Split(':')[0])
             )
                 report(
-                    agent.PlaceOf(target),
+                    agent.SpanOf(target),
                     "This check never passes. It calls its own service by name, but DNS finds only healthy instances.",
                     "Write `${address}` or `localhost` instead of the service's name."
                 );

@@ -12,7 +12,7 @@ internal sealed class InvalidDefinition()
             foreach (var check in defined.OwnChecks)
                 if (!DefinitionKeys.IsSet(check, "id") && !DefinitionKeys.IsSet(check, "name"))
                     report(
-                        PlaceOf(check, defined.Agent),
+                        SpanOf(check, defined.Agent),
                         "The agent doesn't start, because this check has no name.",
                         "Set `name`."
                     );
@@ -29,7 +29,7 @@ internal sealed class InvalidDefinition()
         // Consul also reads `Name`. unknown-agent-key reports the spelling.
         if (!DefinitionKeys.IsSet(service, "name") && !DefinitionKeys.IsSet(service, "Name"))
             report(
-                PlaceOf(service, agent),
+                SpanOf(service, agent),
                 "The agent doesn't start, because this service has no name.",
                 "Set `name`."
             );
@@ -42,7 +42,7 @@ internal sealed class InvalidDefinition()
             && (DefinitionKeys.IsSet(service, "address") || service.Number("port") is not (null or 0))
         )
             report(
-                (service.Find("socket_path")?.KeySpan ?? SourceSpan.None).PlaceOr(agent),
+                (service.Find("socket_path")?.KeySpan ?? SourceSpan.None).SpanOr(agent),
                 "The agent doesn't start, because this service has both a `socket_path` and an address or port.",
                 "Remove `socket_path`, or remove `address` and `port`."
             );
@@ -57,7 +57,7 @@ internal sealed class InvalidDefinition()
                 && !fits(text)
             )
                 report(
-                    agent.PlaceOf(address),
+                    agent.SpanOf(address),
                     $"The agent doesn't start, because `{TruncatedText.Truncate(text)}` in "
                         + $"`tagged_addresses.{entry.Key}` is not an {family} address.",
                     $"Use an {family} address."
@@ -69,7 +69,7 @@ internal sealed class InvalidDefinition()
     {
         if (agent.IsManaged && DefinitionKeys.IsSet(check, "os_service") && IsKnown("check.os_service", agent))
             report(
-                agent.PlaceOf(check["os_service"]),
+                agent.SpanOf(check["os_service"]),
                 "The agent doesn't start, because `os_service` checks work only on Windows.",
                 "Use `args: [systemctl, is-active, NAME]`, and set `enable_local_script_checks: true`."
             );
@@ -86,7 +86,7 @@ internal sealed class InvalidDefinition()
         var critical = check.Number("failures_before_critical") ?? 0;
         if (warning > critical)
             report(
-                agent.PlaceOf(check["failures_before_warning"]),
+                agent.SpanOf(check["failures_before_warning"]),
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"The agent doesn't start, because `failures_before_warning` ({warning}) is higher than "
@@ -108,10 +108,10 @@ internal sealed class InvalidDefinition()
     private static bool IsKnown(string path, Agent agent) =>
         AgentKeys.Instance.Find(path)?.IsKnownTo(agent.Version.ClampedToNewest) == true;
 
-    private static SourceSpan PlaceOf(MapValue definition, Agent agent) =>
+    private static SourceSpan SpanOf(MapValue definition, Agent agent) =>
         (
             definition.Span.Exists
                 ? definition.Span
                 : definition.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists)
-        ).PlaceOr(agent);
+        ).SpanOr(agent);
 }

@@ -36,9 +36,9 @@ internal sealed class InvalidWatch()
         foreach (var agent in topology.DistinctAgents)
             if (agent.WatchesSetting is { } watches)
             {
-                if (agent.Ports["http"] <= 0 && agent.Ports["https"] <= 0)
+                if (agent.Ports.Http.IsOff && agent.Ports.Https.IsOff)
                     report(
-                        agent.PlaceOf(watches),
+                        agent.SpanOf(watches),
                         "The agent doesn't start, because it has watches, but its HTTP API is disabled.",
                         "Set `ports.http` or `ports.https`, or remove the watches."
                     );
@@ -90,7 +90,7 @@ internal sealed class InvalidWatch()
 
         void Tell(string? key, string problem, string help) =>
             report(
-                ((key is null ? watch.Span : watch.Find(key)?.KeySpan) ?? SourceSpan.None).PlaceOr(agent),
+                ((key is null ? watch.Span : watch.Find(key)?.KeySpan) ?? SourceSpan.None).SpanOr(agent),
                 $"The agent doesn't start, because this watch {problem}.",
                 help
             );
@@ -116,7 +116,7 @@ internal sealed class InvalidWatch()
     {
         if (watch.Text("state") is not (null or "" or "any" or "passing" or "warning" or "critical"))
             report(
-                agent.PlaceOf(watch["state"]),
+                agent.SpanOf(watch["state"]),
                 "This watch never runs, because checks have no such state.",
                 "Use `critical`, `warning`, `passing` or `any`."
             );
@@ -125,7 +125,7 @@ internal sealed class InvalidWatch()
             && !url.Text.Contains("://", StringComparison.Ordinal)
         )
             report(
-                agent.PlaceOf(url),
+                agent.SpanOf(url),
                 "This watch always fails, because `path` must be a whole URL.",
                 "Begin it with `http://` or `https://` and the host."
             );

@@ -31,7 +31,7 @@ internal sealed class MetadataLimit()
             return;
         if (meta.Entries.Length > MaxPairs)
             report(
-                place.KeySpan.PlaceOr(agent),
+                place.KeySpan.SpanOr(agent),
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"The agent doesn't start, because `{name}` has {meta.Entries.Length} keys. The limit is "
@@ -43,7 +43,7 @@ internal sealed class MetadataLimit()
         {
             if (!KeyPlaceholder.IsIn(pair.Key) && pair.Key != own && Problem(pair.Key) is { } problem)
                 report(
-                    pair.KeySpan.PlaceOr(agent),
+                    pair.KeySpan.SpanOr(agent),
                     $"The agent doesn't start, because the key `{TruncatedText.Truncate(pair.Key)}` in `{name}` "
                         + $"{problem}.",
                     pair.Key == MeshGateways.FederationKey
@@ -58,7 +58,7 @@ internal sealed class MetadataLimit()
                 && length > LongestValue
             )
                 report(
-                    value.Span.PlaceOr(agent),
+                    value.Span.SpanOr(agent),
                     string.Create(
                         CultureInfo.InvariantCulture,
                         $"The agent doesn't start, because `{name}.{pair.Key}` has {length} bytes. The limit is "

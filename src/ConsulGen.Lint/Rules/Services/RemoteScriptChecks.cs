@@ -27,7 +27,7 @@ internal sealed class RemoteScriptChecks()
             )
                 continue;
             report(
-                setting.Span.PlaceOr(agent),
+                setting.Span.SpanOr(agent),
                 $"Anyone who can reach the agent's {port.ToUpperInvariant()} port can run commands on the host, "
                     + $"because `enable_script_checks` is on and "
                     + $"{(agent.Acl.IsOn ? "ACLs allow everything by default" : "ACLs are off")}.",

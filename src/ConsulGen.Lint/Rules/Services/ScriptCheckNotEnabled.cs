@@ -23,7 +23,7 @@ internal sealed class ScriptCheckNotEnabled()
     {
         var key = AgentKeys.Instance.Find(Local) is { } local && local.IsKnownTo(agent.Version) ? Local : Remote;
         report(
-            (check.Find("args")?.KeySpan ?? SourceSpan.None).PlaceOr(agent),
+            (check.Find("args")?.KeySpan ?? SourceSpan.None).SpanOr(agent),
             $"The agent doesn't start, because this check runs a command, but script checks are disabled.",
             key == Local
                 ? $"Set `{Local}: true`."

@@ -30,7 +30,7 @@ internal sealed class ScriptNeedsRoot()
             foreach (var watch in agent.Watches)
                 if (Forbidden(agent, watch.Definition) is var (command, directive, why))
                     report(
-                        agent.PlaceOf(watch.Args),
+                        agent.SpanOf(watch.Args),
                         $"This watch always fails. systemd runs Consul in a sandbox without root rights, where "
                             + $"`{command}` {why}.",
                         $"Run `consul watch` as a service of its own. Or {Override(directive)}."
@@ -40,7 +40,7 @@ internal sealed class ScriptNeedsRoot()
                 foreach (var check in defined.Checks)
                     if (Forbidden(agent, check) is var (command, directive, why))
                         report(
-                            agent.PlaceOf(check["docker_container_id"] ?? check["args"]),
+                            agent.SpanOf(check["docker_container_id"] ?? check["args"]),
                             $"This check always fails. systemd runs Consul in a sandbox without root rights, where "
                                 + $"`{command}` {why}.",
                             $"Use a `tcp` or `http` check instead. Or {Override(directive)}."

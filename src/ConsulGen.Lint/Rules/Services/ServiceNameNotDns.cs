@@ -17,7 +17,7 @@ internal sealed class ServiceNameNotDns()
                             value.Span.Exists
                                 ? value.Span
                                 : defined.Agent.DeclaredServices.Find(name)?.KeySpan ?? SourceSpan.None
-                        ).PlaceOr(defined.Agent),
+                        ).SpanOr(defined.Agent),
                         $"DNS can't find the service `{TruncatedText.Truncate(name)}`, because its name {problem}.",
                         "Choose a name with up to 63 letters, digits and hyphens."
                     );
@@ -34,7 +34,7 @@ internal sealed class ServiceNameNotDns()
                         && DnsLabel.ProblemOf(name) is { } problem
                     )
                         report(
-                            value.Span.PlaceOr(defined.Agent),
+                            value.Span.SpanOr(defined.Agent),
                             $"DNS can't find the port `{TruncatedText.Truncate(name)}` of this service, because its "
                                 + $"name {problem}.",
                             "Choose a name with up to 63 letters, digits and hyphens."

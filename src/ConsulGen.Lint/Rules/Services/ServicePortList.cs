@@ -12,7 +12,7 @@ internal static class ServicePortList
             return;
         if (service.Find("port") is { } port && DefinitionKeys.IsSet(service, "port"))
             report(
-                port.KeySpan.PlaceOr(agent),
+                port.KeySpan.SpanOr(agent),
                 "The agent doesn't start, because this service has both `port` and `ports`.",
                 "Remove `port`, and set `default: true` for one of the `ports`."
             );
@@ -22,7 +22,7 @@ internal static class ServicePortList
             && !entries.Exists(e => e["default"] is not null and not ScalarValue { Text: "false" })
         )
             report(
-                agent.PlaceOf(list),
+                agent.SpanOf(list),
                 "The agent doesn't start, because none of the service's ports has `default: true`.",
                 "Set `default: true` for one port."
             );
@@ -33,7 +33,7 @@ internal static class ServicePortList
             foreach (var key in (ReadOnlySpan<string>)["name", "port"])
                 if (entry[key] is null or ScalarValue { Text: "" or "0" })
                     report(
-                        agent.PlaceOf(entry[key] ?? entry),
+                        agent.SpanOf(entry[key] ?? entry),
                         $"The agent doesn't start, because this port has no {(key == "name" ? "name" : "number")}.",
                         $"Set its `{key}`."
                     );
@@ -42,7 +42,7 @@ internal static class ServicePortList
                 && !names.Add(text)
             )
                 report(
-                    agent.PlaceOf(name),
+                    agent.SpanOf(name),
                     $"The agent doesn't start, because two ports of this service have the name "
                         + $"`{TruncatedText.Truncate(text)}`.",
                     "Rename one of them."
@@ -51,7 +51,7 @@ internal static class ServicePortList
                 continue;
             if (isDefaultGiven)
                 report(
-                    agent.PlaceOf(entry["default"]),
+                    agent.SpanOf(entry["default"]),
                     "The agent doesn't start, because two ports of this service have `default: true`.",
                     "Set it for only one port."
                 );

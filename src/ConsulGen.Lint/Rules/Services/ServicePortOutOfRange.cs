@@ -9,7 +9,7 @@ internal sealed class ServicePortOutOfRange()
             foreach (var service in defined.Services)
                 if (service.Number("port") is > 65535 && service["port"] is ScalarValue port)
                     report(
-                        port.Span.PlaceOr(defined.Agent),
+                        port.Span.SpanOr(defined.Agent),
                         $"The port of this service is {port.Text}, but the highest port is 65535.",
                         "Use the port that the service listens on."
                     );

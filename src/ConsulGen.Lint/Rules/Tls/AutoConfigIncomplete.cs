@@ -19,7 +19,7 @@ internal sealed class AutoConfigIncomplete()
             var auto = agent.Config.Map("auto_config");
             if (auto.Flag("enabled") is true && OfClient(agent, auto) is var (lacks, help))
                 report(
-                    agent.PlaceOf(auto["enabled"]),
+                    agent.SpanOf(auto["enabled"]),
                     $"The agent doesn't start with `auto_config.enabled`, because {lacks}.",
                     help
                 );
@@ -28,7 +28,7 @@ internal sealed class AutoConfigIncomplete()
                 && OfServer(agent, auto.Map("authorization")) is var (needs, fix)
             )
                 report(
-                    agent.PlaceOf(auto.Map("authorization")["enabled"]),
+                    agent.SpanOf(auto.Map("authorization")["enabled"]),
                     $"The agent doesn't start with `auto_config.authorization.enabled`, because {needs}.",
                     fix
                 );
@@ -43,17 +43,17 @@ internal sealed class AutoConfigIncomplete()
         var auto = client.Config.Map("auto_config");
         if (!datacenter.Servers.Any(s => s.Automatic.SendsConfiguration))
             report(
-                client.PlaceOf(auto["enabled"]),
+                client.SpanOf(auto["enabled"]),
                 $"Clients with `auto_config.enabled` don't start, because no server in {datacenter.Name} sends them "
                     + $"a configuration.",
                 "Set `auto_config.authorization` on the servers."
             );
         foreach (var item in (auto["server_addresses"] as ListValue)?.Items ?? [])
-            if (JoinEntry.Parse(item) is { Port: { } port } && datacenter.Servers[0].Ports["serf_lan"] == port)
+            if (JoinEntry.Parse(item) is { Port: { } port } && datacenter.Servers[0].Ports.SerfLan.Number == port)
                 report(
-                    client.PlaceOf(item),
+                    client.SpanOf(item),
                     $"Clients can't get their configuration from this address, because {port} is the gossip port.",
-                    $"Use the servers' RPC port, {datacenter.Servers[0].Ports["server"]}."
+                    $"Use the servers' RPC port, {datacenter.Servers[0].Ports.Server}."
                 );
     }
 

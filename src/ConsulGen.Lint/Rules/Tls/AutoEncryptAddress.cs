@@ -13,7 +13,7 @@ internal sealed class AutoEncryptAddress()
         foreach (var agent in topology.DistinctConfigs.Where(a => !a.IsServer && a.Automatic.RequestsCertificate))
             if (agent.IsManaged && !LanJoins.HasJoinList(agent))
                 report(
-                    agent.PlaceOf(agent.Config.At("auto_encrypt", "tls")),
+                    agent.SpanOf(agent.Config.At("auto_encrypt", "tls")),
                     "Clients with `auto_encrypt` don't start without `retry_join`, because they ask the addresses in "
                         + "that list for their certificate.",
                     "Remove `retry_join` from the inventory. ConsulGen then sets it to the addresses of the servers."
@@ -21,11 +21,11 @@ internal sealed class AutoEncryptAddress()
         foreach (var agent in topology.DistinctAgents.Where(a => !a.IsServer && a.Automatic.RequestsCertificate))
             if (
                 agent.Version.Has(Feature.AutoEncryptSplitsAddresses)
-                && agent.Config["retry_join"] is ListValue { Items.Length: > 0 } list
+                && agent.RetryJoin is { Items.Length: > 0 } list
                 && list.Items.All(IsSplitWrongly)
             )
                 report(
-                    agent.PlaceOf(agent.Config.At("auto_encrypt", "tls")),
+                    agent.SpanOf(agent.Config.At("auto_encrypt", "tls")),
                     "Clients don't get certificates from `auto_encrypt`, because `retry_join` contains only IPv6 "
                         + "addresses, which Consul misreads.",
                     "Use DNS names or IPv4 addresses in `retry_join`, or install certificate files on clients."

@@ -20,7 +20,7 @@ internal sealed class AutoEncryptRefused()
                 continue;
             var key = agent.Automatic.VerifyIncomingKey;
             report(
-                agent.PlaceOf(agent.Config.At("auto_encrypt", "allow_tls")),
+                agent.SpanOf(agent.Config.At("auto_encrypt", "allow_tls")),
                 $"Consul {agent.Version} doesn't start, because `auto_encrypt.allow_tls` needs `{key}`"
                     + $"{(checksRpc ? ", not only `verify_incoming_rpc`" : "")}.",
                 $"Set `{key}: true`."

@@ -15,13 +15,13 @@ internal sealed class AutoEncryptRole()
             );
             if (auto.Flag(wrong) is true)
                 report(
-                    agent.PlaceOf(auto[wrong]),
+                    agent.SpanOf(auto[wrong]),
                     $"This {agent.Role} doesn't start, because `auto_encrypt.{wrong}` is only for {owner}.",
                     $"Move it to `{owner}.agent`."
                 );
             if (!agent.IsServer && auto.Flag("tls") is true && agent.Automatic.RequestsConfiguration)
                 report(
-                    agent.PlaceOf(auto["tls"]),
+                    agent.SpanOf(auto["tls"]),
                     "The agent doesn't start, because `auto_encrypt.tls` and `auto_config.enabled` are both on.",
                     "Remove `auto_encrypt.tls`. With `auto_config`, the agent gets a certificate too."
                 );

@@ -14,7 +14,7 @@ internal sealed class AutoEncryptUnverified()
                 continue;
             if (agent.Tls.VerifyIncoming(TlsSettings.Rpc) is null && !Refuses(agent))
                 report(
-                    agent.PlaceOf(allow),
+                    agent.SpanOf(allow),
                     "Servers issue certificates with `auto_encrypt.allow_tls`, but don't require clients to present "
                         + "one. Anyone who can reach the RPC port can connect.",
                     $"Set `{agent.Automatic.VerifyIncomingKey}: true` when all clients have certificates."

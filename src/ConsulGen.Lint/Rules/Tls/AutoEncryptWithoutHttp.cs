@@ -27,7 +27,7 @@ internal sealed class AutoEncryptWithoutHttp()
             return;
         var ca = client.Tls.Find(TlsSettings.Https, "ca_file")?.Value.ToString() ?? "their CA file";
         report(
-            client.PlaceOf(client.Config.Map("auto_encrypt")["tls"]!),
+            client.SpanOf(client.Config.Map("auto_encrypt")["tls"]!),
             $"Commands such as `consul members` fail on {HostList.Summarize(closed)}. They must use HTTPS, "
                 + $"and trust only {ca}. But with `auto_encrypt`, another CA signs the agent's certificate.",
             "Turn on plain HTTP for local commands: remove `ports.http: -1`. Or set `tls.clients: files`, which "
@@ -45,13 +45,13 @@ internal sealed class AutoEncryptWithoutHttp()
             if (
                 !agent.IsServer
                 && agent.WatchesSetting is { } watches
-                && agent.Ports["https"] > 0
+                && agent.Ports.Https.IsOpen
                 && agent.Tls.GetsCertificate
                 && !agent.Tls.HasCertificate(TlsSettings.Https)
                 && agent.Tls.VerifyOutgoing(TlsSettings.Https) is not null
             )
                 report(
-                    agent.PlaceOf(watches),
+                    agent.SpanOf(watches),
                     "These watches never run. They connect to the agent's HTTPS port and trust only `ca_file`, but the "
                         + "agent gets its certificate from the service mesh CA.",
                     "Set `ports.https: -1` on these clients, so that watches use plain HTTP. Or set `tls.clients: "

@@ -32,7 +32,7 @@ internal sealed class CaConfigRange()
         if (kind is not ("ec" or "rsa"))
         {
             report(
-                agent.PlaceOf(type),
+                agent.SpanOf(type),
                 $"The agent doesn't start, because `{TruncatedText.Truncate(kind)}` is not a valid `private_key_type`.",
                 "Use `ec` or `rsa`."
             );
@@ -43,7 +43,7 @@ internal sealed class CaConfigRange()
         if (lengths.Contains(bits?.Text ?? "256", StringComparer.Ordinal))
             return;
         report(
-            agent.PlaceOf(bits ?? type),
+            agent.SpanOf(bits ?? type),
             $"The agent doesn't start, because {kind} keys can't have {bits?.Text ?? "256"} "
                 + $"bits{(bits is null ? " (the default of `private_key_bits`)" : "")}.",
             $"Set `private_key_bits` to one of {string.Join(", ", lengths)}."
@@ -57,14 +57,14 @@ internal sealed class CaConfigRange()
         var lifetime = intermediate is null ? Year : GoDuration.Seconds(intermediate.Text);
         if (seconds is < Hour or > Year || (seconds is null && leaf?.Kind is ScalarKind.String))
             report(
-                agent.PlaceOf(leaf),
+                agent.SpanOf(leaf),
                 $"The agent doesn't start, because `leaf_cert_ttl` is {TruncatedText.Truncate(leaf?.Text ?? "")}, "
                     + $"which Consul doesn't allow.",
                 "Use a duration between 1h and 8760h (one year)."
             );
         else if (agent.Version.Has(Feature.IntermediateTtlBound) && lifetime < 3 * seconds)
             report(
-                agent.PlaceOf(intermediate ?? leaf),
+                agent.SpanOf(intermediate ?? leaf),
                 $"The agent doesn't start, because `intermediate_cert_ttl` is shorter than 3 times `leaf_cert_ttl`.",
                 string.Create(CultureInfo.InvariantCulture, $"Set it to {3 * seconds / Hour}h or more.")
             );
@@ -74,7 +74,7 @@ internal sealed class CaConfigRange()
             && GoDuration.Seconds(root.Text) < lifetime
         )
             report(
-                agent.PlaceOf(root),
+                agent.SpanOf(root),
                 "The agent doesn't start, because `root_cert_ttl` is shorter than `intermediate_cert_ttl`.",
                 "Raise `root_cert_ttl`, or lower `intermediate_cert_ttl`. Its default is 8760h."
             );

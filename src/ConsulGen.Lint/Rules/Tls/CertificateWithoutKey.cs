@@ -13,7 +13,7 @@ internal sealed class CertificateWithoutKey()
             foreach (var side in TlsSettings.Interfaces)
                 if (Alone(settings, side) is { } alone && !IsReported(settings, alone))
                     report(
-                        agent.PlaceOf(alone.Is.Value),
+                        agent.SpanOf(alone.Is.Value),
                         $"The agent starts without a certificate, because `{alone.Is.Key}` is set, but not "
                             + $"`{alone.Lacks}`.",
                         $"Set `{alone.Lacks}` too, or remove `{alone.Is.Key}`."

@@ -37,7 +37,7 @@ internal sealed class CipherSuiteUnusable()
         foreach (var (_, setting) in lists.DistinctBy(s => s.Setting?.Key))
             if (setting is { Value: ScalarValue list } && Unknown(list.Text, agent) is { } unknown)
                 report(
-                    agent.PlaceOf(list),
+                    agent.SpanOf(list),
                     $"The agent doesn't start, because Consul {agent.Version} doesn't support the cipher suite "
                         + $"`{TruncatedText.Truncate(unknown)}`.",
                     Translate(list.Text, agent) is { } names
@@ -47,29 +47,29 @@ internal sealed class CipherSuiteUnusable()
                 );
         // golang.org/x/net/http2, ConfigureServer. Tried with 1.7.3 to 1.21.4.
         if (
-            agent.Ports["https"] > 0
+            agent.Ports.Https.IsOpen
             && lists.Find(l => l.Side == TlsSettings.Https).Setting is { Value: ScalarValue https }
             && Unknown(https.Text, agent) is null
             && !https.Text.Split(',').Intersect(Http2Suites).Any()
             && settings.RequiresTls13(TlsSettings.Https) is null
         )
             report(
-                agent.PlaceOf(https),
+                agent.SpanOf(https),
                 "The agent doesn't start, because this list lacks the cipher suite that HTTP/2 requires.",
                 $"Add `{Http2Suites[0]}` for an ECDSA certificate, or `{Http2Suites[1]}` for RSA."
             );
         // Consul ignores a list that is inherited from the defaults.
         foreach (var (side, setting) in lists.Where(_ => agent.Version.Has(Feature.TlsVersionWordsChecked)))
-            if (setting is { } own && settings.RequiresTls13(side) is { } least && IsSamePlace(own.Key, least.Key))
+            if (setting is { } own && settings.RequiresTls13(side) is { } least && IsSameBlock(own.Key, least.Key))
                 report(
-                    agent.PlaceOf(own.Value),
+                    agent.SpanOf(own.Value),
                     $"The agent doesn't start, because the cipher suites of TLS 1.3 can't be changed.",
                     $"Remove `{own.Key}`, or lower `{least.Key}`."
                 );
     }
 
     /// <summary>A version in tls.defaults also applies to the lists of single interfaces.</summary>
-    private static bool IsSamePlace(string list, string least) =>
+    private static bool IsSameBlock(string list, string least) =>
         Stanza(list) != "tls.defaults" || Stanza(least) == "tls.defaults";
 
     private static string Stanza(string key) => key.LastIndexOf('.') is > 0 and var dot ? key[..dot] : "tls.defaults";

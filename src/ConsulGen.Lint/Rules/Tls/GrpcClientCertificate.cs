@@ -15,7 +15,7 @@ internal sealed class GrpcClientCertificate()
             if (tls.VerifyIncoming(TlsSettings.Grpc) is not { } setting || !tls.HasCertificate(TlsSettings.Grpc))
                 continue;
             report(
-                agent.PlaceOf(setting.Value),
+                agent.SpanOf(setting.Value),
                 $"Sidecar proxies get no configuration, because `{setting.Key}` requires a client certificate for "
                     + $"gRPC. The proxies have no such certificate.",
                 setting.Stanza == TlsSettings.Grpc

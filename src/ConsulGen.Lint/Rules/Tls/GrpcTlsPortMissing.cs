@@ -7,13 +7,13 @@ internal sealed class GrpcTlsPortMissing()
     {
         foreach (var agent in topology.Agents.Where(a => a.Version.Has(Feature.GrpcTlsPort)))
         {
-            if (agent.Ports["grpc"] == 0 || agent.Config.Map("ports")["grpc_tls"] is not null)
+            if (agent.Ports.Grpc.IsOff || agent.Config.Map("ports")["grpc_tls"] is not null)
                 continue;
             var settings = agent.Tls;
             if (FindCertificateSetting(settings) is not { } material)
                 continue;
             report(
-                agent.Ports.SpanOf("grpc").PlaceOr(agent),
+                agent.Ports.SpanOf("grpc").SpanOr(agent),
                 $"Consul {agent.Version} doesn't start, because gRPC has a certificate (`{material.Key}`), but "
                     + $"`ports.grpc_tls` is not set.",
                 "Set `ports.grpc_tls: 8503`. To disable gRPC over TLS, set `ports.grpc_tls: -1`."

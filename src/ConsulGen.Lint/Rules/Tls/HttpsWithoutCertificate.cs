@@ -5,7 +5,7 @@ internal sealed class HttpsWithoutCertificate()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.Agents.Where(a => a.Ports["https"] is > 0 and <= 65535))
+        foreach (var agent in topology.Agents.Where(a => a.Ports.Https.Number is > 0 and <= 65535))
         {
             var settings = agent.Tls;
             // The rule certificate-without-key reports half of a pair. From 1.8.0, HTTPS can use a certificate from
@@ -19,10 +19,10 @@ internal sealed class HttpsWithoutCertificate()
             if (settings.VerifyIncoming(TlsSettings.Https) is not null)
                 continue;
             report(
-                agent.Ports.SpanOf("https").PlaceOr(agent),
+                agent.Ports.SpanOf("https").SpanOr(agent),
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"All HTTPS connections to port {agent.Ports["https"]} fail, because the agent has no certificate."
+                    $"All HTTPS connections to port {agent.Ports.Https} fail, because the agent has no certificate."
                 ),
                 "Set `cert_file` and `key_file`, or turn off HTTPS with `ports.https: -1`."
             );

@@ -16,7 +16,7 @@ internal sealed class InvalidIpSan()
                 if (agent.Config.Map(block)[key] is ListValue list)
                     foreach (var item in list.Items.OfType<ScalarValue>().Where(IsNoAddress))
                         report(
-                            agent.PlaceOf(item),
+                            agent.SpanOf(item),
                             $"The agent's certificate won't contain `{TruncatedText.Truncate(item.Text)}`, because it "
                                 + $"isn't an IP address.",
                             Address.IsName(item.Text)

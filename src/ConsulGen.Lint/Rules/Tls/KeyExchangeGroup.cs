@@ -28,7 +28,7 @@ internal sealed class KeyExchangeGroup()
         foreach (var word in groups.Text.Split(',', StringSplitOptions.TrimEntries))
             if (!TlsCurves.Groups.Contains(word, StringComparer.Ordinal))
                 report(
-                    agent.PlaceOf(groups),
+                    agent.SpanOf(groups),
                     $"The agent doesn't start, because Consul {agent.Version} doesn't support "
                         + $"`{TruncatedText.Truncate(word)}` in `{key}`.",
                     Suggestion.For(word, TlsCurves.Groups) is { } close
@@ -44,7 +44,7 @@ internal sealed class KeyExchangeGroup()
             if (tls.Find(side, TlsCurves.Key) is { IsSet: true } groups && TlsCurves.TooLow(tls, side) is { } least)
             {
                 report(
-                    agent.PlaceOf(groups.Value),
+                    agent.SpanOf(groups.Value),
                     $"The agent doesn't start, because `{groups.Key}` needs TLS 1.2 or later, but `{least.Key}` is "
                         + $"{least.Value}.",
                     $"Set `{least.Key}` to `TLSv1_2` or higher, or remove `{groups.Key}`."

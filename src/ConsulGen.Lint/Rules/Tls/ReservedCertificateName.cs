@@ -15,7 +15,7 @@ internal sealed class ReservedCertificateName()
                 && certificate.Names.FirstOrDefault(n => CertificateNames.IsReserved(n, agent)) is { } name
             )
                 report(
-                    agent.PlaceOf(agent.Config["node_name"]),
+                    agent.SpanOf(agent.Config["node_name"]),
                     $"{agent.Name} could act as a server, because its certificate would have the name "
                         + $"`{TruncatedText.Truncate(name["DNS:".Length..])}`.",
                     "Use another name for the node, its address or its load balancer."

@@ -30,7 +30,7 @@ internal sealed class TlsMaterialMissing()
             if (!(reported ??= new(StringComparer.Ordinal)).Add(IsCa(lacks) ? "" : setting.Key))
                 return;
             report(
-                agent.PlaceOf(setting.Value),
+                agent.SpanOf(setting.Value),
                 $"The agent doesn't start, because `{setting.Key}` needs {lacks}.",
                 Help(agent, setting, lacks)
             );

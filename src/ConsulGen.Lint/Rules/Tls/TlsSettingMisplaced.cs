@@ -25,7 +25,7 @@ internal sealed class TlsSettingMisplaced()
                     && !IsAccepted(agent, stanza, key)
                 )
                     report(
-                        entry.KeySpan.PlaceOr(agent),
+                        entry.KeySpan.SpanOr(agent),
                         $"The agent doesn't start, because `{key}` doesn't work in `tls.{stanza}`.",
                         right.Length == 0 ? "Remove it." : $"Move it to `{right}`."
                     );

@@ -40,7 +40,7 @@ internal sealed class TlsSettingsConflict()
         var demanding = plain.Count > 0 ? [] : FindCallers(callers, bare, c => c.VerifyOutgoing is not null).ToList();
         ReportConflict(
             plain,
-            c => c.Agent.PlaceOf(null),
+            c => c.Agent.SpanOf(null),
             "don't use TLS",
             strict,
             s => s.Strict,
@@ -51,7 +51,7 @@ internal sealed class TlsSettingsConflict()
         );
         ReportConflict(
             unknown,
-            c => c.Agent.PlaceOf(c.VerifyOutgoing?.Value),
+            c => c.Agent.SpanOf(c.VerifyOutgoing?.Value),
             "have no certificate",
             strict,
             s => s.Strict,
@@ -62,7 +62,7 @@ internal sealed class TlsSettingsConflict()
         );
         ReportConflict(
             demanding,
-            c => c.Agent.PlaceOf(c.VerifyOutgoing?.Value),
+            c => c.Agent.SpanOf(c.VerifyOutgoing?.Value),
             "require TLS",
             bare,
             _ => null,
@@ -94,7 +94,7 @@ internal sealed class TlsSettingsConflict()
             return;
         var server = servers.First(s => !ReferenceEquals(s, callers[0]));
         var span = place(callers[0]);
-        var other = server.Agent.PlaceOf(why(server)?.Value);
+        var other = server.Agent.SpanOf(why(server)?.Value);
 
         report(
             span,
@@ -109,19 +109,19 @@ internal sealed class TlsSettingsConflict()
     {
         if (servers.Count == 0)
             return;
-        var givers = servers
+        var issuerPorts = servers
             .Where(s => s.Agent.Automatic.IssuesCertificates)
-            .Select(s => s.Agent.Ports["server"])
+            .Select(s => s.Agent.Ports.Server.Number)
             .ToHashSet();
         foreach (var client in clients)
         {
             // The client connects to the servers at its own ports.server. Tested with 1.8.4 and 1.10.11.
             var port = client.Agent.Config.Map("ports").Number("server") ?? StandardServerPort;
-            if (givers.Contains(port))
+            if (issuerPorts.Contains(port))
                 continue;
             report(
-                client.Agent.PlaceOf(client.Agent.Config.At("auto_encrypt", "tls")),
-                givers.Count == 0
+                client.Agent.SpanOf(client.Agent.Config.At("auto_encrypt", "tls")),
+                issuerPorts.Count == 0
                     ? $"Clients with `auto_encrypt.tls` don't start, because no server in {client.Agent.Datacenter} "
                         + "issues certificates."
                     : string.Create(
@@ -129,7 +129,7 @@ internal sealed class TlsSettingsConflict()
                         $"Clients with `auto_encrypt.tls` don't start. They connect to port {port} (`ports.server`), "
                             + $"but servers in {client.Agent.Datacenter} use another port."
                     ),
-                givers.Count == 0
+                issuerPorts.Count == 0
                     ? "Set `auto_encrypt.allow_tls: true` on the servers."
                     : "Set `ports.server` of the clients to the port of the servers."
             );

@@ -13,14 +13,14 @@ internal sealed class UnknownCaProvider()
             var known = AllowedValues.CaProviders.KnownTo(agent.Version);
             if (!known.Contains(provider.Text, StringComparer.Ordinal))
                 report(
-                    agent.PlaceOf(provider),
+                    agent.SpanOf(provider),
                     $"The agent doesn't start, because Consul {agent.Version} has no CA provider "
                         + $"`{TruncatedText.Truncate(provider.Text)}`.",
                     $"Use one of {string.Join(", ", known)}."
                 );
             else if (FindProblem(agent, provider.Text, new(connect.Map("ca_config"))) is var (reason, help))
                 report(
-                    agent.PlaceOf(provider),
+                    agent.SpanOf(provider),
                     $"The agent doesn't start, because the CA provider `{provider.Text}` {reason}.",
                     help
                 );

@@ -14,7 +14,7 @@ internal sealed class UnknownTlsVersion()
                 && !AllowedValues.TlsVersions.KnownTo(agent.Version).Contains(word.Text, StringComparer.Ordinal)
             )
                 report(
-                    agent.PlaceOf(word),
+                    agent.SpanOf(word),
                     $"The agent doesn't start, because Consul {agent.Version} doesn't support `tls_min_version: "
                         + $"{TruncatedText.Truncate(word.Text)}`.",
                     $"Use one of {string.Join(", ", AllowedValues.TlsVersions.KnownTo(agent.Version))}."

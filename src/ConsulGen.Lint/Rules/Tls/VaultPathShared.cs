@@ -22,7 +22,7 @@ internal sealed class VaultPathShared()
         foreach (var mount in mounts)
             if (mount.ToList() is [var first, var second, ..])
                 report(
-                    second.Server.PlaceOf(second.Path),
+                    second.Server.SpanOf(second.Path),
                     $"{first.Server.Datacenter} and {second.Server.Datacenter} overwrite each other's mesh CA, because "
                         + $"they use the same `{Key}` in Vault.",
                     "Add `${datacenter}` to the path."

@@ -18,7 +18,7 @@ internal sealed class ClientNewerThanServers()
                     || UpgradePath.AreTooFarApart(server.Version, client.Version)
                 )
                     continue;
-                var place = PinnedVersion.PlaceOf(client);
+                var place = PinnedVersion.SpanOf(client);
                 if (!reported.Add(place))
                     continue;
                 report(
@@ -41,5 +41,5 @@ internal sealed class ClientNewerThanServers()
             : "The server may not support all requests of this client.";
 
     private static string At(Agent server, SourceSpan from) =>
-        PinnedVersion.PlaceOf(server) is var place && place == from ? "" : $" (at {place.Describe(from)})";
+        PinnedVersion.SpanOf(server) is var place && place == from ? "" : $" (at {place.Describe(from)})";
 }

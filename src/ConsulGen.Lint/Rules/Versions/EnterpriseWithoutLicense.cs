@@ -12,7 +12,7 @@ internal sealed class EnterpriseWithoutLicense()
                     a is { IsServer: true, Version.IsEnterprise: true, HasLicense: false }
                     && a.Version.Has(Feature.LicenseInFile)
                 )
-                .GroupBy(PinnedVersion.PlaceOf)
+                .GroupBy(PinnedVersion.SpanOf)
         )
             report(
                 without.Key,

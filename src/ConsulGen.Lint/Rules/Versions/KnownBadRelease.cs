@@ -11,7 +11,7 @@ internal sealed class KnownBadRelease()
     public override void Check(Topology topology, Report report)
     {
         var known = new Dictionary<ConsulVersion, ImmutableArray<KnownIssue>>();
-        var found = new List<(KnownIssue Issue, int Rank, SourceSpan Place, Agent Agent, Datacenter Datacenter)>();
+        var found = new List<(KnownIssue Issue, int Rank, SourceSpan Span, Agent Agent, Datacenter Datacenter)>();
         foreach (var datacenter in topology.Datacenters)
         {
             var reported = new HashSet<(SourceSpan, KnownIssue)>();
@@ -25,7 +25,7 @@ internal sealed class KnownBadRelease()
 
                 if (issues.IsEmpty)
                     continue;
-                var place = PinnedVersion.PlaceOf(agent);
+                var place = PinnedVersion.SpanOf(agent);
                 // Many hosts share one line of the inventory: report each bug there once.
                 foreach (var issue in issues)
                     if (

@@ -11,7 +11,7 @@ internal sealed class UnknownRelease()
                 .Agents.Where(a =>
                     a.Install.IsPinned && a.Version >= ConsulVersion.Oldest && !ReleaseLine.CanExist(a.Version)
                 )
-                .GroupBy(PinnedVersion.PlaceOf)
+                .GroupBy(PinnedVersion.SpanOf)
         )
         {
             var version = group.First().Version;

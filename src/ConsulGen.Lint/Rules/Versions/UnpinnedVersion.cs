@@ -14,7 +14,7 @@ internal sealed class UnpinnedVersion()
             place,
             $"{HostList.Summarize(unpinned)} {(unpinned.Count == 1 ? "has" : "have")} no `consul.version`, so "
                 + $"ConsulGen assumes {ConsulVersion.Recommended}. This differs from {pinned.Name}, which runs "
-                + $"{pinned.Version} (at {PinnedVersion.PlaceOf(pinned).Describe(place)}).",
+                + $"{pinned.Version} (at {PinnedVersion.SpanOf(pinned).Describe(place)}).",
             "Set `consul.version` at the top of the inventory."
         );
     }

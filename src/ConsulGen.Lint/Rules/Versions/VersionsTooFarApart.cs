@@ -34,7 +34,7 @@ internal sealed class VersionsTooFarApart()
                 && rules.Any(rule => primary.Version.Has(rule) != old.Version.Has(rule))
             )
                 report(
-                    PinnedVersion.PlaceOf(primary),
+                    PinnedVersion.SpanOf(primary),
                     $"ACL policies stop replicating from {primary.Datacenter} to {old.Datacenter}. Consul "
                         + $"{primary.Version} changes the built-in policy `global-management`, and Consul "
                         + $"{old.Version} in {old.Datacenter} rejects that change.",
@@ -48,8 +48,8 @@ internal sealed class VersionsTooFarApart()
         if (VersionRange.FromAgents(agents.Where(PinnedVersion.IsPinned)) is not { IsTooWide: true } spread)
             return false;
         var (oldest, newest) = spread;
-        var place = PinnedVersion.PlaceOf(newest);
-        var other = PinnedVersion.PlaceOf(oldest);
+        var place = PinnedVersion.SpanOf(newest);
+        var other = PinnedVersion.SpanOf(oldest);
         report(
             place,
             string.Create(

@@ -21,7 +21,7 @@ internal sealed class LocalityWithoutRegion()
             && !DefinitionKeys.IsSet(locality, "region")
         )
             report(
-                agent.PlaceOf(locality["zone"]),
+                agent.SpanOf(locality["zone"]),
                 $"`{name}.zone` is set without `{name}.region`. {effect}.",
                 $"Set `{name}.region`."
             );

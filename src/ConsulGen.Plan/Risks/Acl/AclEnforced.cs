@@ -33,7 +33,7 @@ internal sealed class AclEnforced()
             if (denying.Find(enabled.Contains) is { } atOnce)
                 report(
                     Severity.Error,
-                    atOnce.PlaceOf([.. Keys]),
+                    atOnce.SpanOf([.. Keys]),
                     $"{AgentCount.Describe(denying, "servers")} in {datacenter.Name} will enable ACLs and "
                         + $"`default_policy: deny` in the same change. No tokens exist at that time, so agents "
                         + $"couldn't register, and DNS would return nothing.",
@@ -48,7 +48,7 @@ internal sealed class AclEnforced()
             )
                 report(
                     Severity.Error,
-                    early.Place,
+                    early.Span,
                     $"{datacenter.Name} enables ACLs, but `{early.Path}` is already set for "
                         + $"{AgentCount.Describe([.. shown.Select(a => a.Agent)], "agents")}. The token can't exist "
                         + "before `consul acl bootstrap`, so servers reject it.",
@@ -59,7 +59,7 @@ internal sealed class AclEnforced()
             else if (enabled is [var server, ..])
                 report(
                     Severity.Warning,
-                    server.PlaceOf([.. Keys]),
+                    server.SpanOf([.. Keys]),
                     $"{AgentCount.Describe(enabled, "servers")} in {datacenter.Name} will start to check ACL tokens. "
                         + "Requests without a token still work, but those with an unknown token fail.",
                     "Restart all servers, and run `consul acl bootstrap` once. Give every agent a token before you set "
@@ -72,7 +72,7 @@ internal sealed class AclEnforced()
     /// <summary>
     /// Agents with a token that can't exist yet. Empty if another datacenter, the primary, creates tokens already.
     /// </summary>
-    private static List<(AgentChange Agent, string Path, SourceSpan Place)> ShownTooEarly(
+    private static List<(AgentChange Agent, string Path, SourceSpan Span)> ShownTooEarly(
         DatacenterChange datacenter,
         TopologyChange change,
         Agent enabling
@@ -119,7 +119,7 @@ internal sealed class AclEnforced()
         if (bare.Count > 0)
             report(
                 Severity.Error,
-                first.PlaceOf([.. Keys]),
+                first.SpanOf([.. Keys]),
                 $"{denies}, but no token is set for {AgentCount.Describe(bare, "agents")}. Nodes and services can't be "
                     + "registered from these agents.",
                 Phases,
@@ -128,7 +128,7 @@ internal sealed class AclEnforced()
         else if (silent.Count > 0)
             report(
                 Severity.Error,
-                first.PlaceOf([.. Keys]),
+                first.SpanOf([.. Keys]),
                 $"{denies}, but no token is set for services on {AgentCount.Describe(silent, "agents")}. These "
                     + "services will disappear from the catalog and DNS.",
                 $"First deploy `{silent[0].Agent.Acl.KeyOf("default")}`, or "
@@ -138,7 +138,7 @@ internal sealed class AclEnforced()
         else
             report(
                 Severity.Warning,
-                first.PlaceOf([.. Keys]),
+                first.SpanOf([.. Keys]),
                 $"{denies}. DNS and other anonymous requests return nothing, unless the anonymous token allows them.",
                 $"Let the anonymous token or `{first.Agent.Acl.DnsTokenKey ?? first.Agent.Acl.KeyOf("default")}` read "
                     + "nodes and services. Restart one server first, and look for \"Permission denied\" in the logs.",

@@ -31,7 +31,7 @@ internal sealed class AclLoosened()
                     implied || old.Acl.DeniesByDefault
                         ? Severity.Error
                         : Severity.Warning,
-                    first.PlaceOf([.. Keys]),
+                    first.SpanOf([.. Keys]),
                     $"{AgentCount.Describe(off, "servers")} in {datacenter.Name} will disable ACLs. Anyone who can "
                         + "reach the API will have full access."
                         + (
@@ -53,7 +53,7 @@ internal sealed class AclLoosened()
             if (allowing is [var server, ..])
                 report(
                     Severity.Warning,
-                    server.PlaceOf([.. Keys]),
+                    server.SpanOf([.. Keys]),
                     $"{datacenter.Name} will allow every request that no ACL rule denies, even without a token.",
                     "Keep `default_policy: deny`. Give the anonymous token, or the client that is denied, a policy "
                         + "with the rights that it needs.",

@@ -28,7 +28,7 @@ internal sealed class ManagementTokenChanged()
             var isRemoved = Keys.All(k => first.New?.Config.At(k.Split('.')) is null);
             report(
                 Severity.Warning,
-                first.PlaceOf([.. Keys]),
+                first.SpanOf([.. Keys]),
                 isRemoved
                     ? $"The initial management token of {datacenter.Name} is removed from the configuration, but stays "
                         + "valid with all its rights."

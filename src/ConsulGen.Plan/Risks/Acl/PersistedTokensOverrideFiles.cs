@@ -22,7 +22,7 @@ internal sealed class PersistedTokensOverrideFiles()
                 .ToList();
             report(
                 Severity.Warning,
-                first.PlaceOf([.. keys]),
+                first.SpanOf([.. keys]),
                 $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} may keep an old token instead of the "
                     + $"new {string.Join(", ", keys.Select(k => $"`{k}`"))}. A token that was set over the API is "
                     + $"saved in `data_dir`, and overrides the configuration files.",

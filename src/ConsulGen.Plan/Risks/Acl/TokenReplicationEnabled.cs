@@ -25,7 +25,7 @@ internal sealed class TokenReplicationEnabled()
                 continue;
             report(
                 Severity.Error,
-                first.PlaceOf([.. Keys]),
+                first.SpanOf([.. Keys]),
                 $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will replicate ACL tokens from the "
                     + $"primary datacenter. Replication deletes every global token that exists only in "
                     + $"{datacenter.Name}.",

@@ -41,7 +41,7 @@ internal sealed class TokensRemoved()
                 var mayHaveOne = agents.TrueForAll(a => a.New?.Acl.PersistsTokens is true);
                 report(
                     mayHaveOne ? Severity.Warning : Severity.Error,
-                    agents[0].PlaceOf([.. Keys]) is { Exists: true } place ? place : first.Span,
+                    agents[0].SpanOf([.. Keys]) is { Exists: true } place ? place : first.Span,
                     $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will lose the ACL token that "
                         + $"registers {registered}. Servers will reject these registrations"
                         + (mayHaveOne ? ", unless a token was set over the API." : "."),

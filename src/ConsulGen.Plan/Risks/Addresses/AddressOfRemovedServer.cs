@@ -14,12 +14,12 @@ internal sealed class AddressOfRemovedServer()
                 .RemovedServers.Select(a => a.New is null ? a.Old : null)
                 .OfType<Agent>()
                 .Where(a => a.Address.Length > 0)
-                .ToLookup(a => a.Place, StringComparer.Ordinal);
+                .ToLookup(a => a.NetworkAddress);
             foreach (var agent in datacenter.Agents)
             {
                 if (agent is not { Old: null, New: { Address.Length: > 0 } next })
                     continue;
-                if (gone[next.Place].FirstOrDefault(a => TakesPortOf(next, a)) is not { } former)
+                if (gone[next.NetworkAddress].FirstOrDefault(a => TakesPortOf(next, a)) is not { } former)
                     continue;
                 report(
                     Severity.Warning,
@@ -37,6 +37,6 @@ internal sealed class AddressOfRemovedServer()
 
     /// <summary>For Raft and gossip, two agents of one machine with different ports are two addresses.</summary>
     private static bool TakesPortOf(Agent next, Agent former) =>
-        next.Ports["serf_lan"] == former.Ports["serf_lan"]
-        || (next.IsServer && next.Ports["server"] == former.Ports["server"]);
+        next.Ports.SerfLan == former.Ports.SerfLan
+        || (next.IsServer && next.Ports.Server == former.Ports.Server);
 }

@@ -8,7 +8,7 @@ internal sealed class AddressesSwapped()
 
     public override void Check(TopologyChange change, Report report)
     {
-        var holders = new Dictionary<(string, int), AgentChange>();
+        var holders = new Dictionary<(NetworkAddress, Port), AgentChange>();
         var moving = new List<AgentChange>();
         foreach (var agent in change.Agents)
         {
@@ -45,7 +45,7 @@ internal sealed class AddressesSwapped()
     /// </summary>
     private static List<AgentChange>? FindCycle(
         AgentChange start,
-        Dictionary<(string, int), AgentChange> holders,
+        Dictionary<(NetworkAddress, Port), AgentChange> holders,
         HashSet<AgentChange> seen
     )
     {
@@ -63,6 +63,9 @@ internal sealed class AddressesSwapped()
         return index < 0 ? null : path[index..];
     }
 
-    private static AgentChange? FindAddressOwner(AgentChange agent, Dictionary<(string, int), AgentChange> holders) =>
+    private static AgentChange? FindAddressOwner(
+        AgentChange agent,
+        Dictionary<(NetworkAddress, Port), AgentChange> holders
+    ) =>
         agent.New is { } next ? holders.GetValueOrDefault(next.GossipEndpoint) : null;
 }

@@ -19,24 +19,24 @@ internal sealed class ClientPortChanged()
                 var agents = datacenter
                     .Agents.Where(a =>
                         a is { Old: not null, New: not null }
-                        && a.Old.Ports[port] > 0
+                        && a.Old.Ports[port].IsOpen
                         && a.Old.Ports[port] != a.New.Ports[port]
                         && HasPort(a, port)
                     )
                     .ToList();
                 if (agents is not [var first, ..])
                     continue;
-                var to = first.New?.Ports[port] ?? 0;
+                var to = first.New?.Ports[port] ?? default;
                 report(
                     Severity.Warning,
-                    first.PlaceOf("ports." + port),
+                    first.SpanOf("ports." + port),
                     string.Create(
                         CultureInfo.InvariantCulture,
                         $"The {port} port of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} "
                             + $"{Describe(first.Old?.Ports[port], to)}. "
                             + $"Programs that use the old port will fail."
                     ),
-                    to > 0
+                    to.IsOpen
                         ? $"Point these programs to port {to} when their agent restarts. To avoid an outage, first "
                             + "switch them to another port that stays open"
                             + (port == "http" ? ", such as the HTTPS port." : ".")
@@ -61,7 +61,7 @@ internal sealed class ClientPortChanged()
             return;
         report(
             Severity.Warning,
-            first.PlaceOf("addresses." + port, "client_addr"),
+            first.SpanOf("addresses." + port, "client_addr"),
             $"The {port} port of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will listen on "
                 + $"{Listening.Describe(agent, port)}. Programs on other machines lose access, such as Prometheus or "
                 + "DNS forwarders.",
@@ -76,8 +76,8 @@ internal sealed class ClientPortChanged()
         var agents = datacenter
             .Agents.Where(a =>
                 a is { IsSame: false, Old: { } old, New: { } next }
-                && old.Ports["http"] > 0
-                && next.Ports["http"] > 0
+                && old.Ports.Http.IsOpen
+                && next.Ports.Http.IsOpen
                 && Listening.LocalAddressOf(old, "http") == "127.0.0.1"
                 && Listening.IsKnown(next, "http")
                 && Listening.LocalAddressOf(next, "http") != "127.0.0.1"
@@ -86,7 +86,7 @@ internal sealed class ClientPortChanged()
         if (agents is [var first, ..])
             report(
                 Severity.Warning,
-                first.PlaceOf("addresses.http", "client_addr"),
+                first.SpanOf("addresses.http", "client_addr"),
                 $"The HTTP API of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will stop listening on "
                     + "127.0.0.1. Local programs that use this default fail, such as `consul members` and Vault.",
                 "Keep 127.0.0.1 in the list, such as `\"127.0.0.1 ${address}\"`. Or first set `CONSUL_HTTP_ADDR` for "
@@ -99,6 +99,6 @@ internal sealed class ClientPortChanged()
     private static bool HasPort(AgentChange agent, string port) =>
         PortName.Find(port) is { } name && agent.Old is { } old && name.ExistsIn(old.Version);
 
-    private static string Describe(int? from, int? to) =>
-        to > 0 ? $"changes from {from} to {to}" : $"({from}) will be closed";
+    private static string Describe(Port? from, Port to) =>
+        to.IsOpen ? $"changes from {from} to {to}" : $"({from}) will be closed";
 }

@@ -45,7 +45,7 @@ internal sealed class LoadBalancerMoved()
             address,
             listener.Port,
             transport,
-            $"the `{listener.Name.Name}` listener for {listener.Role}"
+            $"the `{listener.Name.Name}` listener for {listener.Role.Key}"
         );
 
     /// <param name="What">For the message: "http of the servers".</param>

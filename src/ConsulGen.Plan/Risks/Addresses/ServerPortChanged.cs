@@ -33,7 +33,7 @@ internal sealed class ServerPortChanged()
             );
             report(
                 level,
-                first.PlaceOf([.. Ports.Select(p => "ports." + p)]),
+                first.SpanOf([.. Ports.Select(p => "ports." + p)]),
                 $"{AgentCount.Servers(servers.Count, datacenter)} will change "
                     + $"{(servers.Count == 1 ? "its" : "their")} ports ({ports}). "
                     + (

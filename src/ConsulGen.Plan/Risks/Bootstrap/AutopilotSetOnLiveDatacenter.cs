@@ -23,7 +23,7 @@ internal sealed class AutopilotSetOnLiveDatacenter()
             var keys = Settings(first).ToList();
             report(
                 Severity.Info,
-                first.PlaceOf("autopilot"),
+                first.SpanOf("autopilot"),
                 $"{string.Join(". ", keys.Select(k => k.Describe()))}. New files alone have no effect in "
                     + $"{datacenter.Name}, because running servers read autopilot settings from Raft.",
                 AutopilotSteps.Changes(datacenter).Any()

@@ -19,7 +19,7 @@ internal sealed class BootstrapExpectChanged()
                 continue;
             report(
                 Severity.Info,
-                first.PlaceOf("bootstrap_expect"),
+                first.SpanOf("bootstrap_expect"),
                 $"{first.Key("bootstrap_expect")?.Describe()}. {datacenter.Name} ignores this, because only a new "
                     + "cluster uses `bootstrap_expect`.",
                 "Remove `bootstrap_expect`. ConsulGen derives it from the number of servers.",

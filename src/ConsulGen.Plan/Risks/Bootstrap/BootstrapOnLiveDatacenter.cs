@@ -17,7 +17,7 @@ internal sealed class BootstrapOnLiveDatacenter()
         {
             var servers = datacenter
                 .Agents.Where(a =>
-                    datacenter.NewServer(a)?.Config.Flag("bootstrap") is true
+                    datacenter.NewServer(a)?.BootstrapsAlone is true
                     && datacenter.OldServer(a)?.Config.Flag("bootstrap") is not true
                 )
                 .ToList();

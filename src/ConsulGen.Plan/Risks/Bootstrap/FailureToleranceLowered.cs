@@ -81,7 +81,7 @@ internal sealed class FailureToleranceLowered()
             && IsSpread(before, a => zones.GetValueOrDefault(a, a.Zone))
         )
             Report("zone", zone);
-        else if (FindSinglePointOfFailure(after, a => a.MachineId) is { } machine && IsSpread(before, a => a.MachineId))
+        else if (FindSinglePointOfFailure(after, MachineOf) is { } machine && IsSpread(before, MachineOf))
             Report("machine", machine);
 
         void Report(string kind, IGrouping<string, Agent> group) =>
@@ -113,4 +113,6 @@ internal sealed class FailureToleranceLowered()
                 .GroupBy(v => place(v) ?? "", StringComparer.Ordinal)
                 .FirstOrDefault(g => g.Count() > new Quorum(voters.Length).Tolerance)
             : null;
+
+    private static string MachineOf(Agent agent) => agent.MachineId.ToString();
 }

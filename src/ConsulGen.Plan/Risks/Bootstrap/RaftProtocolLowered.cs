@@ -25,7 +25,7 @@ internal sealed class RaftProtocolLowered()
                 continue;
             report(
                 Severity.Error,
-                first.PlaceOf("raft_protocol"),
+                first.SpanOf("raft_protocol"),
                 $"{AgentCount.Describe(lowered, "servers")} in {datacenter.Name} will go back to `raft_protocol: "
                     + $"{first.New?.RaftProtocol}`. The cluster already uses protocol 3, so a server with the older "
                     + $"protocol can't become leader.",

@@ -15,7 +15,7 @@ internal sealed class RaftProtocolRaised()
             {
                 report(
                     Severity.Error,
-                    skipping.PlaceOf("raft_protocol"),
+                    skipping.SpanOf("raft_protocol"),
                     $"{datacenter.Name} would lose its leader, because servers with `raft_protocol: 3` reject servers "
                         + $"that still use `raft_protocol: 1`.",
                     "First deploy `raft_protocol: 2` to all servers. Switch to 3 in a second change.",
@@ -36,7 +36,7 @@ internal sealed class RaftProtocolRaised()
             if (Voters.QuorumOf(datacenter.Old).Voters == 1)
                 report(
                     Severity.Error,
-                    first.PlaceOf("raft_protocol"),
+                    first.SpanOf("raft_protocol"),
                     $"The only server in {datacenter.Name} will restart with `raft_protocol: 3`. It would not become "
                         + $"leader again, because this protocol needs server IDs, which its old Raft data doesn't "
                         + $"contain.",
@@ -47,7 +47,7 @@ internal sealed class RaftProtocolRaised()
             else
                 report(
                     Severity.Warning,
-                    first.PlaceOf("raft_protocol"),
+                    first.SpanOf("raft_protocol"),
                     $"{AgentCount.Describe(raised, "servers")} in {datacenter.Name} will switch to `raft_protocol: 3`. "
                         + "Each one joins Raft again with its ID, and autopilot reports no health until all have "
                         + "switched.",

@@ -23,7 +23,7 @@ internal sealed class RaftStoreChanged()
             var isWal = store == "wal";
             report(
                 Severity.Warning,
-                first.PlaceOf("raft_logstore.backend"),
+                first.SpanOf("raft_logstore.backend"),
                 isWal
                     ? $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} won't switch to "
                         + "`raft_logstore.backend: wal`. A server that has a `raft.db` keeps using it."

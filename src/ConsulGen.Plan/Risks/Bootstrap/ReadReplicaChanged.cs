@@ -25,7 +25,7 @@ internal sealed class ReadReplicaChanged()
             var quorum = Voters.QuorumOf(datacenter.Old);
             report(
                 losing.Count > quorum.Tolerance ? Severity.Error : Severity.Warning,
-                first.PlaceOf("read_replica", "non_voting_server", "node_meta"),
+                first.SpanOf("read_replica", "non_voting_server", "node_meta"),
                 losing.Count > quorum.Tolerance
                     ? string.Create(
                         CultureInfo.InvariantCulture,

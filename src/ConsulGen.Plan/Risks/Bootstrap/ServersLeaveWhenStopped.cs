@@ -18,7 +18,7 @@ internal sealed class ServersLeaveWhenStopped()
                 continue;
             report(
                 Severity.Warning,
-                first.PlaceOf(
+                first.SpanOf(
                     "leave_on_terminate",
                     "skip_leave_on_interrupt",
                     "systemd.Service.ExecStop",

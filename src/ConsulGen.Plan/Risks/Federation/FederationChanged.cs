@@ -35,7 +35,7 @@ internal sealed class FederationChanged()
                 Severity.Warning,
                 change.New.FederationSpan.Exists
                     ? change.New.FederationSpan
-                    : servers.First().PlaceOf("retry_join_wan", "start_join_wan", "connect"),
+                    : servers.First().SpanOf("retry_join_wan", "start_join_wan", "connect"),
                 $"Servers in {string.Join(", ", names)} will change from {Words(servers.Key.Was)} to "
                     + $"{Words(servers.Key.Becomes)}. {Consequence(servers.Key.Was, servers.Key.Becomes)}",
                 Help(servers.Key.Was, servers.Key.Becomes, PrimaryDatacenter.NameIn(change.New)),

@@ -29,7 +29,7 @@ internal sealed class PrimaryDatacenterChanged()
                 Severity.Error,
                 derived
                     ? change.Datacenter(after.Acl.Primary)?.New?.Span ?? first.Agent.Span
-                    : first.PlaceOf("primary_datacenter", "acl_datacenter"),
+                    : first.SpanOf("primary_datacenter", "acl_datacenter"),
                 $"For the servers in {datacenter.Name}, the primary datacenter will change from {before.Acl.Primary} "
                     + $"to {after.Acl.Primary}{(derived ? ", the first in alphabetical order" : "")}. Consul doesn't "
                     + "copy ACLs, intentions and configuration entries to the new primary, and the service mesh gets "

@@ -40,7 +40,7 @@ internal sealed class WanLinkChanged()
             var first = datacenter.Agents.First(a => datacenter.NewServer(a) is not null);
             report(
                 Severity.Warning,
-                first.PlaceOf("retry_join_wan", "start_join_wan") is { Exists: true } place ? place : first.Agent.Span,
+                first.SpanOf("retry_join_wan", "start_join_wan") is { Exists: true } place ? place : first.Agent.Span,
                 $"{datacenter.Name} and the other datacenters will have no remaining servers in each other's "
                     + $"`retry_join_wan`. After a complete restart, {datacenter.Name} stays disconnected.",
                 "Remove `retry_join_wan`, so that ConsulGen lists all servers. Or list two remaining servers of "
@@ -125,7 +125,7 @@ internal sealed class WanLinkChanged()
                 || server.Config["retry_join_wan"] is ScalarValue { Kind: not ScalarKind.Null }
             )
                 return null;
-            if (server.Config["retry_join_wan"] is not ListValue list)
+            if (server.RetryJoinWan is not { } list)
                 continue;
             if (targets.Find(list, server) is not { } found)
                 return null;

@@ -51,7 +51,7 @@ internal sealed class GossipEncryptionChanged()
         {
             report(
                 Severity.Error,
-                first.PlaceOf([.. Keys]),
+                first.SpanOf([.. Keys]),
                 $"{AgentCount.Describe(changed, "agents")} {which} will change from {conflict.Old.Name} to "
                     + $"{conflict.New.Name} in one step. Restarted agents couldn't gossip with the other agents, so "
                     + $"the cluster would split until all have restarted.",
@@ -69,7 +69,7 @@ internal sealed class GossipEncryptionChanged()
         if (!isWan)
             report(
                 Severity.Warning,
-                first.PlaceOf([.. Keys]),
+                first.SpanOf([.. Keys]),
                 $"{AgentCount.Describe(changed, "agents")} {which} will change from {before.Gossip.Name} to "
                     + $"{after.Gossip.Name}. This works with running agents, but each one needs a restart.",
                 "Restart all agents, one at a time, before you change gossip encryption again." + keyring,

@@ -17,7 +17,7 @@ internal sealed class GossipKeyChanged() : RiskRule("gossip-key-changed", Severi
             {
                 report(
                     Severity.Warning,
-                    first.PlaceOf("encrypt"),
+                    first.SpanOf("encrypt"),
                     $"The new `encrypt` has no effect on {AgentCount.Describe(changed, "agents")} in "
                         + $"{datacenter.Name}. An agent keeps the key that it stored at its first start, and can't "
                         + "join if that key is wrong.",
@@ -45,7 +45,7 @@ internal sealed class GossipKeyChanged() : RiskRule("gossip-key-changed", Severi
             if (exposed.Count > 0 || newcomers.Count > 0)
                 report(
                     Severity.Error,
-                    first.PlaceOf("encrypt"),
+                    first.SpanOf("encrypt"),
                     exposed.Count > 0
                         ? $"{what} Without a keyring file, {AgentCount.Describe(exposed, "agents")} can't read the "
                             + "others' messages after the restart."
@@ -58,7 +58,7 @@ internal sealed class GossipKeyChanged() : RiskRule("gossip-key-changed", Severi
             else
                 report(
                     Severity.Warning,
-                    first.PlaceOf("encrypt"),
+                    first.SpanOf("encrypt"),
                     $"{what} New files aren't enough, because agents keep the key that they stored at their first "
                         + "start.",
                     "Follow the steps of this plan. They rotate the key with `consul keyring`, without a restart.",

@@ -20,7 +20,7 @@ internal sealed class DataDirectoryMoved()
             if (servers is [var first, ..])
                 report(
                     Severity.Error,
-                    first.PlaceOf("data_dir"),
+                    first.SpanOf("data_dir"),
                     $"The data directory of {AgentCount.Describe(servers, "servers")} in {datacenter.Name} changes "
                         + $"from {first.Old?.DataDirectory} to {first.New?.DataDirectory}. You must move the data too. "
                         + $"Otherwise, "
@@ -37,7 +37,7 @@ internal sealed class DataDirectoryMoved()
             if (clients is [var client, ..])
                 report(
                     Severity.Warning,
-                    client.PlaceOf("data_dir"),
+                    client.SpanOf("data_dir"),
                     $"The data directory of {AgentCount.Describe(clients, "clients")} in {datacenter.Name} changes "
                         + $"from {client.Old?.DataDirectory} to {client.New?.DataDirectory}. You must move the data "
                         + $"too. Otherwise, an agent loses its node ID, tokens and services.",

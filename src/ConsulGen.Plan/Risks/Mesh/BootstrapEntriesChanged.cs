@@ -22,7 +22,7 @@ internal sealed class BootstrapEntriesChanged()
                 continue;
             report(
                 Severity.Info,
-                first.PlaceOf("config_entries.bootstrap"),
+                first.SpanOf("config_entries.bootstrap"),
                 $"`config_entries.bootstrap` changes in {datacenter.Name}. The leader creates new entries, but doesn't "
                     + "update or delete existing ones.",
                 "New entries need no extra command. If you changed an entry, also run `consul config write`. If you "

@@ -58,7 +58,7 @@ internal sealed class CallsDenied()
         );
         var place = (denying ?? allowing)?.Span is { Exists: true } span
             ? span
-            : datacenter.KeptServers.FirstOrDefault()?.PlaceOf("default_intention_policy", "acl", "acl_default_policy")
+            : datacenter.KeptServers.FirstOrDefault()?.SpanOf("default_intention_policy", "acl", "acl_default_policy")
                 ?? calls[0].Upstream.Span;
         report(
             Severity.Warning,

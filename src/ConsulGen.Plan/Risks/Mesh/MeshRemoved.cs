@@ -28,7 +28,7 @@ internal sealed class MeshRemoved()
             return;
         report(
             Severity.Warning,
-            datacenter.KeptServers.First().PlaceOf("connect"),
+            datacenter.KeptServers.First().SpanOf("connect"),
             $"{datacenter.Name} will disable the service mesh, but services on {AgentCount.Describe(left, "agents")} "
                 + "still use it. Their proxies get no new certificates, and calls will fail.",
             "First remove the services from the mesh, callers before the services that they call. Disable the mesh in "
@@ -56,7 +56,7 @@ internal sealed class MeshRemoved()
                 Severity.Warning,
                 datacenter
                     .Agents.FirstOrDefault(a => a.Old?.Services.Any(s => s.Name == calls.Key) is true)
-                    ?.PlaceOf("services." + calls.Key)
+                    ?.SpanOf("services." + calls.Key)
                     ?? calls.First().Agent.Span,
                 $"{calls.Key} in {datacenter.Name} will lose its last mesh proxy. Calls from {callers[0]}"
                     + (callers.Count == 1 ? "" : $" and {Quantity.Format(callers.Count - 1, "other service")}")

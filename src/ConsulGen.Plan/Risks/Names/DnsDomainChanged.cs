@@ -23,7 +23,7 @@ internal sealed class DnsDomainChanged()
             var (old, next) = (DnsService.DomainOf(before), DnsService.DomainOf(after));
             report(
                 isVerified ? Severity.Error : Severity.Warning,
-                first.PlaceOf("domain"),
+                first.SpanOf("domain"),
                 $"The DNS domain of {datacenter.Name} will change from {old} to {next}. Names like "
                     + $"`web.service.{old}` stop resolving"
                     + (

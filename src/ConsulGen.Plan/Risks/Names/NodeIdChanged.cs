@@ -26,7 +26,7 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
                 if (changed is [var first, ..])
                     report(
                         isServer && datacenter.StopsWithout(changed) ? Severity.Error : Severity.Warning,
-                        first.PlaceOf("node_id"),
+                        first.SpanOf("node_id"),
                         $"The node ID of {AgentCount.Describe(changed, isServer ? "servers" : "clients")} in "
                             + $"{datacenter.Name} changes. An agent can't join with a new ID while the cluster knows "
                             + $"its name under the old ID."
@@ -41,7 +41,7 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
                 if (unpinned is [var second, ..])
                     report(
                         Severity.Warning,
-                        second.PlaceOf("node_id"),
+                        second.SpanOf("node_id"),
                         $"The node ID of {AgentCount.Describe(unpinned, isServer ? "servers" : "clients")} in "
                             + $"{datacenter.Name} is no longer set. An agent uses the ID in its `data_dir`, or creates "
                             + "a new one.",
@@ -52,7 +52,7 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
                 if (pinned is [var third, ..])
                     report(
                         Severity.Warning,
-                        third.PlaceOf("node_id"),
+                        third.SpanOf("node_id"),
                         $"The node ID of {AgentCount.Describe(pinned, isServer ? "servers" : "clients")} in "
                             + $"{datacenter.Name} is set for the first time. If it isn't the agent's current ID, the "
                             + "agent can't join.",

@@ -23,7 +23,7 @@ internal sealed class NodeRenamed() : RiskRule("node-renamed", Severity.Warning,
                     );
             report(
                 Severity.Warning,
-                first.PlaceOf("node_name"),
+                first.SpanOf("node_name"),
                 $"{names}. While the cluster still knows the old name, "
                     + (
                         servers > 0 ? "the leader adds and removes the server in a loop." : "the renamed agent can't "

@@ -95,7 +95,7 @@ internal sealed class BehaviorChanged()
         ),
         new(
             ["tls", "tls_min_version"],
-            (old, next) => old.Ports["https"] > 0 && !RequiresTls13(old) && RequiresTls13(next),
+            (old, next) => old.Ports.Https.IsOpen && !RequiresTls13(old) && RequiresTls13(next),
             "reject HTTPS clients that don't support TLS 1.3.",
             "First upgrade these clients."
         ),
@@ -155,7 +155,7 @@ internal sealed class BehaviorChanged()
                 if (agents is [var first, ..])
                     report(
                         Severity.Warning,
-                        first.PlaceOf(loss.Keys),
+                        first.SpanOf(loss.Keys),
                         $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will {loss.Effect}",
                         loss.Help,
                         agents.Select(a => a.Name)

@@ -31,7 +31,7 @@ internal sealed class ChecksStartCritical()
                 var (agent, check) = service.First();
                 report(
                     Severity.Warning,
-                    check.Check.Place.Exists ? check.Check.Place : agent.PlaceOf("services"),
+                    check.Check.Span.Exists ? check.Check.Span : agent.SpanOf("services"),
                     $"The service {service.Key} in {datacenter.Name} gets a check with a new ID (`{check.Check.Id}`) "
                         + $"on {AgentCount.Describe([.. service.Select(s => s.Agent)], "agents")}. A new check starts "
                         + "as critical, so these instances disappear from DNS until the check passes."

@@ -21,7 +21,7 @@ internal sealed class ServiceRemoved()
             foreach (var instances in gone)
                 report(
                     Severity.Warning,
-                    instances.First().Agent.PlaceOf("services." + instances.First().Service.Id),
+                    instances.First().Agent.SpanOf("services." + instances.First().Service.Id),
                     string.Create(
                         CultureInfo.InvariantCulture,
                         $"The service {instances.Key} will go from {Quantity.Format(instances.Count(), "instance")} to "
@@ -58,7 +58,7 @@ internal sealed class ServiceRemoved()
             var (agent, first, tag) = service.First();
             report(
                 Severity.Info,
-                agent.PlaceOf($"services.{first.Id}.tags", "services"),
+                agent.SpanOf($"services.{first.Id}.tags", "services"),
                 $"No instance of {first.Name} in {datacenter.Name} will have the tag `{TruncatedText.Truncate(tag)}`. "
                     + "Lookups with this tag find nothing.",
                 "Check that no DNS name, template or Prometheus job uses the tag.",

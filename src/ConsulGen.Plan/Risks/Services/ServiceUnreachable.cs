@@ -19,7 +19,7 @@ internal sealed class ServiceUnreachable()
                 var agents = instances.Select(i => i.Agent).Distinct().ToList();
                 report(
                     Severity.Warning,
-                    first.PlaceOf($"services.{service.Id}.address"),
+                    first.SpanOf($"services.{service.Id}.address"),
                     $"The service {service.Name} in {datacenter.Name} gets the address "
                         + $"{service.Definition.Text("address")} on {AgentCount.Describe(agents, "agents")}. Callers "
                         + "on other hosts would connect to themselves.",

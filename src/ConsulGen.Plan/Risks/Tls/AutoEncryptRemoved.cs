@@ -19,7 +19,7 @@ internal sealed class AutoEncryptRemoved()
                 continue;
             report(
                 end.ClientsCanGoFirst ? Severity.Warning : Severity.Error,
-                end.Servers[0].PlaceOf("auto_encrypt.allow_tls", "auto_encrypt"),
+                end.Servers[0].SpanOf("auto_encrypt.allow_tls", "auto_encrypt"),
                 $"{AgentCount.Describe(end.Servers, "servers")} in {datacenter.Name} will stop accepting the "
                     + $"`auto_encrypt` certificates of {AgentCount.Describe(end.Clients, "clients")}. Each client "
                     + $"needs its own certificate before then. Otherwise, it loses its connection to the servers.",

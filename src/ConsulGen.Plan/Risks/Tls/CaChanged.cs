@@ -25,7 +25,7 @@ internal sealed class CaChanged()
                     a is { Old: { } old, New: { } next }
                     && Ca(old) is { } before
                     && Ca(next) is { } after
-                    && Place(old, before) != Place(next, after)
+                    && SourceOf(old, before) != SourceOf(next, after)
                 )
                 .ToList();
             if (changed is not [{ Old: { } was, New: { } becomes } first, ..])
@@ -35,13 +35,13 @@ internal sealed class CaChanged()
                     a is { Old: { } old, New: { } next }
                     && Verifies(old)
                     && Verifies(next)
-                    && Place(old, Certificate(old)) != Place(next, Certificate(next))
+                    && SourceOf(old, Certificate(old)) != SourceOf(next, Certificate(next))
                 )
                 .ToList();
             if (atOnce.Count > 0)
                 report(
                     Severity.Error,
-                    first.PlaceOf([.. Keys]),
+                    first.SpanOf([.. Keys]),
                     $"The CA and the certificate of {AgentCount.Describe(atOnce, "agents")} in {datacenter.Name} "
                         + $"change at the same time. Agents with the old CA and agents with the new CA would reject "
                         + $"each other.",
@@ -52,7 +52,7 @@ internal sealed class CaChanged()
             else
                 report(
                     Severity.Warning,
-                    first.PlaceOf([.. Keys]),
+                    first.SpanOf([.. Keys]),
                     $"The CA file of {AgentCount.Describe(changed, "agents")} in {datacenter.Name} changes from "
                         + $"{Ca(was)} to {Ca(becomes)}. Agents reject certificates of a CA that isn't in their file.",
                     "Keep both CAs in the file until no agent uses an old certificate.",
@@ -62,7 +62,7 @@ internal sealed class CaChanged()
     }
 
     /// <summary>Relative to the configuration directory, so that moving the directory changes nothing.</summary>
-    private static string? Place(Agent agent, string? path) =>
+    private static string? SourceOf(Agent agent, string? path) =>
         path?.StartsWith(agent.Install.ConfigDir + "/", StringComparison.Ordinal) is true
             ? path[agent.Install.ConfigDir.Length..]
             : path;

@@ -43,7 +43,7 @@ internal sealed class ClientCertificatesChanged()
         if (begin is [var first, ..])
             report(
                 begin.Exists(a => side == TlsSettings.Grpc && ServesEnvoy(a.New)) ? Severity.Error : Severity.Warning,
-                first.PlaceOf([.. Keys]),
+                first.SpanOf([.. Keys]),
                 $"{name} of {AgentCount.Describe(begin, "agents")} in {datacenter.Name} will require client "
                     + "certificates. "
                     + (
@@ -61,7 +61,7 @@ internal sealed class ClientCertificatesChanged()
         if (cease is [var last, ..])
             report(
                 Severity.Warning,
-                last.PlaceOf([.. Keys]),
+                last.SpanOf([.. Keys]),
                 $"{name} of {AgentCount.Describe(cease, "agents")} in {datacenter.Name} will no longer require client "
                     + "certificates. Anyone who can reach the port can send requests.",
                 "Check that ACLs deny by default and that a firewall protects the port. Or keep "
@@ -79,5 +79,5 @@ internal sealed class ClientCertificatesChanged()
 
     /// <summary>Whether the port is open with TLS.</summary>
     private static bool Listens(Agent agent, string side) =>
-        side == TlsSettings.Grpc ? GrpcPorts.Find(agent).Any(p => p.Value) : agent.Ports["https"] > 0;
+        side == TlsSettings.Grpc ? GrpcPorts.Find(agent).Any(p => p.Value) : agent.Ports.Https.IsOpen;
 }

@@ -13,7 +13,7 @@ internal sealed class GrpcTlsChanged()
                 continue;
             report(
                 Severity.Error,
-                first.PlaceOf("consul.version", "ports.grpc_tls", "ports.grpc", "ports.https", "tls", "cert_file"),
+                first.SpanOf("consul.version", "ports.grpc_tls", "ports.grpc", "ports.https", "tls", "cert_file"),
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"gRPC port {port} of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch "

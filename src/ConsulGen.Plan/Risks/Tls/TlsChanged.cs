@@ -79,7 +79,7 @@ internal sealed class TlsChanged()
             if (conflicts is [var conflict, ..])
                 report(
                     Severity.Error,
-                    first.PlaceOf([.. Keys]),
+                    first.SpanOf([.. Keys]),
                     $"{what} in one step. {conflict}",
                     "Use one change per phase: certificates, then `verify_outgoing`, then `verify_incoming`. "
                         + "`consulgen transition tls old.yml new.yml` writes an inventory for each change.",
@@ -88,7 +88,7 @@ internal sealed class TlsChanged()
             else
                 report(
                     Severity.Warning,
-                    first.PlaceOf([.. Keys]),
+                    first.SpanOf([.. Keys]),
                     $"{what}. The agents stay connected"
                         + (
                             RpcTls.FromAgent(after).VerifiesName && !RpcTls.FromAgent(before).VerifiesName

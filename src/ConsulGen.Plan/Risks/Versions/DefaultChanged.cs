@@ -22,7 +22,7 @@ internal sealed class DefaultChanged()
                 var isRestored = row.In(after.Version) == row.First;
                 report(
                     Severity.Warning,
-                    first.PlaceOf("consul.version"),
+                    first.SpanOf("consul.version"),
                     $"The default of `{row.Key}` changes from {row.In(before.Version)} to {row.In(after.Version)} for "
                         + $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name}."
                         + (isRestored ? "" : " " + row.Effect),

@@ -28,7 +28,7 @@ internal sealed class EditionChanged()
             return;
         report(
             Severity.Error,
-            first.PlaceOf("consul.version"),
+            first.SpanOf("consul.version"),
             $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch "
                 + $"{(first.New?.Version.IsFips is true ? "to" : "from")} a FIPS 140 build. Agents with and without "
                 + "FIPS can't join each other.",
@@ -54,7 +54,7 @@ internal sealed class EditionChanged()
             toEnterprise ? Severity.Warning
                 : hasServers ? Severity.Error
                 : Severity.Warning,
-            first.PlaceOf("consul.version"),
+            first.SpanOf("consul.version"),
             $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch to "
                 + (
                     toEnterprise

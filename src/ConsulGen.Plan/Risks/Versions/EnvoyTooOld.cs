@@ -24,7 +24,7 @@ internal sealed class EnvoyTooOld()
                     continue;
                 report(
                     Severity.Warning,
-                    agents.First().PlaceOf("consul.version"),
+                    agents.First().SpanOf("consul.version"),
                     $"Consul {next} supports Envoy {after}. After the upgrade, proxies with an older Envoy get no "
                         + $"configuration.",
                     before.Intersect(after) is { } both

@@ -147,7 +147,7 @@ internal sealed record UpgradeNote(
         new(
             Feature.GrpcTlsPort,
             Severity.Info,
-            a => a.Ports["grpc"] > 0,
+            a => a.Ports.Grpc.IsOpen,
             $"The service mesh of Consul {Feature.GrpcTlsPort.Since} and later doesn't work with early releases "
                 + "of Nomad 1.4, or older ones.",
             "If Nomad runs your proxies, upgrade it to the newest 1.4 or later."

@@ -40,7 +40,7 @@ internal sealed class UpgradeOrder()
             .ToList();
         report(
             Severity.Warning,
-            first.PlaceOf("consul.version"),
+            first.SpanOf("consul.version"),
             $"The upgrade {Versions(upgraded)} must begin with the servers, because newer agents send requests that "
                 + "older servers don't support.",
             $"Upgrade {string.Join(", then ", steps)}. Restart one server at a time, the leader last, and wait until "
@@ -81,7 +81,7 @@ internal sealed class UpgradeOrder()
                 continue;
             report(
                 Severity.Warning,
-                first.PlaceOf("consul.version"),
+                first.SpanOf("consul.version"),
                 $"{AgentCount.Describe(ahead, "clients")} in {clients.Key} will run Consul {first.Agent.Version}, but "
                     + $"a server stays at {oldest}. "
                     + (
@@ -121,7 +121,7 @@ internal sealed class UpgradeOrder()
                 continue;
             report(
                 Severity.Warning,
-                first.PlaceOf("consul.version"),
+                first.SpanOf("consul.version"),
                 $"{servers.Key} will run Consul {first.Agent.Version}, but its primary datacenter {primary.Name} stays "
                     + $"at {oldest}. Replication of ACLs and configuration entries can fail.",
                 $"Upgrade the servers of {primary.Name} first, in a separate change.",

@@ -23,7 +23,7 @@ internal sealed class UpgradeSkipsStops()
                 {
                     report(
                         Severity.Error,
-                        servers.First().PlaceOf("consul.version"),
+                        servers.First().SpanOf("consul.version"),
                         $"ConsulGen doesn't know the steps from Consul {servers.Key.Old} to {servers.Key.New}.",
                         $"Upgrade to {ConsulVersion.Oldest} as Consul's documentation says. Then use the plan.",
                         servers.Select(s => s.Name)
@@ -40,7 +40,7 @@ internal sealed class UpgradeSkipsStops()
                     .Select(n => $" For the upgrade to {n.Name}: {n.Text}");
                 report(
                     Severity.Error,
-                    servers.First().PlaceOf("consul.version"),
+                    servers.First().SpanOf("consul.version"),
                     $"{AgentCount.Describe([.. servers], "servers")} in {datacenter.Name} can't upgrade from Consul "
                         + $"{servers.Key.Old} to {servers.Key.New} in one step. The supported path is "
                         + $"{servers.Key.Old} -> {string.Join(" -> ", hops.Select(h => h.Name))}.",

@@ -28,7 +28,7 @@ internal sealed class UpgradeToBadRelease()
             foreach (var (issue, agents) in issues)
                 report(
                     Severity.Warning,
-                    agents[0].PlaceOf("consul.version"),
+                    agents[0].SpanOf("consul.version"),
                     $"Consul {agents[0].Agent.Version} has a known bug that affects "
                         + $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name}. {issue.Effect}",
                     issue.Fix(agents[0].Agent, next, change.New),

@@ -26,7 +26,7 @@ internal sealed class UpgradeUnprepared()
                         continue;
                     report(
                         level,
-                        servers.First().PlaceOf("consul.version"),
+                        servers.First().SpanOf("consul.version"),
                         $"{datacenter.Name} {(level == Severity.Error ? "isn't" : "may not be")} ready for the upgrade "
                             + $"from Consul {servers.Key.Old} to {servers.Key.New}. {note.Effect}",
                         note.IsPartOfUpgrade ? $"{note.Help} Do this together with the upgrade."
@@ -55,7 +55,7 @@ internal sealed class UpgradeUnprepared()
             return;
         report(
             Severity.Error,
-            first.PlaceOf("consul.version"),
+            first.SpanOf("consul.version"),
             $"{AgentCount.Describe(agents, "agents")} will reject DNS queries and requests without a token during the "
                 + "upgrade. You can only create the new default token after all servers run Consul "
                 + $"{Feature.ChosenTokenSecrets.Since} or later.",
@@ -93,7 +93,7 @@ internal sealed class UpgradeUnprepared()
                 continue;
             report(
                 Severity.Warning,
-                first.PlaceOf("consul.version"),
+                first.SpanOf("consul.version"),
                 $"Agents with Consul {first.Agent.Version} can't watch services in datacenters that still run a "
                     + $"release before {Feature.StreamsByNamedSubject.Since}. Blocking queries, such as those of "
                     + "consul-template, fail with \"Key is required\".",

@@ -21,7 +21,7 @@ internal sealed class VersionDowngraded()
                 );
                 report(
                     isPatch ? Severity.Warning : Severity.Error,
-                    first.PlaceOf("consul.version"),
+                    first.SpanOf("consul.version"),
                     $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will be downgraded from Consul "
                         + $"{before} to {after}. "
                         + (
@@ -41,7 +41,7 @@ internal sealed class VersionDowngraded()
             if (clients is [var client, ..] && client.VersionChange() is var (from, to))
                 report(
                     Severity.Warning,
-                    client.PlaceOf("consul.version"),
+                    client.SpanOf("consul.version"),
                     $"{AgentCount.Describe(clients, "clients")} in {datacenter.Name} will be downgraded from Consul "
                         + $"{from} to {to}. Services that were registered over the API may be lost.",
                     "Try it with one client first, and check its services in the catalog.",

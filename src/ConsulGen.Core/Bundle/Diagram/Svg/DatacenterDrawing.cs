@@ -375,8 +375,8 @@ internal sealed record FlowLine(Flow Flow, int Y, ImmutableArray<Stem> Stems)
         Area inside
     )
     {
-        var room = inside.Width - 12;
-        var text = TextWidth.Fit(Label, room, LabelSize);
+        var available = inside.Width - 12;
+        var text = TextWidth.Fit(Label, available, LabelSize);
         var width = TextWidth.Measure(text, LabelSize);
         var crossed = verticals
             .Where(v => v.Top < Y && v.Bottom > Y - LabelHeight && v.X > From && v.X < To)

@@ -58,7 +58,7 @@ internal sealed class SvgSheet
 
     public string Draw()
     {
-        var shelves = Place(out var size);
+        var shelves = Arrange(out var size);
         using var svg = new SvgDocument(
             "consulgen",
             size.Width,
@@ -76,8 +76,8 @@ internal sealed class SvgSheet
         return svg.Close();
     }
 
-    /// <summary>Places the datacenters. Those in a row have the same height.</summary>
-    private List<DatacenterRow> Place(out Area size)
+    /// <summary>Arranges the datacenters. Those in a row have the same height.</summary>
+    private List<DatacenterRow> Arrange(out Area size)
     {
         var shelves = new List<DatacenterRow>();
         var y = Margin + NameHeight;

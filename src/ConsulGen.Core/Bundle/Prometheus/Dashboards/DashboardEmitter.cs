@@ -23,13 +23,13 @@ internal sealed class DashboardEmitter : ITopologyEmitter
                     ("title", Text(row.Title)),
                     ("collapsed", ScalarValue.From(false)),
                     ("panels", List()),
-                    ("gridPos", Place(0, y++, Columns, 1))
+                    ("gridPos", GridPosition(0, y++, Columns, 1))
                 )
             );
             var height = row.Panels[0].IsNumber ? 4 : 8;
             var width = Columns / Math.Min(row.Panels.Length, row.Panels[0].IsNumber ? row.Panels.Length : MaxLines);
             foreach (var (i, panel) in row.Panels.Index())
-                panels.Add(Panel(panel, panels.Count + 1, Place(i * width, y, width, height)));
+                panels.Add(Panel(panel, panels.Count + 1, GridPosition(i * width, y, width, height)));
             y += height;
         }
 
@@ -128,7 +128,7 @@ internal sealed class DashboardEmitter : ITopologyEmitter
         );
     }
 
-    private static MapValue Place(int x, int y, int width, int height) =>
+    private static MapValue GridPosition(int x, int y, int width, int height) =>
         Object(("x", Number(x)), ("y", Number(y)), ("w", Number(width)), ("h", Number(height)));
 
     private static MapValue Prometheus() => Object(("type", Text("prometheus")), ("uid", Text("${source}")));

@@ -99,7 +99,7 @@ public static class DefaultChanges
             "ports.grpc_tls",
             "-1",
             [(Feature.GrpcTlsPort.Since, "8503")],
-            a => a.IsServer && a.Ports["grpc_tls"] > 0,
+            a => a.IsServer && a.Ports.GrpcTls.IsOpen,
             "Servers open another port, for gRPC with TLS.",
             "Open this port in the firewall if proxies need it. Otherwise, set `ports.grpc_tls: -1`.",
             "CHANGELOG 1.14.0"
@@ -118,7 +118,7 @@ public static class DefaultChanges
             "127.0.0.1",
             [(From("1.22.0"), "::1")],
             a =>
-                Address.IsIPv6(a.Config.Text("bind_addr") ?? "")
+                Address.IsIPv6(a.BindAddress ?? "")
                 && AgentDefinitions.FromAgent(a).Services.Any(HasProxyWithoutAddress),
             "If an agent binds to IPv6, its proxies connect to their service on ::1. Sidecars from configuration files "
                 + "use ::1 after a reload, but 127.0.0.1 after a restart.",
@@ -130,7 +130,7 @@ public static class DefaultChanges
             "127.0.0.1",
             [(From("1.22.0"), "::1")],
             a =>
-                Address.IsIPv6(a.Config.Text("bind_addr") ?? "")
+                Address.IsIPv6(a.BindAddress ?? "")
                 && AgentDefinitions.FromAgent(a).Services.Any(HasUpstreamWithoutAddress),
             "If an agent binds to IPv6, its proxies offer upstreams on ::1 instead of 127.0.0.1.",
             "Set `local_bind_address: 127.0.0.1` for each upstream, or let the services connect to ::1.",
@@ -150,7 +150,7 @@ public static class DefaultChanges
             "limits.grpc_max_conns_per_client",
             NoLimit,
             [(From("1.21.17+ent, 1.22.11+ent, 2.0.3"), "100")],
-            a => a.Ports["grpc"] > 0 || a.Ports["grpc_tls"] > 0,
+            a => a.Ports.Grpc.IsOpen || a.Ports.GrpcTls.IsOpen,
             "Agents reject gRPC connections above this limit from one IP address. All proxies behind a load balancer "
                 + "count as one address.",
             "Set `limits.grpc_max_conns_per_client` to the highest number of connections that one address opens.",

@@ -82,7 +82,7 @@ public static class RestartSettings
         path is "advertise_addr" or "advertise_addr_wan"
         && value is ScalarValue address
         && Address.Canonical(address.Text) == agent.Address
-        && Address.IsAny(agent.Config.Text("bind_addr") ?? "0.0.0.0")
+        && Address.IsAny(agent.BindAddress ?? "0.0.0.0")
         && (path == "advertise_addr" || agent.AdvertisedAddress == agent.Address);
 
     /// <summary>Null if the key wasn't renamed, or if several keys replace it.</summary>

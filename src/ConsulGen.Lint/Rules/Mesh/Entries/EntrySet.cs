@@ -1,9 +1,9 @@
 namespace ConsulGen.Lint;
 
 /// <summary>Configuration entries that Consul creates one after the other, when some of them exist.</summary>
-/// <param name="isWhole">True if the cluster has no other entries, because it is new.</param>
-/// <param name="saysProtocols">True if no other entries can set the protocol of services.</param>
-internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole, bool saysProtocols)
+/// <param name="isComplete">True if the cluster has no other entries, because it is new.</param>
+/// <param name="hasAllProtocols">True if no other entries can set the protocol of services.</param>
+internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComplete, bool hasAllProtocols)
 {
     private readonly Dictionary<(string Kind, string Name), int> _turns = TurnsOf(entries);
 
@@ -11,7 +11,7 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole,
     public int WrittenCount { get; set; } = entries.Count;
 
     /// <summary>The entry that is checked, from which help points to others.</summary>
-    public SourceSpan Place { get; set; }
+    public SourceSpan Span { get; set; }
 
     /// <summary>
     /// All entries of the inventory. Without <c>config_entries</c> at the top, something else can set protocols.
@@ -19,8 +19,8 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole,
     public static EntrySet FromTopology(Topology topology) =>
         new(
             [.. topology.AllConfigEntries.Select(e => new EntryFields(e.Body))],
-            isWhole: false,
-            saysProtocols: !topology.ConfigEntries.IsEmpty
+            isComplete: false,
+            hasAllProtocols: !topology.ConfigEntries.IsEmpty
         );
 
     /// <summary>
@@ -43,7 +43,7 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole,
         entries.Where(e => kinds.Contains(e.Kind) && !IsElsewhere(e));
 
     /// <summary>False if the running cluster may have it.</summary>
-    public bool IsMissing(string kind, string name) => isWhole && Find(kind, name) is null;
+    public bool IsMissing(string kind, string name) => isComplete && Find(kind, name) is null;
 
     /// <summary>
     /// The protocol from the service-defaults, or else from the proxy-defaults. The default is tcp. Null if other
@@ -59,7 +59,7 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole,
         {
             ScalarValue { Text: { Length: > 0 } protocol } => protocol.ToLowerInvariant(),
             SecretValue => null,
-            _ => saysProtocols || Find("service-defaults", service) is not null ? "tcp" : null,
+            _ => hasAllProtocols || Find("service-defaults", service) is not null ? "tcp" : null,
         };
     }
 
@@ -68,7 +68,7 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole,
     {
         var (name, word) = (TruncatedText.Truncate(service), TruncatedText.Truncate(protocol));
         if (Find("service-defaults", service) is { Map.Span: { Exists: true } place })
-            return $"If {name} uses {word}, set `protocol: {word}` in its service-defaults at {place.Describe(Place)}.";
+            return $"If {name} uses {word}, set `protocol: {word}` in its service-defaults at {place.Describe(Span)}.";
         return $"If {name} uses {word}, add `{{ kind: service-defaults, name: {name}, protocol: {word} }}` before this "
             + "entry.";
     }
@@ -77,7 +77,7 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isWhole,
     public bool HasSubset(string service, string subset) =>
         Find("service-resolver", service) is { } resolver
             ? resolver.In("subsets").Map.Entries.Any(s => s.Key == subset)
-            : !isWhole;
+            : !isComplete;
 
     private static Dictionary<(string Kind, string Name), int> TurnsOf(IReadOnlyList<EntryFields> entries)
     {

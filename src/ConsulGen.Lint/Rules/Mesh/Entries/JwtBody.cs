@@ -2,19 +2,19 @@ namespace ConsulGen.Lint;
 
 internal static class JwtBody
 {
-    private static readonly ImmutableArray<string> Places = ["header", "query_param", "cookie"];
+    private static readonly ImmutableArray<string> Locations = ["header", "query_param", "cookie"];
 
     public static void Check(EntryFields entry, EntryBody.ReportProblem reportProblem)
     {
         CheckKeys(entry, reportProblem);
         foreach (var location in entry.Items("locations"))
         {
-            var places = Places.Where(p => location[p] is MapValue).ToList();
+            var places = Locations.Where(p => location[p] is MapValue).ToList();
             if (places.Count != 1)
                 reportProblem(
                     location.Map,
                     places.Count == 0
-                        ? $"has a token location without {string.Join(" or ", Places)}"
+                        ? $"has a token location without {string.Join(" or ", Locations)}"
                         : $"has a token location with both {string.Join(" and ", places)}",
                     "Set exactly one of them in each item of `locations`."
                 );

@@ -3,7 +3,7 @@ namespace ConsulGen.Lint;
 /// <summary>An http-route or tcp-route: <c>Validate</c> in agent/structs/config_entry_routes.go.</summary>
 internal static class RouteBody
 {
-    private static readonly ImmutableArray<(string Place, ImmutableArray<string> Kinds)> Places =
+    private static readonly ImmutableArray<(string Key, ImmutableArray<string> Kinds)> References =
     [
         ("headers", ["exact", "prefix", "present", "regex", "suffix"]),
         ("query", ["exact", "present", "regex"]),
@@ -32,7 +32,7 @@ internal static class RouteBody
             CheckKind(match.In("path"), "path", PathKinds, reportProblem);
             if (match.In("path") is var path && path.Text("match") != "regex" && path.Text("value") is [not '/', ..])
                 reportProblem(path["value"], "matches a path that doesn't begin with `/`", "Add the slash.");
-            foreach (var (place, kinds) in Places)
+            foreach (var (place, kinds) in References)
                 foreach (var item in match.Items(place))
                 {
                     if (!item.Has("name"))

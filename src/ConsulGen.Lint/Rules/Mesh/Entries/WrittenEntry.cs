@@ -8,7 +8,7 @@ internal sealed record WrittenEntry(Agent Agent, EntryFields Fields, string Refu
     public static IEnumerable<WrittenEntry> In(Topology topology)
     {
         foreach (var agent in topology.DistinctConfigs)
-            if (agent.Config.At("config_entries", "bootstrap") is ListValue entries)
+            if (agent.BootstrapEntries is { } entries)
                 foreach (var entry in entries.Items.OfType<MapValue>())
                     yield return new WrittenEntry(agent, new EntryFields(entry), "The agent doesn't start");
         if (topology.ConfigEntries.IsEmpty)
