@@ -23,7 +23,7 @@ public class ComposeConsumerTests
     [InlineData("tests/ConsulGen.UnitTests/Cases/compose/many-kinds.yml")]
     [InlineData("inventories/multi-dc.yml")]
     [InlineData("inventories/two-agents.yml")]
-    [InlineData("inventories/well-kept.yml")]
+    [InlineData("inventories/host-services.yml")]
     public void compose_accepts_the_file(string inventory)
     {
         var ran = Composed(Built(File.ReadAllText(Repository.PathOf(inventory))).Text("compose.yml"), "config", "-q");

@@ -35,7 +35,7 @@ public class DashboardTests
 
     /// <summary>The exporter responds for a service that is down, so <c>up</c> is 1.</summary>
     [ConsumerTheory("promtool")]
-    [InlineData("well-kept")]
+    [InlineData("host-services")]
     public void a_failed_probe_is_a_service_that_does_not_answer(string bundle)
     {
         var query = Panels(bundle)

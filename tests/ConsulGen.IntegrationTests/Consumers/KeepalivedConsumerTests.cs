@@ -26,7 +26,7 @@ public class KeepalivedConsumerTests
         """;
 
     [NamespaceTheory("nginx", Stream, "keepalived", OfRoot = true)]
-    [InlineData("well-kept/dc1/lb1", "well-kept/dc1/lb2")]
+    [InlineData("host-services/dc1/lb1", "host-services/dc1/lb2")]
     public void the_address_moves_when_the_first_load_balancer_fails(string first, string second)
     {
         using var machines = NamespaceMachines.OfRoot();

@@ -17,7 +17,7 @@ public class ImportedBundleTests
     /// <summary>What no file of an agent contains: its neighbours on the machine, and who may reach it.</summary>
     private static readonly Dictionary<string, string> Unknown = new(StringComparer.Ordinal)
     {
-        ["well-kept"] = """
+        ["host-services"] = """
             firewall: nftables
             backup: { every: 1h, keep: 48, dir: /var/backups/consul }
             dns_forward: systemd-resolved

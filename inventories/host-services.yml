@@ -2,7 +2,7 @@
 #
 # Three servers, a client and two load balancers, with a firewall, backups, DNS forwarding and a virtual IP.
 consulgen: 1
-name: well-kept
+name: host-services
 
 consul: { version: 1.10.11 }
 
