@@ -1,29 +1,32 @@
 namespace ConsulGen.Tests.Support;
 
-/// <summary>A test that needs an installed program. It is skipped with a message if the program is missing.</summary>
-internal sealed class ConsumerFactAttribute : FactAttribute
+/// <summary>A test that needs installed programs. It is skipped with a message if one is missing.</summary>
+internal sealed class ConsumerFactAttribute : FactAttribute, IDeclaresPrograms
 {
-    public ConsumerFactAttribute(params string[] programs) => Skip = Consumers.Missing(programs);
+    public ConsumerFactAttribute(params string[] programs) => (Declared, Skip) = (programs, Programs.Missing(programs));
+
+    public IReadOnlyList<string> Declared { get; }
 }
 
-/// <summary>A theory that needs an installed program. It is skipped with a message if the program is missing.</summary>
-internal sealed class ConsumerTheoryAttribute : TheoryAttribute
+/// <summary>A theory that needs installed programs. It is skipped with a message if one is missing.</summary>
+internal sealed class ConsumerTheoryAttribute : TheoryAttribute, IDeclaresPrograms
 {
-    public ConsumerTheoryAttribute(params string[] programs) => Skip = Consumers.Missing(programs);
+    public ConsumerTheoryAttribute(params string[] programs) =>
+        (Declared, Skip) = (programs, Programs.Missing(programs));
+
+    public IReadOnlyList<string> Declared { get; }
 }
 
 /// <summary>A theory that runs with each binary of <see cref="ConsulBinaries"/>.</summary>
-internal sealed class ConsulTheoryAttribute : TheoryAttribute
+internal sealed class ConsulTheoryAttribute : TheoryAttribute, IDeclaresPrograms
 {
-    public ConsulTheoryAttribute() =>
-        Skip = ConsulBinaries.All.Count == 0 ? "no Consul: set CONSUL_BIN or CONSUL_BIN_DIR" : null;
-}
-
-file static class Consumers
-{
-    public static string? Missing(string[] programs)
+    /// <param name="programs">Other programs that it needs.</param>
+    public ConsulTheoryAttribute(params string[] programs)
     {
-        var missing = programs.Where(p => Programs.Find(p) is null).ToList();
-        return missing.Count == 0 ? null : $"not on this machine: {string.Join(", ", missing)}";
+        Declared = programs;
+        Skip =
+            ConsulBinaries.All.Count == 0 ? "no Consul: set CONSUL_BIN or CONSUL_BIN_DIR" : Programs.Missing(programs);
     }
+
+    public IReadOnlyList<string> Declared { get; }
 }

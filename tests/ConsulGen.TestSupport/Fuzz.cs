@@ -10,6 +10,9 @@ internal static class Fuzz
 {
     public static int Count { get; } = Number("CONSULGEN_FUZZ", 100);
 
+    /// <summary>Whether the long tests run too, which they do if <c>CONSULGEN_FUZZ</c> is set, as in CI.</summary>
+    public static bool IsLong { get; } = Number("CONSULGEN_FUZZ", 0) > 0;
+
     public static int First { get; } = Number("CONSULGEN_SEED", 1);
 
     public static IEnumerable<int> Seeds => Enumerable.Range(First, Count);

@@ -9,8 +9,16 @@ internal static class Programs
 
     public static string? Find(string program) => Known.GetOrAdd(program, Search);
 
+    /// <exception cref="InvalidOperationException">The running test doesn't declare the program.</exception>
     public static string Path(string program) =>
-        Find(program) ?? throw new InvalidOperationException($"{program} is not on this machine");
+        (DeclaredProgramsAttribute.Allows(program) ? Find(program) : null)
+        ?? throw new InvalidOperationException($"Name {program} in the test's attribute, such as [ConsumerFact].");
+
+    /// <summary>The reason to skip a test. Null if all programs are installed.</summary>
+    public static string? Missing(IEnumerable<string> programs) =>
+        programs.Where(p => Find(p) is null).ToList() is [_, ..] missing
+            ? $"not on this machine: {string.Join(", ", missing)}"
+            : null;
 
     private static string? Search(string program)
     {
@@ -20,8 +28,9 @@ internal static class Programs
         var parts = program.Split(':');
         return directories
             .Select(f => System.IO.Path.Combine(f, parts[0]))
-            .FirstOrDefault(p =>
-                File.Exists(p) && (parts.Length == 1 || Run.Program(p, ["-c", $"import {parts[1]}"]).ExitCode == 0)
-            );
+            .FirstOrDefault(p => File.Exists(p) && (parts.Length == 1 || CanImport(p, parts[1])));
     }
+
+    private static bool CanImport(string python, string module) =>
+        Run.Program(python, ["-c", $"import {module}"]).ExitCode == 0;
 }

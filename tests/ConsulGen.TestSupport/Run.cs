@@ -28,11 +28,12 @@ internal static class Run
     )
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(minutes));
-        var command = new Command(program)
+        var command = new Command(Locate(program))
             .WithArguments(arguments)
             .WithWorkingDirectory(directory ?? DefaultDirectory)
             .WithEnvironmentVariables(variables =>
             {
+                variables.Set("PATH", DeclaredProgramsAttribute.SearchPath);
                 foreach (var (name, value) in environment ?? [])
                     variables.Set(name, value);
             })
@@ -53,7 +54,7 @@ internal static class Run
         IEnumerable<(string Name, string Value)>? environment = null
     )
     {
-        var start = new ProcessStartInfo(program, arguments)
+        var start = new ProcessStartInfo(Locate(program), arguments)
         {
             WorkingDirectory = directory ?? DefaultDirectory,
             RedirectStandardInput = true,
@@ -63,10 +64,16 @@ internal static class Run
             StandardOutputEncoding = Utf8,
             StandardErrorEncoding = Utf8,
         };
+        start.Environment["PATH"] = DeclaredProgramsAttribute.SearchPath;
         foreach (var (name, value) in environment ?? [])
             start.Environment[name] = value;
         return Started(() => Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start"));
     }
+
+    private static string Locate(string program) =>
+        OperatingSystem.IsLinux() && !program.Contains('/', StringComparison.Ordinal)
+            ? Programs.Path(program)
+            : program;
 
     /// <summary>Not the current directory: another test may change it, and then delete it.</summary>
     private static string DefaultDirectory => AppContext.BaseDirectory;

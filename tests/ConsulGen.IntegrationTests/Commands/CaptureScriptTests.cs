@@ -48,7 +48,7 @@ public sealed class CaptureScriptTests
             directory: directory.Path,
             environment:
             [
-                ("PATH", $"{directory.Path}:{Environment.GetEnvironmentVariable("PATH")}"),
+                ("PATH", $"{directory.Path}:{DeclaredProgramsAttribute.SearchPath}"),
                 ("CONSUL", directory["own-consul"]),
                 .. Words(variables).Select(v => v.Split('=')).Select(v => (v[0], v[1])),
             ]

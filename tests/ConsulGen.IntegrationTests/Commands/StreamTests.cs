@@ -36,7 +36,7 @@ public sealed class StreamTests : IDisposable
     }
 
     /// <summary>The exit code of <c>consulgen plan | head</c> with <c>pipefail</c> depends only on the plan.</summary>
-    [MachineFact(Needs.Unix)]
+    [LongFact]
     public void a_reader_that_ends_early_changes_no_exit_code()
     {
         var directory = DirectoryPath();

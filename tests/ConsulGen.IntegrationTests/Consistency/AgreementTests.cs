@@ -32,7 +32,7 @@ public class AgreementTests
     }
 
     [Theory]
-    [MemberData(nameof(Combinations))]
+    [SampleData(nameof(Combinations))]
     public void all_commands_agree_about_an_inventory(
         Edition edition,
         int servers,

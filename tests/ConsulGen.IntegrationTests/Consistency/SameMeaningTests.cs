@@ -35,18 +35,18 @@ public sealed class SameMeaningTests
     public static TheoryData<string> EmitCases => Cases.Names("emit");
 
     [Theory]
-    [MemberData(nameof(Rules))]
+    [SampleData(nameof(Rules))]
     public void equivalent_spellings_of_an_example_give_the_same_result(string rule) =>
         AssertNone(new[] { RulePage.Of(rule).Bad, RulePage.Of(rule).Good }.SelectMany(yaml => Differences(yaml)));
 
     [Theory]
-    [MemberData(nameof(LintCases))]
+    [SampleData(nameof(LintCases))]
     public void equivalent_spellings_of_a_case_give_the_same_result(string name) =>
         AssertNone(Differences(Cases.Inventory("lint", name), "1.10.11"));
 
     /// <summary>Ignores files that contain the rewritten text itself, and their hashes.</summary>
     [Theory]
-    [MemberData(nameof(EmitCases))]
+    [SampleData(nameof(EmitCases))]
     public void other_files_of_a_bundle_are_the_same_in_any_spelling(string name)
     {
         var inventory = Read(Cases.Inventory("emit", name))!;

@@ -126,7 +126,7 @@ public class BackupConsumerTests
         );
     }
 
-    [ConsulTheory]
+    [ConsulTheory("unshare", "ip")]
     [MemberData(nameof(ConsulBinaries.Versions), MemberType = typeof(ConsulBinaries))]
     public void a_new_cluster_can_be_restored_from_a_backup(string version)
     {
@@ -249,7 +249,7 @@ public class BackupConsumerTests
         public ProgramResult Run(params string[] faults) =>
             Support.Run.Program(
                 "env",
-                [.. faults, $"PATH={_directory["bin"]}:{Environment.GetEnvironmentVariable("PATH")}", "sh", _script]
+                [.. faults, $"PATH={_directory["bin"]}:{DeclaredProgramsAttribute.SearchPath}", "sh", _script]
             );
 
         /// <summary>Incomplete snapshots.</summary>
@@ -271,7 +271,7 @@ public class BackupConsumerTests
                 "env",
                 [
                     $"MINE={_script}",
-                    $"PATH={_directory["bin"]}:{Environment.GetEnvironmentVariable("PATH")}",
+                    $"PATH={_directory["bin"]}:{DeclaredProgramsAttribute.SearchPath}",
                     "sh",
                     other,
                 ]

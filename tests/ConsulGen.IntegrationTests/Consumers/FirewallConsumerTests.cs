@@ -83,7 +83,7 @@ public class FirewallConsumerTests
         );
 
     /// <summary>Runs the script twice, as after a change.</summary>
-    [NamespaceTheory("ufw", "iptables", "python3")]
+    [NamespaceTheory("ufw", "iptables", "sysctl", "python3")]
     [InlineData("shared-address/dc1/lb2", "10.0.2.1", "112/vrrp 8500/tcp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("shared-address/dc1/lb2", "10.0.1.9", "8500/tcp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("firewall-networks/dc1/ufw", "192.0.2.5", "8500/tcp 8600/tcp 8600/udp 9000/tcp")]

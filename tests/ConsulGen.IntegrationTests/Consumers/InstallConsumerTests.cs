@@ -26,7 +26,7 @@ public class InstallConsumerTests
     }
 
     [ConsumerTheory("bash")]
-    [MemberData(nameof(Hosts))]
+    [SampleData(nameof(Hosts))]
     public void it_installs_every_file_at_its_place_and_then_has_nothing_to_do(string key)
     {
         var host = BundleHost.Of(key);

@@ -6,7 +6,7 @@ namespace ConsulGen.Tests.Consumers;
 /// A theory that needs its own network namespace, but not root. It is skipped with a message if the kernel or container
 /// forbids that.
 /// </summary>
-internal class NamespaceTheoryAttribute : TheoryAttribute
+internal class NamespaceTheoryAttribute : TheoryAttribute, IDeclaresPrograms
 {
     private static readonly string[] Others = ["--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
     private static readonly string[] Namespaces = ["--user", "--map-root-user", .. Others];
@@ -17,9 +17,15 @@ internal class NamespaceTheoryAttribute : TheoryAttribute
         && Run.Program(unshare, [.. Namespaces, ip, "link", "add", "br0", "type", "bridge"]).ExitCode == 0
     );
 
-    public NamespaceTheoryAttribute(params string[] programs) =>
-        Skip = new ConsumerTheoryAttribute(programs).Skip
-            ?? (Allowed.Value ? null : "namespaces of an own user, network and mounts are not to be had here");
+    private readonly string[] _programs;
+
+    public NamespaceTheoryAttribute(params string[] programs)
+    {
+        _programs = ["unshare", "nsenter", "ip", .. programs];
+        Skip = Programs.Missing(_programs) ?? (Allowed.Value ? null : "this user can't create network namespaces");
+    }
+
+    public IReadOnlyList<string>? Declared => OfRoot || _programs.Contains("chroot") ? null : _programs;
 
     /// <summary>Whether it also needs users, and is skipped if root doesn't run it.</summary>
     public bool OfRoot
@@ -29,7 +35,7 @@ internal class NamespaceTheoryAttribute : TheoryAttribute
         {
             field = value;
             if (value && !Environment.IsPrivilegedProcess)
-                Skip ??= "only root has the users of a whole system";
+                Skip ??= "needs root";
         }
     }
 

@@ -205,7 +205,7 @@ public sealed class SecretsConsumerTests : IDisposable
     }
 
     /// <summary>The same command completes the work of a killed run, and no file is half written.</summary>
-    [ConsumerFact("openssl")]
+    [LongFact("openssl")]
     public void the_next_run_finishes_what_a_killed_one_began()
     {
         var certificates = Inputs.Compile(Inventory).Topology!.RequiredSecrets.Clusters[0].Certificates;

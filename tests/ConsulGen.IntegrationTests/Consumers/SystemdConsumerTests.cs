@@ -6,10 +6,22 @@ namespace ConsulGen.Tests.Consumers;
 [SupportedOSPlatform("linux")]
 public class SystemdConsumerTests
 {
+    /// <summary>Programs that the hosts get from their distribution. This machine doesn't need them.</summary>
+    private static readonly string[] OfPackages =
+    [
+        "/bin/kill",
+        "/bin/sh",
+        "/bin/systemctl",
+        "/sbin/ip",
+        "/usr/bin/firewall-cmd",
+        "/usr/bin/resolvectl",
+        "/usr/sbin/nft",
+    ];
+
     public static TheoryData<string> Hosts => BundleHost.With(IsUnit);
 
     /// <summary>It reports most problems as warnings with exit code 0, so there must be no output.</summary>
-    [ConsumerTheory("systemd-analyze", "/bin/kill")]
+    [ConsumerTheory("systemd-analyze")]
     [MemberData(nameof(Hosts))]
     public void units_pass_systemd_analyze_verify(string key)
     {
@@ -19,8 +31,7 @@ public class SystemdConsumerTests
             .Files.Where(f => IsUnit(f) || f.Contains(".service.d/", StringComparison.Ordinal))
             .SelectMany(f => Values(host.Read(f), "Exec[A-Za-z]+"))
             .Select(v => v.Split(' ')[0].TrimStart('+', '-').Trim('"'));
-        // Only Consul and programs that every machine has.
-        foreach (var program in programs.Where(p => p == host.Setting("binary") || File.Exists(p)))
+        foreach (var program in programs.Where(p => p == host.Setting("binary") || OfPackages.Contains(p)))
         {
             root.Write(program.TrimStart('/'), "");
             File.SetUnixFileMode(root[program.TrimStart('/')], UnixFileMode.UserExecute | UnixFileMode.UserRead);
@@ -63,7 +74,7 @@ public class SystemdConsumerTests
 
     /// <summary>systemd doesn't start a service if one of these is missing (226/NAMESPACE, 200/CHDIR).</summary>
     [ConsumerTheory("bash")]
-    [MemberData(nameof(Hosts))]
+    [SampleData(nameof(Hosts))]
     public void all_that_a_unit_needs_is_there_after_the_installation(string key)
     {
         var host = BundleHost.Of(key);

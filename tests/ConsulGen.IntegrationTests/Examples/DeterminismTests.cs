@@ -22,7 +22,7 @@ public class DeterminismTests
     }
 
     [Theory]
-    [MemberData(nameof(Names))]
+    [SampleData(nameof(Names))]
     public void the_order_of_keys_changes_nothing(string name)
     {
         var expected = Build(name);

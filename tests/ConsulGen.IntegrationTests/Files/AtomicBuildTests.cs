@@ -10,7 +10,7 @@ public sealed class AtomicBuildTests : IDisposable
 
     public void Dispose() => _output.Dispose();
 
-    [MachineFact(Needs.Linux)]
+    [LongFact]
     public void a_killed_build_leaves_the_old_bundle_or_the_new_one()
     {
         var random = new Random(1);

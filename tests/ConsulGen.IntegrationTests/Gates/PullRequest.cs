@@ -82,7 +82,7 @@ internal sealed class PullRequest : IDisposable
         Run.Program(
             "env",
             [
-                $"PATH={Bin}:{Environment.GetEnvironmentVariable("PATH")}",
+                $"PATH={Bin}:{DeclaredProgramsAttribute.SearchPath}",
                 .. environment.Select(e => $"{e.Key}={e.Value}"),
                 "bash",
                 "--noprofile",

@@ -13,7 +13,7 @@ public class SvgLayoutTests
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 40)];
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [SampleData(nameof(Seeds))]
     public void boxes_are_laid_out_in_order(int seed)
     {
         var svg = Draw(RandomInventory(new Random(seed)));
@@ -33,7 +33,7 @@ public class SvgLayoutTests
     }
 
     [Theory]
-    [MemberData(nameof(Seeds))]
+    [SampleData(nameof(Seeds))]
     public void texts_stay_in_their_boxes(int seed)
     {
         var svg = Draw(RandomInventory(new Random(seed)));

@@ -234,7 +234,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>The next run finishes the job. No temporary file keeps a secret.</summary>
-    [ConsumerFact("bash", "timeout")]
+    [LongFact]
     public void survives_being_killed_at_any_moment()
     {
         var watch = Stopwatch.StartNew();

@@ -12,7 +12,7 @@ public sealed class BuildKillTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [MachineFact(Needs.Linux)]
+    [LongFact]
     public void a_build_that_is_killed_leaves_a_whole_bundle()
     {
         var watch = new Stopwatch();

@@ -72,7 +72,7 @@ public sealed class ReloadTests
     }
 
     [Theory]
-    [MemberData(nameof(Keys))]
+    [SampleData(nameof(Keys))]
     public void plan_agrees_with_the_reload_table(string path)
     {
         var row = ReloadRow.All.Single(r => r.Key == path);
