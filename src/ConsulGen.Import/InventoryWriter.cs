@@ -20,6 +20,12 @@ internal static class InventoryWriter
                 behind,
                 ("federation", ScalarValue.From(federation == Federation.None ? "none" : "mesh_gateways"))
             );
+        if (hosts.Where(h => h.IsServer).GroupBy(h => h.Datacenter).Any(s => HasEvenVoters([.. s])))
+        {
+            var reason = ScalarValue.From("the imported cluster already runs with these servers");
+            top.Insert(behind, ("lint", MapValue.InOrder(("ignore", MapValue.InOrder(("even-server-count", reason))))));
+        }
+
         var sources = secrets.Select(s =>
             (s.Key, (Value)MapValue.InOrder((s.Value.Kind, ScalarValue.From(s.Value.Source))))
         );
@@ -29,6 +35,15 @@ internal static class InventoryWriter
             .Write((MapValue)Written(MapValue.InOrder(top.Prepend(("consulgen", ScalarValue.From(1))))), comment)
             .ToString();
     }
+
+    /// <summary>False if servers are missing from the import, or if some may not vote.</summary>
+    private static bool HasEvenVoters(List<ImportedHost> servers) =>
+        servers.Count % 2 == 0
+        && !servers.Exists(s =>
+            s.Agent.Number("bootstrap_expect") > servers.Count
+            || Voters.IsMarked(s.Agent)
+            || s.Agent.At("autopilot", "redundancy_zone_tag") is not null
+        );
 
     private static MapValue Level(ImportedHost host, MapValue agent) =>
         MapValue.Derived(

@@ -8,7 +8,7 @@ public sealed class Fixer
 
     private Fixer(string defaultName) => _defaultName = defaultName;
 
-    /// <summary>Identifies a fix in any state of the file, because no fix changes line numbers.</summary>
+    /// <summary>Identifies a fix in any state of the file. A fix that moves to another line is tried again.</summary>
     private readonly record struct FixId(string Path, int Line, string Before, string After);
 
     /// <summary>The files with the number of fixes in each, and their findings.</summary>
@@ -77,7 +77,7 @@ public sealed class Fixer
         var findings = state.Findings.Where(f => f.Fix is { } fix && ids.Contains(IdOf(fix))).ToList();
         return Lint([
             .. state.Files.Select(f =>
-                Core.Fixes.Apply(f.Source, findings) is var (source, count) ? (source, f.Count + count) : f
+                ConsulGen.Lint.Fixes.Apply(f.Source, findings) is var (source, count) ? (source, f.Count + count) : f
             ),
         ]);
     }

@@ -135,6 +135,7 @@ public static class RuleCatalog
         new NodeNameNotDns(),
         new NotifyWithoutJoin(),
         new OldRaftProtocol(),
+        new OldTlsKeys(),
         new OnlyReadReplicas(),
         new OverrideBreaksAgent(),
         new PathCollision(),

@@ -109,6 +109,9 @@ internal static class Ranges
         return new Range(new Position(line, column), new Position(line, column + span.Length));
     }
 
+    private static TextEdit ToEdit(Fix fix) =>
+        new(ToRange(fix.Span) with { End = new Position(fix.End.Line - 1, fix.End.Column - 1) }, fix.Text);
+
     /// <summary>Groups edits by file.</summary>
     public static WorkspaceEdit Edit(OpenFile file, IEnumerable<(SourceSpan Span, string Text)> edits) =>
         new(
@@ -117,7 +120,7 @@ internal static class Ranges
                 .GroupBy(e => file.Uris[e.Span.Source!], StringComparer.Ordinal)
                 .ToDictionary(
                     g => g.Key,
-                    g => g.Select(e => new TextEdit(ToRange(e.Span), e.Text)).ToList(),
+                    g => g.Select(e => ToEdit(new Fix(e.Span, e.Text))).ToList(),
                     StringComparer.Ordinal
                 )
         );

@@ -116,7 +116,7 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
         WriteArtifact(result.Path, json);
         json.WriteStartArray("replacements");
         json.WriteStartObject();
-        WriteRegion("deletedRegion", Region.FromSpan(fix.Span), json);
+        WriteRegion("deletedRegion", new Region(fix.Span.Line, fix.Span.Column, fix.End.Column), fix.End.Line, json);
         WriteText("insertedContent", fix.Text, json);
         json.WriteEndObject();
         json.WriteEndArray();
@@ -132,7 +132,8 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
         json.WriteStartObject();
         json.WriteStartObject("physicalLocation");
         WriteArtifact(result.Path, json);
-        WriteRegion("region", Region.FromSpan(result.Finding.Span), json);
+        var region = Region.FromSpan(result.Finding.Span);
+        WriteRegion("region", region, region.Line, json);
         json.WriteEndObject();
         json.WriteEndObject();
         json.WriteEndArray();
@@ -145,12 +146,12 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
         json.WriteEndObject();
     }
 
-    private static void WriteRegion(string name, Region region, Utf8JsonWriter json)
+    private static void WriteRegion(string name, Region region, int endLine, Utf8JsonWriter json)
     {
         json.WriteStartObject(name);
         json.WriteNumber("startLine", region.Line);
         json.WriteNumber("startColumn", region.Column);
-        json.WriteNumber("endLine", region.Line);
+        json.WriteNumber("endLine", endLine);
         json.WriteNumber("endColumn", region.EndColumn);
         json.WriteEndObject();
     }

@@ -1,8 +1,13 @@
 namespace ConsulGen.Core;
 
-/// <summary>Replaces a part of one line to fix a finding.</summary>
+/// <summary>Replaces a part of a file to fix a finding.</summary>
+/// <param name="Span">Unlike other spans, it can continue on the following lines.</param>
 public sealed record Fix(SourceSpan Span, string Text)
 {
+    /// <summary>The position after the replaced text.</summary>
+    public (int Line, int Column) End =>
+        Span.Source?.PositionOf(Span.Source.IndexOf(Span.Line, Span.Column) + Span.Length) ?? (1, 1);
+
     /// <summary>
     /// Replaces a word and keeps its quotes. Null if the line contains the word in another form, such as with escapes.
     /// </summary>
@@ -33,58 +38,4 @@ public sealed record Fix(SourceSpan Span, string Text)
     /// <summary>Whether the word means the same in brackets and quotes.</summary>
     private static bool IsSimple(string word) =>
         word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '/' or '-' or '+');
-}
-
-/// <summary>Applies fixes to a file.</summary>
-public static class Fixes
-{
-    /// <summary>
-    /// Returns the changed text and the number of fixes for this file. If fixes overlap, only the first is applied.
-    /// </summary>
-    public static (SourceText Source, int Count) Apply(SourceText source, IEnumerable<Finding> findings)
-    {
-        var fixes = InOrder(source, findings.Select(f => f.Fix).OfType<Fix>());
-        return (Apply(source, fixes), fixes.Count);
-    }
-
-    /// <inheritdoc cref="Apply(SourceText, IEnumerable{Finding})"/>
-    public static SourceText Apply(SourceText source, IEnumerable<Fix> fixes) => Apply(source, InOrder(source, fixes));
-
-    private static SourceText Apply(SourceText source, List<Fix> fixes)
-    {
-        if (fixes.Count == 0)
-            return source;
-        var text = new StringBuilder(source.Text.Length);
-        var done = 0;
-        foreach (var fix in fixes)
-        {
-            var start = Start(source, fix);
-            text.Append(source.Text, done, start - done).Append(fix.Text);
-            done = start + fix.Span.Length;
-        }
-
-        return new SourceText(source.Path, text.Append(source.Text, done, source.Text.Length - done).ToString());
-    }
-
-    private static List<Fix> InOrder(SourceText source, IEnumerable<Fix> fixes)
-    {
-        var taken = new List<Fix>();
-        var done = 0;
-        foreach (
-            var fix in fixes
-                .Where(f => ReferenceEquals(f.Span.Source, source))
-                .Distinct()
-                .OrderBy(f => f.Span, Comparer<SourceSpan>.Create(SourceSpan.Compare))
-        )
-        {
-            if (Start(source, fix) < done)
-                continue;
-            taken.Add(fix);
-            done = Start(source, fix) + fix.Span.Length;
-        }
-
-        return taken;
-    }
-
-    private static int Start(SourceText source, Fix fix) => source.IndexOf(fix.Span.Line, fix.Span.Column);
 }

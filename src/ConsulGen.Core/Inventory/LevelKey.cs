@@ -23,7 +23,8 @@ public sealed record LevelKey(
 {
     public const string FirewallTool = "tool";
 
-    public static readonly ImmutableArray<LevelKey> All =
+    /// <summary>The keys that have a reader in <c>Resolving</c>.</summary>
+    private static readonly ImmutableArray<LevelKey> WithReader =
     [
         new("acl", Rules: ValueRules.Secrets, IsPreset: true),
         new("agent", Rules: ValueRules.Lines | ValueRules.Secrets),
@@ -35,18 +36,44 @@ public sealed record LevelKey(
         new("gossip", Rules: ValueRules.Secrets, IsPreset: true),
         new("listeners", UsedBy: HostKinds.LoadBalancers),
         new("managed", IsMap: false),
-        new("nginx", UsedBy: HostKinds.Nginx, IsCopied: true),
         new("port_offset", IsMap: false),
         new("port_set", IsMap: false),
         new("services", Rules: ValueRules.Lines | ValueRules.Secrets, UsedBy: HostKinds.Agents),
         new("software", IsMap: false, UsedBy: HostKinds.LoadBalancers),
-        new("supervisor", UsedBy: HostKinds.SupervisorAgents, IsCopied: true),
-        new("systemd", UsedBy: HostKinds.SystemdAgents, IsCopied: true),
         new("tls", Rules: ValueRules.Secrets, IsPreset: true),
         new("vars", Rules: ValueRules.Lines),
         new("vip", IsMap: false, UsedBy: HostKinds.LoadBalancers),
         new("zone", IsMap: false),
     ];
+
+    /// <summary>In ordinal order of names.</summary>
+    public static readonly ImmutableArray<LevelKey> All =
+    [
+        .. WithReader.Concat(ReadCopiedKeys()).OrderBy(key => key.Name, StringComparer.Ordinal),
+    ];
+
+    /// <summary>
+    /// Only the schema lists the other keys, in its definition <c>trait</c>. Their <c>x-used-by</c> is the name of a
+    /// <see cref="HostKinds"/>.
+    /// </summary>
+    private static IEnumerable<LevelKey> ReadCopiedKeys()
+    {
+        var definitions = InventorySchema.File.GetProperty("definitions");
+        foreach (var key in definitions.GetProperty("trait").GetProperty("properties").EnumerateObject())
+        {
+            if (key.Name == "traits" || WithReader.Any(known => known.Name == key.Name))
+                continue;
+            var schema = key.Value.TryGetProperty("$ref", out var reference)
+                ? definitions.GetProperty(InventorySchema.NameOf(reference))
+                : key.Value;
+            yield return new LevelKey(
+                key.Name,
+                IsMap: schema.GetProperty("type").GetRawText().Contains("object", StringComparison.Ordinal),
+                UsedBy: key.Value.TryGetProperty("x-used-by", out var by) ? Enum.Parse<HostKinds>(by.ToString()) : null,
+                IsCopied: true
+            );
+        }
+    }
 
     public static LevelKey? Find(string name) => All.FirstOrDefault(key => key.Name == name);
 }

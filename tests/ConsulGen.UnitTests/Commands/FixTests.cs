@@ -131,12 +131,14 @@ public sealed class FixTests : IDisposable
         // A single pass fixes everything here, so only findings without a fix are left.
         Assert.Equal(first.Findings.Count(f => f.Fix is null), second.Findings.Length);
         Assert.Equal(first.Findings.Where(f => f.Fix is null).Select(Words), second.Findings.Select(Words));
-        var lines = first.Findings.Where(f => f.Fix is not null).Select(f => f.Fix?.Span.Line).ToHashSet();
-        var (before, after) = (text.Split('\n'), result.Text.Split('\n'));
-        Assert.Equal(before.Length, after.Length);
-        Assert.All(Enumerable.Range(1, before.Length), line =>
-            Assert.Equal(lines.Contains(line), before[line - 1] != after[line - 1])
-        );
+        var lines = first
+            .Findings.Select(f => f.Fix)
+            .OfType<Fix>()
+            .SelectMany(fix => Enumerable.Range(fix.Span.Line, fix.End.Line - fix.Span.Line + 1))
+            .ToHashSet();
+        var pattern = text.Split('\n').Select((line, i) => lines.Contains(i + 1) ? "(?s:.+?)" : Regex.Escape(line));
+        Assert.Matches($@"\A{string.Join('\n', pattern)}\z", result.Text);
+        Assert.NotEqual(text, result.Text);
     }
 
     /// <summary>In quotes, the number would have the right type, but still be no UUID.</summary>

@@ -38,7 +38,7 @@ internal static class SchemaGenerator
     {
         var keys = Properties(definitions["trait"]);
         List<JsonObject> levels = [Properties(schema), .. Levels.Select(l => Properties(definitions[l]))];
-        foreach (var key in LevelKey.All.Select(k => k.Name).Where(keys.ContainsKey))
+        foreach (var key in keys.Select(k => k.Key).Where(k => k != "traits"))
         {
             var owners = levels.FindAll(l => l.ContainsKey(key));
             foreach (var level in owners.Count > 0 ? owners : levels)

@@ -104,12 +104,9 @@ public class ReleaseTests
         Assert.Throws<FormatException>(() => FirstReleases.Parse(list));
 
     [Fact]
-    public void a_row_is_named_as_its_member_and_says_what_it_changes() =>
+    public void a_feature_begins_in_a_known_release_and_ends_later() =>
         Assert.All(Features, row =>
         {
-            Assert.Same(row, typeof(Feature).GetField(row.Name)?.GetValue(null));
-            Assert.EndsWith(".", row.Changes, StringComparison.Ordinal);
-            Assert.NotEmpty(row.Source);
             Assert.True(row.Until is null || row.Until.General > row.Since.Earliest);
             Assert.True(row.Since.General <= ConsulVersion.Newest);
         });

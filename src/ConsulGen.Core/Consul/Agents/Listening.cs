@@ -139,19 +139,6 @@ public static partial class Listening
         };
 }
 
-public static class ClientAddress
-{
-    /// <summary>
-    /// An empty <c>client_addr</c>, with which the agent listens on no address. Null if it isn't empty.
-    /// </summary>
-    public static ScalarValue? FindEmpty(Agent agent) =>
-        agent.Config["client_addr"] is ScalarValue { Kind: ScalarKind.String } address
-        && address.Text.Trim().Length == 0
-        && !DefinitionKeys.IsSet(agent.Config.Map("addresses"), "http")
-            ? address
-            : null;
-}
-
 /// <summary>The address that Consul returns to clients of a service.</summary>
 public static class ServiceAddress
 {

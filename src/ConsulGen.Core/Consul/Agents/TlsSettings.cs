@@ -146,47 +146,6 @@ public readonly struct TlsSettings(Agent agent)
         };
 }
 
-/// <summary>The CA and certificate without which an agent with TLS doesn't start.</summary>
-public static class TlsMaterial
-{
-    /// <summary>Whether the agent doesn't start because of this interface.</summary>
-    public static bool IsMissing(Agent agent, TlsSettings settings, string side) =>
-        MissingToCall(settings, side) is not null || MissingToBeCalled(agent, settings, side) is not null;
-
-    /// <summary>
-    /// The setting that needs a file which the agent doesn't have, and what it needs; null if nothing is missing.
-    /// </summary>
-    public static (TlsSetting Setting, string Lacks)? MissingToCall(TlsSettings settings, string side) =>
-        (settings.VerifyOutgoing(side) ?? (side == TlsSettings.Rpc ? settings.VerifyServerHostname : null))
-            is { } outgoing
-        && !settings.HasCa(side)
-            ? (outgoing, "a CA")
-            : null;
-
-    /// <inheritdoc cref="MissingToCall"/>
-    public static (TlsSetting Setting, string Lacks)? MissingToBeCalled(Agent agent, TlsSettings settings, string side)
-    {
-        if (settings.VerifyIncoming(side) is not { } incoming || !IsChecked(agent, side))
-            return null;
-        if (!settings.HasCa(side))
-            return (incoming, "a CA");
-        return settings.HasCertificate(side) || IsProvidedByServers(agent, settings)
-            ? null
-            : (incoming, "a certificate and its key");
-    }
-
-    /// <summary>
-    /// Before 1.4.3, agents check this only if they open the interface. Tested with 1.1.0, and 1.6.5 to 1.10.11.
-    /// </summary>
-    private static bool IsChecked(Agent agent, string side) =>
-        agent.Version.Has(Feature.TlsMaterialAlwaysChecked)
-        || (side == TlsSettings.Rpc ? agent.IsServer : agent.Ports.Https.IsOpen);
-
-    /// <summary>1.6.5 needs files even with auto_encrypt, and 1.8.4 doesn't.</summary>
-    private static bool IsProvidedByServers(Agent agent, TlsSettings settings) =>
-        settings.GetsCertificate && agent.Version.Has(Feature.GivenCertificateCounts);
-}
-
 /// <summary>The TLS files that an agent's settings name by absolute path, without duplicates.</summary>
 public sealed record TlsFiles(
     ImmutableArray<string> Cas,
@@ -302,53 +261,4 @@ public readonly struct AutomaticSettings(Agent agent)
 
     /// <summary>Whether a client gets its TLS, gossip and ACL settings from servers.</summary>
     public bool RequestsConfiguration => agent.Config.Map("auto_config").Flag("enabled") is true;
-}
-
-/// <summary>Why an agent can't call a server's RPC port.</summary>
-public enum RpcFailure
-{
-    /// <summary>The server requires a certificate, and the caller has none that the server trusts.</summary>
-    ClientCertificateMissing,
-
-    /// <summary>The caller requires TLS, and the server has no certificate.</summary>
-    ServerCertificateMissing,
-}
-
-/// <summary>An agent's TLS settings for calls between agents and servers.</summary>
-/// <param name="RequiresTls">Whether it makes calls only with TLS.</param>
-/// <param name="PrefersTls">Whether it makes calls with TLS if the server has a certificate.</param>
-/// <param name="RequiresClientCertificate">Whether it is a server that requires a certificate from callers.</param>
-/// <param name="UsesAutoEncrypt">Whether it gets its certificate from the servers.</param>
-public readonly record struct RpcTls(
-    bool HasCertificate,
-    bool RequiresTls,
-    bool PrefersTls,
-    bool RequiresClientCertificate,
-    bool UsesAutoEncrypt,
-    bool VerifiesName
-)
-{
-    public bool PresentsCertificate => HasCertificate || UsesAutoEncrypt;
-
-    public static RpcTls FromAgent(Agent agent)
-    {
-        var settings = agent.Tls;
-        var isGiven = !agent.IsServer && settings.GetsCertificate;
-        var demands = isGiven || settings.VerifyOutgoing(TlsSettings.Rpc) is not null;
-        return new RpcTls(
-            settings.HasCertificate(TlsSettings.Rpc),
-            demands,
-            demands || (settings.HasCa(TlsSettings.Rpc) && !agent.Version.Has(Feature.CallsPlainWithoutVerifyOutgoing)),
-            agent.IsServer && settings.VerifyIncoming(TlsSettings.Rpc) is not null,
-            isGiven,
-            settings.VerifyServerHostname is not null
-        );
-    }
-
-    /// <summary>Null if the call works.</summary>
-    public RpcFailure? FailureTo(RpcTls server) =>
-        server.RequiresClientCertificate && !(PrefersTls && PresentsCertificate) ? RpcFailure.ClientCertificateMissing
-        // A client that gets its certificate from servers waits until one can issue it.
-        : RequiresTls && !UsesAutoEncrypt && !server.HasCertificate ? RpcFailure.ServerCertificateMissing
-        : null;
 }

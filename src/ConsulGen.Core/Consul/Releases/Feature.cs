@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace ConsulGen.Core;
 
 /// <summary>
@@ -9,32 +7,16 @@ namespace ConsulGen.Core;
 public sealed partial class Feature
 {
     /// <param name="since">The first releases that have it.</param>
-    /// <param name="changes">What it changes, in one sentence.</param>
-    /// <param name="source">Where this was read or tried.</param>
     /// <param name="until">The first releases without it. Null if all later ones have it.</param>
-    /// <param name="name">The name of the static member.</param>
-    private Feature(
-        string since,
-        string changes,
-        string source,
-        string? until = null,
-        [CallerMemberName] string name = ""
-    )
+    private Feature(string since, string? until = null)
     {
         Since = FirstReleases.Parse(since);
         Until = until is null ? null : FirstReleases.Parse(until);
-        (Name, Changes, Source) = (name, changes, source);
     }
-
-    public string Name { get; }
 
     public FirstReleases Since { get; }
 
     public FirstReleases? Until { get; }
-
-    public string Changes { get; }
-
-    public string Source { get; }
 
     public bool HoldsFor(ConsulVersion version) => Since.Include(version) && Until?.Include(version) is not true;
 

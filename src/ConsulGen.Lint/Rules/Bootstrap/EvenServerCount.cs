@@ -14,17 +14,19 @@ internal sealed class EvenServerCount()
             var fewer = count - 1;
             var hasZones = !datacenter.Servers.Any(Voters.AlwaysVotes);
             var voter = hasZones ? "redundancy zone" : quorum.VoterNoun(datacenter.Servers.Length);
-            report(
-                datacenter.ServersSpan,
-                $"{datacenter.Name} has {count} {(hasZones ? "voters (one in each redundancy zone)" : voter + "s")}, "
-                    + $"but tolerates {Failures(quorum.Tolerance)}, the same as "
-                    + $"{Quantity.Format(fewer, hasZones ? "voter" : voter)}.",
+            var change =
                 fewer == 1
                     ? $"Use 3 {voter}s to tolerate 1 failure."
                     : string.Create(
                         CultureInfo.InvariantCulture,
                         $"Use {fewer} {voter}s, or {count + 1} to tolerate {new Quorum(count + 1).Tolerance} failures."
-                    )
+                    );
+            report(
+                datacenter.ServersSpan,
+                $"{datacenter.Name} has {count} {(hasZones ? "voters (one in each redundancy zone)" : voter + "s")}, "
+                    + $"but tolerates {Failures(quorum.Tolerance)}, the same as "
+                    + $"{Quantity.Format(fewer, hasZones ? "voter" : voter)}.",
+                change + " If the cluster already runs, add `even-server-count: \"your reason\"` to `lint.ignore`."
             );
         }
     }

@@ -13,7 +13,7 @@ internal sealed class DeprecatedAgentKey()
     {
         if (visit.Key is not { } key)
             return false;
-        if ((key.WarnsSince ?? key.ToleratedFrom) is not { } since || visit.Version < since)
+        if ((key.WarnsSince ?? key.ToleratedFrom) is not { } since || visit.Version < since || OldTlsKeys.Covers(key))
             return true;
         report(
             visit.Entry.KeySpan,

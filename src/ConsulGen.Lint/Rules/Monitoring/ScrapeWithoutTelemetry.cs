@@ -6,11 +6,7 @@ internal sealed class ScrapeWithoutTelemetry()
     public override void Check(Topology topology, Report report)
     {
         if (topology.Monitoring is not { ScrapeAgents: true } monitoring)
-        {
-            CheckHostNames(topology, report);
             return;
-        }
-
         var interval = GoDuration.Seconds(monitoring.ScrapeInterval ?? "15s");
         foreach (var agent in topology.DistinctConfigs)
         {
@@ -38,20 +34,6 @@ internal sealed class ScrapeWithoutTelemetry()
                     "Set `telemetry.disable_hostname: true`."
                 );
         }
-    }
-
-    /// <summary>For a Prometheus outside the inventory. StatsD needs the host name, because it has no labels.</summary>
-    /// <remarks>github.com/hashicorp/consul issues 9181 and 10730.</remarks>
-    private static void CheckHostNames(Topology topology, Report report)
-    {
-        foreach (var agent in topology.DistinctConfigs)
-            if (agent.Metrics is { Retention: > 0, HasHostNames: true, AreSent: false })
-                report(
-                    FindSpan(agent, "prometheus_retention_time"),
-                    "Prometheus gets gauges with the host name in their names. The usual names, such as "
-                        + "`consul_autopilot_healthy`, are missing or have wrong values.",
-                    "Set `telemetry.disable_hostname: true`."
-                );
     }
 
     /// <summary>The value, or the null that removes it.</summary>

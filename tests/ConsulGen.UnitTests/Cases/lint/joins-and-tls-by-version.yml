@@ -1,5 +1,5 @@
 # Joins that are tried once until 1.15, certificates that gRPC asks for since 1.12, and groups that TLS takes since 2.1.
-lint: { ignore: { single-server: "each stands for itself", implicit-primary-datacenter: as well, deprecated-agent-key: not here } }
+lint: { ignore: { single-server: "each stands for itself", implicit-primary-datacenter: as well, deprecated-agent-key: not here, old-tls-keys: nor here } }
 agent: { data_dir: "/opt/${node_name}", retry_join_wan: null }
 datacenters:
   joins-1-14:

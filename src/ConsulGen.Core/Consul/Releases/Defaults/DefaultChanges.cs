@@ -47,7 +47,7 @@ public static class DefaultChanges
                 && !tls.GetsCertificate,
             "Agents connect to servers without TLS. Servers that require certificates reject them.",
             "Set `verify_outgoing: true`.",
-            Feature.CallsPlainWithoutVerifyOutgoing.Source
+            "tlsutil/config.go of 1.7.2 and 1.7.3; run with 1.1.0, 1.6.5, 1.7.14, 1.8.4 and 1.10.11"
         ),
         new(
             "enable_central_service_config",
@@ -111,7 +111,7 @@ public static class DefaultChanges
             a => a.IsServer,
             "New servers store Raft's log in the WAL format. Existing servers keep their `raft.db`.",
             "To use the same format on all servers, set `raft_logstore.backend: boltdb`.",
-            Feature.WalByDefault.Source
+            "CHANGELOG 1.20.0; agent/config/builder.go"
         ),
         new(
             "services.proxy.local_service_address",

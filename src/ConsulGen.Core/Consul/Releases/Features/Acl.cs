@@ -3,116 +3,86 @@ namespace ConsulGen.Core;
 /// <content>Access control.</content>
 public sealed partial class Feature
 {
-    public static readonly Feature AclStanza = new(
-        "1.4.0",
-        "ACLs are told in acl { }, with tokens that have policies.",
-        "CHANGELOG 1.4.0"
-    );
+    /// <summary>The block acl exists, and tokens have policies.</summary>
+    /// <remarks>CHANGELOG 1.4.0.</remarks>
+    public static readonly Feature AclStanza = new("1.4.0");
 
-    public static readonly Feature OldAclKeysSwitchOn = new(
-        "1.11.0",
-        "acl_datacenter switches ACLs on, and acl_replication_token their replication, whatever acl { } says; before, "
-            + "acl { } wins.",
-        "agent/config/builder.go of 1.4.2 to 1.10.12; agent/config/deprecated.go of 1.11.0 to 1.18.2"
-    );
+    /// <summary>
+    /// acl_datacenter turns on ACLs, and acl_replication_token turns on replication. Before, the block acl has
+    /// priority.
+    /// </summary>
+    /// <remarks>agent/config/builder.go of 1.4.2 to 1.10.12; agent/config/deprecated.go of 1.11.0 to 1.18.2.</remarks>
+    public static readonly Feature OldAclKeysSwitchOn = new("1.11.0");
 
-    public static readonly Feature AgentTokenNames = new(
-        "1.4.3",
-        "An agent is given its tokens as agent, default and replication; before, as acl_agent_token and so on. It can "
-            + "keep them.",
-        "CHANGELOG 1.4.3"
-    );
+    /// <summary>
+    /// An agent's tokens are called agent, default and replication, instead of acl_agent_token and so on. It can
+    /// persist them.
+    /// </summary>
+    /// <remarks>CHANGELOG 1.4.3.</remarks>
+    public static readonly Feature AgentTokenNames = new("1.4.3");
 
-    public static readonly Feature ChosenTokenSecrets = new(
-        "1.5.0",
-        "You can choose the AccessorID and SecretID of a new token.",
-        "CHANGELOG 1.5.0"
-    );
+    /// <summary>You can choose the AccessorID and SecretID of a new token.</summary>
+    /// <remarks>CHANGELOG 1.5.0.</remarks>
+    public static readonly Feature ChosenTokenSecrets = new("1.5.0");
 
-    public static readonly Feature NodeIdentity = new(
-        "1.8.1",
-        "A token can be the identity of a node, which writes that node and reads services.",
-        "CHANGELOG 1.8.1"
-    );
+    /// <summary>A token can have a node identity, which can write that node and read services.</summary>
+    /// <remarks>CHANGELOG 1.8.1.</remarks>
+    public static readonly Feature NodeIdentity = new("1.8.1");
 
-    public static readonly Feature ClientAclsNeedServerAcls = new(
-        "1.4.0",
-        "A client with ACLs answers \"ACL not found\" while its servers have none.",
-        "github.com/hashicorp/consul issue 10593; run with 1.7.3 to 1.10.11; not in 1.12.9, without legacy ACLs",
-        until: "1.11.0"
-    );
+    /// <summary>A client with ACLs answers "ACL not found" while its servers have none.</summary>
+    /// <remarks>
+    /// github.com/hashicorp/consul issue 10593; run with 1.7.3 to 1.10.11; not in 1.12.9, without legacy ACLs.
+    /// </remarks>
+    public static readonly Feature ClientAclsNeedServerAcls = new("1.4.0", until: "1.11.0");
 
-    public static readonly Feature LegacyAclsGone = new(
-        "1.11.0",
-        "Tokens of the ACL system before 1.4.0 are not known any more.",
-        "docs, upgrade to specific versions, 1.11"
-    );
+    /// <summary>Consul rejects tokens of the ACL system before 1.4.0.</summary>
+    /// <remarks>docs, upgrade to specific versions, 1.11.</remarks>
+    public static readonly Feature LegacyAclsGone = new("1.11.0");
 
-    public static readonly Feature LicenseOfIbmTaken = new(
-        "1.21.7+ent",
-        "Enterprise starts with a license that IBM issued.",
-        "docs, upgrade to 2.0.x"
-    );
+    /// <summary>Enterprise starts with a license that IBM issued.</summary>
+    /// <remarks>docs, upgrade to 2.0.x.</remarks>
+    public static readonly Feature LicenseOfIbmTaken = new("1.21.7+ent");
 
-    public static readonly Feature LicenseOfIbm = new(
-        "2.0.0",
-        "Enterprise does not start with a license that HashiCorp issued.",
-        "docs, upgrade to 2.0.x and upgrade to specific versions, 2.0"
-    );
+    /// <summary>Enterprise does not start with a license that HashiCorp issued.</summary>
+    /// <remarks>docs, upgrade to 2.0.x and upgrade to specific versions, 2.0.</remarks>
+    public static readonly Feature LicenseOfIbm = new("2.0.0");
 
-    public static readonly Feature LicenseInFile = new(
-        "1.10.0",
-        "Enterprise takes its license from a file or the environment only.",
-        "docs, upgrade to specific versions, 1.10"
-    );
+    /// <summary>Enterprise reads its license only from a file or the environment.</summary>
+    /// <remarks>docs, upgrade to specific versions, 1.10.</remarks>
+    public static readonly Feature LicenseInFile = new("1.10.0");
 
-    public static readonly Feature MeshGatewayCertificate = new(
-        "1.13.0",
-        "A mesh gateway needs mesh:write to get the certificate for exported services. Policies can have the rule "
-            + "peering. They can have the rule mesh since 1.11.0.",
-        "agent/consul/leader_connect_ca.go, changed by 13460; acl/policy.go, changed by 13848"
-    );
+    /// <summary>
+    /// A mesh gateway needs mesh:write to get the certificate for exported services. Policies can have the rule
+    /// peering. They can have the rule mesh since 1.11.0.
+    /// </summary>
+    /// <remarks>agent/consul/leader_connect_ca.go, changed by 13460; acl/policy.go, changed by 13848.</remarks>
+    public static readonly Feature MeshGatewayCertificate = new("1.13.0");
 
-    public static readonly Feature FileServiceToken = new(
-        "1.15.0",
-        "acl.tokens.config_file_service_registration registers services and checks of files.",
-        "CHANGELOG 1.15.0"
-    );
+    /// <summary>acl.tokens.config_file_service_registration registers services and checks of files.</summary>
+    /// <remarks>CHANGELOG 1.15.0.</remarks>
+    public static readonly Feature FileServiceToken = new("1.15.0");
 
-    public static readonly Feature TokenFile = new(
-        "1.5.0",
-        "Commands read their token from the file that CONSUL_HTTP_TOKEN_FILE names.",
-        "command/flags/http.go of 1.4.4 and 1.5.0"
-    );
+    /// <summary>Commands read their token from the file that CONSUL_HTTP_TOKEN_FILE names.</summary>
+    /// <remarks>command/flags/http.go of 1.4.4 and 1.5.0.</remarks>
+    public static readonly Feature TokenFile = new("1.5.0");
 
-    public static readonly Feature ManagementPolicyHasMesh = new(
-        "1.11.0",
-        "The built-in policy global-management has the rule mesh.",
-        "agent/structs/acl.go of 1.10.11 and 1.12.9, changed by commit ee372a854a"
-    );
+    /// <summary>The built-in policy global-management has the rule mesh.</summary>
+    /// <remarks>agent/structs/acl.go of 1.10.11 and 1.12.9, changed by commit ee372a854a.</remarks>
+    public static readonly Feature ManagementPolicyHasMesh = new("1.11.0");
 
-    public static readonly Feature ManagementPolicyHasPeering = new(
-        "1.13.0",
-        "The built-in policy global-management has the rule peering.",
-        "agent/structs/acl.go, changed by 13848"
-    );
+    /// <summary>The built-in policy global-management has the rule peering.</summary>
+    /// <remarks>agent/structs/acl.go, changed by 13848.</remarks>
+    public static readonly Feature ManagementPolicyHasPeering = new("1.13.0");
 
-    public static readonly Feature ManagementPolicyHasIdentity = new(
-        "1.17.0",
-        "The built-in policy global-management has the rule identity_prefix.",
-        "agent/structs/acl.go, changed by 18769 and 21592",
-        until: "1.20.0"
-    );
+    /// <summary>The built-in policy global-management has the rule identity_prefix.</summary>
+    /// <remarks>agent/structs/acl.go, changed by 18769 and 21592.</remarks>
+    public static readonly Feature ManagementPolicyHasIdentity = new("1.17.0", until: "1.20.0");
 
-    public static readonly Feature DnsToken = new(
-        "1.17.0",
-        "DNS asks with acl.tokens.dns, if there is one.",
-        "CHANGELOG 1.17.0"
-    );
+    /// <summary>DNS uses acl.tokens.dns if it is set.</summary>
+    /// <remarks>CHANGELOG 1.17.0.</remarks>
+    public static readonly Feature DnsToken = new("1.17.0");
 
-    public static readonly Feature TokenInUrlDeprecated = new(
-        "1.15.0",
-        "Agents log a warning for each request with a token in its URL.",
-        "docs, upgrade to specific versions, 1.15"
-    );
+    /// <summary>Agents log a warning for each request with a token in its URL.</summary>
+    /// <remarks>docs, upgrade to specific versions, 1.15.</remarks>
+    public static readonly Feature TokenInUrlDeprecated = new("1.15.0");
 }

@@ -3,160 +3,124 @@ namespace ConsulGen.Core;
 /// <content>Raft, servers and datacenters.</content>
 public sealed partial class Feature
 {
-    public static readonly Feature PublishersImage = new(
-        "1.10.0",
-        "Its image is hashicorp/consul; that of older releases is consul, which ends with 1.15.",
-        "CHANGELOG 1.15.0; Compose files that name hashicorp/consul:1.10.0"
-    );
+    /// <summary>The container image is hashicorp/consul. The older image consul ends with 1.15.</summary>
+    /// <remarks>CHANGELOG 1.15.0; Compose files that name hashicorp/consul:1.10.0.</remarks>
+    public static readonly Feature PublishersImage = new("1.10.0");
 
-    public static readonly Feature RaftProtocolThreeOnly = new(
-        "1.9.0",
-        "Any raft_protocol but 3 is refused, on clients too.",
-        "docs, upgrade to specific versions, 1.9; run with 1.8.4 and 1.10.11"
-    );
+    /// <summary>Any raft_protocol but 3 is refused, on clients too.</summary>
+    /// <remarks>docs, upgrade to specific versions, 1.9; run with 1.8.4 and 1.10.11.</remarks>
+    public static readonly Feature RaftProtocolThreeOnly = new("1.9.0");
 
-    public static readonly Feature ServerMetadataFile = new(
-        "1.15.3",
-        "A server keeps server_metadata.json in its data folder.",
-        "agent/consul/server_metadata.go of 1.15.3; run with 1.21.4, which refuses it as configuration"
-    );
+    /// <summary>A server keeps server_metadata.json in its data directory.</summary>
+    /// <remarks>
+    /// agent/consul/server_metadata.go of 1.15.3; run with 1.21.4, which refuses it as configuration.
+    /// </remarks>
+    public static readonly Feature ServerMetadataFile = new("1.15.3");
 
-    public static readonly Feature WalByDefault = new(
-        "1.20.0",
-        "A new data folder gets a WAL for Raft's log; an older folder keeps BoltDB.",
-        "CHANGELOG 1.20.0; agent/config/builder.go"
-    );
+    /// <summary>A new data directory stores Raft's log as a WAL. An existing one keeps BoltDB.</summary>
+    /// <remarks>CHANGELOG 1.20.0; agent/config/builder.go.</remarks>
+    public static readonly Feature WalByDefault = new("1.20.0");
 
-    public static readonly Feature AutopilotStateCommand = new(
-        "1.9.0",
-        "consul operator autopilot state exists.",
-        "CHANGELOG 1.9.0"
-    );
+    /// <summary>consul operator autopilot state exists.</summary>
+    /// <remarks>CHANGELOG 1.9.0.</remarks>
+    public static readonly Feature AutopilotStateCommand = new("1.9.0");
 
-    public static readonly Feature AutopilotMatchesServersByNodeId = new(
-        "1.9.0",
-        "Autopilot may take a member that has left for the server that has its node id now, and then removes that one "
-            + "from Raft, again and again.",
-        "agent/consul/autopilot.go, autopilotServers; run with 1.18.2"
-    );
+    /// <summary>
+    /// Autopilot can confuse a server with a member that left with the same node ID, and repeatedly removes it from
+    /// Raft.
+    /// </summary>
+    /// <remarks>agent/consul/autopilot.go, autopilotServers; run with 1.18.2.</remarks>
+    public static readonly Feature AutopilotMatchesServersByNodeId = new("1.9.0");
 
-    public static readonly Feature LeaveTransfersLeadership = new(
-        "1.8.17, 1.9.11, 1.10.4, 1.11.0",
-        "consul leave on the leader makes another server the leader first; before, the others miss it and hold an "
-            + "election.",
-        "agent/consul/server.go, Leave, of those releases and the ones before them"
-    );
+    /// <summary>consul leave on the leader first transfers the leadership. Before, it causes an election.</summary>
+    /// <remarks>agent/consul/server.go, Leave, of those releases and the ones before them.</remarks>
+    public static readonly Feature LeaveTransfersLeadership = new("1.8.17, 1.9.11, 1.10.4, 1.11.0");
 
-    public static readonly Feature TransferLeaderCommand = new(
-        "1.15.0",
-        "consul operator raft transfer-leader exists.",
-        "CHANGELOG 1.15.0"
-    );
+    /// <summary>consul operator raft transfer-leader exists.</summary>
+    /// <remarks>CHANGELOG 1.15.0.</remarks>
+    public static readonly Feature TransferLeaderCommand = new("1.15.0");
 
-    public static readonly Feature ListPrimaryKeysOption = new(
-        "1.10.0",
-        "consul keyring -list-primary exists.",
-        "the help of consul keyring in 1.8.4, which lacks it, and in 1.10.11"
-    );
+    /// <summary>consul keyring -list-primary exists.</summary>
+    /// <remarks>the help of consul keyring in 1.8.4, which lacks it, and in 1.10.11.</remarks>
+    public static readonly Feature ListPrimaryKeysOption = new("1.10.0");
 
-    public static readonly Feature PrimaryDatacenterKey = new(
-        "1.4.0",
-        "primary_datacenter names the primary; before, only acl_datacenter does, which switches ACLs on.",
-        "CHANGELOG 1.4.0"
-    );
+    /// <summary>
+    /// primary_datacenter exists. Before, only acl_datacenter names the primary, and also turns on ACLs.
+    /// </summary>
+    /// <remarks>CHANGELOG 1.4.0.</remarks>
+    public static readonly Feature PrimaryDatacenterKey = new("1.4.0");
 
-    public static readonly Feature PrimaryUpgradedFirst = new(
-        "1.6.0",
-        "The primary datacenter is upgraded before the secondaries; on the way to 1.6 the ACL datacenter comes last.",
-        "docs, upgrade to 1.6.x"
-    );
+    /// <summary>The primary datacenter is upgraded first. In upgrades to 1.6, the ACL datacenter is last.</summary>
+    /// <remarks>docs, upgrade to 1.6.x.</remarks>
+    public static readonly Feature PrimaryUpgradedFirst = new("1.6.0");
 
-    public static readonly Feature ServersFilterByHealth = new(
-        "1.19.0",
-        "Clients leave it to the servers to filter by health, and so are upgraded strictly after them.",
-        "docs, upgrade to specific versions, 1.19"
-    );
+    /// <summary>Servers filter by health for their clients, so you must upgrade the servers first.</summary>
+    /// <remarks>docs, upgrade to specific versions, 1.19.</remarks>
+    public static readonly Feature ServersFilterByHealth = new("1.19.0");
 
-    public static readonly Feature WanTimeoutWithoutWan = new(
-        "1.2.3",
-        "reconnect_timeout_wan without a WAN port no longer crashes the agent.",
-        "CHANGELOG 1.2.3; run with 1.1.0"
-    );
+    /// <summary>reconnect_timeout_wan without a WAN port no longer crashes the agent.</summary>
+    /// <remarks>CHANGELOG 1.2.3; run with 1.1.0.</remarks>
+    public static readonly Feature WanTimeoutWithoutWan = new("1.2.3");
 
-    public static readonly Feature DatacenterNameWarned = new(
-        "1.21.2",
-        "The agent warns of a datacenter's name that is no DNS label.",
-        "CHANGELOG 1.21.2"
-    );
+    /// <summary>The agent warns of a datacenter's name that is no DNS label.</summary>
+    /// <remarks>CHANGELOG 1.21.2.</remarks>
+    public static readonly Feature DatacenterNameWarned = new("1.21.2");
 
-    public static readonly Feature StreamingWarned = new(
-        "1.9.2",
-        "The agent warns of rpc.enable_streaming and use_streaming_backend where they do not fit.",
-        "agent/config/builder.go of 1.9.1 and 1.9.2"
-    );
+    /// <summary>The agent warns if rpc.enable_streaming and use_streaming_backend conflict.</summary>
+    /// <remarks>agent/config/builder.go of 1.9.1 and 1.9.2.</remarks>
+    public static readonly Feature StreamingWarned = new("1.9.2");
 
-    public static readonly Feature StartJoinIsRetried = new(
-        "1.15.0",
-        "start_join and start_join_wan are other names of retry_join and retry_join_wan; before, they are tried once.",
-        "CHANGELOG 1.15.0"
-    );
+    /// <summary>
+    /// start_join and start_join_wan are aliases of retry_join and retry_join_wan. Before, they are tried once.
+    /// </summary>
+    /// <remarks>CHANGELOG 1.15.0.</remarks>
+    public static readonly Feature StartJoinIsRetried = new("1.15.0");
 
-    public static readonly Feature RaftMetricsMissing = new(
-        "2.0.2",
-        "Metrics of Raft, Serf and memberlist are not measured; whether 2.1.0 has them again was not seen.",
-        "github.com/hashicorp/consul issue 23812 and pull requests 23635 and 23813",
-        until: "2.1.0"
-    );
+    /// <summary>Metrics of Raft, Serf and memberlist are missing. 2.1.0 wasn't checked.</summary>
+    /// <remarks>github.com/hashicorp/consul issue 23812 and pull requests 23635 and 23813.</remarks>
+    public static readonly Feature RaftMetricsMissing = new("2.0.2", until: "2.1.0");
 
-    public static readonly Feature MetricsPrefixChecked = new(
-        "1.9.0",
-        "With metrics for Prometheus, an agent doesn't start if metrics_prefix isn't a valid metric name.",
-        "lib/telemetry.go, changed by 9088; tried with 1.8.4, 1.10.11 and 1.21.4"
-    );
+    /// <summary>
+    /// With metrics for Prometheus, an agent doesn't start if metrics_prefix isn't a valid metric name.
+    /// </summary>
+    /// <remarks>lib/telemetry.go, changed by 9088; tried with 1.8.4, 1.10.11 and 1.21.4.</remarks>
+    public static readonly Feature MetricsPrefixChecked = new("1.9.0");
 
-    public static readonly Feature MetricsOfUsage = new(
-        "1.9.0",
-        "consul.api.http measures HTTP requests by method and path, where before each had a name of its own below "
-            + "consul.http; consul.state counts nodes, services and instances (up to 1.18 as consul.consul.state too).",
-        "CHANGELOG 1.9.0 (8877, 8603) and 1.19.0 (20674); run with 1.8.4 and 1.10.11"
-    );
+    /// <summary>
+    /// consul.api.http has labels for method and path, instead of one name for each below consul.http. consul.state
+    /// counts nodes, services and instances (up to 1.18 also as consul.consul.state).
+    /// </summary>
+    /// <remarks>CHANGELOG 1.9.0 (8877, 8603) and 1.19.0 (20674); run with 1.8.4 and 1.10.11.</remarks>
+    public static readonly Feature MetricsOfUsage = new("1.9.0");
 
-    public static readonly Feature LeaderGauge = new(
-        "1.12.3",
-        "Every server says in consul.server.isLeader whether it leads. Before, only the counters of what a leader "
-            + "alone does tell; the gauges of autopilot are followers' too (0 in 1.10.0 to 1.10.3, their own judgement "
-            + "from 1.12.0), or stay with whoever led once (1.10 and 1.11).",
-        "agent/consul/leader.go and autopilot.go of 1.10.0, 1.10.4, 1.12.0 and 1.12.3; run with 1.1.0, 1.6.5, 1.8.4 "
-            + "and 1.10.11"
-    );
+    /// <summary>
+    /// consul.server.isLeader exists. Before, only the leader's counters identify it. Autopilot's gauges don't:
+    /// followers report 0 (1.10.0 to 1.10.3) or their own view (1.12.0 and later), and former leaders keep theirs (1.10
+    /// and 1.11).
+    /// </summary>
+    /// <remarks>
+    /// agent/consul/leader.go and autopilot.go of 1.10.0, 1.10.4, 1.12.0 and 1.12.3; run with 1.1.0, 1.6.5, 1.8.4 and
+    /// 1.10.11.
+    /// </remarks>
+    public static readonly Feature LeaderGauge = new("1.12.3");
 
-    public static readonly Feature ExpiryMetrics = new(
-        "1.11.0",
-        "consul.agent.tls.cert.expiry and consul.mesh.active-root-ca.expiry count down in seconds.",
-        "agent/metrics.go and agent/consul/leader_metrics.go of 1.11.0"
-    );
+    /// <summary>consul.agent.tls.cert.expiry and consul.mesh.active-root-ca.expiry count down in seconds.</summary>
+    /// <remarks>agent/metrics.go and agent/consul/leader_metrics.go of 1.11.0.</remarks>
+    public static readonly Feature ExpiryMetrics = new("1.11.0");
 
-    public static readonly Feature StreamingByDefault = new(
-        "1.10.0",
-        "use_streaming_backend and rpc.enable_streaming are on unless they are told otherwise.",
-        "CHANGELOG 1.10.0; agent/config/default.go"
-    );
+    /// <summary>use_streaming_backend and rpc.enable_streaming are on by default.</summary>
+    /// <remarks>CHANGELOG 1.10.0; agent/config/default.go.</remarks>
+    public static readonly Feature StreamingByDefault = new("1.10.0");
 
-    public static readonly Feature StreamsByNamedSubject = new(
-        "1.13.0",
-        "Agents name the service of a stream in a field that older servers don't read.",
-        "agent/rpcclient/health/view.go of 1.12.9 and 1.13.7; run with 1.12.9 and 1.18.2"
-    );
+    /// <summary>Agents name the service of a stream in a field that older servers don't read.</summary>
+    /// <remarks>agent/rpcclient/health/view.go of 1.12.9 and 1.13.7; run with 1.12.9 and 1.18.2.</remarks>
+    public static readonly Feature StreamsByNamedSubject = new("1.13.0");
 
-    public static readonly Feature LogFileKeepsName = new(
-        "1.14.10, 1.15.6, 1.16.2",
-        "The current log file has no timestamp in its name.",
-        "CHANGELOG 1.16.2 (18617); logging/logfile.go"
-    );
+    /// <summary>The current log file has no timestamp in its name.</summary>
+    /// <remarks>CHANGELOG 1.16.2 (18617); logging/logfile.go.</remarks>
+    public static readonly Feature LogFileKeepsName = new("1.14.10, 1.15.6, 1.16.2");
 
-    public static readonly Feature DoubledMetricPrefixGone = new(
-        "1.19.0",
-        "Servers no longer report metrics whose names begin with consul.consul.",
-        "docs, upgrade to specific versions, 1.19"
-    );
+    /// <summary>Servers no longer report metrics whose names begin with consul.consul.</summary>
+    /// <remarks>docs, upgrade to specific versions, 1.19.</remarks>
+    public static readonly Feature DoubledMetricPrefixGone = new("1.19.0");
 }

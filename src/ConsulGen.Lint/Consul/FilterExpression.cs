@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Lint;
 
 /// <summary>Consul's filter language (github.com/hashicorp/go-bexpr 0.1.2, grammar.peg; tried with 1.18.2).</summary>
 public static partial class FilterExpression

@@ -1,13 +1,4 @@
-namespace ConsulGen.Core;
-
-public static class DatacenterName
-{
-    /// <summary>
-    /// Whether Consul accepts the name. It converts names to lower case, and an empty one means the agent's own
-    /// datacenter (tried with 1.1.0 to 1.10.11).
-    /// </summary>
-    public static bool IsValid(string text) => text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
-}
+namespace ConsulGen.Lint;
 
 /// <summary>Names that work in DNS: up to 63 letters, digits and hyphens (agent/agent.go, all versions).</summary>
 public static class DnsLabel
@@ -22,6 +13,15 @@ public static class DnsLabel
                 return c.Value == ' ' ? "contains a space" : $"contains `{c}`";
         return name.Length > Longest ? "is longer than 63 characters" : null;
     }
+}
+
+public static class DatacenterName
+{
+    /// <summary>
+    /// Whether Consul accepts the name. It converts names to lower case, and an empty one means the agent's own
+    /// datacenter (tried with 1.1.0 to 1.10.11).
+    /// </summary>
+    public static bool IsValid(string text) => text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 }
 
 /// <summary>Ids of nodes and secrets of tokens are UUIDs.</summary>

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Lint;
 
 /// <summary>
 /// Finds syntax errors in address templates: Go's text/template with the functions of go-sockaddr. The result of a

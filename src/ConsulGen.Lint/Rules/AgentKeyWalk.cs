@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Lint;
 
 /// <summary>
 /// Visits each key of agents and services together with its entry in Consul's table of keys. Hosts of a group share

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Lint;
 
 /// <summary>
 /// Addresses of checks and metrics that Consul passes to Go's net.Dial: a host and a port, which can be a name such as

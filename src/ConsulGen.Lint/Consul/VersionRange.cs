@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Lint;
 
 /// <summary>The first agent with the oldest release and the first one with the newest release of a group.</summary>
 public sealed record VersionRange(Agent Oldest, Agent Newest)

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Import;
 
 /// <summary>
 /// Flags of <c>consul agent</c> that set a configuration key (agent/config/flags.go of 1.4 and 1.16). The table has

@@ -1,0 +1,71 @@
+namespace ConsulGen.Lint;
+
+/// <summary>
+/// Cloud discovery in a join list: <c>provider=aws tag_key=consul tag_value=prod</c>.
+/// Source: github.com/hashicorp/go-discover in each release from 1.1.0 to 1.19.2.
+/// </summary>
+public static partial class CloudJoin
+{
+    /// <summary>Required keys, without those that a provider can find on the machine.</summary>
+    private static readonly ImmutableArray<(string Provider, ImmutableArray<string> Needs)> Needed =
+    [
+        ("aliyun", ["region", "tag_key", "tag_value"]),
+        ("aws", ["tag_key", "tag_value"]),
+        ("digitalocean", ["tag_name"]),
+        ("gce", ["tag_value"]),
+        ("mdns", ["service"]),
+        ("os", ["tag_key", "tag_value"]),
+        ("tencentcloud", ["region", "tag_key", "tag_value"]),
+    ];
+
+    /// <summary>Consul looks for this text anywhere in the entry.</summary>
+    public static bool IsCloudJoin(string entry) => entry.Contains("provider=", StringComparison.Ordinal);
+
+    /// <summary>
+    /// Why a release can't use the entry, and the fix; null if it can. Neither contains a value, because values can be
+    /// secrets.
+    /// </summary>
+    public static (string Why, string Help)? Problem(string entry, ConsulVersion version)
+    {
+        var words = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var word in Words().Matches(entry).Select(m => m.Value))
+        {
+            var equals = word.IndexOf('=', StringComparison.Ordinal);
+            if (equals < 1 || equals == word.Length - 1)
+                return (
+                    "The entry contains a word that is not `key=value`",
+                    "Write `key=value`, without spaces around `=`."
+                );
+            var (key, value) = (word[..equals], word[(equals + 1)..]);
+            if (!value.StartsWith('"') && value.Contains('=', StringComparison.Ordinal))
+                return ($"The value of `{key}` contains `=`", "Put the value in double quotes.");
+            if (!words.TryAdd(key, value.Trim('"')))
+                return ($"The entry contains `{key}` twice", "Remove one of them.");
+        }
+
+        var provider = words.GetValueOrDefault("provider", "");
+        var known = AllowedValues.JoinProviders.KnownTo(version);
+        if (!known.Contains(provider, StringComparer.Ordinal))
+            return (
+                $"Consul {version} doesn't support the provider \"{TruncatedText.Truncate(provider)}\"",
+                $"Use one of {string.Join(", ", known)}."
+            );
+        if (provider == "azure" && !HasOnly("tag_name", "tag_value") && !HasOnly("resource_group", "vm_scale_set"))
+            return (
+                "The provider azure needs either a tag or a scale set",
+                "Set `tag_name` and `tag_value`, or `resource_group` and `vm_scale_set`. Remove the other pair."
+            );
+        var needs = Needed.FirstOrDefault(n => n.Provider == provider).Needs;
+        var missing = needs.IsDefault ? null : needs.FirstOrDefault(n => !words.ContainsKey(n));
+        return missing is null ? null : ($"The provider {provider} needs `{missing}`", $"Add `{missing}=…`.");
+
+        bool HasOnly(params string[] pair) =>
+            words.Keys.Where(k => k is "tag_name" or "tag_value" or "resource_group" or "vm_scale_set")
+                .ToHashSet()
+                .SetEquals(pair);
+    }
+
+    /// <summary>Words separated by spaces. Text in double quotes can contain spaces.</summary>
+    [GeneratedRegex("""(?:"(?:[^"\\]|\\.)*"|[^\s"])+""")]
+    private static partial Regex Words();
+}

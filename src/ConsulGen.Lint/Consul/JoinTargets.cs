@@ -1,0 +1,46 @@
+namespace ConsulGen.Lint;
+
+/// <summary>Finds the agents that join lists refer to. Agents that share a list share the result.</summary>
+/// <param name="addresses">Agents by the addresses that others use for them.</param>
+/// <param name="port">The port of the lists: <c>serf_lan</c> or <c>serf_wan</c>.</param>
+public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> addresses, string port)
+{
+    private readonly Dictionary<(ListValue List, int Port, string Address), List<Agent>?> _known = [];
+
+    /// <summary>
+    /// The agents that an agent joins in its datacenter. Null if that isn't known, or if it uses <c>start_join</c>.
+    /// </summary>
+    public List<Agent>? Find(Agent joiner) =>
+        joiner.Config["start_join"] is null && joiner.RetryJoin is { } list
+            ? Find(list, joiner)
+            : null;
+
+    /// <summary>Null if one of the entries can't be resolved.</summary>
+    public List<Agent>? Find(ListValue list, Agent joiner)
+    {
+        // 127.0.0.1 is a different machine for each agent. Derived lists don't contain it.
+        var key = (list, joiner.Ports[port].Number, list.Span.Exists ? joiner.Address : "");
+        return _known.TryGetValue(key, out var targets) ? targets : _known[key] = Resolve(list, joiner);
+    }
+
+    private List<Agent>? Resolve(ListValue list, Agent joiner)
+    {
+        var targets = new List<Agent>();
+        foreach (var item in list.Items)
+        {
+            if (JoinEntry.Parse(item) is not { } entry)
+                return null;
+            // A loopback address can belong to a host in the inventory. Otherwise, it is the joining agent.
+            if (
+                !addresses.TryGetValue(entry.Host, out var there)
+                && !(entry.IsLoopback && addresses.TryGetValue(joiner.Address, out there))
+            )
+                return null;
+            var meant = there.FindAll(t => t.Ports[port].Number == (entry.Port ?? joiner.Ports[port].Number));
+            // If no agent uses this port, the entry has a wrong port, which retry-join-port reports.
+            targets.AddRange(meant.Count > 0 || entry.IsLoopback ? meant : there);
+        }
+
+        return targets;
+    }
+}

@@ -1,0 +1,50 @@
+namespace ConsulGen.Lint;
+
+/// <summary>An agent's TLS settings for calls between agents and servers.</summary>
+/// <param name="RequiresTls">Whether it makes calls only with TLS.</param>
+/// <param name="PrefersTls">Whether it makes calls with TLS if the server has a certificate.</param>
+/// <param name="RequiresClientCertificate">Whether it is a server that requires a certificate from callers.</param>
+/// <param name="UsesAutoEncrypt">Whether it gets its certificate from the servers.</param>
+public readonly record struct RpcTls(
+    bool HasCertificate,
+    bool RequiresTls,
+    bool PrefersTls,
+    bool RequiresClientCertificate,
+    bool UsesAutoEncrypt,
+    bool VerifiesName
+)
+{
+    public bool PresentsCertificate => HasCertificate || UsesAutoEncrypt;
+
+    public static RpcTls FromAgent(Agent agent)
+    {
+        var settings = agent.Tls;
+        var isGiven = !agent.IsServer && settings.GetsCertificate;
+        var demands = isGiven || settings.VerifyOutgoing(TlsSettings.Rpc) is not null;
+        return new RpcTls(
+            settings.HasCertificate(TlsSettings.Rpc),
+            demands,
+            demands || (settings.HasCa(TlsSettings.Rpc) && !agent.Version.Has(Feature.CallsPlainWithoutVerifyOutgoing)),
+            agent.IsServer && settings.VerifyIncoming(TlsSettings.Rpc) is not null,
+            isGiven,
+            settings.VerifyServerHostname is not null
+        );
+    }
+
+    /// <summary>Null if the call works.</summary>
+    public RpcFailure? FailureTo(RpcTls server) =>
+        server.RequiresClientCertificate && !(PrefersTls && PresentsCertificate) ? RpcFailure.ClientCertificateMissing
+        // A client that gets its certificate from servers waits until one can issue it.
+        : RequiresTls && !UsesAutoEncrypt && !server.HasCertificate ? RpcFailure.ServerCertificateMissing
+        : null;
+}
+
+/// <summary>Why an agent can't call a server's RPC port.</summary>
+public enum RpcFailure
+{
+    /// <summary>The server requires a certificate, and the caller has none that the server trusts.</summary>
+    ClientCertificateMissing,
+
+    /// <summary>The caller requires TLS, and the server has no certificate.</summary>
+    ServerCertificateMissing,
+}

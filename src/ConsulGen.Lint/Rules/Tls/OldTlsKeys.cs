@@ -1,0 +1,118 @@
+namespace ConsulGen.Lint;
+
+internal sealed class OldTlsKeys() : LintRule("old-tls-keys", Severity.Warning, "TLS keys belong in the block `tls`")
+{
+    /// <param name="Stanza">The block in <c>tls</c>, such as <c>defaults</c>.</param>
+    /// <param name="Value">As YAML that is also valid between braces.</param>
+    /// <param name="Old">The key that it replaces. Null if it only keeps the meaning of another setting.</param>
+    private sealed record Setting(string Stanza, string Key, string Value, Entry? Old);
+
+    public static bool Covers(AgentKey key) =>
+        key.Replacements is [var only] && only.Key.StartsWith("tls.", StringComparison.Ordinal);
+
+    public override void Check(Topology topology, Report report)
+    {
+        var agents = topology.Agents.DistinctBy(a => (a.DeclaredConfig, a.Version)).ToList();
+        // New keys override old ones of nearer levels, so only a fix of all levels keeps the meaning.
+        var canFix = agents.TrueForAll(CanMoveKeys);
+        var levels = agents
+            .Where(a => a.Version.Has(Feature.TlsStanza))
+            .SelectMany(FindOldKeys)
+            .Where(e => e.Value is ScalarValue { Kind: not ScalarKind.Null })
+            .DistinctBy(e => e.KeySpan)
+            .OrderBy(e => e.KeySpan, SourceOrder.Instance)
+            .GroupBy(e => (e.KeySpan.Source, e.Value.Origin.Level));
+        foreach (var entries in levels.Select(level => level.ToList()))
+        {
+            var stanzas = entries.SelectMany(Convert).ToLookup(s => s.Stanza);
+            var keys = string.Join(", ", entries.Select(e => $"`{e.Key}`"));
+            var hasBlock = agents.Exists(a => a.DeclaredConfig["tls"]?.Origin.Level == entries[0].Value.Origin.Level);
+            report(
+                entries[0].KeySpan,
+                $"Consul {Feature.TlsStanza.Since} and later log a warning at each start about {keys}.",
+                $"Write this instead, below `agent`: `{FormatInline(stanzas)}`.",
+                canFix && !hasBlock ? FixLines(entries, stanzas) ?? FixInline(entries, stanzas) : null
+            );
+        }
+    }
+
+    private static IEnumerable<Entry> FindOldKeys(Agent agent) =>
+        agent.DeclaredConfig.Entries.Where(e => AgentKeys.Instance.Find(e.Key) is { } key && Covers(key));
+
+    private static bool CanMoveKeys(Agent agent) =>
+        FindOldKeys(agent)
+            .All(e =>
+                agent.Version.Has(Feature.TlsStanza)
+                && e.Value is ScalarValue { Kind: not ScalarKind.Null }
+                && e.Value.Span.Line == e.KeySpan.Line
+                && agent.DeclaredConfig["tls"] is null or MapValue
+                && Convert(e).All(s => agent.DeclaredConfig.At("tls", s.Stanza, s.Key) is null)
+            );
+
+    private static IEnumerable<Setting> Convert(Entry old)
+    {
+        var replacement = AgentKeys.Instance.Find(old.Key)!.Replacements[0];
+        var text = ((ScalarValue)old.Value).Text;
+        if (old.Key == "tls_min_version" && text is ['t', 'l', 's', '1', var minor])
+            text = "TLSv1_" + minor;
+        var isPlain = text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '_' or '-');
+        yield return At(replacement.Key, isPlain ? text : JsonWriter.Quote(text), old);
+        foreach (var companion in replacement.Companions.Where(c => c.Value != text))
+            yield return At(companion.Key, companion.Value, null);
+
+        static Setting At(string path, string value, Entry? old) =>
+            new(path.Split('.')[1], path.Split('.')[2], value, old);
+    }
+
+    private static string FormatInline(ILookup<string, Setting> stanzas) =>
+        "tls: " + Braces(stanzas.Select(s => $"{s.Key}: {Braces(s.Select(v => $"{v.Key}: {v.Value}"))}"));
+
+    private static string Braces(IEnumerable<string> entries) => $"{{ {string.Join(", ", entries)} }}";
+
+    /// <summary>Null unless each key has its own line. Comments at the end of a line move with their key.</summary>
+    private static Fix? FixLines(List<Entry> entries, ILookup<string, Setting> stanzas)
+    {
+        var (first, last) = (entries[0].KeySpan, entries[^1].KeySpan);
+        var (source, indent) = (first.Source!, new string(' ', first.Column - 1));
+        if (!entries.TrueForAll(HasOwnLine))
+            return null;
+        List<string> lines = ["tls:"];
+        foreach (var stanza in stanzas)
+        {
+            lines.Add($"{indent}  {stanza.Key}:");
+            lines.AddRange(stanza.Select(s => $"{indent}    {s.Key}: {s.Value}{(s.Old is { } old ? Rest(old) : "")}"));
+        }
+
+        var between = Enumerable.Range(first.Line, last.Line - first.Line).Except(entries.Select(e => e.KeySpan.Line));
+        lines.AddRange(between.Select(source.Line));
+        var length = source.IndexOf(last.Line, source.Line(last.Line).Length + 1) - Start(first);
+        var lineEnd = source.Text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
+        return new Fix(first with { Length = length }, string.Join(lineEnd, lines));
+
+        bool HasOwnLine(Entry entry) =>
+            source.Line(entry.KeySpan.Line).StartsWith(indent + entry.Key + ":", StringComparison.Ordinal)
+            && entry.Value.Span.Text.Contains(((ScalarValue)entry.Value).Text, StringComparison.Ordinal)
+            && Rest(entry).TrimStart() is [] or ['#', ..];
+
+        string Rest(Entry entry) =>
+            source.Line(entry.KeySpan.Line)[(entry.Value.Span.Column - 1 + entry.Value.Span.Text.Length)..];
+    }
+
+    /// <summary>Null unless the keys are between braces on one line.</summary>
+    private static Fix? FixInline(List<Entry> entries, ILookup<string, Setting> stanzas)
+    {
+        var first = entries[0].KeySpan;
+        var before = first.Source!.Line(first.Line)[..(first.Column - 1)].TrimEnd();
+        if (entries[^1].KeySpan.Line != first.Line || before is not [.., '{' or ','])
+            return null;
+        var others = entries
+            .Zip(entries.Skip(1), (a, b) => first.Source.Text[End(a)..Start(b.KeySpan)])
+            .Select(gap => gap.TrimEnd(' ', ','));
+        var span = first with { Length = End(entries[^1]) - Start(first) };
+        return new Fix(span, FormatInline(stanzas) + string.Concat(others));
+
+        static int End(Entry entry) => Start(entry.Value.Span) + entry.Value.Span.Length;
+    }
+
+    private static int Start(SourceSpan span) => span.Source!.IndexOf(span.Line, span.Column);
+}
