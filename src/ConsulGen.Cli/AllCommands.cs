@@ -21,6 +21,7 @@ internal static class AllCommands
         Command<SimulateOptions>(SimulateCommand.Run),
         Command<DriftOptions>(DriftCommand.Run),
         Command<ExplainOptions>(ExplainCommand.Run),
+        Command<TemplateOptions>(TemplateCommand.Run),
         Command<SchemaOptions>(SchemaCommand.Run),
         Command<SecretsOptions>(SecretsCommand.Run),
         Command<LspOptions>((_, context) => LspCommand.Run(context)),

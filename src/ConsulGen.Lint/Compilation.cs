@@ -70,12 +70,17 @@ public sealed class Compilation
             sources.SelectMany(s => YamlComments.With(s, Suppressions.Mark)),
             findings
         );
-        topology = CustomFiles.RenderAll(topology, templates, findings);
+        topology = CustomFiles
+            .RenderAll(topology, templates, findings)
+            .With(TemplateSet.Read(inventory.Templates, templates, findings));
         if (lint)
             Linter.Run(topology, findings);
         var all = Linter.Finish(findings, settings, suppressions);
-        // Finding files with the same path needs all files of the bundle, so the inventory must be valid.
-        if (!all.Any(f => f.Severity == Severity.Error) && MachineFiles.Check(topology, CustomFiles.Rule, findings))
+        // These checks need all files of the bundle, so the inventory must be valid.
+        if (
+            !all.Any(f => f.Severity == Severity.Error)
+            && (TemplateSet.Check(topology, findings) || MachineFiles.Check(topology, CustomFiles.Rule, findings))
+        )
             all = Linter.Finish(findings, settings, suppressions);
         var shown = all.Select(f =>
             f with

@@ -219,6 +219,7 @@ public static class RuleCatalog
         InventoryRule("invalid-path", "A path is not absolute or has unusual characters"),
         InventoryRule("invalid-placeholder", "A placeholder can't be replaced with its value"),
         InventoryRule("invalid-secret-source", "A secret has no source or several sources"),
+        InventoryRule(TemplateSet.Rule, "A template can't replace the built-in one"),
         InventoryRule(Limits.Rule, "The inventory is too large"),
         InventoryRule("missing-key", "A required key is missing"),
         InventoryRule("nesting-too-deep", "Lists and mappings are nested too deep"),

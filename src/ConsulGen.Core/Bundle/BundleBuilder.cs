@@ -61,7 +61,7 @@ public static class BundleBuilder
             // One proxy serves all load balancers of a machine, so each of their directories has all files.
             ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
             foreach (var emitter in EmitterCatalog.LoadBalancers)
-                files.AddRange(emitter.Emit(balancers));
+                files.AddRange(emitter.Emit(balancers, topology.Templates));
             foreach (var one in balancers.Remove(balancer).Insert(0, balancer))
                 AddHostFiles(one);
             files = [.. files.DistinctBy(f => f.Path, StringComparer.OrdinalIgnoreCase)];
@@ -69,7 +69,7 @@ public static class BundleBuilder
         else
         {
             foreach (var emitter in EmitterCatalog.Agents)
-                files.AddRange(emitter.Emit((Agent)host));
+                files.AddRange(emitter.Emit((Agent)host, topology.Templates));
             AddHostFiles(host);
         }
 

@@ -13,8 +13,9 @@ public static class HostServiceFiles
     /// Whether the agent's unit stays the same. Overrides can repeat what it contains anyway, or be for the other
     /// service manager.
     /// </summary>
-    public static bool HaveSameUnit(Agent old, Agent next) =>
-        AreEqual(Units.Emit(old), Units.Emit(next)) && AreEqual(Programs.Emit(old), Programs.Emit(next));
+    public static bool HaveSameUnit(Agent old, Topology before, Agent next, Topology after) =>
+        AreEqual(Units.Emit(old, before.Templates), Units.Emit(next, after.Templates))
+        && AreEqual(Programs.Emit(old, before.Templates), Programs.Emit(next, after.Templates));
 
     /// <summary>
     /// The keys whose files differ, with their old and new values. These can be equal if other hosts cause the
@@ -27,9 +28,9 @@ public static class HostServiceFiles
         Topology after
     )
     {
-        if ((old.Backup ?? next.Backup) is not null && !AreEqual(Backups.Emit(old), Backups.Emit(next)))
+        if (!AreEqual(Backups.Emit(old, before.Templates), Backups.Emit(next, after.Templates)))
             yield return ("backup", Describe(old.Backup), Describe(next.Backup));
-        if ((old.DnsForward ?? next.DnsForward) is not null && !AreEqual(Names.Emit(old), Names.Emit(next)))
+        if (!AreEqual(Names.Emit(old, before.Templates), Names.Emit(next, after.Templates)))
             yield return ("dns_forward", old.DnsForward?.Text, next.DnsForward?.Text);
         if (FirewallBetween(old, before, next, after) is var (was, becomes))
             yield return ("firewall", was, becomes);
@@ -37,12 +38,7 @@ public static class HostServiceFiles
 
     /// <returns>Like <see cref="Compare"/>. Null if the files are the same.</returns>
     public static (string? Old, string? New)? FirewallBetween(Host old, Topology before, Host next, Topology after) =>
-        (old.Firewall ?? next.Firewall) is null
-        || (
-            (old, next) is (Agent one, Agent other)
-                ? FirewallEmitter.HaveSameFiles(one, before, other, after)
-                : AreEqual(Firewalls.Emit(old, before), Firewalls.Emit(next, after))
-        )
+        AreEqual(Firewalls.Emit(old, before), Firewalls.Emit(next, after))
             ? null
             : (Describe(old.Firewall), Describe(next.Firewall));
 

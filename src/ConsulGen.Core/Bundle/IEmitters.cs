@@ -3,7 +3,7 @@ namespace ConsulGen.Core;
 /// <summary>Writes files for the machine of an agent.</summary>
 internal interface IAgentEmitter
 {
-    IEnumerable<HostFile> Emit(Agent agent);
+    IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates);
 }
 
 /// <summary>
@@ -12,7 +12,7 @@ internal interface IAgentEmitter
 internal interface ILoadBalancerEmitter
 {
     /// <param name="balancers">All load balancers on one machine that this bundle configures, at least one.</param>
-    IEnumerable<HostFile> Emit(ImmutableArray<LoadBalancer> balancers);
+    IEnumerable<HostFile> Emit(ImmutableArray<LoadBalancer> balancers, TemplateSet templates);
 }
 
 /// <summary>Writes files that depend on other hosts too.</summary>
@@ -32,7 +32,12 @@ internal interface ITopologyEmitter
 /// </summary>
 /// <param name="Path">The absolute path on the host.</param>
 /// <param name="Mode">Four octal digits.</param>
-public sealed record HostFile(string Path, Content Content, string Mode, string Owner, string Group);
+public sealed record HostFile(string Path, Content Content, string Mode, string Owner, string Group)
+{
+    /// <summary>A file that belongs to root.</summary>
+    public HostFile(string path, string text, string mode = "0644")
+        : this(path, new Content(text), mode, "root", "root") { }
+}
 
 /// <summary>A directory that install.sh creates with this mode and owner.</summary>
 /// <param name="Mode">Four octal digits. Empty if an existing directory keeps its mode and owner.</param>

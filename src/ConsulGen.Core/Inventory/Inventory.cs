@@ -24,6 +24,9 @@ public sealed record Inventory(string Name)
     /// <summary>Null if the inventory has no <c>prometheus</c>.</summary>
     public MapValue? Prometheus { get; init; }
 
+    /// <summary>The files that replace built-in templates, by the names of these.</summary>
+    public MapValue Templates { get; init; } = MapValue.Empty;
+
     public MapValue Lint { get; init; } = MapValue.Empty;
 
     /// <summary>Configuration entries for the running cluster, in the order of the file.</summary>

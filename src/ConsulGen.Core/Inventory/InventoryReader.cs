@@ -38,6 +38,7 @@ public sealed class InventoryReader
                 root["prometheus"] is YamlMapping
                     ? _values.Map(root, "prometheus", "inventory", ValueRules.Plain)
                     : null,
+            Templates = _values.Map(root, "templates", "inventory", ValueRules.Plain),
             Lint = _values.Map(root, "lint", "inventory", ValueRules.Plain),
             ConfigEntries = root["config_entries"] is YamlSequence entries
                 ?

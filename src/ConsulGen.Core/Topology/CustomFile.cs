@@ -2,12 +2,9 @@ namespace ConsulGen.Core;
 
 /// <summary>An entry of the inventory's <c>files</c> for one host, after placeholders are expanded.</summary>
 /// <param name="Name">The key of the entry.</param>
-/// <param name="Path">The absolute path on the host, or <see cref="ReadmePath"/>.</param>
+/// <param name="Path">The absolute path on the host.</param>
 public sealed record CustomFile(string Name, string Path, SourceSpan Span)
 {
-    /// <summary>The only file of the bundle itself that users can replace.</summary>
-    public const string ReadmePath = "README.md";
-
     /// <summary>The inventory's block, after placeholders are expanded.</summary>
     public MapValue Block { get; init; } = MapValue.Empty;
 

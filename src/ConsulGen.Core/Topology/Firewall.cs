@@ -37,15 +37,6 @@ public readonly record struct FirewallUnit(Host Host)
     /// </summary>
     public string Name => Unit.StartsWith("consul", StringComparison.Ordinal) ? Unit : "agent-" + Unit;
 
-    /// <summary>The protected hosts, for comments.</summary>
-    public string Subject
-    {
-        get => field ?? $"{Host.Name} of {Host.Datacenter}";
-        init;
-    }
-
-    public string Title => $"Firewall rules for Consul's ports on {Subject}.";
-
     /// <summary>The directory of systemd units. systemd also loads the firewall if supervisor runs Consul.</summary>
     public string UnitDir => Host is Agent agent ? agent.Install.UnitDir : "/etc/systemd/system";
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 
 namespace ConsulGen.Core;
@@ -12,6 +13,7 @@ public sealed class Topology
     private readonly Lazy<ImmutableArray<Agent>> _distinctConfigs;
     private readonly Lazy<ImmutableArray<AgentDefinitions>> _definitions;
     private readonly Lazy<ImmutableArray<ConfigEntry>> _allEntries;
+    private readonly ConcurrentDictionary<Type, object> _derived = [];
     private readonly Lazy<bool> _usesMesh;
     private readonly Lazy<Topology> _managed;
     private readonly Lazy<RequiredSecrets> _requiredSecrets;
@@ -103,11 +105,7 @@ public sealed class Topology
     public Topology AsRegistered() =>
         !ExternalServices.Any() ? this : Copy([.. Datacenters.Select(d => d.AsRegistered())]);
 
-    /// <summary>The template that replaces the bundle's README. Null if there is none.</summary>
-    public CustomFile? ReadmeTemplate { get; init; }
-
-    /// <summary>The text of <see cref="ReadmeTemplate"/>.</summary>
-    public string? ReadmeText { get; private init; }
+    public TemplateSet Templates { get; private init; } = TemplateSet.BuiltIn;
 
     /// <summary>By <see cref="Host.BundlePath"/>.</summary>
     private IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>> CustomFiles { get; init; } =
@@ -155,8 +153,15 @@ public sealed class Topology
 
     /// <summary>Adds the expanded custom files.</summary>
     /// <param name="files">By <see cref="Host.BundlePath"/>.</param>
-    public Topology With(IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>> files, string? page) =>
-        Copy(Datacenters, files, page);
+    public Topology With(IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>> files) => Copy(Datacenters, files);
+
+    public Topology With(TemplateSet templates) =>
+        templates == Templates ? this : Copy(Datacenters, templates: templates);
+
+    /// <summary>Creates an object that describes this topology once, and keeps it. Thread-safe.</summary>
+    /// <typeparam name="T">There is one object of each type.</typeparam>
+    public T GetOrCreate<T>(Func<Topology, T> create)
+        where T : class => (T)_derived.GetOrAdd(typeof(T), _ => create(this));
 
     /// <summary>
     /// The topology for which the files on the machines were built. For a running cluster, it also has the hosts that
@@ -238,7 +243,7 @@ public sealed class Topology
     private Topology Copy(
         ImmutableArray<Datacenter> datacenters,
         IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>>? files = null,
-        string? page = null,
+        TemplateSet? templates = null,
         string? name = null,
         Topology? deployed = null
     ) =>
@@ -248,9 +253,8 @@ public sealed class Topology
             Secrets = Secrets,
             Monitoring = Monitoring,
             ConfigEntries = ConfigEntries,
-            ReadmeTemplate = ReadmeTemplate,
             CustomFiles = files ?? CustomFiles,
-            ReadmeText = page ?? ReadmeText,
+            Templates = templates ?? Templates,
             Deployed = deployed,
         };
 

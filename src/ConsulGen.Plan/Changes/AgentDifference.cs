@@ -24,8 +24,21 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         CollectServices(old, next, pairs);
         Collect("consul.", InstallationOf(old), InstallationOf(next), pairs);
         Collect("", old.Settings, next.Settings, pairs);
-        if (withFiles && pairs.Exists(p => IsUnitSetting(p.Path)) && HostServiceFiles.HaveSameUnit(old, next))
+        if (
+            withFiles
+            && pairs.Exists(p => IsUnitSetting(p.Path))
+            && HostServiceFiles.HaveSameUnit(old, oldTopology, next, newTopology)
+        )
             pairs.RemoveAll(p => IsUnitSetting(p.Path));
+        if (
+            oldTopology.Templates != newTopology.Templates
+            && !HostServiceFiles.HaveSameUnit(old, oldTopology, next, newTopology)
+        )
+        {
+            var unit = next.Install.Supervisor ? "supervisor.conf" : "consul.service";
+            Collect("templates.", oldTopology.Templates.Hashes(unit), newTopology.Templates.Hashes(unit), pairs);
+        }
+
         if (oldTopology.HasCustomFiles || newTopology.HasCustomFiles)
             Collect("files.", FilesOf(oldTopology, old), FilesOf(newTopology, next), pairs);
         Collect("", ScalarHostKeys(old), ScalarHostKeys(next), pairs);

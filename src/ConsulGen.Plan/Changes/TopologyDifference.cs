@@ -140,6 +140,11 @@ internal static class TopologyDifference
                         : []
                 )
                 .Concat(AgentDifference.FilesOf(topology, balancer).Entries.Select(f => ("files." + f.Key, f.Value)))
+                .Concat(
+                    topology
+                        .Templates.Hashes(balancer.Software, balancer.Vip is null ? balancer.Software : "keepalived")
+                        .Entries.Select(t => ("templates." + t.Key, t.Value))
+                )
                 .Append(("managed", ScalarValue.From(balancer.IsManaged)))
         );
 }

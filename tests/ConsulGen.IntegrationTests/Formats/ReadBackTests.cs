@@ -11,20 +11,24 @@ public sealed class ReadBackTests
     {
         using var directory = new ScratchDirectory();
         var words = EdgeCaseStrings.Lines(500).Where(w => !w.Contains('$', StringComparison.Ordinal)).ToList();
-        var server = new NginxBlock("server").Add("listen", $"unix:{directory["s"]}").Add("default_type", "text/plain");
-        for (var i = 0; i < words.Count; i++)
-            server.Add(new NginxBlock("location", "=", $"/{i}").Comment("} x;").Add("return", "200", words[i]));
+        var locations = words.Select((word, i) => $"location = /{i} {{ return 200 {Nginx.Word(word)}; }}");
         var config = directory.Write(
             "nginx.conf",
-            NginxBlock
-                .File()
-                .Add("daemon", "off")
-                .Add("master_process", "off")
-                .Add("pid", directory["pid"])
-                .Add("error_log", "stderr")
-                .Add(new NginxBlock("events"))
-                .Add(new NginxBlock("http").Add("access_log", "off").Add(server))
-                .Write("comment ; }")
+            $$"""
+            daemon off;
+            master_process off;
+            pid {{directory["pid"]}};
+            error_log stderr;
+            events {}
+            http {
+              access_log off;
+              server {
+                listen unix:{{directory["s"]}};
+                default_type text/plain;
+                {{string.Join('\n', locations)}}
+              }
+            }
+            """
         );
         string[] arguments = ["-p", directory.Path, "-c", config, "-e", "stderr"];
 
@@ -70,16 +74,8 @@ public sealed class ReadBackTests
         var values = words.Where(IsValue).ToList();
         var file = string.Concat([
             "[supervisord]\n",
-            new SupervisorProgram("words")
-                .Set("command", $"/bin/echo {string.Join(' ', words.Select(Supervisor.CommandWord))}")
-                .Write("comment %s ; #"),
-            .. values.Select(
-                (v, i) =>
-                    new SupervisorProgram($"v{i:d4}")
-                        .Set("command", "/bin/true")
-                        .Set("directory", Supervisor.Value(v))
-                        .Write()
-            ),
+            $"[program:words]\ncommand=/bin/echo {string.Join(' ', words.Select(Supervisor.CommandWord))}\n",
+            .. values.Select((v, i) => $"[program:v{i:d4}]\ncommand=/bin/true\ndirectory={Supervisor.Value(v)}\n"),
         ]);
 
         var ran = Run.Program(

@@ -10,22 +10,21 @@ public class SystemdManagerTests
     public void systemd_accepts_a_unit_with_quotes_everywhere()
     {
         using var directory = new ScratchDirectory();
-        var unit = new UnitFile();
-        unit.Section("Unit").Set("Description", Systemd.Line("Consul \"n1\" 100% # ; \\"));
-        unit.Section("Service")
-            .Set("Type", "exec")
-            .Set(
-                "ExecStart",
-                $"{Systemd.Executable("/bin/true")} "
-                    + string.Join(' ', EdgeCaseStrings.Texts(300).Select(Systemd.Argument))
-            )
-            .Set("WorkingDirectory", Systemd.WholePath("/var/a \"b\" 100%"))
-            .Set("ReadWritePaths", Systemd.PathWord("/var/lib/a \"b\"\\100%"));
-        unit.Section("Install").Set("WantedBy", "multi-user.target");
+        var arguments = string.Join(' ', EdgeCaseStrings.Texts(300).Select(Systemd.Argument));
+        var unit = $"""
+            [Unit]
+            Description={Systemd.Line("Consul \"n1\" 100% # ; \\")}
+            [Service]
+            Type=exec
+            ExecStart={Systemd.Executable("/bin/true")} {arguments}
+            WorkingDirectory={Systemd.WholePath("/var/a \"b\" 100%")}
+            ReadWritePaths={Systemd.PathWord("/var/lib/a \"b\"\\100%")}
+
+            """;
 
         var ran = Run.Program(
             Programs.Path("systemd-analyze"),
-            ["verify", directory.Write("a.service", unit.Write("# a \\"))]
+            ["verify", directory.Write("a.service", unit)]
         );
 
         Assert.Equal("", ran.Error + ran.Out);
@@ -37,12 +36,11 @@ public class SystemdManagerTests
     {
         using var directory = new ScratchDirectory();
         var paths = EdgeCaseStrings.Lines(500).Select(t => $"x{t}x").ToList();
-        var unit = new UnitFile();
-        foreach (var path in paths)
-            unit.Section("Service").Add("ReadWritePaths", Systemd.PathWord(path));
-        unit.Section("Service").Set("ExecStart", "/bin/true");
+        var unit =
+            "[Service]\nExecStart=/bin/true\n"
+            + string.Concat(paths.Select(path => $"ReadWritePaths={Systemd.PathWord(path)}\n"));
 
-        var ran = Run.Program(Programs.Path("systemd-analyze"), ["verify", directory.Write("a.service", unit.Write())]);
+        var ran = Run.Program(Programs.Path("systemd-analyze"), ["verify", directory.Write("a.service", unit)]);
 
         const string marker = "ignoring: ";
         Assert.Equal(
@@ -57,20 +55,17 @@ public class SystemdManagerTests
         using var directory = new ScratchDirectory();
         var arguments = EdgeCaseStrings.Texts(500);
         var descriptions = EdgeCaseStrings.Lines(300).Select(t => $"x{t}\\").ToList();
-        var unit = new UnitFile();
-        unit.Section("Unit").Set("After", "basic.target");
-        unit.Section("Service").Set("ExecStart", $"/bin/echo {string.Join(' ', arguments.Select(Systemd.Argument))}");
-        directory.Write("run/a.service", unit.Write());
-        for (var i = 0; i < descriptions.Count; i++)
-        {
-            var other = new UnitFile();
-            other.Section("Unit").Set("Description", Systemd.Line(descriptions[i]));
-            other.Section("Service").Set("ExecStart", "/bin/true");
-            directory.Write($"run/d{i}.service", other.Write());
-            unit.Section("Unit").Add("Wants", $"d{i}.service");
-        }
-
-        directory.Write("run/a.service", unit.Write());
+        foreach (var (i, text) in descriptions.Index())
+            directory.Write(
+                $"run/d{i}.service",
+                $"[Unit]\nDescription={Systemd.Line(text)}\n[Service]\nExecStart=/bin/true\n"
+            );
+        directory.Write(
+            "run/a.service",
+            "[Unit]\nAfter=basic.target\n"
+                + string.Concat(descriptions.Select((_, i) => $"Wants=d{i}.service\n"))
+                + $"[Service]\nExecStart=/bin/echo {string.Join(' ', arguments.Select(Systemd.Argument))}\n"
+        );
         var dump = Dump(directory);
 
         const string command = "Command Line: /bin/echo ";

@@ -20,90 +20,39 @@ public class NginxTests
         Assert.Throws<FormatException>(() => Nginx.Word(word));
 
     [Fact]
-    public void writes_directives_blocks_and_comments()
-    {
-        var file = NginxBlock
-            .File()
-            .Add(
-                new NginxBlock("upstream", "consul_http")
-                    .AddRaw("hash", "$remote_addr consistent")
-                    .Add("server", "172.16.0.1:8500", "max_fails=3")
-            )
-            .Comment("the agents' API")
-            .Add(
-                new NginxBlock("server")
-                    .Add("listen", "172.16.0.10:8500", "udp")
-                    .Comment("a blocking query\nlasts")
-                    .Add("proxy_timeout", "11m")
-                    .Add(new NginxBlock("location", "=", "/a b").Add("internal"))
-            );
-
-        Assert.Equal(
-            """
-            # made by a test
-
-            upstream consul_http {
-              hash $remote_addr consistent;
-              server 172.16.0.1:8500 max_fails=3;
-            }
-
-            # the agents' API
-            server {
-              listen 172.16.0.10:8500 udp;
-
-              # a blocking query
-              # lasts
-              proxy_timeout 11m;
-
-              location = "/a b" {
-                internal;
-              }
-            }
-
-            """,
-            file.Write("made by a test")
-        );
-    }
-
-    [Fact]
-    public void writes_one_block_alone() => Assert.Equal("events {\n}\n", new NginxBlock("events").Write());
-
-    [Fact]
     public void applies_overrides()
     {
-        var block = new NginxBlock("server")
-            .Add("listen", "1")
-            .Add("proxy_timeout", "11m")
-            .Add("listen", "2")
-            .Add("proxy_bind", "a");
+        List<string> lines = ["  listen 1;", "  proxy_timeout 11m;", "  listen 2;", "  proxy_bind a;"];
 
-        block.Override(
+        Nginx.Override(
+            lines,
             Map(
                 ("listen", Texts("3 udp", "4")),
                 ("proxy_bind", Null),
                 ("access_log", Text("/a \"x;y\" if=$z")),
                 ("tcp_nodelay", Flag(false))
-            )
+            ),
+            isUpstream: false
         );
 
         Assert.Equal(
-            "server {\n  listen 3 udp;\n  listen 4;\n  proxy_timeout 11m;\n  access_log /a \"x;y\" if=$z;\n  "
-                + "tcp_nodelay off;\n}\n",
-            block.Write()
+            "  listen 3 udp;\n  listen 4;\n  proxy_timeout 11m;\n  access_log /a \"x;y\" if=$z;\n  tcp_nodelay off;",
+            string.Join('\n', lines)
         );
     }
 
     [Fact]
     public void an_upstream_has_directives_without_words()
     {
-        var block = new NginxBlock("upstream", "u").Add("least_conn").Add("zone", "u", "64k");
+        List<string> lines = ["  least_conn;", "  zone u 64k;"];
 
-        block.Override(
+        Nginx.Override(
+            lines,
             Map(("least_conn", Flag(false)), ("random", Flag(true)), ("zone", Text("u 1m"))),
             isUpstream: true
         );
 
-        Assert.Equal("upstream u {\n  zone u 1m;\n  random;\n}\n", block.Write());
+        Assert.Equal(["  zone u 1m;", "  random;"], lines);
     }
 
     [Theory]
@@ -126,5 +75,5 @@ public class NginxTests
 
     [Fact]
     public void rejects_an_invalid_directive_name() =>
-        Assert.Throws<FormatException>(() => new NginxBlock("server").Add("a;b"));
+        Assert.Throws<FormatException>(() => Nginx.Override([], Map(("a;b", Text("c"))), isUpstream: false));
 }

@@ -35,13 +35,8 @@ public class SupervisorTests
     [Fact]
     public void writes_a_program_with_overrides()
     {
-        var program = new SupervisorProgram("consul")
-            .Set("command", "/usr/local/bin/consul agent")
-            .Set("user", "consul")
-            .Set("stopsignal", "TERM")
-            .Set("user", "root");
-
-        program.Override(
+        var program = Supervisor.Override(
+            "# made by a test\n\n[program:consul]\ncommand=/usr/local/bin/consul agent\nuser=root\nstopsignal=TERM\n",
             Map(
                 ("startsecs", Number(5)),
                 ("stdout_logfile", Text("/var/log/%(program_name)s.log")),
@@ -65,19 +60,15 @@ public class SupervisorTests
             stdout_logfile=/var/log/%(program_name)s.log
 
             """,
-            program.Write("made by a test")
+            program
         );
     }
 
     [Fact]
     public void rejects_an_override_that_adds_other_options()
     {
-        var program = new SupervisorProgram("consul");
-
-        Assert.Throws<FormatException>(() => program.Override(Map(("user", Text("a\ncommand=b")))));
-        Assert.Throws<FormatException>(() => program.Override(Map(("user=a\rcommand", Text("b")))));
-        Assert.Throws<FormatException>(() => program.Override(Map(("user", Map()))));
-        Assert.Throws<FormatException>(() => new SupervisorProgram("a:b"));
-        Assert.Throws<FormatException>(() => new SupervisorProgram("a]\n[x"));
+        Assert.Throws<FormatException>(() => Supervisor.Override("", Map(("user", Text("a\ncommand=b")))));
+        Assert.Throws<FormatException>(() => Supervisor.Override("", Map(("user=a\rcommand", Text("b")))));
+        Assert.Throws<FormatException>(() => Supervisor.Override("", Map(("user", Map()))));
     }
 }

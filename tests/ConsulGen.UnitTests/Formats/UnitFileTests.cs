@@ -5,53 +5,30 @@ namespace ConsulGen.Tests.Formats;
 public class UnitFileTests
 {
     [Fact]
-    public void writes_sections_and_keys_in_the_order_they_came_in()
-    {
-        var unit = new UnitFile();
-        unit.Section("Unit").Set("Description", "Consul");
-        unit.Section("Service").Add("Environment", "A=1").Set("Type", "exec").Add("Environment", "B=2");
-        unit.Section("Unit").Set("Wants", "network-online.target");
-        unit.Section("Empty");
-
+    public void an_override_replaces_all_lines_of_its_key_and_keeps_comments() =>
         Assert.Equal(
-            """
-            # made by a test
-
-            [Unit]
-            Description=Consul
-            Wants=network-online.target
-
-            [Service]
-            Environment=A=1
-            Type=exec
-            Environment=B=2
-
-            """,
-            unit.Write("made by a test")
+            "# top\n\n[Service]\nA=4\n# why\nB=2\n",
+            Systemd.Override(
+                "# top\n\n[Service]\nA=1 \\\n  more\n# why\nB=2\nA = 3\n",
+                Map(("Service", Map(("A", Number(4)))))
+            )
         );
-    }
-
-    [Fact]
-    public void sets_a_key_in_the_place_of_its_first_value()
-    {
-        var unit = new UnitFile();
-        unit.Section("Service").Add("A", "1").Add("B", "2").Add("A", "3").Set("A", "4");
-
-        Assert.Equal("[Service]\nA=4\nB=2\n", unit.Write());
-    }
 
     [Fact]
     public void applies_overrides()
     {
-        var unit = new UnitFile();
-        unit.Section("Unit").Set("Description", "Consul");
-        unit.Section("Service")
-            .Set("Environment", "A=1")
-            .Set("PrivateTmp", "true")
-            .Set("LimitNOFILE", "65536")
-            .Set("User", "consul");
+        var unit = Systemd.Override(
+            """
+            [Unit]
+            Description=Consul
 
-        unit.Override(
+            [Service]
+            Environment=A=1
+            PrivateTmp=true
+            LimitNOFILE=65536
+            User=consul
+
+            """,
             Map(
                 ("Zeta", Map(("X", Text("1")))),
                 ("Unit", Null),
@@ -91,7 +68,7 @@ public class UnitFileTests
             X=1
 
             """,
-            unit.Write()
+            unit
         );
     }
 
@@ -112,5 +89,5 @@ public class UnitFileTests
     [Theory]
     [MemberData(nameof(Escapes), DisableDiscoveryEnumeration = true)]
     public void refuses_an_override_that_is_more_than_a_value(MapValue overrides) =>
-        Assert.Throws<FormatException>(() => new UnitFile().Override(overrides));
+        Assert.Throws<FormatException>(() => Systemd.Override("", overrides));
 }

@@ -84,31 +84,6 @@ public sealed class CustomFileRuleTests : IDisposable
     }
 
     [Fact]
-    public void the_readme_can_be_a_template()
-    {
-        _directory.Write(
-            "readme.liquid",
-            "# {{ name }}\n{% for dc in datacenters %}{{ dc.name }} has {{ dc.servers | size }} servers{% endfor %}\n"
-        );
-        Assert.Equal(
-            0,
-            Tool.Run(
-                "build",
-                Inventory("files: { readme: { template: readme.liquid, dest: README.md } }"),
-                "-o",
-                _directory.Path
-            ).ExitCode
-        );
-        Assert.Equal("# own\ndc1 has 3 servers\n", File.ReadAllText(_directory["own/README.md"]));
-        Assert.Contains(
-            "## Deploy with Ansible",
-            File.ReadAllText(_directory["own/RUNBOOK.md"]),
-            StringComparison.Ordinal
-        );
-        Assert.False(File.Exists(_directory["own/hosts/dc1/node1/rootfs/README.md"]));
-    }
-
-    [Fact]
     public void a_plan_says_which_files_change()
     {
         var (old, next) = (Inventory("files: { motd: { text: old, dest: /etc/motd } }"), _directory["next.yml"]);

@@ -3,7 +3,7 @@ namespace ConsulGen.Core;
 /// <summary>The agent's main configuration, in HCL or JSON.</summary>
 internal sealed class AgentConfigEmitter : IAgentEmitter
 {
-    public IEnumerable<HostFile> Emit(Agent agent)
+    public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         var config = SecretSplit.Split(agent).Config;
         var text = AgentConfigFile.IsJson(agent)

@@ -3,7 +3,7 @@ namespace ConsulGen.Core;
 /// <summary>Writes a file for each service.</summary>
 internal sealed class ServiceEmitter : IAgentEmitter
 {
-    public IEnumerable<HostFile> Emit(Agent agent)
+    public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (agent.Services.IsEmpty)
             yield break;

@@ -6,106 +6,55 @@ namespace ConsulGen.Core;
 /// </summary>
 internal sealed class BackupEmitter : IAgentEmitter
 {
-    private static readonly Lazy<string> Script = new(() => Resources.Text("emitters/backup.sh"));
-
-    public IEnumerable<HostFile> Emit(Agent agent)
+    public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (agent.ActiveBackup is not { } backup || HttpApi.FromAgent(agent) is not { } api)
             yield break;
-        var unit = agent.Install.Unit;
-        var path = $"/usr/local/sbin/{unit}-backup";
-        yield return File(path, new Content(ScriptOf(agent, backup, api)), "0755");
+        var model = new BackupModel(agent, backup, api);
+        yield return new HostFile(model.Script, templates.Render("backup.sh", Shell.Quote, model), "0755");
         if (!agent.Install.Supervisor)
         {
-            yield return File($"{agent.Install.UnitDir}/{unit}-backup.service", new Content(Service(agent, path)));
-            yield return File($"{agent.Install.UnitDir}/{unit}-backup.timer", new Content(Timer(agent, backup)));
+            var unit = $"{agent.Install.UnitDir}/{model.Unit}-backup";
+            yield return new HostFile(unit + ".service", templates.Render("backup.service", Systemd.Argument, model));
+            yield return new HostFile(unit + ".timer", templates.Render("backup.timer", Systemd.Argument, model));
         }
-        else if (CronTime.FromMinutes(backup.EveryMinutes) is { } times)
+        else if (model.CronTimes is not null)
         {
             // cron ignores files with a dot in their name.
-            yield return File(
-                $"/etc/cron.d/{unit.Replace('.', '_')}-backup",
-                new Content(
-                    $"# {GeneratedComment.Text}\n{times} root {path.Replace("%", "\\%", StringComparison.Ordinal)} "
-                        + ">/dev/null\n"
-                )
-            );
+            var path = $"/etc/cron.d/{model.Unit.Replace('.', '_')}-backup";
+            yield return new HostFile(path, templates.Render("backup.cron", Shell.Word, model));
         }
     }
+}
 
-    private static HostFile File(string path, Content content, string mode = "0644") =>
-        new(path, content, mode, "root", "root");
+internal sealed class BackupModel(Agent agent, Backup backup, HttpApi api)
+{
+    public string NodeName => agent.Name;
 
-    private static StringBuilder ScriptOf(Agent agent, Core.Backup backup, HttpApi api)
-    {
-        var text = new StringBuilder();
-        text.Line("#!/bin/sh");
-        Comments.WriteHeader(
-            text,
-            $"{GeneratedComment.Text}\nSaves the state of datacenter {agent.Datacenter}, reads it back, and keeps the "
-                + "newest ones."
-        );
-        foreach (
-            var (name, value) in new[]
-            {
-                ("unit", agent.Install.Unit),
-                ("binary", agent.Install.Binary),
-                ("datacenter", agent.Datacenter),
-                ("node", agent.Name),
-                ("dir", backup.Dir),
-                ("keep", backup.Keep.ToString(CultureInfo.InvariantCulture)),
-                ("run_on", backup.OnEveryServer ? "all" : "leader"),
-                ("token_file", backup.TokenFile ?? ""),
-                ("textfile_dir", backup.TextfileDir),
-            }
-        )
-            Shell.Quote(text.Append(name).Append('='), value).Line();
-        // The file must come after all options.
-        var options = string.Concat(api.Options().Select(o => " " + Shell.Quote(o)));
-        text.Line("with_api() {")
-            .Line("    case $1 in")
-            .Line($"        info) \"$binary\" \"$@\"{options} ;;")
-            .Line($"        *) \"$binary\" \"$@\"{options} \"$part\" ;;")
-            .Line("    esac")
-            .Line("}")
-            .Line();
-        return text.Append(Script.Value);
-    }
+    public string Datacenter => agent.Datacenter;
 
-    private static string Service(Agent agent, string path)
-    {
-        var file = new UnitFile();
-        file.Section("Unit")
-            .Set("Description", Systemd.Line($"Snapshot of Consul's datacenter {agent.Datacenter}"))
-            .Set("After", $"{agent.Install.Unit}.service");
-        file.Section("Service")
-            .Set("Type", "oneshot")
-            .Set("ExecStart", Systemd.Executable(path))
-            .Set("TimeoutStartSec", "15min")
-            .Set("UMask", "0077")
-            .Set("Nice", "10")
-            // It reads the token file and writes snapshots, whoever owns these directories.
-            .Set("CapabilityBoundingSet", "CAP_CHOWN CAP_DAC_OVERRIDE CAP_FOWNER")
-            .Set("NoNewPrivileges", "yes")
-            .Set("PrivateTmp", "yes")
-            .Set("ProtectSystem", "full")
-            .WithoutKernel()
-            .WithoutPrivileges()
-            .Set("RestrictAddressFamilies", "AF_INET AF_INET6 AF_UNIX AF_NETLINK")
-            .Set("SystemCallArchitectures", "native")
-            .Set("SystemCallFilter", "@system-service");
-        return file.Write(GeneratedComment.Text);
-    }
+    public string Unit => agent.Install.Unit;
 
-    private static string Timer(Agent agent, Core.Backup backup)
-    {
-        var file = new UnitFile();
-        file.Section("Unit").Set("Description", Systemd.Line($"Snapshots of Consul's datacenter {agent.Datacenter}"));
-        file.Section("Timer")
-            .Set("OnActiveSec", "2min")
-            .Set("OnUnitActiveSec", string.Create(CultureInfo.InvariantCulture, $"{backup.EveryMinutes}min"))
-            .Set("AccuracySec", "30s");
-        file.Section("Install").Set("WantedBy", "timers.target");
-        return file.Write(GeneratedComment.Text);
-    }
+    public string Binary => agent.Install.Binary;
+
+    public string Script => $"/usr/local/sbin/{Unit}-backup";
+
+    public string Dir => backup.Dir;
+
+    public int Keep => backup.Keep;
+
+    public bool OnEveryServer => backup.OnEveryServer;
+
+    /// <summary>Empty without ACLs.</summary>
+    public string TokenFile => backup.TokenFile ?? "";
+
+    public string TextfileDir => backup.TextfileDir;
+
+    public int EveryMinutes => backup.EveryMinutes;
+
+    /// <summary>The five fields of a crontab. Null if cron can't run at this interval.</summary>
+    public string? CronTimes => CronTime.FromMinutes(backup.EveryMinutes);
+
+    /// <summary>The options with which <c>consul</c> reaches this agent.</summary>
+    public IEnumerable<string> ApiOptions => api.Options();
 }

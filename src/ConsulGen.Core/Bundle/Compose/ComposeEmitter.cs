@@ -18,7 +18,8 @@ internal static class ComposeEmitter
     {
         var file = new ComposeFile(rehearsal);
         yield return new BundleFile("compose.yml", file.Write());
-        yield return new BundleFile("README.md", new Content(ComposePage.Create(rehearsal, file, whole)));
+        var page = new ComposeReadmeModel(rehearsal, file, whole);
+        yield return new BundleFile("README.md", whole.Templates.Render("compose-README.md", Escapes.Markdown, page));
         if (rehearsal.Topology.LoadBalancers.Any(b => !b.IsHaproxy))
             yield return new BundleFile("nginx.conf", Nginx);
         if (rehearsal.IsInstalled)
@@ -84,96 +85,47 @@ internal sealed record ScrapeFiles(ImmutableArray<(string Source, string Path)> 
 }
 
 /// <summary>The README of a Compose bundle: how to start it, what to try, and how it differs from real hosts.</summary>
-internal static class ComposePage
+/// <param name="original">The inventory's topology, including hosts without a container.</param>
+internal sealed class ComposeReadmeModel(ComposeTopology compose, ComposeFile file, Topology original)
 {
-    /// <param name="original">The inventory's topology, including hosts without a container.</param>
-    public static StringBuilder Create(ComposeTopology compose, ComposeFile file, Topology original)
-    {
-        var server = Shell.Word(file.NameOf(compose.Topology.Agents.First(a => a.IsServer)));
-        var rebuild = compose.IsInstalled ? "a new build and ./start.sh" : "a new build";
-        var text = new StringBuilder().Line(
-            $"""
-            # {compose.Topology.Name}
+    private readonly Topology _topology = compose.Topology;
+    private readonly Agent? _agent = ConsulCommand.FirstWithApi(compose.Topology.Agents);
 
-            {GeneratedComment.Text}
+    public string Name => _topology.Name;
 
-            Use this bundle to try `{original.Name}` in containers on one machine. Each container has the address and
-            the files of its host. To update the bundle, run `consulgen build --format compose`.
+    public string InventoryName => original.Name;
 
-            """
-        );
-        WriteStart(text, compose, file);
-        text.Line(
-            $"""
+    public bool HasSecrets => !_topology.RequiredSecrets.IsEmpty;
 
-            ## Try failures and changes
+    public bool HasAcls => !AclDomain.In(_topology).IsEmpty;
 
-            ```sh
-            docker compose stop {server} # simulate a failed server
-            docker compose start {server}
-            docker compose restart {server} # load changed files after {rebuild}
-            docker compose down # stop the cluster; add -v to delete its data
-            ```
+    public bool HasStartScript => compose.IsInstalled;
 
-            """
-        );
-        WriteDifferences(text, compose, file);
-        return text;
-    }
+    public bool HasSharedAddress => _topology.LoadBalancers.Any(b => b.Vip is not null);
 
-    private static void WriteStart(StringBuilder text, ComposeTopology compose, ComposeFile file)
-    {
-        var topology = compose.Topology;
-        var secrets = $"~/{topology.Name}-secrets";
-        text.Line("## Start").Line().Line("```sh");
-        if (!topology.RequiredSecrets.IsEmpty)
-            text.Line($"consulgen secrets INVENTORY -o {secrets} --new-cluster");
-        text.Line(compose.IsInstalled ? "./start.sh" : "docker compose up -d");
-        var agent = ConsulCommand.FirstWithApi(topology.Agents);
-        if (agent is not null)
-        {
-            // The images have consul in their PATH.
-            var inContainer = agent with { Install = agent.Install with { Binary = "consul" } };
-            var members = ConsulCommand.Create(inContainer, "members");
-            var token = topology.RequiredSecrets.ClusterOf(agent).PathOf(SecretFiles.ManagementToken);
-            text.Line(
-                AclDomain.In(topology).IsEmpty
-                    ? $"docker compose exec {Shell.Word(file.NameOf(agent))} {members}"
-                    : $"docker compose exec -T {Shell.Word(file.NameOf(agent))} sh -c "
-                        + $"{Shell.Quote($"IFS= read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN && {members}")} "
-                        + $"<{secrets}/{Shell.Word(token)}"
-            );
-        }
+    /// <summary>The container of a server.</summary>
+    public string Server => file.NameOf(_topology.Agents.First(a => a.IsServer));
 
-        text.Line("```").Line();
-        if (agent is not null)
-        {
-            var members = Tenancy.CountMembers(agent, topology.Agents.Where(a => a.Datacenter == agent.Datacenter));
-            text.Line($"The last command lists {Quantity.Format(members, "member")}.");
-        }
+    /// <summary>The container of an agent with an HTTP API. Null if there is none.</summary>
+    public string? Agent => _agent is null ? null : file.NameOf(_agent);
 
-        if (compose.IsInstalled)
-            text.Line(
-                $"`start.sh` installs the hosts below `{secrets}`, and starts their containers. "
-                    + "It needs Linux and bash."
-            );
-    }
+    /// <summary>The path of its management token in the directory of secrets.</summary>
+    public string? TokenFile =>
+        _agent is null ? null : _topology.RequiredSecrets.ClusterOf(_agent).PathOf(SecretFiles.ManagementToken);
 
-    private static void WriteDifferences(StringBuilder text, ComposeTopology compose, ComposeFile file)
-    {
-        text.Line("## Differences from the real hosts").Line();
-        text.Line("- Your services don't run here, so their health checks fail.");
-        text.Line("- The containers have no systemd, firewall, backups or DNS forwarding.");
-        if (compose.Topology.LoadBalancers.Any(b => b.Vip is not null))
-            text.Line("- keepalived doesn't run. The first load balancer always has the shared address.");
-        if (string.Join(" and ", file.Subnets.Select(Markdown.Code)) is { Length: > 0 } subnets)
-            text.Line(
-                $"- Until `docker compose down`, this machine can't reach real hosts in {subnets}. "
-                    + "Don't start the cluster on a machine that needs them."
-            );
-        if (!AclDomain.In(compose.Topology).IsEmpty)
-            text.Line("- All agents use the management token.");
-        foreach (var skipped in compose.OmissionNotes)
-            text.Line($"- Left out: {skipped}.");
-    }
+    /// <summary>The command that lists the members. The images have <c>consul</c> in their PATH.</summary>
+    public string? ListMembers =>
+        _agent is null
+            ? null
+            : ConsulCommand.Create(_agent with { Install = _agent.Install with { Binary = "consul" } }, "members");
+
+    public int Members =>
+        _agent is null
+            ? 0
+            : Tenancy.CountMembers(_agent, _topology.Agents.Where(a => a.Datacenter == _agent.Datacenter));
+
+    public IEnumerable<string> Subnets => file.Subnets;
+
+    /// <summary>Markdown that says what has no container, and why.</summary>
+    public IEnumerable<string> Omissions => compose.OmissionNotes;
 }

@@ -65,143 +65,35 @@ public static class Nginx
 
         return quote == '\0' ? text : throw new FormatException("Add the missing quote.");
     }
-}
-
-/// <summary>A block of an nginx configuration, or a whole file (<see cref="File"/>).</summary>
-public sealed class NginxBlock
-{
-    private const int Indent = 2;
-
-    private readonly string _head;
-    private readonly List<Item> _items = [];
-
-    /// <summary>A block such as <c>upstream NAME { … }</c>.</summary>
-    public NginxBlock(string name, params ReadOnlySpan<string> words) => _head = Directive(name, words);
-
-    private NginxBlock() => _head = "";
-
-    /// <summary>The top level of a file.</summary>
-    public static NginxBlock File() => new();
-
-    /// <summary>Adds a directive, with quotes if necessary.</summary>
-    public NginxBlock Add(string name, params ReadOnlySpan<string> words) =>
-        Add(new Item(name, Directive(name, words)));
-
-    /// <summary>Adds a directive with unchanged text, which can contain variables.</summary>
-    public NginxBlock AddRaw(string name, string rawWords) => Add(RawItem(name, rawWords));
-
-    public NginxBlock Add(NginxBlock block) => Add(new Item("", "", Block: block));
-
-    public NginxBlock Comment(string comment) => Add(new Item("", "", Comment: comment));
 
     /// <summary>
-    /// Applies the user's directives. A text replaces all uses of the directive in this block, a list adds one for each
-    /// item, and null removes it. True and false are <c>on</c> and <c>off</c>. In an upstream, true is a directive
-    /// without arguments.
+    /// Applies the user's directives to the lines of a block. A text replaces all uses of the directive, a list adds
+    /// one for each item, and null removes it. True and false are <c>on</c> and <c>off</c>. In an upstream, true is a
+    /// directive without arguments.
     /// </summary>
-    public void Override(MapValue overrides, bool isUpstream = false)
+    /// <exception cref="FormatException">A value would break the file.</exception>
+    public static void Override(List<string> lines, MapValue overrides, bool isUpstream)
     {
         foreach (var entry in overrides.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
         {
-            var values = entry.Value is ScalarValue { Kind: ScalarKind.Boolean } flag
-                ? Flag(flag.Text == "true", isUpstream)
-                : OverrideValues.Read(entry);
+            if (!PlainWord.IsMadeOf(entry.Key, "_"))
+                throw new FormatException($"`{entry.Key}` can't be the name of a directive.");
+            var values = entry.Value switch
+            {
+                ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } => [isUpstream ? "" : "on"],
+                ScalarValue { Kind: ScalarKind.Boolean } => isUpstream ? [] : ["off"],
+                _ => OverrideValues.Read(entry),
+            };
             // All directives in a stream server have an argument.
             if (!isUpstream && values.Contains(""))
                 throw new FormatException("Add a value. It can't be empty.");
-            var at = _items.FindIndex(i => string.Equals(i.Name, entry.Key, StringComparison.Ordinal));
-            _items.RemoveAll(i => string.Equals(i.Name, entry.Key, StringComparison.Ordinal));
-            _items.InsertRange(at < 0 ? _items.Count : at, values.Select(v => RawItem(entry.Key, v)));
+            OverrideValues.Replace(
+                lines,
+                entry.Key,
+                values.Select(value => value.Length == 0 ? $"  {entry.Key};" : $"  {entry.Key} {RawWords(value)};")
+            );
         }
     }
-
-    public string Write(string? comment = null)
-    {
-        var text = new StringBuilder();
-        Comments.WriteHeader(text, comment);
-        if (_head.Length == 0)
-            WriteItems(text, 0);
-        else
-            WriteBlock(text, 0);
-        return text.ToString();
-    }
-
-    private void WriteBlock(StringBuilder text, int indent)
-    {
-        text.Append(' ', indent).Append(_head).Line(" {");
-        WriteItems(text, indent + Indent);
-        text.Append(' ', indent).Line("}");
-    }
-
-    private void WriteItems(StringBuilder text, int indent)
-    {
-        for (var i = 0; i < _items.Count; i++)
-        {
-            var item = _items[i];
-            var afterComment = i > 0 && _items[i - 1].Comment is not null;
-            if (
-                i > 0
-                && !afterComment
-                && (item.Block is not null || item.Comment is not null || _items[i - 1].Block is not null)
-            )
-                text.Line();
-            if (item.Block is { } block)
-                block.WriteBlock(text, indent);
-            else if (item.Comment is { } comment)
-                Comments.Write(text, comment, indent);
-            else
-                text.Append(' ', indent).Append(item.Text).Line(";");
-        }
-    }
-
-    private static ImmutableArray<string> Flag(bool isOn, bool isUpstream) =>
-        (isOn, isUpstream) switch
-        {
-            (true, true) => [""],
-            (false, true) => [],
-            _ => [isOn ? "on" : "off"],
-        };
-
-    private NginxBlock Add(Item item)
-    {
-        _items.Add(item);
-        return this;
-    }
-
-    private static Item RawItem(string name, string rawWords) =>
-        new(name, rawWords.Length == 0 ? Name(name) : $"{Name(name)} {Nginx.RawWords(rawWords)}");
-
-    private static string Directive(string name, ReadOnlySpan<string> words)
-    {
-        var text = new StringBuilder().Append(Name(name));
-        foreach (var word in words)
-            text.Append(' ').Append(Nginx.Word(word));
-        return text.ToString();
-    }
-
-    private static string Name(string name) =>
-        PlainWord.IsMadeOf(name, "_") ? name : throw new FormatException($"`{name}` can't be the name of a directive.");
-
-    private readonly record struct Item(string Name, string Text, NginxBlock? Block = null, string? Comment = null);
-}
-
-/// <summary>The user's values for a directive, in the format's own syntax.</summary>
-internal static class OverrideValues
-{
-    /// <summary>Empty for null, one value for a scalar, and several for a list.</summary>
-    public static ImmutableArray<string> Read(Entry entry) =>
-        entry.Value switch
-        {
-            ScalarValue { Kind: ScalarKind.Null } => [],
-            ScalarValue scalar => [scalar.Spelling],
-            ListValue list => [.. list.Items.Select(i => Item(i))],
-            _ => throw NotTextError(),
-        };
-
-    private static string Item(Value item) =>
-        item is ScalarValue { Kind: not ScalarKind.Null } scalar ? scalar.Spelling : throw NotTextError();
-
-    private static FormatException NotTextError() => new("Write a text, a list of texts, or null.");
 }
 
 /// <summary>A context of nginx's stream configuration.</summary>

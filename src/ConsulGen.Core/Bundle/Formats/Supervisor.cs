@@ -6,6 +6,16 @@ namespace ConsulGen.Core;
 /// </summary>
 public static class Supervisor
 {
+    private static readonly string[] Numbers =
+    [
+        "numprocs",
+        "numprocs_start",
+        "priority",
+        "startretries",
+        "startsecs",
+        "stopwaitsecs",
+    ];
+
     /// <summary>
     /// A word of <c>command</c>. Empty quotes separate a space from a character that would start a comment.
     /// </summary>
@@ -33,61 +43,27 @@ public static class Supervisor
                 throw new FormatException("Remove the space before `;` or `#`, which begins a comment.");
         return text.Replace("%", "%%", StringComparison.Ordinal);
     }
-}
-
-/// <summary>A supervisor file with one program. Use <see cref="Supervisor"/> to escape values.</summary>
-public sealed class SupervisorProgram(string name)
-{
-    private static readonly string[] Numbers =
-    [
-        "numprocs",
-        "numprocs_start",
-        "priority",
-        "startretries",
-        "startsecs",
-        "stopwaitsecs",
-    ];
-
-    private readonly List<(string Key, string Value)> _options = [];
-
-    /// <summary>Can't contain a colon, slash, space, bracket or percent sign.</summary>
-    public string Name { get; } =
-        PlainWord.IsMadeOf(name, "._-") ? name : throw new FormatException($"`{name}` can't be the name of a program.");
-
-    public SupervisorProgram Set(string key, string rawValue)
-    {
-        var at = _options.FindIndex(o => string.Equals(o.Key, key, StringComparison.Ordinal));
-        var option = (Key(key), PlainWord.OneLine(rawValue));
-        if (at < 0)
-            _options.Add(option);
-        else
-            _options[at] = option;
-        return this;
-    }
 
     /// <summary>
-    /// Applies the user's options. A text replaces the value, a list is joined with commas, and null removes the
-    /// option.
+    /// Applies the user's options to a file with one program. A text replaces the value, a list is joined with commas,
+    /// and null removes the option.
     /// </summary>
-    public void Override(MapValue overrides)
+    /// <exception cref="FormatException">A name or value would break the file.</exception>
+    public static string Override(string program, MapValue overrides)
     {
+        var lines = program.TrimEnd('\n').Split('\n').ToList();
         foreach (var entry in overrides.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
         {
-            if (entry.Value is ScalarValue { Kind: ScalarKind.Null })
-                _options.RemoveAll(o => string.Equals(o.Key, entry.Key, StringComparison.Ordinal));
-            else
-                Set(entry.Key, ValidateValue(entry.Key, string.Join(',', OverrideValues.Read(entry))));
+            var value = PlainWord.OneLine(string.Join(',', OverrideValues.Read(entry)));
+            var isRemoved = entry.Value is ScalarValue { Kind: ScalarKind.Null };
+            OverrideValues.Replace(
+                lines,
+                entry.Key,
+                isRemoved ? [] : [$"{Key(entry.Key)}={ValidateValue(entry.Key, value)}"]
+            );
         }
-    }
 
-    public string Write(string? comment = null)
-    {
-        var text = new StringBuilder();
-        Comments.WriteHeader(text, comment);
-        text.Append("[program:").Append(Name).Line("]");
-        foreach (var (key, value) in _options)
-            text.Append(key).Append('=').Line(value);
-        return text.ToString();
+        return string.Join('\n', lines) + "\n";
     }
 
     /// <summary>Checks the value, because supervisor starts no program at all if one value is invalid.</summary>

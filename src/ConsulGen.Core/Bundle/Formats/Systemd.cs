@@ -4,7 +4,7 @@ namespace ConsulGen.Core;
 /// Values of systemd directives. Each kind has its own rules: a word of a command expands <c>%</c> and <c>$</c>, an
 /// assignment expands only <c>%</c>, and a whole line has no quotes.
 /// </summary>
-public static class Systemd
+public static partial class Systemd
 {
     /// <summary>A word of <c>ExecStart=</c> after the program.</summary>
     public static string Argument(string argument) =>
@@ -61,6 +61,48 @@ public static class Systemd
         return backslashes % 2 == 0 ? value : value + " ";
     }
 
+    /// <summary>
+    /// Applies the user's directives to a unit, by section and key. A text replaces all values of the key, a list gives
+    /// it several, an empty text writes <c>Key=</c>, and null removes the key or section.
+    /// </summary>
+    /// <exception cref="FormatException">A name or value would break the file.</exception>
+    public static string Override(string unit, MapValue overrides)
+    {
+        if (overrides.IsEmpty)
+            return unit;
+        var sections = SectionStart().Split(unit).Select(s => LineEnd().Split(s.TrimEnd('\n')).ToList()).ToList();
+        foreach (var (name, _, value) in overrides.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
+        {
+            var heading = $"[{Name(name)}]";
+            var lines = sections.Find(s => s[0].TrimEnd() == heading);
+            if (lines is null)
+                sections.Add(lines = [heading]);
+            if (value is ScalarValue { Kind: ScalarKind.Null })
+                sections.Remove(lines);
+            else if (value is MapValue keys)
+                foreach (var entry in keys.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
+                    OverrideValues.Replace(lines, entry.Key, OverrideValues.Read(entry).Select(v => Set(entry.Key, v)));
+            else
+                throw new FormatException($"Write directives below `{name}`.");
+        }
+
+        sections.RemoveAll(lines => lines is ["" or ['[', ..]]);
+        return string.Join("\n\n", sections.Select(lines => string.Join('\n', lines))) + "\n";
+
+        static string Set(string key, string text) => $"{Name(key)}={PreventLineContinuation(PlainWord.OneLine(text))}";
+    }
+
+    private static string Name(string name) =>
+        PlainWord.IsMadeOf(name, "-") && char.IsAsciiLetter(name[0])
+            ? name
+            : throw new FormatException($"`{name}` can't be the name of a section or directive.");
+
+    [GeneratedRegex(@"^(?=\[)", RegexOptions.Multiline)]
+    private static partial Regex SectionStart();
+
+    [GeneratedRegex(@"(?<!\\)\n")]
+    private static partial Regex LineEnd();
+
     private static string Quoted(string text, string dollar)
     {
         var quoted = new StringBuilder(text.Length + 16).Append('"');
@@ -83,121 +125,4 @@ public static class Systemd
 
         return quoted.Append('"').ToString();
     }
-}
-
-/// <summary>A systemd unit or drop-in. Sections are in the order in which they were first used.</summary>
-public sealed class UnitFile
-{
-    private readonly List<UnitSection> _sections = [];
-
-    /// <summary>Adds the section if it is new.</summary>
-    public UnitSection Section(string name)
-    {
-        var section = _sections.Find(s => string.Equals(s.Name, name, StringComparison.Ordinal));
-        if (section is not null)
-            return section;
-        section = new UnitSection(Name(name));
-        _sections.Add(section);
-        return section;
-    }
-
-    /// <summary>
-    /// Applies the user's directives, by section and key. A text replaces all values of the key, a list gives it
-    /// several, an empty text writes <c>Key=</c>, and null removes the key or section.
-    /// </summary>
-    public void Override(MapValue overrides)
-    {
-        if (overrides.IsEmpty)
-            return;
-        foreach (var entry in overrides.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
-        {
-            if (entry.Value is MapValue keys)
-                Section(entry.Key).Override(keys);
-            else if (entry.Value is ScalarValue { Kind: ScalarKind.Null })
-                _sections.RemoveAll(s => string.Equals(s.Name, entry.Key, StringComparison.Ordinal));
-            else
-                throw new FormatException($"Write directives below `{entry.Key}`.");
-        }
-    }
-
-    public string Write(string? comment = null)
-    {
-        var text = new StringBuilder();
-        Comments.Write(text, comment);
-        var written = !string.IsNullOrEmpty(comment);
-        foreach (var section in _sections)
-        {
-            if (section.IsEmpty)
-                continue;
-            if (written)
-                text.Line();
-            section.Write(text);
-            written = true;
-        }
-
-        return text.ToString();
-    }
-
-    /// <summary>Throws if the name of a section or key is invalid.</summary>
-    public static string Name(string name) =>
-        PlainWord.IsMadeOf(name, "-") && char.IsAsciiLetter(name[0])
-            ? name
-            : throw new FormatException($"`{name}` can't be the name of a section or directive.");
-}
-
-/// <summary>A section of a unit file. Keys can have several values. Use <see cref="Systemd"/> to escape them.</summary>
-public sealed class UnitSection
-{
-    private readonly List<(string Key, string Value)> _lines = new(32);
-
-    public UnitSection(string name) => Name = name;
-
-    public string Name { get; }
-
-    /// <summary>Makes this the only value of the key, at the position of the first one or at the end.</summary>
-    public UnitSection Set(string key, string rawValue)
-    {
-        foreach (var line in _lines)
-        {
-            if (line.Key != key)
-                continue;
-            Replace(key, [rawValue]);
-            return this;
-        }
-
-        return Add(key, rawValue);
-    }
-
-    /// <summary>Adds another value.</summary>
-    public UnitSection Add(string key, string rawValue)
-    {
-        _lines.Add(Checked(key, rawValue));
-        return this;
-    }
-
-    /// <summary>Empty sections aren't written.</summary>
-    public bool IsEmpty => _lines.Count == 0;
-
-    public void Override(MapValue overrides)
-    {
-        foreach (var entry in overrides.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
-            Replace(entry.Key, OverrideValues.Read(entry));
-    }
-
-    public void Write(StringBuilder text)
-    {
-        text.Append('[').Append(Name).Line("]");
-        foreach (var (key, value) in _lines)
-            text.Append(key).Append('=').Line(value);
-    }
-
-    private void Replace(string key, ImmutableArray<string> values)
-    {
-        var at = _lines.FindIndex(l => string.Equals(l.Key, key, StringComparison.Ordinal));
-        _lines.RemoveAll(l => string.Equals(l.Key, key, StringComparison.Ordinal));
-        _lines.InsertRange(at < 0 ? _lines.Count : at, values.Select(v => Checked(key, v)));
-    }
-
-    private static (string Key, string Value) Checked(string key, string rawValue) =>
-        (UnitFile.Name(key), Systemd.PreventLineContinuation(PlainWord.OneLine(rawValue)));
 }

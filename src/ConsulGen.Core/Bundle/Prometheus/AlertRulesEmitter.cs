@@ -1,130 +1,78 @@
 namespace ConsulGen.Core;
 
-/// <summary>
-/// Writes alerts about the cluster, tests for promtool, and a runbook. The expressions depend on the Consul releases.
-/// </summary>
+/// <summary>Writes alerts about the cluster, a runbook, and tests for promtool.</summary>
 internal sealed class AlertRulesEmitter : ITopologyEmitter
 {
+    private const string Template = "alerts.yml";
+
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
         if (topology.Monitoring is not { Alerts: true })
             yield break;
-        var alerts = Alert.ForTopology(topology);
-        var rules = MapValue.InOrder(
-            (
-                "groups",
-                List(MapValue.InOrder(("name", ScalarValue.From("consul")), ("rules", List(alerts.Select(Rule)))))
-            )
-        );
+        var (templates, model) = (topology.Templates, new AlertsModel(topology));
+        var rules = templates.Render(Template, Escapes.Yaml, model);
+        yield return new BundleFile("prometheus/rules/consul.rules.yml", rules);
+
+        var alerts = ReadAlerts(rules, templates);
+        var runbook = new RunbookModel(alerts, model.Backups.Count > 0, !topology.AreSeparate);
         yield return new BundleFile(
-            "prometheus/rules/consul.rules.yml",
-            new Content(YamlWriter.Write(rules, GeneratedComment.Text))
+            "prometheus/rules/README.md",
+            templates.Render("alerts.md", Escapes.Markdown, runbook)
         );
-        var tests = MapValue.InOrder(
-            ("rule_files", ListValue.From(["consul.rules.yml"])),
-            ("evaluation_interval", ScalarValue.From("15s")),
-            ("tests", List(alerts.Select(Test)))
-        );
-        yield return new BundleFile(
-            "prometheus/rules/consul.rules.test.yml",
-            new Content(
-                YamlWriter.Write(tests, GeneratedComment.Text + "\nRun: promtool test rules consul.rules.test.yml")
-            )
-        );
-        yield return new BundleFile(Runbook, new Content(Page(alerts, topology)));
+        // The tests' series fit only our own expressions.
+        if (!templates.IsReplaced(Template))
+            yield return new BundleFile(
+                "prometheus/rules/consul.rules.test.yml",
+                new Content(AlertTestFile.Write(alerts, model, topology))
+            );
     }
 
-    private const string Runbook = "prometheus/rules/README.md";
-
-    /// <summary>Relative to the bundle.</summary>
-    private static string RunbookOf(string alert) => $"{Runbook}#{alert.ToLowerInvariant()}";
-
-    private static string Page(ImmutableArray<Alert> alerts, Topology topology)
+    private static List<Alert> ReadAlerts(string rules, TemplateSet templates)
     {
-        var text = new StringBuilder("# Alerts\n\n").Append(GeneratedComment.Text).Append("\n\n");
-        if (BackupAlert.Create(topology) is null)
-            text.Append(
-                "Consul has no metric for the age of the last snapshot. Monitor the job that saves snapshots.\n"
+        var findings = new FindingBag();
+        var root = YamlReader.Read(new SourceText(Template, rules), findings);
+        if (findings.Findings is [var first, ..])
+            templates.Reject(
+                Template,
+                FormattableString.Invariant($"Line {first.Span.Line} of the result isn't valid YAML. {first.Message}")
             );
-        if (!topology.AreSeparate)
-            text.Append(
-                "Consul has no metric for the connection between datacenters. Check it with `consul members -wan`.\n"
-            );
-        foreach (var alert in alerts)
-            text.Append(
-                    CultureInfo.InvariantCulture,
-                    $"\n## {alert.Name}\n\n{alert.Severity}, after {alert.For}.\n\n{Plain(alert.Description)}\n\n"
-                )
-                .Append(CultureInfo.InvariantCulture, $"```promql\n{alert.Expression}\n```\n");
-        return text.ToString();
-    }
-
-    /// <summary>The text without labels, which Prometheus would fill in.</summary>
-    private static string Plain(string text) =>
-        text.Replace("{{ $labels.datacenter }}", "its datacenter", StringComparison.Ordinal);
-
-    private static MapValue Rule(Alert alert) =>
-        MapValue.InOrder(
-            ("alert", ScalarValue.From(alert.Name)),
-            ("expr", ScalarValue.From(alert.Expression)),
-            ("for", ScalarValue.From(alert.For)),
-            ("labels", MapValue.InOrder(("severity", ScalarValue.From(alert.Severity)))),
-            ("annotations", Annotations(alert.Name, alert.Summary, alert.Description))
-        );
-
-    /// <summary>The alert must fire within ten minutes.</summary>
-    private static MapValue Test(Alert alert) =>
-        MapValue.InOrder(
-            ("name", ScalarValue.From(alert.Name)),
-            ("interval", ScalarValue.From("15s")),
-            (
-                "input_series",
-                List(
-                    alert.Series.Select(s =>
-                        MapValue.InOrder(("series", ScalarValue.From(s.Series)), ("values", ScalarValue.From(s.Values)))
-                    )
-                )
+        return
+        [
+            .. from @group in Items(root?["groups"])
+            from rule in Items(@group["rules"])
+            where rule["alert"] is not null
+            let annotations = rule["annotations"]
+            select new Alert(
+                Text(rule, "alert"),
+                Text(rule, "expr"),
+                Text(rule, "for") is { Length: > 0 } duration ? duration : "0s",
+                Text(rule["labels"], "severity"),
+                Text(annotations, "summary"),
+                Text(annotations, "description"),
+                Text(annotations, "runbook_url")
             ),
-            (
-                "alert_rule_test",
-                List(
-                    MapValue.InOrder(
-                        ("eval_time", ScalarValue.From("10m")),
-                        ("alertname", ScalarValue.From(alert.Name)),
-                        (
-                            "exp_alerts",
-                            List(
-                                MapValue.InOrder(
-                                    (
-                                        "exp_labels",
-                                        MapValue.InOrder(
-                                            alert
-                                                .Labels.Append(("severity", alert.Severity))
-                                                .Select(l => (l.Item1, (Value)ScalarValue.From(l.Item2)))
-                                        )
-                                    ),
-                                    (
-                                        "exp_annotations",
-                                        Annotations(
-                                            alert.Name,
-                                            alert.ExpandLabels(alert.Summary),
-                                            alert.ExpandLabels(alert.Description)
-                                        )
-                                    )
-                                )
-                            )
-                        )
-                    )
-                )
-            )
-        );
+        ];
 
-    private static MapValue Annotations(string alert, string summary, string description) =>
-        MapValue.InOrder(
-            ("summary", ScalarValue.From(summary)),
-            ("description", ScalarValue.From(description)),
-            ("runbook_url", ScalarValue.From(RunbookOf(alert)))
-        );
+        static IEnumerable<YamlMapping> Items(YamlNode? list) =>
+            (list as YamlSequence)?.Items.OfType<YamlMapping>() ?? [];
 
-    private static ListValue List(params IEnumerable<Value> items) => new([.. items]);
+        static string Text(YamlNode? map, string key) => ((map as YamlMapping)?[key] as YamlScalar)?.Text ?? "";
+    }
+}
+
+internal sealed record RunbookModel(List<Alert> Alerts, bool HasBackups, bool IsFederated);
+
+/// <param name="Duration">How long the expression must be true before the alert fires.</param>
+internal sealed record Alert(
+    string Name,
+    string Expression,
+    string Duration,
+    string Severity,
+    string Summary,
+    string Description,
+    string RunbookUrl
+)
+{
+    /// <summary>The description without the datacenter's label, which only Prometheus can fill in.</summary>
+    public string Advice => Description.Replace("{{ $labels.datacenter }}", "its datacenter", StringComparison.Ordinal);
 }

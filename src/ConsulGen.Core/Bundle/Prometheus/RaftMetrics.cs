@@ -45,11 +45,11 @@ internal sealed class LeaderMetric
         {
             var parts = new List<string>(3);
             if (_hasGauge)
-                parts.Add($"{Gauge}{{{Alert.Job}}} == 1");
+                parts.Add($"{Gauge}{{{AlertsModel.Job}}} == 1");
             if (_needsCounter)
-                parts.Add($"increase({Counter}{{{Alert.Job}}}[{_window}]) > 0");
+                parts.Add($"increase({Counter}{{{AlertsModel.Job}}}[{_window}]) > 0");
             if (!_alone.IsEmpty)
-                parts.Add($"{Alone}{{{Alert.Job}, datacenter=~\"{string.Join('|', _alone)}\"}} >= 0");
+                parts.Add($"{Alone}{{{AlertsModel.Job}, datacenter=~\"{string.Join('|', _alone)}\"}} >= 0");
             return $"({string.Join(" or ", parts)})";
         }
     }
@@ -65,9 +65,9 @@ internal sealed class LeaderMetric
             var parts = new List<string>(2);
             // A new leader changes the gauge of two servers.
             if (_hasGauge)
-                parts.Add($"sum by (datacenter) (changes({Gauge}{{{Alert.Job}}}[15m])) > 4");
+                parts.Add($"sum by (datacenter) (changes({Gauge}{{{AlertsModel.Job}}}[15m])) > 4");
             if (_needsCounter)
-                parts.Add($"count by (datacenter) (increase({Counter}{{{Alert.Job}}}[15m]) > 0) > 2");
+                parts.Add($"count by (datacenter) (increase({Counter}{{{AlertsModel.Job}}}[15m]) > 0) > 2");
             return parts.Count == 0 ? null : string.Join(" or ", parts);
         }
     }
@@ -85,7 +85,7 @@ internal sealed class LeaderMetric
             : [.. Enumerable.Range(1, 3).Select(i => ($"{Counter}{{{Labels(datacenter, $"n{i}")}}}", "0+12x60"))];
 
     private static string Labels(string datacenter, string node) =>
-        $"datacenter=\"{datacenter}\", {Alert.Job}, node=\"{node}\"";
+        $"datacenter=\"{datacenter}\", {AlertsModel.Job}, node=\"{node}\"";
 
     private static bool HasLeaderGauge(Agent server) =>
         server.Install.IsPinned && server.Version.Has(Feature.LeaderGauge);

@@ -9,13 +9,7 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
         var text = new Page(topology).Write();
-        // The inventory can replace the README.
-        if (topology.ReadmeText is { } page)
-            yield return new BundleFile(CustomFile.ReadmePath, page);
-        yield return new BundleFile(
-            topology.ReadmeText is null ? CustomFile.ReadmePath : "RUNBOOK.md",
-            text.TrimEnd('\n') + "\n"
-        );
+        yield return new BundleFile("README.md", text.TrimEnd('\n') + "\n");
     }
 
     /// <summary>A command for a host, whose input is an archive of install.sh and the host's directory.</summary>

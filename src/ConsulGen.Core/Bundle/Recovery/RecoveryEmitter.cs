@@ -8,21 +8,22 @@ namespace ConsulGen.Core;
 internal sealed class RecoveryEmitter : ITopologyEmitter
 {
     private const string PageName = "README.md";
-    private const string WithItsVote = ", as a voter if it is meant to vote";
 
     /// <summary>The longest file name.</summary>
     private const int MaxFileNameLength = 255;
 
-    public IEnumerable<BundleFile> Emit(Topology topology) => topology.Datacenters.SelectMany(Emit);
+    public IEnumerable<BundleFile> Emit(Topology topology) =>
+        topology.Datacenters.SelectMany(d => Emit(d, topology.Templates));
 
-    private static IEnumerable<BundleFile> Emit(Datacenter datacenter)
+    private static IEnumerable<BundleFile> Emit(Datacenter datacenter, TemplateSet templates)
     {
         var peers = Peer.FromServers(datacenter).ToList();
         if (peers.Count == 0)
             yield break;
         var directory = $"recovery/{datacenter.Name}";
         var sets = NameDirectories([.. SurvivingSets(peers)], peers);
-        yield return new BundleFile($"{directory}/{PageName}", Page(datacenter, peers, sets));
+        var page = templates.Render("recovery.md", Escapes.Markdown, CreateModel(datacenter, peers, sets));
+        yield return new BundleFile($"{directory}/{PageName}", page);
         foreach (var (name, set) in sets)
             yield return new BundleFile($"{directory}/{name}/peers.json", Peers(set));
     }
@@ -74,84 +75,30 @@ internal sealed class RecoveryEmitter : ITopologyEmitter
         return text.Line("]").ToString();
     }
 
-    private static string Page(
+    private static RecoveryModel CreateModel(
         Datacenter datacenter,
         List<Peer> peers,
         List<(string DirectoryPath, List<Peer> Set)> sets
     )
     {
-        var name = Markdown.Code(datacenter.Name);
-        var quorum = new Quorum(Votes(peers).Count);
-        var voters = Quantity.Format(quorum.Voters, quorum.VoterNoun(peers.Count));
-        var text = new StringBuilder().Line(
-            $"""
-            # Recover {name} after it lost its quorum
-
-            {name} needs {Number(quorum.Size)} of its {voters} to elect a leader.
-            If you can, start the failed servers with their data directories. The cluster then recovers by itself.
-
-            Use these steps only if the failed servers are permanently lost. The remaining servers become the whole
-            cluster. You lose any writes that only the failed servers had.
-
-            """
-        );
-        MarkdownTable.Head(text, "server", "node ID", "address", "path of peers.json", "stop command");
-        foreach (var peer in peers)
-        {
-            string[] cells = [peer.Name, peer.Id, peer.Address, $"{peer.DataDirectory}/raft/peers.json", peer.Stop];
-            MarkdownTable.Row(text, cells.Select(Markdown.TableCell));
-        }
-
-        WriteSteps(text, datacenter, peers.Count, allVote: quorum.Voters == peers.Count);
-        if (datacenter.Servers.Any(s => s.Acl.IsOn))
-            text.Line($"These commands need an ACL token: {ShellToken.DescribeSetup(datacenter.Servers)}.").Line();
-        MarkdownTable.Head(text, "remaining servers", "file");
-        foreach (var (directory, set) in sets)
-            MarkdownTable.Row(
-                text,
-                string.Join(", ", set.Select(p => Markdown.TableCell(p.Name))),
-                $"[{directory}/peers.json]({directory}/peers.json)"
-            );
-        return text.ToString();
-    }
-
-    private static void WriteSteps(StringBuilder text, Datacenter datacenter, int servers, bool allVote)
-    {
+        var (servers, quorum) = (datacenter.Servers, new Quorum(Votes(peers).Count));
         // Servers can have different API addresses and files.
-        var shareCommands = datacenter.Servers.Select(ListPeers).Distinct().ToList() is [not null];
-        text.Line(
-            $"""
-
-            1. Make sure that the lost servers are off, and can't start again with their old data.
-            2. Stop Consul on all remaining servers. Don't start any of them before step 5.
-            3. Back up the Raft data on each server: `cp -a <data_dir>/raft <data_dir>/raft.before-recovery`.
-            4. In the table below, find the row with exactly the remaining servers. Copy its `peers.json` to each of
-               them, at the path shown above. Make Consul's user the owner of the file.
-            5. Start Consul on all remaining servers. Each one reads the file, deletes it, and logs
-               `deleted peers.json file after successful recovery`.
-            6. Check that `{Command("operator", "raft", "list-peers")}` shows these servers and a leader.
-               If there is no leader after a minute, stop all servers before you try again.
-            7. Add new servers one at a time, each with a new `node_id`, until you have {Number(servers)} again.
-               After each one, wait until the list of peers shows it{(allVote ? " as a voter" : WithItsVote)}.
-            8. Take a snapshot: `{Command("snapshot", "save")} after-recovery.snap`.
-
-            """
+        var shareCommands = servers.Select(ListPeers).Distinct().ToList() is [not null];
+        return new RecoveryModel(
+            datacenter.Name,
+            quorum.Size,
+            Quantity.Format(quorum.Voters, quorum.VoterNoun(peers.Count)),
+            quorum.Voters == peers.Count,
+            peers.ConvertAll(p => new PeerModel(p.Name, p.Id, p.Address, $"{p.DataDirectory}/raft/peers.json", p.Stop)),
+            Command("operator", "raft", "list-peers"),
+            Command("snapshot", "save"),
+            shareCommands ? [] : [.. servers.Select(s => new ServerCommandModel(s.Name, ListPeers(s)))],
+            servers.Any(s => s.Acl.IsOn) ? ShellToken.DescribeSetup(servers) : null,
+            sets.ConvertAll(s => new SurvivorsModel(s.Set.ConvertAll(p => p.Name), s.DirectoryPath + "/peers.json"))
         );
-        if (shareCommands)
-            return;
-        MarkdownTable.Head(text, "server", "command with the options that this server needs");
-        foreach (var server in datacenter.Servers)
-            MarkdownTable.Row(
-                text,
-                Markdown.TableCell(server.Name),
-                ListPeers(server) is { } list
-                    ? Markdown.TableCell(list)
-                    : "no HTTP API: open `ports.http` or `ports.https` first"
-            );
-        text.Line();
 
         string Command(params string[] arguments) =>
-            (shareCommands ? ConsulCommand.Create(datacenter.Servers[0], arguments) : null)
+            (shareCommands ? ConsulCommand.Create(servers[0], arguments) : null)
             ?? "consul " + string.Join(' ', arguments);
     }
 
@@ -159,3 +106,28 @@ internal sealed class RecoveryEmitter : ITopologyEmitter
 
     private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
 }
+
+/// <param name="Voters">Such as <c>3 servers</c>.</param>
+/// <param name="ServerCommands">Empty if the same commands work on all servers.</param>
+/// <param name="TokenSetup">Markdown that says how to set the ACL token. Null without ACLs.</param>
+internal sealed record RecoveryModel(
+    string Datacenter,
+    int Quorum,
+    string Voters,
+    bool AllVote,
+    List<PeerModel> Servers,
+    string ListPeers,
+    string SaveSnapshot,
+    List<ServerCommandModel> ServerCommands,
+    string? TokenSetup,
+    List<SurvivorsModel> Survivors
+);
+
+/// <param name="Stop">The command that stops the agent.</param>
+internal sealed record PeerModel(string Name, string Id, string Address, string PeersFile, string Stop);
+
+/// <param name="ListPeers">Null if the server has no HTTP API.</param>
+internal sealed record ServerCommandModel(string Name, string? ListPeers);
+
+/// <param name="File">The <c>peers.json</c> for these servers, relative to the page.</param>
+internal sealed record SurvivorsModel(List<string> Names, string File);

@@ -5,16 +5,15 @@ public sealed class CustomFiles
 {
     public const string Rule = "invalid-custom-file";
 
-    /// <summary>
-    /// The limit of template steps for all files together, which take a few seconds, and for each file.
-    /// </summary>
-    private const int MaxSteps = 20_000_000;
-    private const int EnoughSteps = 2_000;
+    private const int MaxCharacters = 1024 * 1024;
+
+    /// <summary>Each file gets at least this many of <see cref="TemplateLimits.TotalSteps"/>.</summary>
+    private const int MinSteps = 2_000;
 
     private readonly Topology _topology;
     private readonly TemplateReader? _read;
     private readonly FindingBag _findings;
-    private readonly int _steps;
+    private readonly TemplateLimits _limits;
     private readonly ListValue _datacenters;
     private readonly Dictionary<string, ListValue> _servers;
 
@@ -26,7 +25,7 @@ public sealed class CustomFiles
     private CustomFiles(Topology topology, int files, TemplateReader? read, FindingBag findings)
     {
         (_topology, _read, _findings) = (topology, read, findings);
-        _steps = Math.Max(EnoughSteps, MaxSteps / files);
+        _limits = new TemplateLimits(Math.Max(MinSteps, TemplateLimits.TotalSteps / files), MaxCharacters);
         _datacenters = new ListValue([.. topology.Datacenters.Select(Datacenter)]);
         _servers = topology.Datacenters.ToDictionary(
             d => d.Name,
@@ -39,27 +38,20 @@ public sealed class CustomFiles
     public static Topology RenderAll(Topology topology, TemplateReader? read, FindingBag findings)
     {
         var hosts = topology.Managed.Hosts.Where(h => !h.CustomFiles.IsEmpty).ToList();
-        if (hosts.Count == 0 && topology.ReadmeTemplate is null)
+        if (hosts.Count == 0)
             return topology;
-        var files = new CustomFiles(topology, hosts.Sum(h => h.CustomFiles.Length) + 1, read, findings);
+        var files = new CustomFiles(topology, hosts.Sum(h => h.CustomFiles.Length), read, findings);
         var expanded = new Dictionary<string, ImmutableArray<ExpandedFile>>(StringComparer.Ordinal);
         foreach (var host in hosts)
             expanded[host.BundlePath] = [.. host.CustomFiles.Select(f => files.Expand(f, host)).OfType<ExpandedFile>()];
-        return topology.With(expanded, topology.ReadmeTemplate is { } page ? files.Expand(page, null)?.Text : null);
+        return topology.With(expanded);
     }
 
-    /// <param name="host">Null for the bundle's README.</param>
-    private ExpandedFile? Expand(CustomFile file, Host? host)
+    private ExpandedFile? Expand(CustomFile file, Host host)
     {
         if (_characters > Limits.OwnFilesText || TemplateOf(file) is not var (source, template))
             return null;
-        var problems = new List<TemplateProblem>();
-        var text = template.Render(
-            source?.Text ?? file.Source.Text,
-            Variables(file, host),
-            QuotedEncoder.For(file.Path),
-            problems
-        );
+        var (text, problems) = template.Render(Variables(file, host), Escapes.ForPath(file.Path), _limits);
         foreach (var problem in problems)
             Report(file, source, problem, host);
         _characters += text.Length;
@@ -81,50 +73,29 @@ public sealed class CustomFiles
 
     private (SourceText? Text, Template Template)? Read(CustomFile file)
     {
-        if (!file.IsInline && _read is null)
+        var source = file.IsInline ? null : TemplateSet.Load(file.Source, _read, Rule, _findings);
+        if (!file.IsInline && source is null)
             return null;
-        var source = file.IsInline ? null : _read?.Invoke(file.Source.Text);
-        if (source is { Text: null })
-        {
-            _findings.Add(
-                Rule,
-                file.Source.Span,
-                $"The template `{TruncatedText.Truncate(file.Source.Text)}` can't be read. {source.Problem}",
-                "Use a file in the directory of the inventory, or below it."
-            );
-            return null;
-        }
-
-        var (template, problem) = Template.Parse(source?.Text?.Text ?? file.Source.Text, _steps);
+        var (template, problem) = Template.Parse(source?.Text ?? file.Source.Text, dropsTagLines: false);
         if (problem is not null)
-            Report(file, source?.Text, problem, null);
-        if (template is null)
-            return null;
-        template.Share(_datacenters, "datacenters");
-        foreach (var servers in _servers.Values)
-            template.Share(servers, "servers");
-        return (source?.Text, template);
+            Report(file, source, problem, null);
+        return template is null ? null : (source, template);
     }
 
     /// <summary>The variables of a template: the same names as placeholders, and the topology.</summary>
-    private MapValue Variables(CustomFile file, Host? host)
+    private MapValue Variables(CustomFile file, Host host)
     {
-        var variables = new List<(string, Value)>
-        {
-            ("datacenters", _datacenters),
-            ("name", ScalarValue.From(_topology.Name)),
-        };
-        if (host is not null)
-            variables.Add(("servers", _servers[host.Datacenter]));
         // Templates can test {% if agent %}, because load balancers have none.
         var agent = host as Agent;
-        if (host is not null)
-        {
-            variables.Add(("agent", agent?.Config ?? (Value)Nothing));
-            variables.Add(("consul_version", agent is null ? Nothing : ScalarValue.From(agent.Version.ToString())));
-            variables.Add(("services", new ListValue([.. agent?.Services.Select(s => s.Definition) ?? []])));
-        }
-
+        (string, Value)[] variables =
+        [
+            ("datacenters", _datacenters),
+            ("name", ScalarValue.From(_topology.Name)),
+            ("servers", _servers[host.Datacenter]),
+            ("agent", agent?.Config ?? (Value)Nothing),
+            ("consul_version", agent is null ? Nothing : ScalarValue.From(agent.Version.ToString())),
+            ("services", new ListValue([.. agent?.Services.Select(s => s.Definition) ?? []])),
+        ];
         return MapValue.Derived(
             variables.Concat(file.Variables.Entries.Select(e => (e.Key, e.Value))).DistinctBy(v => v.Item1)
         );
@@ -132,17 +103,10 @@ public sealed class CustomFiles
 
     private void Report(CustomFile file, SourceText? source, TemplateProblem problem, Host? host)
     {
-        var span = file.Source.Span;
-        if (source is not null)
-        {
-            var (line, column) = source.PositionOf(Math.Min(problem.Offset, source.Text.Length));
-            span = new SourceSpan(source, line, column, problem.Length);
-        }
-
         // Reports an error of a shared template once, not for each host.
         _findings.Add(
             Rule,
-            span,
+            source is null ? file.Source.Span : problem.SpanIn(source),
             host is null ? problem.Message : $"{problem.Message.TrimEnd('.')} on {host.Name}.",
             problem.Help,
             shared: problem.Message

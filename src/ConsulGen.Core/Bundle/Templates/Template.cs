@@ -1,64 +1,31 @@
-using System.Text.Encodings.Web;
-using System.Text.Unicode;
 using Fluid;
+using Fluid.Ast;
 using Fluid.Filters;
 using Fluid.Values;
 
 namespace ConsulGen.Core;
 
 /// <summary>
-/// A Liquid template for a custom file. It can read only its variables, not files or the clock. Its limit is a number
-/// of steps, not a time, so that the result is the same on every machine.
+/// A Liquid template. It can read only its variables, not files or the clock. Each value that it prints is escaped,
+/// unless it has the filter <c>raw</c> or one of <see cref="Escapes.Filters"/>.
 /// </summary>
-internal sealed class Template
+internal sealed partial class Template(string text, IFluidTemplate template)
 {
-    /// <summary>The limit for one file.</summary>
-    private const int MaxCharacters = 1024 * 1024;
-
-    private const int MaxItems = Limits.Hosts;
+    private const string EscapeFilter = "autoescape";
 
     private static readonly FluidParser Parser = new(new FluidParserOptions { AllowFunctions = false });
 
-    private readonly IFluidTemplate _template;
-    private readonly TemplateValues _names = new();
-    private readonly TemplateOptions _options;
-
-    private Template(IFluidTemplate template, int steps)
-    {
-        _template = template;
-        _options = new TemplateOptionsBuilder()
-            .WithStrictFilters()
-            .WithMaxSteps(steps)
-            .WithMaxOutputSize(MaxCharacters)
-            .WithMaxCollectionSize(MaxItems)
-            .WithCultureInfo(CultureInfo.InvariantCulture)
-            .WithTimeZone(TimeZoneInfo.Utc)
-            .WithNow(() =>
-                throw new FluidException("Templates can't read the time, because builds must be reproducible")
-            )
-            .WithJsonSerializerOptions(ValueJson.Default.Options)
-            .AddFilter("json", (input, arguments, context) =>
-                MiscFilters.Json(TemplateValues.Plain(input, context.Options), arguments, context)
-            )
-            .WithUndefined(
-                (name, _) =>
-                {
-                    _names.Missing.Add((name, Variables));
-                    return new(NilValue.Instance);
-                }
-            )
-            .Build();
-    }
-
-    private IEnumerable<string> Variables { get; set; } = [];
+    private static readonly TemplateOptions Options = CreateOptions();
 
     /// <summary>The template or its syntax error.</summary>
-    /// <param name="steps">The limit of steps for one file.</param>
-    public static (Template? Template, TemplateProblem? Problem) Parse(string text, int steps)
+    /// <param name="dropsTagLines">Whether a line with only one tag prints nothing, not even its line feed.</param>
+    public static (Template? Template, TemplateProblem? Problem) Parse(string text, bool dropsTagLines)
     {
         try
         {
-            return (new Template(Parser.Parse(text), steps), null);
+            // The white space moves into the tag, so that positions stay the same.
+            var parsed = Parser.Parse(dropsTagLines ? TagLine().Replace(text, "{%$1$2$3%}") : text);
+            return (new Template(text, new EscapingRewriter().VisitTemplate(parsed)), null);
         }
         catch (ParseException e)
         {
@@ -72,35 +39,85 @@ internal sealed class Template
         }
     }
 
-    /// <summary>Shares a list that many files use.</summary>
-    public void Share(ListValue list, string name) => _names.Share(list, name);
-
-    /// <param name="problems">Collects problems that only occur with these values.</param>
-    public string Render(string text, MapValue variables, TextEncoder? encoder, List<TemplateProblem> problems)
+    /// <summary>The text, and the problems that only occur with these values.</summary>
+    /// <param name="variables">A <see cref="MapValue"/>, or one of <see cref="TemplateModels"/>.</param>
+    /// <param name="limits">Null for a built-in template.</param>
+    public (string Text, List<TemplateProblem> Problems) Render(
+        object variables,
+        Func<string, string> escape,
+        TemplateLimits? limits
+    )
     {
-        _names.Missing.Clear();
-        Variables = variables.Entries.Select(e => e.Key);
-        var context = new TemplateContext(_options, StringComparer.Ordinal);
-        foreach (var variable in variables.Entries)
-            context.SetValue(variable.Key, _names.Convert(variable.Value, variable.Key));
-        var rendered = "";
+        var root = new TemplateMapping(variables, "");
+        var context = new RenderContext(Options, escape);
+        context.Undefined = (name, _) =>
+        {
+            context.Missing.Add((name, root.Keys));
+            return NilValue.Instance;
+        };
+        if (limits is not null)
+            (context.MaxSteps, context.MaxOutputSize, context.MaxCollectionSize) = (
+                limits.Steps,
+                limits.Characters,
+                Limits.Hosts
+            );
+        foreach (var (name, value) in root.Entries)
+            context.SetValue(name, value);
+
+        var (rendered, problems) = ("", new List<TemplateProblem>());
         try
         {
-            rendered = _template.Render(context, encoder ?? NullEncoder.Default);
+            rendered = template.Render(context, NullEncoder.Default);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             problems.Add(Failure(text, e));
         }
 
-        foreach (var (path, others) in _names.Missing.DistinctBy(m => m.Path))
+        foreach (var (path, others) in context.Missing.DistinctBy(m => m.Path))
             problems.Add(Missing(text, path, others));
-        return rendered;
+        return (rendered, problems);
     }
+
+    private static TemplateOptions CreateOptions()
+    {
+        var options = new TemplateOptionsBuilder()
+            .WithStrictFilters()
+            .WithCultureInfo(CultureInfo.InvariantCulture)
+            .WithTimeZone(TimeZoneInfo.Utc)
+            .WithNow(() =>
+                throw new FluidException("Templates can't read the time, because builds must be reproducible")
+            )
+            .WithJsonSerializerOptions(ValueJson.Default.Options)
+            .AddFilter("json", (input, arguments, context) =>
+                MiscFilters.Json(TemplateMapping.ToFluidTypes(input, context.Options), arguments, context)
+            )
+            .AddFilter(EscapeFilter, (input, _, context) => Verbatim(EscapeItems(input, "", context)))
+            .AddFilter("list", (input, arguments, context) =>
+                Verbatim(EscapeItems(input, arguments.At(0).ToStringValue(context), context))
+            );
+        foreach (var (name, escape) in Escapes.Filters)
+            options.AddFilter(name, (input, _, context) =>
+                input is ArrayValue list
+                    ? ArrayValue.Create([.. list.Values.Select(item => Verbatim(escape(item.ToStringValue(context))))])
+                    : Verbatim(escape(input.ToStringValue(context)))
+            );
+        return options.Build();
+    }
+
+    private static string EscapeItems(FluidValue value, string separator, TemplateContext context) =>
+        value switch
+        {
+            ArrayValue list => string.Join(separator, list.Values.Select(v => EscapeItems(v, separator, context))),
+            StringValue { Encode: true } => ((RenderContext)context).Escape(value.ToStringValue(context)),
+            _ => value.ToStringValue(context),
+        };
+
+    private static FluidValue Verbatim(string text) => StringValue.Create(text, encode: false);
 
     private static TemplateProblem Missing(string text, string path, IEnumerable<string>? others)
     {
-        var name = path[(path.LastIndexOf('.') + 1)..];
+        var name = path[(path.LastIndexOf('.') + 1)..].TrimEnd('[', ']');
         var (said, help) = others switch
         {
             null => ("is a secret, which templates can't read", "Read it on the host instead, where it is a file."),
@@ -109,7 +126,7 @@ internal sealed class Template
             { } known when path == name => ("has no value", $"Use one of these variables: {string.Join(", ", known)}."),
             _ => (
                 "has no value",
-                $"If only some hosts have it, use `{{% if {TruncatedText.Truncate(path[..^(name.Length + 1)])} "
+                $"If only some hosts have it, use `{{% if {TruncatedText.Truncate(path[..path.LastIndexOf('.')])} "
                     + $"contains \"{TruncatedText.Truncate(name)}\" %}}`."
             ),
         };
@@ -161,10 +178,52 @@ internal sealed class Template
     }
 
     private static bool IsPart(char c) => char.IsLetterOrDigit(c) || c is '_' or '-';
+
+    [GeneratedRegex(@"^([ \t]*)\{%(?!-)((?:(?!%\}).)*)(?<!-)%\}([ \t]*\r?\n)", RegexOptions.Multiline)]
+    private static partial Regex TagLine();
+
+    /// <summary>Adds the escaping filter to all that prints a value. Fluid's encoders would need unsafe code.</summary>
+    private sealed class EscapingRewriter : AstRewriter
+    {
+        protected override Statement VisitOutputStatement(OutputStatement outputStatement) =>
+            new OutputStatement(Escaped(outputStatement.Expression));
+
+        protected override Statement VisitCycleStatement(CycleStatement cycleStatement) =>
+            new CycleStatement(cycleStatement.Group, [.. cycleStatement.Values.Select(Escaped)]);
+
+        private static Expression Escaped(Expression value) =>
+            new Fluid.Ast.FilterExpression(value, EscapeFilter, []);
+    }
+}
+
+/// <summary>Limits for users' templates. They count steps, not time, so that every machine has the same result.</summary>
+internal sealed record TemplateLimits(int Steps, int Characters)
+{
+    /// <summary>They take a few seconds.</summary>
+    public const int TotalSteps = 20_000_000;
+}
+
+/// <summary>The state of one call of <see cref="Template.Render"/>.</summary>
+internal sealed class RenderContext(TemplateOptions options, Func<string, string> escape)
+    : TemplateContext(options, StringComparer.Ordinal)
+{
+    public Func<string, string> Escape => escape;
+
+    /// <summary>
+    /// Unknown names that the template used, and the names that exist there. Null if the value is a secret.
+    /// </summary>
+    public List<(string Path, IEnumerable<string>? Others)> Missing { get; } = [];
 }
 
 /// <param name="Offset">The index in the template's text.</param>
-internal sealed record TemplateProblem(string Message, int Offset, int Length, string? Help = null);
+internal sealed record TemplateProblem(string Message, int Offset, int Length, string? Help = null)
+{
+    public SourceSpan SpanIn(SourceText source)
+    {
+        var (line, column) = source.PositionOf(Math.Min(Offset, source.Text.Length));
+        return new SourceSpan(source, line, column, Length);
+    }
+}
 
 /// <summary>Reads a template file. Paths are relative to the inventory and can't leave its directory.</summary>
 public delegate TemplateSource TemplateReader(string name);
@@ -172,68 +231,3 @@ public delegate TemplateSource TemplateReader(string name);
 /// <param name="Text">Null if the file can't be read.</param>
 /// <param name="Problem">The reason, as a sentence.</param>
 public sealed record TemplateSource(SourceText? Text, string Problem = "");
-
-/// <summary>
-/// Escapes values within double quotes as the file's format needs. In formats where quotes have no meaning, values stay
-/// as they are.
-/// </summary>
-internal sealed class QuotedEncoder : TextEncoder
-{
-    private static readonly QuotedEncoder Json = new(c =>
-        c is '"' or '\\' || char.IsControl(c) ? $"\\u{(int)c:x4}" : null
-    );
-
-    /// <summary>In HCL, <c>${</c> starts an interpolation even within quotes.</summary>
-    private static readonly QuotedEncoder Hcl = new(c =>
-        c is '"' or '\\' or '$' || char.IsControl(c) ? $"\\u{(int)c:x4}" : null
-    );
-
-    private static readonly QuotedEncoder Shell = new(c => c is '"' or '\\' or '$' or '`' ? "\\" + c : null);
-
-    private static readonly HtmlEncoder Html = HtmlEncoder.Create(UnicodeRanges.All);
-
-    private readonly string?[] _escapes = new string?[128];
-
-    private QuotedEncoder(Func<char, string?> escape)
-    {
-        for (var i = 0; i < _escapes.Length; i++)
-            _escapes[i] = escape((char)i);
-    }
-
-    public override int MaxOutputCharactersPerInputCharacter => 6;
-
-    /// <summary>Chooses the format by the file's extension.</summary>
-    public static TextEncoder? For(string path) =>
-        path[(path.LastIndexOf('.') + 1)..] switch
-        {
-            "json" or "yml" or "yaml" or "toml" => Json,
-            "hcl" or "nomad" or "tf" => Hcl,
-            "sh" or "bash" or "env" => Shell,
-            "html" or "htm" or "xml" or "svg" => Html,
-            _ => null,
-        };
-
-    public override bool WillEncode(int unicodeScalar) =>
-        unicodeScalar < _escapes.Length && _escapes[unicodeScalar] is not null;
-
-    public override unsafe int FindFirstCharacterToEncode(char* text, int textLength)
-    {
-        for (var i = 0; i < textLength; i++)
-            if (WillEncode(text[i]))
-                return i;
-        return -1;
-    }
-
-    public override unsafe bool TryEncodeUnicodeScalar(
-        int unicodeScalar,
-        char* buffer,
-        int bufferLength,
-        out int numberOfCharactersWritten
-    )
-    {
-        var escape = WillEncode(unicodeScalar) ? _escapes[unicodeScalar]! : char.ConvertFromUtf32(unicodeScalar);
-        var fits = escape.AsSpan().TryCopyTo(new Span<char>(buffer, bufferLength));
-        numberOfCharactersWritten = fits ? escape.Length : 0;
-        return fits;
-    }
-}

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 
 namespace ConsulGen.Core;
 
@@ -10,8 +9,6 @@ namespace ConsulGen.Core;
 /// </summary>
 public sealed class Connections
 {
-    private static readonly ConditionalWeakTable<Topology, Connections> Known = [];
-
     private readonly Topology _topology;
     private readonly Dictionary<string, Side> _sides;
     private readonly Callers? _prometheus;
@@ -46,7 +43,7 @@ public sealed class Connections
     public static ImmutableArray<string> AcrossDatacenters { get; } = ["server", "serf_wan"];
 
     /// <summary>Creates the connections once for each topology.</summary>
-    public static Connections ForTopology(Topology topology) => Known.GetValue(topology, t => new Connections(t));
+    public static Connections ForTopology(Topology topology) => topology.GetOrCreate(t => new Connections(t));
 
     /// <summary>The connections from programs of the bundle to the agents of all datacenters.</summary>
     public static IEnumerable<Connection> Find(Topology topology, ConnectionPurpose purpose) =>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 
 namespace ConsulGen.Core;
 
@@ -15,8 +14,6 @@ public sealed class MeshServices
         "destination_namespace",
         "destination_partition",
     ];
-
-    private static readonly ConditionalWeakTable<Topology, ConcurrentDictionary<string, MeshServices>> Known = [];
 
     private readonly HashSet<string> _names;
     private readonly HashSet<string> _reachable = new(StringComparer.OrdinalIgnoreCase);
@@ -82,7 +79,9 @@ public sealed class MeshServices
 
     /// <summary>Reads each datacenter once, because several rules need the result.</summary>
     public static MeshServices Find(Topology topology, string datacenter) =>
-        Known.GetValue(topology, _ => []).GetOrAdd(datacenter, d => new(topology, d));
+        topology
+            .GetOrCreate(_ => new ConcurrentDictionary<string, MeshServices>())
+            .GetOrAdd(datacenter, d => new(topology, d));
 
     /// <summary>
     /// Whether the inventory has the service, but no proxy for it. False if a gateway or a configuration entry can lead

@@ -6,23 +6,12 @@ internal sealed class CustomFileReader(FindingBag findings)
     /// <param name="declared">The host's block, after inheritance.</param>
     public ImmutableArray<CustomFile> ReadHostFiles(MapValue declared, Placeholders placeholders)
     {
-        var own = declared.IsEmpty
-            ? []
-            : Merge.Prune(placeholders.Expand(declared)).Entries.RemoveAll(e => IsPage(e.Value));
+        var own = declared.IsEmpty ? [] : Merge.Prune(placeholders.Expand(declared)).Entries;
         if (own.IsEmpty)
             return [];
         var facts = placeholders.All();
         return [.. own.Select(e => Read(e, facts)).OfType<CustomFile>()];
     }
-
-    /// <summary>The template for the bundle's README, which only the top level can set.</summary>
-    public CustomFile? Page(MapValue declared) =>
-        Merge.Prune(declared).Entries.Where(e => IsPage(e.Value)).Select(e => Read(e, MapValue.Empty)).FirstOrDefault();
-
-    private static bool IsPage(Value value) =>
-        value is MapValue map
-        && map["dest"] is ScalarValue { Text: CustomFile.ReadmePath } dest
-        && dest.Origin.Level is "inventory";
 
     private CustomFile? Read(Entry entry, MapValue facts)
     {
@@ -36,7 +25,7 @@ internal sealed class CustomFileReader(FindingBag findings)
             && map["text"] is not ScalarValue { Kind: ScalarKind.String }
         )
             return Lacks("template", "Add `template: FILE`, or write the content as `text`.");
-        if (!IsPage(map) && (!NamePatterns.IsAbsolutePath(dest.Text) || dest.Text.EndsWith('/')))
+        if (!NamePatterns.IsAbsolutePath(dest.Text) || dest.Text.EndsWith('/'))
         {
             findings.Add(
                 "invalid-path",

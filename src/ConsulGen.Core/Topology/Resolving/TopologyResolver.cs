@@ -95,7 +95,6 @@ public sealed class TopologyResolver
             Secrets = _inventory.Secrets,
             Monitoring = monitoring,
             ConfigEntries = reported.Entries(_inventory),
-            ReadmeTemplate = new CustomFileReader(_findings).Page(_inventory.Root.Settings.Map("files")),
         };
     }
 

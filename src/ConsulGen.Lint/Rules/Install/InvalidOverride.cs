@@ -32,7 +32,7 @@ internal sealed class InvalidOverride()
             if (section.Value is MapValue keys)
                 foreach (var entry in keys.Entries)
                     Try(entry, "systemd", report, () =>
-                        new UnitFile().Override(ToMap(section with { Value = ToMap(entry) }))
+                        Systemd.Override("", ToMap(section with { Value = ToMap(entry) }))
                     );
     }
 
@@ -41,7 +41,7 @@ internal sealed class InvalidOverride()
         foreach (var entry in overrides.Entries)
         {
             if (entry.Key != "conf_dir")
-                Try(entry, "supervisor", report, () => new SupervisorProgram("consul").Override(ToMap(entry)));
+                Try(entry, "supervisor", report, () => Supervisor.Override("", ToMap(entry)));
             else if (
                 entry.Value is ScalarValue { Kind: ScalarKind.String } directory
                 && !NamePatterns.IsAbsolutePath(directory.Text)
@@ -57,7 +57,7 @@ internal sealed class InvalidOverride()
     private static void CheckNginx(MapValue overrides, Report report)
     {
         foreach (var (directive, ofUpstream) in NginxOverrides.All(overrides))
-            Try(directive, "nginx", report, () => new NginxBlock("server").Override(ToMap(directive), ofUpstream));
+            Try(directive, "nginx", report, () => Nginx.Override([], ToMap(directive), ofUpstream));
         foreach (var entry in overrides.Entries)
             if (entry.Value is MapValue && entry.Key != NginxOverrides.Upstream && PortName.Find(entry.Key) is null)
                 report(

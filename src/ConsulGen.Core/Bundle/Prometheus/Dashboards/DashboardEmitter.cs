@@ -147,7 +147,7 @@ internal sealed class DashboardEmitter : ITopologyEmitter
             ("label", Text("Datacenter")),
             ("type", Text("query")),
             ("datasource", Prometheus()),
-            ("query", Text($"label_values(up{{{Alert.Job}}}, datacenter)")),
+            ("query", Text($"label_values(up{{{AlertsModel.Job}}}, datacenter)")),
             ("refresh", Number(1)),
             ("sort", Number(1)),
             ("multi", ScalarValue.From(true)),

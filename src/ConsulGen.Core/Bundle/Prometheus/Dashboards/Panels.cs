@@ -6,7 +6,7 @@ namespace ConsulGen.Core;
 internal sealed class Panels(Topology topology)
 {
     /// <summary>The agents of the datacenters that are selected in the dashboard.</summary>
-    private const string Agents = $"{Alert.Job}, datacenter=~\"$datacenter\"";
+    private const string Agents = $"{AlertsModel.Job}, datacenter=~\"$datacenter\"";
 
     private const string Interval = "[$__rate_interval]";
 

@@ -1,0 +1,10 @@
+consulgen: 1
+consul: { version: 1.21.4 }
+agent: { data_dir: /opt/consul }
+templates:
+  consul.service: consul.service.liquid # from `consulgen template consul.service`
+datacenters:
+  dc1:
+    servers:
+      hosts:
+        "server[1:3]": { address: "10.0.0.[1:3]" }

@@ -1,0 +1,175 @@
+using System.Collections.Concurrent;
+
+namespace ConsulGen.Core;
+
+/// <summary>
+/// The templates of a bundle: each <c>NAME.liquid</c> below <c>Bundle</c>, or the file that the inventory's
+/// <c>templates</c> names instead. In both, a line with only one tag prints nothing.
+/// </summary>
+public sealed class TemplateSet
+{
+    public const string Rule = "invalid-template";
+
+    private const string ResourcePrefix = "templates/";
+    private const int MaxCharacters = 16 * 1024 * 1024;
+
+    /// <summary>Enough for the file of one host.</summary>
+    private const int MinSteps = 10_000;
+
+    private static readonly ConcurrentDictionary<string, Template> Parsed = new(StringComparer.Ordinal);
+
+    private readonly Dictionary<string, Replacement> _replacements;
+
+    /// <summary>Only <see cref="Check"/> has them.</summary>
+    private readonly FindingBag? _findings;
+
+    private TemplateSet(Dictionary<string, Replacement> replacements, FindingBag? findings = null) =>
+        (_replacements, _findings) = (replacements, findings);
+
+    public static TemplateSet BuiltIn { get; } = new([]);
+
+    /// <summary>In ordinal order.</summary>
+    public static IEnumerable<string> Names =>
+        Resources
+            .Names.Where(name => name.StartsWith(ResourcePrefix, StringComparison.Ordinal))
+            .Select(name => name[ResourcePrefix.Length..])
+            .Order(StringComparer.Ordinal);
+
+    /// <param name="name">One of <see cref="Names"/>.</param>
+    public static string BuiltInText(string name) => Resources.Text(ResourcePrefix + name);
+
+    /// <summary>Reads the inventory's templates, and reports unknown names and syntax errors.</summary>
+    /// <param name="files">The inventory's <c>templates</c>.</param>
+    /// <param name="read">Without it, the built-in templates apply.</param>
+    public static TemplateSet Read(MapValue files, TemplateReader? read, FindingBag findings)
+    {
+        var replacements = new Dictionary<string, Replacement>(StringComparer.Ordinal);
+        foreach (var (name, span, value) in files.Entries)
+        {
+            if (!Names.Contains(name))
+            {
+                findings.Add(
+                    Rule,
+                    span,
+                    $"There is no built-in template `{TruncatedText.Truncate(name)}`.",
+                    Suggestion.For(name, Names) is { } close
+                        ? $"Did you mean `{close}`?"
+                        : "To list them, run `consulgen template`."
+                );
+            }
+            else if (
+                value is ScalarValue { Kind: ScalarKind.String } file
+                && Load(file, read, Rule, findings) is { } source
+            )
+            {
+                var (template, problem) = Template.Parse(source.Text, dropsTagLines: true);
+                if (template is not null)
+                    replacements[name] = new Replacement(source, template);
+                else
+                    Report(name, source, problem!, findings);
+            }
+        }
+
+        return replacements.Count == 0 ? BuiltIn : new TemplateSet(replacements);
+    }
+
+    /// <summary>Renders all files with the inventory's templates, so that a build can't fail later.</summary>
+    /// <param name="topology">Must have no errors.</param>
+    /// <returns>Whether it found a problem.</returns>
+    public static bool Check(Topology topology, FindingBag findings)
+    {
+        if (topology.Templates == BuiltIn)
+            return false;
+        var found = new FindingBag();
+        var copies = topology.Templates._replacements.ToDictionary(r => r.Key, r => r.Value with { });
+        topology = topology.With(new TemplateSet(copies, found));
+        foreach (var bundle in (Bundle?[])[BundleBuilder.Build(topology), BundleBuilder.BuildForCompose(topology)])
+            for (var part = 0; part < bundle?.Parts; part++)
+                bundle.Part(part);
+        findings.Add(found);
+        return found.Findings.Count > 0;
+    }
+
+    /// <summary>Null if there is no reader, or after a finding.</summary>
+    internal static SourceText? Load(ScalarValue file, TemplateReader? read, string rule, FindingBag findings)
+    {
+        var source = read?.Invoke(file.Text);
+        if (source is { Text: null })
+            findings.Add(
+                rule,
+                file.Span,
+                $"The template `{TruncatedText.Truncate(file.Text)}` can't be read. {source.Problem}",
+                "Use a file in the directory of the inventory, or below it."
+            );
+        return source?.Text;
+    }
+
+    /// <summary>A hash of each replaced template whose name starts with one of the prefixes.</summary>
+    public MapValue Hashes(params string[] prefixes) =>
+        MapValue.Derived(
+            _replacements
+                .Where(r => prefixes.Any(prefix => r.Key.StartsWith(prefix, StringComparison.Ordinal)))
+                .Select(r => (r.Key, (Value)ScalarValue.From(new Content(r.Value.Source.Text).Hash[..8])))
+        );
+
+    internal bool IsReplaced(string name) => _replacements.ContainsKey(name);
+
+    /// <param name="escape">How values are printed in the file's syntax, such as <see cref="Escapes.Word"/>.</param>
+    /// <param name="model">One of <see cref="TemplateModels"/>.</param>
+    internal string Render(string name, Func<string, string> escape, object model)
+    {
+        if (_replacements.TryGetValue(name, out var replacement))
+            return Render(name, replacement, escape, model);
+        var (text, problems) = Parsed.GetOrAdd(name, ParseBuiltIn).Render(model, escape, limits: null);
+        return problems is [var first, ..] ? throw new InvalidOperationException($"{name}: {first.Message}") : text;
+    }
+
+    /// <summary>Reports that the text from a template isn't what its emitter needs.</summary>
+    internal void Reject(string name, string message)
+    {
+        if (_findings is null || !_replacements.TryGetValue(name, out var replacement))
+            throw new InvalidOperationException($"{name}: {message}");
+        if (!replacement.HasFailed)
+            Report(name, replacement.Source, new TemplateProblem(message, 0, 1), _findings);
+        replacement.HasFailed = true;
+    }
+
+    private string Render(string name, Replacement replacement, Func<string, string> escape, object model)
+    {
+        if (replacement.HasFailed)
+            return "";
+        // The limit falls with each file, so that 10,000 hosts don't take 10,000 times as long.
+        var steps = Math.Max(MinSteps, TemplateLimits.TotalSteps / (_findings is null ? 1 : ++replacement.Uses));
+        var (text, problems) = replacement.Template.Render(model, escape, new TemplateLimits(steps, MaxCharacters));
+        if (problems.Count == 0)
+            return text.Length == 0 || text.EndsWith('\n') ? text : text + "\n";
+        if (_findings is null)
+            throw new InvalidOperationException($"{name}: {problems[0].Message}");
+        foreach (var problem in problems)
+            Report(name, replacement.Source, problem, _findings);
+        replacement.HasFailed = true;
+        return "";
+    }
+
+    private static void Report(string name, SourceText source, TemplateProblem problem, FindingBag findings) =>
+        findings.Add(
+            Rule,
+            problem.SpanIn(source),
+            problem.Message,
+            problem.Help ?? $"Compare it with the built-in template: run `consulgen template {name}`."
+        );
+
+    private static Template ParseBuiltIn(string name)
+    {
+        var (template, problem) = Template.Parse(BuiltInText(name), dropsTagLines: true);
+        return template ?? throw new InvalidOperationException($"{name}, at {problem?.Offset}: {problem?.Message}");
+    }
+
+    /// <summary>A user's template. Only <see cref="Check"/> changes its properties, in a copy.</summary>
+    private sealed record Replacement(SourceText Source, Template Template)
+    {
+        public int Uses { get; set; }
+
+        public bool HasFailed { get; set; }
+    }
+}
