@@ -13,7 +13,6 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
     private const int UnknownMethod = -32601;
     private const int WrongParameters = -32602;
     private const int Defect = -32603;
-    private const int Refused = -32803;
 
     private readonly MessageStream _messages = new(input, output);
     private readonly OpenFiles _files = new(context);
@@ -121,16 +120,6 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
             case "textDocument/definition":
                 Answer(id, Definition(uri, parameters), ProtocolContext.Default.IReadOnlyListLocation);
                 break;
-            case "textDocument/prepareRename":
-                var renamed = At(uri, parameters)?.Cursor;
-                if (HostRename.FindProblem(renamed) is { } objection)
-                    Fail(id, Refused, objection);
-                else
-                    Answer(id, Ranges.ToRange(renamed!.Word), ProtocolContext.Default.Range);
-                break;
-            case "textDocument/rename":
-                Rename(id, uri, parameters);
-                break;
             default:
                 if (id is not null)
                     Fail(id, UnknownMethod, $"Unknown method {method}.");
@@ -164,20 +153,6 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
                     .Select(s => new Location(file.Uris[s.Source!], Ranges.ToRange(s))),
             ]
             : [];
-
-    private void Rename(JsonElement? id, string uri, Parameters? parameters)
-    {
-        var name = parameters?.NewName ?? "";
-        if (
-            At(uri, parameters) is not ({ View: { } view } file, var place)
-            || !ReferenceEquals(view.Compilation, file.Meaning)
-        )
-            Fail(id, Refused, "Fix the syntax errors in the inventory first.");
-        else if ((HostRename.FindProblem(place) ?? HostRename.FindProblem(view, name)) is { } objection)
-            Fail(id, Refused, objection);
-        else
-            Answer(id, Ranges.Edit(file, HostRename.Edits(view, place, name)), ProtocolContext.Default.WorkspaceEdit);
-    }
 
     private (OpenFile File, CursorPosition Cursor)? At(string uri, Parameters? parameters) =>
         _files.Find(uri) is { } file

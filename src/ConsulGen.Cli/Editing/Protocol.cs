@@ -56,8 +56,7 @@ internal sealed record Parameters(
     TextDocument? TextDocument,
     Position? Position,
     Range? Range,
-    ContentChange[]? ContentChanges,
-    string? NewName
+    ContentChange[]? ContentChanges
 );
 
 [JsonSourceGenerationOptions(
@@ -67,8 +66,6 @@ internal sealed record Parameters(
 [JsonSerializable(typeof(Parameters))]
 [JsonSerializable(typeof(FileDiagnostics))]
 [JsonSerializable(typeof(Hover))]
-[JsonSerializable(typeof(WorkspaceEdit))]
-[JsonSerializable(typeof(Range))]
 [JsonSerializable(typeof(IReadOnlyList<CompletionItem>))]
 [JsonSerializable(typeof(IReadOnlyList<CodeAction>))]
 [JsonSerializable(typeof(IReadOnlyList<Location>))]
@@ -89,8 +86,7 @@ internal static class Capabilities
                     "hoverProvider": true,
                     "completionProvider": { "triggerCharacters": [" ", "{", "["] },
                     "codeActionProvider": { "codeActionKinds": ["quickfix"] },
-                    "definitionProvider": true,
-                    "renameProvider": { "prepareProvider": true }
+                    "definitionProvider": true
                   },
                   "serverInfo": { "name": "consulgen" }
                 }

@@ -34,7 +34,7 @@ public static partial class OtherFileFormat
         if (keys.Contains("apiVersion") && keys.Contains("kind"))
             return ("a Kubernetes manifest", Create);
         if (keys.Contains("services") && (root is null ? ContainerImage().IsMatch(text) : HasContainers(root)))
-            return ("a Docker Compose file", Import);
+            return ("a Docker Compose file", Create);
         if (keys.Contains("scrape_configs"))
             return ("a Prometheus configuration", Create);
         if (keys.Contains("jobs") && keys.Contains("on"))
@@ -42,7 +42,7 @@ public static partial class OtherFileFormat
         if (root is null)
             return keys.Count == 0 && Play().IsMatch(text) ? ("an Ansible playbook", Create) : null;
         if (root["all"] is YamlMapping all && (all["children"] ?? all["hosts"]) is not null)
-            return ("an Ansible inventory", Import);
+            return ("an Ansible inventory", Create);
 
         var known = InventorySchema
             .File.GetProperty("properties")

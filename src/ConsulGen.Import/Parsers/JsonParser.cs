@@ -1,247 +1,124 @@
 namespace ConsulGen.Import;
 
 /// <summary>
-/// Reads JSON with positions, which System.Text.Json doesn't provide. It accepts comments, trailing commas and
-/// duplicate keys with a finding, because people write them although Consul refuses them.
+/// Reads JSON with positions. It accepts comments and trailing commas, which people copy from tutorials although Consul
+/// rejects them.
 /// </summary>
-internal sealed class JsonParser(SourceText source, FindingBag findings)
+internal sealed partial class JsonParser(SourceText source, FindingBag findings)
 {
-    private readonly string _text = source.Text;
-    private int _at;
-    private int _depth;
+    private static readonly JsonReaderOptions Options = new()
+    {
+        AllowTrailingCommas = true,
+        MaxDepth = ReadLimits.Depth,
+    };
+
+    private readonly byte[] _bytes = Encoding.UTF8.GetBytes(BlankComments(source, findings));
+
+    /// <summary>The start of the last token, in <see cref="_bytes"/> and in the text.</summary>
+    private (int Byte, int Index) _at;
+
     private int _count;
-    private bool _hasReportedComment;
 
     /// <exception cref="SyntaxException">The text is not a JSON object.</exception>
     public MapValue Document()
     {
-        SkipBlanks();
-        if (Current != '{')
-            throw SyntaxError(1, "Expected an object.", "Start the file with `{`.");
-        var root = Map();
-        SkipBlanks();
-        return _at == _text.Length ? root : throw SyntaxError(1, "There is text after the last `}`.", "Remove it.");
+        var reader = new Utf8JsonReader(_bytes, Options);
+        try
+        {
+            reader.Read();
+            var root = ReadValue(ref reader) as MapValue
+                ?? throw new SyntaxException(0, 1, "Expected an object.", "Start the file with `{`.");
+            // It throws if more text follows.
+            reader.Read();
+            return root;
+        }
+        // Their messages can contain parts of a secret.
+        catch (JsonException e)
+        {
+            var start = 0;
+            for (var line = 0; line < e.LineNumber; line++)
+                start = Array.IndexOf(_bytes, (byte)'\n', start) + 1;
+            throw Unreadable(Encoding.UTF8.GetCharCount(_bytes, 0, start + (int)(e.BytePositionInLine ?? 0)));
+        }
+        catch (InvalidOperationException)
+        {
+            throw Unreadable(_at.Index);
+        }
     }
 
-    private char Current => _at < _text.Length ? _text[_at] : '\0';
-
-    private SourceSpan SpanFrom(int start) => ConfigText.SpanOf(source, start, _at - start);
-
-    private Value Value()
+    /// <summary>Replaces comments with spaces, so that positions stay the same.</summary>
+    private static string BlankComments(SourceText source, FindingBag findings)
     {
+        if (StringOrComment().Matches(source.Text).FirstOrDefault(m => m.ValueSpan[0] != '"') is not { } first)
+            return source.Text;
+        findings.Add(
+            ConfigText.FormRule,
+            ConfigText.SpanOf(source, first.Index, first.Length),
+            "Consul rejects comments in JSON files.",
+            "Remove the comments, or convert the file to HCL."
+        );
+        return StringOrComment()
+            .Replace(source.Text, m => m.ValueSpan[0] == '"' ? m.Value : new string(' ', m.Length));
+    }
+
+    [GeneratedRegex(@"""(?>[^""\\\n]+|\\.)*""?|(?:#|//).*|/\*(?s:.*?)(?:\*/|\z)")]
+    private static partial Regex StringOrComment();
+
+    private static SyntaxException Unreadable(int index) =>
+        new(index, 1, "It can't be read from here on.", "Check the quotes, commas and brackets.");
+
+    private Value ReadValue(ref Utf8JsonReader reader)
+    {
+        var origin = new Origin(SpanOfToken(ref reader), "");
         if (++_count > ReadLimits.Values)
-            throw SyntaxError(1, "It has too many values.", "Split it into several files.");
-        var start = _at;
-        switch (Current)
+            throw new SyntaxException(_at.Index, 1, "It has too many values.", "Split it into several files.");
+        if (reader.TokenType == JsonTokenType.StartObject)
+            return ReadMap(ref reader, origin.Span);
+        if (reader.TokenType == JsonTokenType.StartArray)
         {
-            case '{':
-                return Map();
-            case '[':
-                return List();
-            case '"':
-                var text = Text();
-                return new ScalarValue(ScalarKind.String, text) { Origin = new Origin(SpanFrom(start), "") };
-            case '-' or (>= '0' and <= '9'):
-                return Number();
+            var items = ImmutableArray.CreateBuilder<Value>();
+            while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
+                items.Add(ReadValue(ref reader));
+            return new ListValue(items.DrainToImmutable()) { Origin = origin };
         }
 
-        while (char.IsLetterOrDigit(Current) || Current is '_' or '.' or '-')
-            _at++;
-        return _text.AsSpan(start, _at - start) switch
+        var written = Encoding.UTF8.GetString(reader.ValueSpan);
+        var (kind, text) = reader.TokenType switch
         {
-            "true" or "false" => new ScalarValue(ScalarKind.Boolean, _text[start.._at])
-            {
-                Origin = new Origin(SpanFrom(start), ""),
-            },
-            "null" => new ScalarValue(ScalarKind.Null, "null") { Origin = new Origin(SpanFrom(start), "") },
-            [] => throw SyntaxError(1, "Expected a value.", "Add a string, number, boolean, list or object."),
-            _ => throw SyntaxErrorAt(start, "This string has no quotes.", "Put it in double quotes."),
+            JsonTokenType.String => (ScalarKind.String, reader.GetString() ?? ""),
+            JsonTokenType.True or JsonTokenType.False => (ScalarKind.Boolean, written),
+            JsonTokenType.Null => (ScalarKind.Null, written),
+            _ when !written.AsSpan().ContainsAny('.', 'e', 'E') => (ScalarKind.Integer, written),
+            _ => Numbers.FromFloat(written) is { } number ? (number.Kind, number.Text) : (ScalarKind.Float, written),
         };
+        return new ScalarValue(kind, text) { Origin = origin };
     }
 
-    private MapValue Map()
+    private MapValue ReadMap(ref Utf8JsonReader reader, SourceSpan span)
     {
-        EnterNesting();
-        var start = _at++;
-        var span = SpanFrom(start);
         var map = new ObjectBuilder();
-        for (SkipBlanks(); Current != '}'; SkipBlanks())
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
-            var keyStart = _at;
-            if (Current != '"')
-                throw SyntaxError(1, "Expected a key in double quotes, or `}`.", "Add a key, or remove this text.");
-            var key = Text();
-            var keySpan = SpanFrom(keyStart);
-            SkipBlanks();
-            if (Current != ':')
-                throw SyntaxError(1, "Expected a colon after the key.", "Add `:` here.");
-            _at++;
-            SkipBlanks();
-            if (!map.Set(new Entry(key, keySpan, Value())))
+            var keySpan = SpanOfToken(ref reader);
+            var key = reader.GetString() ?? "";
+            reader.Read();
+            if (!map.Set(new Entry(key, keySpan, ReadValue(ref reader))))
                 findings.Add(
                     ConfigText.FormRule,
                     keySpan,
                     $"The key `{TruncatedText.Truncate(key)}` appears twice. Consul uses the last value.",
                     "Remove one of them."
                 );
-            Comma('}', "an object");
         }
 
-        _at++;
-        _depth--;
         return map.Build(span);
     }
 
-    private ListValue List()
+    private SourceSpan SpanOfToken(ref Utf8JsonReader reader)
     {
-        EnterNesting();
-        var start = _at++;
-        var span = SpanFrom(start);
-        var items = ImmutableArray.CreateBuilder<Value>();
-        for (SkipBlanks(); Current != ']'; SkipBlanks())
-        {
-            items.Add(Value());
-            Comma(']', "a list");
-        }
-
-        _at++;
-        _depth--;
-        return new ListValue(items.DrainToImmutable()) { Origin = new Origin(span, "") };
+        var start = (int)reader.TokenStartIndex;
+        _at = (start, _at.Index + Encoding.UTF8.GetCharCount(_bytes, _at.Byte, start - _at.Byte));
+        var quotes = reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName ? 2 : 0;
+        return ConfigText.SpanOf(source, _at.Index, Encoding.UTF8.GetCharCount(reader.ValueSpan) + quotes);
     }
-
-    private void Comma(char end, string what)
-    {
-        SkipBlanks();
-        if (Current == end)
-            return;
-        if (Current != ',')
-            throw SyntaxError(1, $"Expected `,` or `{end}` in {what}.", "Add the missing character.");
-        var comma = _at++;
-        SkipBlanks();
-        if (Current != end)
-            return;
-        findings.Add(
-            ConfigText.FormRule,
-            ConfigText.SpanOf(source, comma, 1),
-            $"Consul rejects a trailing comma in {what}.",
-            "Remove the comma."
-        );
-    }
-
-    private ScalarValue Number()
-    {
-        var start = _at++;
-        while (char.IsAsciiLetterOrDigit(Current) || Current is '.' or '+' or '-')
-            _at++;
-        var written = _text[start.._at];
-        if (!Numbers.IsJsonNumber(written))
-            throw SyntaxErrorAt(start, "This is not a number.", "Put it in double quotes.");
-        var origin = new Origin(SpanFrom(start), "");
-        if (!written.AsSpan().ContainsAny('.', 'e', 'E'))
-            return new ScalarValue(ScalarKind.Integer, written) { Origin = origin };
-        return Numbers.FromFloat(written) is { } number
-            ? new ScalarValue(number.Kind, number.Text) { Origin = origin }
-            : new ScalarValue(ScalarKind.Float, written) { Origin = origin };
-    }
-
-    private string Text()
-    {
-        var start = _at++;
-        var text = new StringBuilder();
-        for (; Current != '"'; _at++)
-        {
-            if (_at >= _text.Length || Current == '\n')
-                throw SyntaxErrorAt(start, "This string is not closed.", "Add a double quote on the same line.");
-            if (Current < ' ')
-                throw SyntaxError(1, "This string contains a control character.", "Use an escape such as `\\t`.");
-            text.Append(Current == '\\' ? Escape() : Current);
-        }
-
-        _at++;
-        return text.ToString();
-    }
-
-    /// <summary>Afterwards, the position is at the last character.</summary>
-    private char Escape()
-    {
-        _at++;
-        if (
-            Current == 'u'
-            && _at + 4 < _text.Length
-            && ushort.TryParse(
-                _text.AsSpan(_at + 1, 4),
-                NumberStyles.AllowHexSpecifier,
-                CultureInfo.InvariantCulture,
-                out var code
-            )
-        )
-        {
-            _at += 4;
-            return (char)code;
-        }
-
-        return Current switch
-        {
-            'b' => '\b',
-            'f' => '\f',
-            'n' => '\n',
-            'r' => '\r',
-            't' => '\t',
-            '"' or '\\' or '/' => Current,
-            _ => throw new SyntaxException(
-                _at - 1,
-                2,
-                "This escape sequence is unknown.",
-                "Write a backslash as `\\\\`."
-            ),
-        };
-    }
-
-    private void SkipBlanks()
-    {
-        while (_at < _text.Length)
-        {
-            if (Current is ' ' or '\t' or '\n' or '\r')
-                _at++;
-            else if (Current == '#' || _text.AsSpan(_at).StartsWith("//"))
-                SkipComment("\n", needed: false);
-            else if (_text.AsSpan(_at).StartsWith("/*"))
-                SkipComment("*/", needed: true);
-            else
-                return;
-        }
-    }
-
-    private void SkipComment(string end, bool needed)
-    {
-        var start = _at;
-        var found = _text.IndexOf(end, start, StringComparison.Ordinal);
-        if (found < 0 && needed)
-            throw SyntaxError(2, "This comment is not closed.", "Add the missing `*/`.");
-        _at = found < 0 ? _text.Length : found + end.Length;
-        if (_hasReportedComment)
-            return;
-        _hasReportedComment = true;
-        findings.Add(
-            ConfigText.FormRule,
-            SpanFrom(start),
-            "Consul rejects comments in JSON files.",
-            "Remove the comments, or convert the file to HCL."
-        );
-    }
-
-    private void EnterNesting()
-    {
-        if (++_depth > ReadLimits.Depth)
-            throw SyntaxError(
-                1,
-                $"It is nested more than {ReadLimits.Depth} levels deep.",
-                "Check that this is a Consul configuration file."
-            );
-    }
-
-    private SyntaxException SyntaxErrorAt(int start, string message, string help) =>
-        new(start, Math.Max(1, _at - start), message, help);
-
-    private SyntaxException SyntaxError(int length, string message, string help) => new(_at, length, message, help);
 }

@@ -98,9 +98,6 @@ public sealed class InventoryView(Compilation compilation, Topology topology)
         return SourceSpan.None;
     }
 
-    /// <summary>All scalars, including keys.</summary>
-    public IEnumerable<YamlScalar> Scalars() => _documents.Value.SelectMany(Scalars);
-
     /// <summary>The scalars in a node, or the node itself.</summary>
     public static IEnumerable<YamlScalar> Scalars(YamlNode node) =>
         node switch

@@ -2,7 +2,7 @@ using NJsonSchema;
 
 namespace ConsulGen.Tests.Commands;
 
-/// <summary><c>inspect --format json</c> and <c>--diff</c>. The documentation pages test the text format.</summary>
+/// <summary><c>inspect --format json</c>. The documentation pages test the text format.</summary>
 public sealed class InspectTests : IDisposable
 {
     private const string Inventory = """
@@ -48,39 +48,6 @@ public sealed class InspectTests : IDisposable
         );
     }
 
-    [Fact]
-    public async Task inventories_differ_host_by_host()
-    {
-        var old = _directory.Write("old.yml", Inventory);
-        var next = _directory.Write(
-            "new.yml",
-            Inventory
-                .Replace("web[1:3]", "web[1:2]", StringComparison.Ordinal)
-                .Replace("10.0.1.[1:3]", "10.0.1.[1:2]", StringComparison.Ordinal)
-                .Replace("port: 80", "port: 81", StringComparison.Ordinal)
-        );
-        Assert.Equal(
-            $"""
-            web1, web2 of dc1
-              services.web.port
-                - 80  {old}:8:32 (clients of dc1)
-                + 81  {next}:8:32 (clients of dc1)
-            - web3 of dc1
-
-            """,
-            Tool.Run("inspect", "--diff", old, next).Out
-        );
-        var json = Tool.Run("inspect", "--diff", old, next, "--format", "json").Out;
-        Assert.Empty((await Schema.Value).Validate(json));
-        Assert.Equal(2, JsonNode.Parse(json)!["differences"]!.AsArray().Count);
-        Assert.Equal(
-            (0, "", true),
-            Tool.Run("inspect", "--diff", old, old) is var same
-                ? (same.ExitCode, same.Out, same.Error.Contains("No differences.", StringComparison.Ordinal))
-                : default
-        );
-    }
-
     /// <summary>Firewalls, backups and files of a host are shown like the agent's keys.</summary>
     [Theory]
     [InlineData("backup: { every: 1h, keep: 24 }", "backup: { every: 1h, keep: 3 }", "backup.keep")]
@@ -102,24 +69,13 @@ public sealed class InspectTests : IDisposable
     {
         var before = _directory.Write("old.yml", $"{old}\n{Inventory}");
         var after = _directory.Write("new.yml", $"{next}\n{Inventory}");
-        Assert.Contains(
-            $"\n  {key}\n",
-            Tool.Run("inspect", "--diff", before, after, "--host", "node1").Out,
-            StringComparison.Ordinal
-        );
-    }
+        Assert.NotEqual(ValueIn(before), ValueIn(after));
 
-    [Theory]
-    [InlineData("web1 web2", 0, "")]
-    [InlineData("dc1/node1 dc2/node1", 0, "")]
-    [InlineData("node1 web1", 2, "Several datacenters have a host node1. Use dc1/node1.")]
-    [InlineData("web1 web9", 2, "Unknown host \"web9\".")]
-    [InlineData("web1 web2 web3", 2, "--diff needs two inventories")]
-    public void hosts_are_named(string hosts, int code, string said)
-    {
-        var result = Tool.Run(["inspect", _directory.Write("x.yml", Inventory), "--diff", .. hosts.Split(' ')]);
-        Assert.Equal(code, result.ExitCode);
-        Assert.Contains(said, result.Error, StringComparison.Ordinal);
+        string? ValueIn(string path) =>
+            JsonNode.Parse(Tool.Run("inspect", path, "--format", "json").Out)!["hosts"]![0]!["values"]!
+                .AsArray()
+                .FirstOrDefault(v => (string?)v!["key"] == key)
+                ?["value"]?.ToJsonString();
     }
 
     [Fact]

@@ -24,6 +24,18 @@ public sealed class LiteralKeyTests
         Assert.Empty(paths.Where(p => !IsKnown(p)).Select(p => string.Join('.', p)).Distinct());
     }
 
+    [Fact]
+    public void the_code_reads_every_field_of_the_table_of_keys()
+    {
+        var code = File.ReadAllText(Repository.PathOf("src/ConsulGen.Core/Consul/Keys/AgentKey.cs"));
+        var table = File.ReadAllText(Repository.PathOf("src/ConsulGen.Core/Consul/Releases/agent-keys.json"));
+        var keys = JsonNode.Parse(table)!["keys"]!.AsObject();
+
+        Assert.All(keys.SelectMany(k => k.Value!.AsObject()).Select(f => f.Key).Distinct(), field =>
+            Assert.Contains($"\"{field}\"", code, StringComparison.Ordinal)
+        );
+    }
+
     /// <summary>Any key is valid in a map for which the table has no keys, such as <c>node_meta</c>.</summary>
     private static bool IsKnown(string[] path) =>
         AgentKeys.Instance.Find(string.Join('.', path)) is not null

@@ -163,26 +163,6 @@ public sealed class LanguageServerTests
     }
 
     [Fact]
-    public void a_host_is_renamed_wherever_it_is_named()
-    {
-        var parameters = Place(Inventory, "s|1: {");
-        parameters["newName"] = "first";
-        var renamed = Applied(Inventory, Answer(Inventory, "textDocument/rename", parameters)["result"]!);
-        Assert.Equal(Inventory.Replace("s1", "first", StringComparison.Ordinal), renamed);
-        parameters["newName"] = "s2";
-        Assert.Contains(
-            "already",
-            (string?)Answer(Inventory, "textDocument/rename", parameters)["error"]?["message"],
-            StringComparison.Ordinal
-        );
-        Assert.Contains(
-            "is a range",
-            (string?)Answer("textDocument/prepareRename", "\"we|b[")["error"]?["message"],
-            StringComparison.Ordinal
-        );
-    }
-
-    [Fact]
     public void files_of_a_directory_are_one_inventory()
     {
         using var scratch = new ScratchDirectory();
@@ -211,7 +191,7 @@ public sealed class LanguageServerTests
         {
             var (line, column) = new SourceText("", typed).PositionOf(typed.Length);
             messages.Add(Editor.Notification("textDocument/didOpen", Editor.Text(Uri, typed)));
-            foreach (var method in (string[])["hover", "completion", "definition", "prepareRename"])
+            foreach (var method in (string[])["hover", "completion", "definition"])
                 messages.Add(
                     new JsonObject
                     {

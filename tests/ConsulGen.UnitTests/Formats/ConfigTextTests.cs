@@ -4,6 +4,9 @@ namespace ConsulGen.Tests.Formats;
 
 public class ConfigTextTests
 {
+    private const string Unreadable =
+        ": error config-syntax: The file is not valid JSON. It can't be read from here on.";
+
     /// <summary>
     /// HCL 1 texts and their meaning as JSON. Unusual ones were tried with github.com/hashicorp/hcl v1.
     /// </summary>
@@ -56,25 +59,21 @@ public class ConfigTextTests
     [InlineData("a = 1 }", "1:7", "The file is not valid HCL. Expected a key.")]
     [InlineData("= 1", "1:1", "The file is not valid HCL. Expected a key.")]
     [InlineData("a = \\", "1:5", "The file is not valid HCL. This character is not allowed here.")]
-    [InlineData("{\"a\": 1", "1:8", "The file is not valid JSON. Expected `,` or `}` in an object.")]
+    [InlineData("{\"a\": 1", "1:8", "The file is not valid JSON. It can't be read from here on.")]
     public void says_where_hcl_stops(string text, string place, string message) =>
         Assert.Equal([$"{place}: error config-syntax: {message}"], Findings("a.hcl", text));
 
     [Theory]
     [InlineData("[]", "1:1: error config-syntax: The file is not valid JSON. Expected an object.")]
-    [InlineData("{\"a\": tru}", "1:7: error config-syntax: The file is not valid JSON. This string has no quotes.")]
-    [InlineData("{\"a\" 1}", "1:6: error config-syntax: The file is not valid JSON. Expected a colon after the key.")]
-    [InlineData("{\"a\": 01}", "1:7: error config-syntax: The file is not valid JSON. This is not a number.")]
-    [InlineData("{\"a\": \"x", "1:7: error config-syntax: The file is not valid JSON. This string is not closed.")]
+    [InlineData("{\"a\": tru}", "1:10" + Unreadable)]
+    [InlineData("{\"a\" 1}", "1:6" + Unreadable)]
+    [InlineData("{\"a\": 01}", "1:8" + Unreadable)]
+    [InlineData("{\n\"ä\": \"\\x\"}", "2:8" + Unreadable)]
+    [InlineData("{\"a\": \"\\ud800\"}", "1:7" + Unreadable)]
+    [InlineData("{} {}", "1:4" + Unreadable)]
     [InlineData(
-        "{\"a\": \"\\x\"}",
-        "1:8: error config-syntax: The file is not valid JSON. This escape sequence is unknown."
-    )]
-    [InlineData("{} {}", "1:4: error config-syntax: The file is not valid JSON. There is text after the last `}`.")]
-    [InlineData(
-        "{\"a\": 1, # one\n // two\n\"b\": [1,]}",
-        "1:10: error config-form: Consul rejects comments in JSON files.",
-        "3:8: error config-form: Consul rejects a trailing comma in a list."
+        "{\"a\": \"#\", # öne \"\n // two\n\"b\": /* 3\n */ [1,]}",
+        "1:12: error config-form: Consul rejects comments in JSON files."
     )]
     [InlineData(
         "{\"a\": 1, \"a\": 2}",

@@ -43,7 +43,6 @@ public class GroupLintingTests
 
     [Theory]
     [InlineData("systemd: { Service: { LimitNOFILE: 100 } }", "file-limit-too-low")]
-    [InlineData("consul: { user: consul }", "file-unreadable-by-agent")]
     [InlineData("dns_forward: dnsmasq", "dns-forward-unusable")]
     public void a_host_is_checked_even_if_an_earlier_one_has_the_same_agent_settings(string own, string rule)
     {

@@ -1,18 +1,8 @@
 namespace ConsulGen.Cli;
 
-/// <summary>A format of <c>inspect</c> for hosts and their differences.</summary>
-internal interface IHostFormat
+/// <summary>Text for people: a line for each value with its position.</summary>
+internal sealed class HostTextFormat(ValueText text)
 {
-    void Write(IReadOnlyList<Host> hosts, TextWriter output);
-
-    void Write(ImmutableArray<HostDifference> differences, TextWriter output);
-}
-
-/// <summary>Text for people: a line for each value with its position. A difference has two.</summary>
-internal sealed class HostTextFormat(ValueText text) : IHostFormat
-{
-    private const int MaxNames = 8;
-
     public void Write(IReadOnlyList<Host> hosts, TextWriter output)
     {
         foreach (var host in hosts)
@@ -30,87 +20,28 @@ internal sealed class HostTextFormat(ValueText text) : IHostFormat
                 );
         }
     }
-
-    public void Write(ImmutableArray<HostDifference> differences, TextWriter output)
-    {
-        foreach (var difference in differences)
-        {
-            output.WriteLine(Title(difference));
-            foreach (var (old, next) in difference.Keys)
-            {
-                output.WriteLine("  " + text.Format((next ?? old)?.Key ?? ""));
-                if (old is not null)
-                    output.WriteLine($"    - {text.Format(old)}  {text.From(old)}");
-                if (next is not null)
-                    output.WriteLine($"    + {text.Format(next)}  {text.From(next)}");
-            }
-        }
-    }
-
-    private string Title(HostDifference difference)
-    {
-        var (old, next) = (Names(difference.Old), Names(difference.New));
-        if (difference.New.IsEmpty)
-            return "- " + old;
-        if (difference.Old.IsEmpty)
-            return "+ " + next;
-        return old == next ? old : $"{old} -> {next}";
-    }
-
-    private string Names(ImmutableArray<Host> hosts) =>
-        hosts.IsEmpty
-            ? ""
-            : text.Format($"{HostNames.Short(hosts.Select(h => h.Name), MaxNames)} of {hosts[0].Datacenter}");
 }
 
 /// <summary>JSON, which <c>schemas/inspect.schema.json</c> describes. Later versions only add properties.</summary>
-internal sealed class HostJsonFormat(ValueText text) : IHostFormat
+internal sealed class HostJsonFormat(ValueText text)
 {
     private const int FormatVersion = 1;
 
-    public void Write(IReadOnlyList<Host> hosts, TextWriter output) => Write(output, "hosts", hosts, (json, host) =>
-        {
-            WriteHost(json, host);
-            json.WriteStartArray("values");
-            foreach (var value in HostValues.Read(host))
-                WriteValue(json, value, withKey: true);
-            json.WriteEndArray();
-        });
-
-    public void Write(ImmutableArray<HostDifference> differences, TextWriter output) =>
-        Write(output, "differences", differences, (json, difference) =>
-        {
-            WriteHosts(json, "old", difference.Old);
-            WriteHosts(json, "new", difference.New);
-            json.WriteStartArray("keys");
-            foreach (var (old, next) in difference.Keys)
-            {
-                json.WriteStartObject();
-                json.WriteString("key", text.Format((next ?? old)?.Key ?? ""));
-                if (old is not null)
-                    WriteSide(json, "old", old);
-                if (next is not null)
-                    WriteSide(json, "new", next);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-        });
-
-    private static void Write<T>(
-        TextWriter output,
-        string name,
-        IEnumerable<T> items,
-        Action<Utf8JsonWriter, T> write
-    ) => JsonText.Write(output, json =>
+    public void Write(IReadOnlyList<Host> hosts, TextWriter output) =>
+        JsonText.Write(output, json =>
         {
             json.WriteStartObject();
             json.WriteNumber("format", FormatVersion);
-            json.WriteStartArray(name);
-            foreach (var item in items)
+            json.WriteStartArray("hosts");
+            foreach (var host in hosts)
             {
                 json.WriteStartObject();
-                write(json, item);
+                json.WriteString("datacenter", host.Datacenter);
+                json.WriteString("name", host.Name);
+                json.WriteStartArray("values");
+                foreach (var value in HostValues.Read(host))
+                    WriteValue(json, value);
+                json.WriteEndArray();
                 json.WriteEndObject();
                 json.WriteFinishedPiece();
             }
@@ -119,36 +50,10 @@ internal sealed class HostJsonFormat(ValueText text) : IHostFormat
             json.WriteEndObject();
         });
 
-    private static void WriteHost(Utf8JsonWriter json, Host host)
-    {
-        json.WriteString("datacenter", host.Datacenter);
-        json.WriteString("name", host.Name);
-    }
-
-    private static void WriteHosts(Utf8JsonWriter json, string name, ImmutableArray<Host> hosts)
-    {
-        json.WriteStartArray(name);
-        foreach (var host in hosts)
-        {
-            json.WriteStartObject();
-            WriteHost(json, host);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
-    private void WriteSide(Utf8JsonWriter json, string name, HostValue value)
-    {
-        json.WritePropertyName(name);
-        WriteValue(json, value, withKey: false);
-    }
-
-    private void WriteValue(Utf8JsonWriter json, HostValue value, bool withKey)
+    private void WriteValue(Utf8JsonWriter json, HostValue value)
     {
         json.WriteStartObject();
-        if (withKey)
-            json.WriteString("key", text.Format(value.Key));
+        json.WriteString("key", text.Format(value.Key));
         json.WritePropertyName("value");
         text.Write(json, value.Value);
         json.WriteString(

@@ -9,9 +9,6 @@ public readonly record struct Watch(MapValue Definition)
     /// <summary>The handler's program and arguments: a list, or only the program.</summary>
     public Value? Args => Definition["args"];
 
-    /// <summary>Null for the agent's own datacenter.</summary>
-    public Value? Datacenter => Definition["datacenter"];
-
     /// <summary>False if the watch uses the agent's default token.</summary>
     public bool HasToken => DefinitionKeys.IsSet(Definition, "token") || DefinitionKeys.IsSet(Definition, "token_file");
 }

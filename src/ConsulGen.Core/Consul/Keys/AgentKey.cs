@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace ConsulGen.Core;
 
 /// <summary>
@@ -9,7 +7,6 @@ public sealed class AgentKey
 {
     private readonly JsonElement _json;
     private ImmutableArray<string> _names;
-    private KeyFields? _fields;
 
     /// <summary>Reads an entry of that file.</summary>
     public AgentKey(string path, JsonElement json)
@@ -40,72 +37,70 @@ public sealed class AgentKey
             : _names;
 
     /// <summary>string, int, uint, float, bool, duration, object, list&lt;…&gt;, map&lt;…&gt; or any.</summary>
-    public string Type => Fields.Type;
+    public string Type => field ??= Text(_json, "type");
 
-    public FirstReleases Since => Fields.Since;
+    public FirstReleases Since => field ??= FirstReleases.Parse(Text(_json, "since"));
 
     public string Description => Text(_json, "description");
 
     /// <summary>The first release that doesn't know the key and therefore doesn't start.</summary>
-    public ConsulVersion? Removed => Fields.Removed;
+    public ConsulVersion? Removed => FindVersion("removed");
 
     /// <summary>The first release that only warns about the removed key.</summary>
-    public ConsulVersion? ToleratedFrom => Fields.ToleratedFrom;
+    public ConsulVersion? ToleratedFrom => FindVersion("tolerated_from");
 
-    public ConsulVersion? Deprecated => Fields.Deprecated;
+    public ConsulVersion? Deprecated => FindVersion("deprecated");
 
     /// <summary>The first release that warns that the key is deprecated.</summary>
-    public ConsulVersion? WarnsSince => Fields.WarnsSince;
+    public ConsulVersion? WarnsSince => FindVersion("warns_since");
 
     /// <summary>The keys that replace it, oldest first.</summary>
-    public ImmutableArray<KeyReplacement> Replacements => Fields.Replacements;
+    public ImmutableArray<KeyReplacement> Replacements => Find("replacement") is { } json ? ReadReplacements(json) : [];
 
     /// <summary>
     /// The first release that applies a new value with <c>consul reload</c>. Null if a restart is needed.
     /// </summary>
-    public ConsulVersion? ReloadableSince => Fields.ReloadableSince;
+    public ConsulVersion? ReloadableSince => FindVersion("reloadable_since");
 
     /// <summary>The first release that reads the key but ignores it.</summary>
-    public ConsulVersion? WithoutEffectSince => Fields.WithoutEffectSince;
+    public ConsulVersion? WithoutEffectSince => FindVersion("without_effect_since");
 
     /// <summary>Whether clients ignore the key.</summary>
-    public bool IsForServers => Fields.IsForServers;
+    public bool IsForServers => IsTrue("server_only");
 
     /// <summary>Whether servers ignore the key.</summary>
-    public bool IsForClients => Fields.IsForClients;
+    public bool IsForClients => IsTrue("client_only");
 
     /// <summary>Whether an agent with the wrong role refuses to start, instead of ignoring the key.</summary>
-    public bool IsRefusedElsewhere => Fields.IsRefusedElsewhere;
+    public bool IsRefusedElsewhere => IsTrue("refused_elsewhere");
 
-    public bool IsSecret => Fields.IsSecret;
+    public bool IsSecret => IsTrue("secret");
 
-    public bool IsInternal => Fields.IsInternal;
+    public bool IsInternal => IsTrue("internal");
 
-    public bool IsEnterprise => Fields.IsEnterprise;
+    public bool IsEnterprise => IsTrue("enterprise");
 
     /// <summary>
     /// Whether the community edition refuses to start with the key. It ignores most other Enterprise keys.
     /// </summary>
-    public bool IsRefusedByCommunity => Fields.IsRefusedByCommunity;
+    public bool IsRefusedByCommunity => Find("ce_effect")?.GetString() == "error";
 
     /// <summary>Other names of the key that checks accept, in any case.</summary>
-    public ImmutableArray<string> Aliases => Fields.Aliases;
+    public ImmutableArray<string> Aliases => Items(Find("aliases"), Text);
 
-    public ImmutableArray<string> Values => Fields.Values;
+    public ImmutableArray<string> Values => Items(Find("values"), Text);
 
     /// <summary>
     /// The default in all known releases. Null if it is unknown. <see cref="DefaultChanges"/> has
     /// those that changed.
     /// </summary>
-    public string? Default => Fields.Default;
+    public string? Default =>
+        Find("default") is { ValueKind: JsonValueKind.String } text ? Text(text) : Find("default")?.GetRawText();
 
     /// <summary>A JSON value for examples. Null if none is needed.</summary>
-    public string? Example => _json.TryGetProperty("example", out var example) ? example.GetRawText() : null;
+    public string? Example => Find("example")?.GetRawText();
 
-    /// <summary>Read when first used, because an inventory uses only a few of the keys.</summary>
-    private KeyFields Fields => _fields ??= new KeyFields(Path, _json);
-
-    /// <summary>Whether the file has this field for the key. It doesn't read the others.</summary>
+    /// <summary>Whether the file has this field for the key.</summary>
     public bool Has(string field) => _json.TryGetProperty(field, out _);
 
     public bool IsKnownTo(ConsulVersion version) =>
@@ -118,6 +113,15 @@ public sealed class AgentKey
 
     /// <summary>The key that a release uses instead. Null if this one is still right.</summary>
     public KeyReplacement? ReplacementFor(ConsulVersion version) => Replacements.LastOrDefault(r => version >= r.Since);
+
+    private JsonElement? Find(string field) => _json.TryGetProperty(field, out var value) ? value : null;
+
+    private bool IsTrue(string field) => Find(field)?.GetBoolean() is true;
+
+    private ConsulVersion? FindVersion(string field) => Find(field) is { } json ? Version(json) : null;
+
+    private static ImmutableArray<T> Items<T>(JsonElement? json, Func<JsonElement, T> read) =>
+        json is { } list ? [.. list.EnumerateArray().Select(read)] : [];
 
     private static ImmutableArray<KeyReplacement> ReadReplacements(JsonElement json) =>
         json.ValueKind == JsonValueKind.String
@@ -137,119 +141,9 @@ public sealed class AgentKey
 
     private static string Text(JsonElement json) => json.GetString() ?? "";
 
-    // LINQ over structs would be compiled at every start.
-    private static ImmutableArray<T> Items<T>(JsonElement json, Func<JsonElement, T> read)
-    {
-        var items = new T[json.GetArrayLength()];
-        for (var i = 0; i < items.Length; i++)
-            items[i] = read(json[i]);
-        return ImmutableCollectionsMarshal.AsImmutableArray(items);
-    }
-
     private static ConsulVersion Version(JsonElement json) =>
         ConsulVersion.Parse(Text(json))
         ?? throw new InvalidDataException($"agent-keys.json: {json.GetRawText()} is no version");
-
-    private sealed class KeyFields
-    {
-        public KeyFields(string path, JsonElement json)
-        {
-            foreach (var field in json.EnumerateObject())
-                Read(path, field.Name, field.Value);
-            if (Type.Length == 0 || Since is null)
-                throw new InvalidDataException($"agent-keys.json: {path} has no type, or no first release");
-        }
-
-        public string Type { get; private set; } = "";
-        public FirstReleases Since { get; private set; }
-        public ConsulVersion? Removed { get; private set; }
-        public ConsulVersion? ToleratedFrom { get; private set; }
-        public ConsulVersion? Deprecated { get; private set; }
-        public ConsulVersion? WarnsSince { get; private set; }
-        public ImmutableArray<KeyReplacement> Replacements { get; private set; } = [];
-        public ConsulVersion? ReloadableSince { get; private set; }
-        public ConsulVersion? WithoutEffectSince { get; private set; }
-        public bool IsForServers { get; private set; }
-        public bool IsForClients { get; private set; }
-        public bool IsRefusedElsewhere { get; private set; }
-        public bool IsSecret { get; private set; }
-        public bool IsInternal { get; private set; }
-        public bool IsEnterprise { get; private set; }
-        public bool IsRefusedByCommunity { get; private set; }
-        public ImmutableArray<string> Aliases { get; private set; } = [];
-        public ImmutableArray<string> Values { get; private set; } = [];
-        public string? Default { get; private set; }
-
-        private void Read(string path, string field, JsonElement value)
-        {
-            switch (field)
-            {
-                case "type":
-                    Type = Text(value);
-                    break;
-                case "since":
-                    Since = FirstReleases.Parse(Text(value));
-                    break;
-                case "removed":
-                    Removed = Version(value);
-                    break;
-                case "tolerated_from":
-                    ToleratedFrom = Version(value);
-                    break;
-                case "deprecated":
-                    Deprecated = Version(value);
-                    break;
-                case "warns_since":
-                    WarnsSince = Version(value);
-                    break;
-                case "replacement":
-                    Replacements = ReadReplacements(value);
-                    break;
-                case "reloadable_since":
-                    ReloadableSince = Version(value);
-                    break;
-                case "without_effect_since":
-                    WithoutEffectSince = Version(value);
-                    break;
-                case "server_only":
-                    IsForServers = value.GetBoolean();
-                    break;
-                case "client_only":
-                    IsForClients = value.GetBoolean();
-                    break;
-                case "refused_elsewhere":
-                    IsRefusedElsewhere = value.GetBoolean();
-                    break;
-                case "secret":
-                    IsSecret = value.GetBoolean();
-                    break;
-                case "internal":
-                    IsInternal = value.GetBoolean();
-                    break;
-                case "enterprise":
-                    IsEnterprise = value.GetBoolean();
-                    break;
-                case "ce_effect":
-                    IsRefusedByCommunity = Text(value) == "error";
-                    break;
-                case "aliases":
-                    Aliases = Items(value, Text);
-                    break;
-                case "values":
-                    Values = Items(value, Text);
-                    break;
-                // Inventories write booleans in lower case.
-                case "default":
-                    Default = value.ValueKind == JsonValueKind.String ? Text(value) : value.GetRawText();
-                    break;
-                // These texts are long, and only a page about the key needs them.
-                case "description" or "example":
-                    break;
-                default:
-                    throw new InvalidDataException($"agent-keys.json: nobody reads \"{field}\" of {path}");
-            }
-        }
-    }
 }
 
 /// <summary>The new key for a deprecated or removed one.</summary>

@@ -1,7 +1,6 @@
 # What no agent's files have, with ACLs and two datacenters of which one decides.
 # snapshot: acl/* cluster/*
 consul: { version: 1.12.9 }
-lint: { ignore: { external-service-deregistered: "tests how the duration is written" } }
 vars: { protocol: http, nfs: { port: 2049 } }
 agent: { data_dir: /opt/consul, primary_datacenter: dc1, connect: { enabled: true } }
 acl: { default_policy: deny }

@@ -70,12 +70,6 @@ public sealed partial class Feature
     /// <remarks>agent/config/builder.go of 1.9.1 and 1.9.2.</remarks>
     public static readonly Feature StreamingWarned = new("1.9.2");
 
-    /// <summary>
-    /// start_join and start_join_wan are aliases of retry_join and retry_join_wan. Before, they are tried once.
-    /// </summary>
-    /// <remarks>CHANGELOG 1.15.0.</remarks>
-    public static readonly Feature StartJoinIsRetried = new("1.15.0");
-
     /// <summary>Metrics of Raft, Serf and memberlist are missing. 2.1.0 wasn't checked.</summary>
     /// <remarks>github.com/hashicorp/consul issue 23812 and pull requests 23635 and 23813.</remarks>
     public static readonly Feature RaftMetricsMissing = new("2.0.2", until: "2.1.0");
