@@ -83,8 +83,10 @@ runs:
         # GitHub merged both branches in this commit. Its first parent is the target branch.
         git fetch --quiet --depth=2 origin "$GITHUB_SHA"
         mapfile -t patterns < <(grep . <<<"$INVENTORIES")
-        "$GITHUB_ACTION_PATH/packaging/plan-comment" "$GITHUB_SHA^1" "${patterns[@]}" >>"$plan" || ended=$?
+        consulgen plan --format markdown --base "$GITHUB_SHA^1" -- "${patterns[@]}" >>"$plan" || ended=$?
+        ((ended < 2)) || echo "The plan failed. The job's log says why." >>"$plan"
         cat "$plan" >>"$GITHUB_STEP_SUMMARY"
+        truncate --size='<65000' "$plan" # the limit of a comment
         [[ $WANTS_COMMENT == true ]] || exit "$ended"
 
         issues=repos/$GITHUB_REPOSITORY/issues
@@ -92,7 +94,7 @@ runs:
         comment=$(gh api --paginate "$issues/$PULL/comments" --jq "$ours" | head -n 1)
         if [[ $(wc -l <"$plan") == 1 ]]; then
           [[ -n $comment ]] || exit "$ended"
-          echo 'No inventory is changed anymore.' >>"$plan"
+          echo 'This pull request no longer changes a cluster.' >>"$plan"
         fi
         write=(POST "$issues/$PULL/comments")
         [[ -z $comment ]] || write=(PATCH "$issues/comments/$comment")

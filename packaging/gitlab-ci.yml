@@ -26,8 +26,8 @@ consulgen:
       if [ -n "${CI_MERGE_REQUEST_IID:-}" ]; then
         git fetch --quiet --depth 1 origin "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
         echo '**What this change does to Consul**' >plan.md
-        (set -f && /tmp/consulgen/packaging/plan-comment "$CI_MERGE_REQUEST_DIFF_BASE_SHA" $INVENTORIES) >>plan.md ||
-          failed=1
+        (set -f && consulgen plan --format markdown --base "$CI_MERGE_REQUEST_DIFF_BASE_SHA" -- $INVENTORIES) \
+          >>plan.md || failed=1
         cat plan.md
       fi
     - |

@@ -19,7 +19,6 @@ internal static class AllCommands
         Command<PlanOptions>(PlanCommand.Run),
         Command<TransitionOptions>(TransitionCommand.Run),
         Command<SimulateOptions>(SimulateCommand.Run),
-        Command<DriftOptions>(DriftCommand.Run),
         Command<ExplainOptions>(ExplainCommand.Run),
         Command<TemplateOptions>(TemplateCommand.Run),
         Command<SchemaOptions>(SchemaCommand.Run),

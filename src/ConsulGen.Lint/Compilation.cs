@@ -131,15 +131,6 @@ public sealed class Compilation
             Secrets = Secrets,
         };
 
-    /// <summary>The same compilation with another topology, such as that of a running cluster.</summary>
-    public Compilation With(Topology topology) =>
-        new(Findings, Inventory, topology)
-        {
-            Sources = Sources,
-            SecretSpans = SecretSpans,
-            Secrets = Secrets,
-        };
-
     /// <summary>Replaces secrets in a text that contains values of the inventory.</summary>
     public string WithoutSecrets(string text) => Secrets?.Hide(text) ?? text;
 

@@ -3,136 +3,136 @@ namespace ConsulGen.Plan;
 /// <summary>Creates the plan of a change.</summary>
 public static class Planner
 {
-    /// <param name="today">Such as <c>2027-01-31</c>, to find expired acceptances. Null skips this check.</param>
+    /// <param name="old">Null for a first start.</param>
     /// <returns>Null if one of the inventories isn't valid YAML.</returns>
-    public static ChangePlan? CreatePlan(Compilation old, Compilation next, string? today = null)
+    public static ChangePlan? CreatePlan(Compilation? old, Compilation next, PlanSettings? settings = null)
     {
-        if (old.Topology is null || next.Topology is null)
+        if (old is { Topology: null } || next.Topology is not { } topology)
             return null;
-        var withFiles = !old.HasErrors && !next.HasErrors;
-        var change = TopologyDifference.Compare(old.Topology, next.Topology, withFiles) with
+        settings ??= new PlanSettings();
+        var canBuild = old?.HasErrors is not true && !next.HasErrors;
+        var change = TopologyDifference.Compare(old?.Topology ?? new(topology.Name, []), topology, canBuild) with
         {
-            Paths = new(PathsOf(old, "old", "rollback"), PathsOf(next, "new", "output"), next.Topology.Name),
+            OldName = old is { Inventory.HasName: true } || settings.IsSameFile ? old?.Topology?.Name : null,
         };
-        var files = withFiles ? FileDifference.Shared(change) : [];
-        var all = Risks(change);
-        // After an acceptance, the plan shows the steps.
-        var stages = next.HasErrors || all.Any(MustNotHappen) ? default : StageBuilder.Build(change, files);
-        if (!stages.IsDefaultOrEmpty)
-            all = All((rule, report) => rule.Check(change, stages, report), all);
-        var (risks, accepted) = AcceptedRisks.Split(all, next.Inventory?.Risks ?? [], today);
+        var objects = new ClusterObjects(change);
+        var stages = next.HasErrors ? [] : Schedule.Create(change, objects);
+        var acceptances = next.Inventory?.Risks ?? [];
+        var found = FindRisks((rule, report) => rule.Check(change, report));
+        var (risks, accepted) = AcceptedRisks.Split(found, acceptances, settings.Today);
+        // The order of a blocked change would only repeat its errors.
+        if (!next.HasErrors && !risks.Any(r => r.Severity == Severity.Error))
+        {
+            found.AddRange(FindRisks((rule, report) => rule.Check(change, stages, report)));
+            (risks, accepted) = AcceptedRisks.Split(found, acceptances, settings.Today);
+        }
+
         var plan = new ChangePlan(change, risks)
         {
             Errors = [.. next.Findings.Where(f => f.Severity == Severity.Error)],
-            OldErrors = [.. old.Findings.Where(f => f.Severity == Severity.Error)],
-            NewWarnings = FindNewWarnings(old, next),
+            OldErrors = [.. old?.Findings.Where(f => f.Severity == Severity.Error) ?? []],
+            NewWarnings = NewWarnings.Find(old, next, found),
             Accepted = accepted,
-            SharedFiles = files,
-            Groups = ChangeGroup.GroupHosts(change, withFiles),
-            ClusterChanges = ClusterChange.Find(change, files),
+            Changes = ChangeList.Create(change, objects, old is null ? new(next) : new(old, next)),
         };
-        if (
-            !plan.Errors.IsEmpty
-            || plan.Risks.Any(HidesSteps)
-            || all.Any(d => d.Severity == Severity.Error && RiskCatalog.All[d.Rule].HasNoSteps)
-        )
+        if (plan.Verdict == Verdict.Blocked)
             return plan;
+        var tasks = ManualTasks.Find(change, found, canBuild).ToLookup(t => t.Timing, t => t.Text);
         return plan with
         {
-            Stages = CopySteps.Insert(stages.IsDefault ? StageBuilder.Build(change, files) : stages, change),
+            Stages = stages,
+            Before = [.. tasks[Timing.Before]],
+            After = [.. tasks[Timing.After]],
+            Deployment =
+                plan.Changes.IsEmpty && tasks.Count == 0
+                    ? null
+                    : Deployment.Create(change, objects, settings.InventoryPath),
         };
     }
 
-    private static ImmutableArray<Finding> FindNewWarnings(Compilation old, Compilation next)
+    /// <summary>The plan for a deleted inventory. Null if it wasn't valid YAML.</summary>
+    public static ChangePlan? CreateForDeletion(Compilation old) =>
+        old.Topology is not { } topology
+            ? null
+            : new ChangePlan(TopologyDifference.Compare(topology, topology, withFiles: false), [])
+            {
+                IsDeletion = true,
+                After = ["Stop its agents, and delete their files and secrets. Nothing deploys or removes them now."],
+            };
+
+    private static List<Risk> FindRisks(Action<RiskRule, RiskRule.Report> check)
     {
-        var known = old.Findings.Select(f => f.Rule).ToHashSet(StringComparer.Ordinal);
-        return [.. next.Findings.Where(f => f.Severity == Severity.Warning && !known.Contains(f.Rule))];
-    }
-
-    private static InventoryPaths PathsOf(Compilation compilation, string side, string output) =>
-        InventoryPaths.Create(
-            [.. compilation.Sources.Select(s => s.Path)],
-            compilation.Inventory is { HasName: true, Name: var name } ? name : null,
-            side,
-            output
-        );
-
-    /// <summary>If a change must not happen at all, people would only follow its steps.</summary>
-    private static bool MustNotHappen(Risk risk) => HidesSteps(risk) && !RiskCatalog.All[risk.Rule].NeedsOnlyAcceptance;
-
-    private static bool HidesSteps(Risk risk) =>
-        risk.Severity == Severity.Error && !RiskCatalog.All[risk.Rule].StepsAvoidIt;
-
-    public static ImmutableArray<Risk> Risks(TopologyChange change) =>
-        All((rule, report) => rule.Check(change, report), []);
-
-    private static ImmutableArray<Risk> All(Action<RiskRule, RiskRule.Report> check, ImmutableArray<Risk> known)
-    {
-        var risks = known.ToList();
+        var risks = new List<Risk>();
         foreach (var rule in RiskCatalog.Rules)
             check(rule, (level, span, message, help, hosts) =>
                 risks.Add(new Risk(rule.Name, level, span, message, help, [.. hosts.Distinct(StringComparer.Ordinal)]))
             );
-        risks.Sort(Risk.Compare);
-        return [.. risks];
+        return risks;
     }
 }
 
-/// <summary>What a change of the inventory does to the running cluster, and the steps to apply it.</summary>
+public sealed record PlanSettings
+{
+    /// <summary>The new inventory, for the commands that apply it.</summary>
+    public string InventoryPath { get; init; } = "INVENTORY";
+
+    /// <summary>Whether the old inventory is an earlier revision, so that its default name is the real one.</summary>
+    public bool IsSameFile { get; init; }
+
+    /// <summary>Such as <c>2027-01-31</c>, to find expired acceptances. Null skips this check.</summary>
+    public string? Today { get; init; }
+}
+
+/// <summary>What a change of the inventory does to the running cluster, and how to apply it.</summary>
 /// <param name="Risks">The most severe first.</param>
 public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risks)
 {
     /// <summary>Errors in the new inventory, which prevent a build.</summary>
     public ImmutableArray<Finding> Errors { get; init; } = [];
 
-    /// <summary>Errors in the old inventory. The cluster can differ from it then, and no files are compared.</summary>
+    /// <summary>Errors in the old inventory. The cluster can differ from it then.</summary>
     public ImmutableArray<Finding> OldErrors { get; init; } = [];
 
-    /// <summary>Warnings of lint rules that report nothing for the old inventory. They don't block the plan.</summary>
+    /// <summary>Warnings of <c>lint</c> that the old inventory doesn't have. They don't block the plan.</summary>
     public ImmutableArray<Finding> NewWarnings { get; init; } = [];
 
-    /// <summary>What the plan shows of <c>lint</c>.</summary>
-    public ImmutableArray<Finding> Findings => [.. Errors, .. NewWarnings];
-
-    /// <summary>Risks that the new inventory accepts. They don't affect the verdict.</summary>
+    /// <summary>Risks that the new inventory accepts. They don't block the plan.</summary>
     public ImmutableArray<AcceptedRisk> Accepted { get; init; } = [];
 
-    /// <summary>Changed files that belong to no host. Empty if one of the inventories can't be built.</summary>
-    public ImmutableArray<FileChange> SharedFiles { get; init; } = [];
+    public ImmutableArray<Change> Changes { get; init; } = [];
 
-    /// <summary>In order. A blocked change has steps only if these avoid the risk.</summary>
+    /// <summary>What the playbook does, in order. Empty for a blocked plan.</summary>
     public ImmutableArray<Stage> Stages { get; init; } = [];
 
-    public ImmutableArray<ChangeGroup> Groups { get; init; } = [];
+    /// <summary>What a person must do before the deployment, in sentences.</summary>
+    public ImmutableArray<string> Before { get; init; } = [];
 
-    public ImmutableArray<ClusterChange> ClusterChanges { get; init; } = [];
+    /// <summary>What a person must do after the deployment, in sentences.</summary>
+    public ImmutableArray<string> After { get; init; } = [];
 
-    /// <summary>Whether the inventory accepts a risk that breaks something.</summary>
-    public bool AcceptsError => Accepted.Any(a => a.Risk.Severity == Severity.Error);
+    /// <summary>Null if the plan is blocked, or if nothing changes.</summary>
+    public Deployment? Deployment { get; init; }
 
-    public Verdict Verdict
-    {
-        get
-        {
-            if (!Errors.IsEmpty || Risks.Any(d => d.Severity == Severity.Error))
-                return Verdict.Blocked;
-            if (AcceptsError || Stages.Any(s => s.NeedsOrder))
-                return Verdict.SafeInOrder;
-            return Groups.IsEmpty && SharedFiles.IsEmpty ? Verdict.NoChange : Verdict.Safe;
-        }
-    }
+    /// <summary>Whether the inventory was deleted.</summary>
+    public bool IsDeletion { get; init; }
+
+    public Verdict Verdict =>
+        !Errors.IsEmpty || Risks.Any(r => r.Severity == Severity.Error) ? Verdict.Blocked
+        : !Before.IsEmpty || !After.IsEmpty ? Verdict.ManualTasks
+        : Changes.IsEmpty ? Verdict.NoChange
+        : Verdict.Safe;
 }
 
-/// <summary>Whether a change is safe to apply.</summary>
+/// <summary>Whether and how a change can be applied.</summary>
 public enum Verdict
 {
     NoChange,
 
-    /// <summary>In any order and at any time.</summary>
+    /// <summary>The playbook applies it.</summary>
     Safe,
 
-    /// <summary>Only if the plan's steps are followed in order.</summary>
-    SafeInOrder,
+    /// <summary>A person must also do something.</summary>
+    ManualTasks,
 
     /// <summary>It would break the running cluster, or the new inventory has errors.</summary>
     Blocked,

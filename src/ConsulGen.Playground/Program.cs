@@ -154,11 +154,10 @@ internal static partial class Program
     {
         if (_oldInventory?.Sources[0] is not { } source || source.Text != text)
             _oldInventory = Compile(name, text);
-        return Write(json =>
-        {
-            if (Planner.CreatePlan(_oldInventory, Inventory) is { } plan)
-                PlanJson.Write(plan, new ValueText(_oldInventory, Inventory), json);
-        });
+        var settings = new PlanSettings { InventoryPath = name + ".yml" };
+        return Planner.CreatePlan(_oldInventory, Inventory, settings) is { } plan
+            ? PlanJson.Create(plan).ToJsonString()
+            : "{}";
     }
 
     private static Compilation Compile(string name, string text) =>

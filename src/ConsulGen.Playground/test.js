@@ -195,14 +195,14 @@ test('a link can carry a plan', async () => {
   await other.close();
 });
 
-test('the plan has the steps of a change', async () => {
+test('the plan has the order of a change', async () => {
   await choose('prod');
   await page.click('#plan-tab');
   await page.locator('#plan').getByText('Nothing changes.').waitFor();
   await placeCursorAfter('server[1:3]');
   await page.keyboard.press('Enter');
   await page.keyboard.type('"server[4:5]": { address: "10.0.0.[4:5]" }');
-  await page.locator('#plan').getByText('Add server4. On server4:').waitFor();
+  await page.locator('#plan').getByText('Add server4, server5, one at a time').waitFor();
 });
 
 test('a link opens the same inventory, and its text is never HTML', async () => {

@@ -54,15 +54,11 @@ internal abstract class CommonOptions : CommandOptions
 /// <summary>The two inventories that <c>plan</c> and <c>transition</c> compare.</summary>
 internal sealed record InventoryPair(Compilation Old, Compilation New)
 {
-    /// <returns>Null, after an error message, if both are standard input.</returns>
-    public static InventoryPair? Compile(string old, string next, CliContext context)
+    /// <exception cref="InputException">Both are standard input, or one can't be read.</exception>
+    public static InventoryPair Compile(string old, string next, CliContext context)
     {
         if (old == "-" && next == "-")
-        {
-            context.Error.WriteLine("consulgen: Only one of the inventories can come from standard input.");
-            return null;
-        }
-
+            throw new InputException("Only one of the inventories can come from standard input.");
         var (before, after) = (InventoryInput.From(old, context), InventoryInput.From(next, context));
         // Without a name of their own, inventories are named after their file. That isn't a change of the name.
         var name = next == "-" ? before.Name : after.Name;

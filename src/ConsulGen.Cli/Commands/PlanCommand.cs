@@ -3,42 +3,31 @@ using CommandLine;
 namespace ConsulGen.Cli;
 
 [Example("consulgen plan old.yml prod.yml")]
-[Example("git show HEAD:prod.yml | consulgen plan - prod.yml")]
+[Example("consulgen plan --base HEAD prod.yml")]
 [CommandGroup("Change a running cluster")]
-[Verb("plan", HelpText = "Show what a change does, whether it is safe, and the steps.")]
+[Verb("plan", HelpText = "Show what a change does, whether it is safe, and how to apply it.")]
 internal sealed class PlanOptions : CommandOptions
 {
     [Value(
         0,
-        MetaName = "OLD",
-        Required = true,
-        HelpText = "The inventory that the cluster runs: a file, a directory, or - for standard input."
+        MetaName = "INVENTORY",
+        HelpText = "The old inventory, and the new one (default: inventory.yml). With --base, only new ones, or "
+            + "patterns such as 'inventories/*.yml'."
     )]
-    public string Old { get; set; } = "";
+    public IEnumerable<string> Inventories { get; set; } = [];
 
-    [Value(1, MetaName = "NEW", Default = DefaultInventory, HelpText = "The new inventory. Default: inventory.yml.")]
-    public string New { get; set; } = DefaultInventory;
+    [Option("base", MetaValue = "REV", HelpText = "Read the old inventory from this Git revision.")]
+    public string? Base { get; set; }
 
     [PlanFormatChoices]
-    [Option("format", Default = "text", HelpText = "text, json, markdown, or ansible: a playbook for the new bundle.")]
+    [Option("format", Default = "text", HelpText = "text, markdown or json.")]
     public string Format { get; set; } = "text";
-
-    [Option("verbose", HelpText = "Print every command, even if a step has hundreds that are alike.")]
-    public bool Verbose { get; set; }
 
     [Option(
         "detailed-exitcode",
-        HelpText = "0 no change, 3 safe in any order, 4 safe if you follow the steps, 1 blocked."
+        HelpText = "0 no change, 3 the playbook applies it, 4 you must also do something by hand, 1 blocked."
     )]
     public bool DetailedExitCode { get; set; }
-
-    [Option(
-        "cluster-state",
-        Separator = ',',
-        MetaValue = "DIR",
-        HelpText = "Directory with the state that the bundle's capture.sh saved. One per datacenter."
-    )]
-    public IEnumerable<string> ClusterState { get; set; } = [];
 
     [Option(
         "today",
@@ -53,79 +42,110 @@ internal sealed class PlanOptions : CommandOptions
 
 internal sealed class PlanFormatChoicesAttribute : ChoicesAttribute
 {
-    public override IEnumerable<string> Names => PlanFormats.Names;
+    public override IEnumerable<string> Names => PlanCommand.Formats;
 }
 
 internal static class PlanCommand
 {
+    public static readonly ImmutableArray<string> Formats = ["text", "markdown", "json"];
+
+    /// <param name="Old">Null for a new inventory.</param>
+    /// <param name="New">Null for a deleted one.</param>
+    private sealed record Pair(string Path, Compilation? Old, Compilation? New);
+
     public static int Run(PlanOptions options, CliContext context)
     {
-        var color = FindingReport.UseColor(options.Color, context);
-        if (PlanFormats.Find(options.Format, new(color, options.Verbose)) is not { } format)
-            return context.RefuseFormat(options.Format, PlanFormats.Names);
-        if (
-            options.Today is not null
-            && !DateOnly.TryParseExact(
-                options.Today,
-                "yyyy-MM-dd",
-                CultureInfo.InvariantCulture,
-                DateTimeStyles.None,
-                out _
-            )
-        )
-        {
-            context.Error.WriteLine($"consulgen: \"{options.Today}\" is not a date such as 2027-01-31.");
+        if (!Formats.Contains(options.Format))
+            return context.RefuseFormat(options.Format, Formats);
+        if (options.Today is { } today && !DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
+            throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
+        List<string> paths = [.. options.Inventories];
+        var isList = options.Base is not null && (paths.Count > 1 || paths.Exists(GitRevision.IsPattern));
+        if (isList && options.Format == "json")
+            throw new InputException("--format json needs a single inventory.");
+        var pairs = options.Base is { } revision ? ReadFromGit(revision, paths, context) : ReadFiles(paths, context);
+        var verdicts = pairs.ConvertAll(pair => Write(pair, isList, options, context));
+        if (verdicts.Contains(null))
             return ExitCode.Usage;
-        }
-
-        if (InventoryPair.Compile(options.Old, options.New, context) is not var (old, next))
-            return ExitCode.Usage;
-        if (
-            options.ClusterState.Where(f => f.Length > 0).ToList() is { Count: > 0 } directories
-            && old.Topology is { } declared
-        )
-        {
-            var live = CaptureInput.In(directories);
-            var start = RunningCluster.Create(declared, live.Members, live.Rafts, live.Agents);
-            if (!Report(start, context.Error))
-                return ExitCode.GateFails;
-            old = old.With(start.Topology);
-        }
-
-        if (Planner.CreatePlan(old, next, options.Today) is not { } plan)
-        {
-            new TextFormat(color).Write([.. new[] { old, next }.Where(c => c.Topology is null)], context.Out);
-            return ExitCode.Usage;
-        }
-
-        format.Write(plan, old, next, context.Out);
-        return Code(plan.Verdict, options.DetailedExitCode);
-    }
-
-    /// <summary>Writes to standard error, because a program may read the plan.</summary>
-    /// <returns>False if the plan can't start from this state.</returns>
-    private static bool Report(RunningCluster start, TextWriter error)
-    {
-        foreach (var difference in start.TakenUp)
-            error.WriteLine("cluster: " + DriftFormats.Line(difference));
-        if (start.InTheWay.IsEmpty)
-            return true;
-        error.WriteLine("consulgen: The plan can't start from this cluster. Fix this first:");
-        foreach (var (difference, help) in start.InTheWay)
-        {
-            error.WriteLine("  " + DriftFormats.Line(difference));
-            error.WriteLine("    help: " + help);
-        }
-
-        return false;
-    }
-
-    private static int Code(Verdict verdict, bool detailed) =>
-        verdict switch
+        return verdicts.Max() switch
         {
             Verdict.Blocked => ExitCode.GateFails,
-            Verdict.SafeInOrder when detailed => ExitCode.SafeInOrder,
-            Verdict.Safe when detailed => ExitCode.SafeChange,
+            Verdict.ManualTasks when options.DetailedExitCode => ExitCode.ManualTasks,
+            Verdict.Safe when options.DetailedExitCode => ExitCode.SafeChange,
             _ => ExitCode.Ok,
         };
+    }
+
+    private static List<Pair> ReadFiles(List<string> paths, CliContext context)
+    {
+        if (paths.Count is 0 or > 2)
+            throw new InputException("Name the old and the new inventory, or use --base REV.");
+        var path = paths.ElementAtOrDefault(1) ?? InventoryInput.DefaultPath;
+        var (old, next) = InventoryPair.Compile(paths[0], path, context);
+        return [new Pair(path, old, next)];
+    }
+
+    private static List<Pair> ReadFromGit(string revision, List<string> patterns, CliContext context)
+    {
+        var git = new GitRevision(revision);
+        var pairs = new List<Pair>();
+        foreach (var pattern in patterns.DefaultIfEmpty(InventoryInput.DefaultPath))
+        {
+            if (pattern is "" or "-")
+                throw new InputException("--base needs the path of an inventory.");
+            var paths = git.Expand(Path.TrimEndingDirectorySeparator(pattern)).DefaultIfEmpty(pattern);
+            foreach (var path in paths.Where(path => !pairs.Exists(p => p.Path == path)))
+            {
+                var old = git.Compile(path);
+                pairs.Add(
+                    new(path, old, old is null || Path.Exists(path) ? FindingReport.Compile(path, context) : null)
+                );
+            }
+        }
+
+        // A moved file is still the same cluster.
+        foreach (var added in pairs.FindAll(p => p.Old is null))
+            if (pairs.Find(p => p.New is null && p.Old!.Topology?.Name == added.New!.Topology?.Name) is { } deleted)
+            {
+                pairs[pairs.IndexOf(added)] = added with { Old = deleted.Old };
+                pairs.Remove(deleted);
+            }
+
+        return pairs;
+    }
+
+    /// <param name="isList">Prints the path first, and nothing for an inventory that changes nothing.</param>
+    /// <returns>Null if an inventory can't be read.</returns>
+    private static Verdict? Write(Pair pair, bool isList, PlanOptions options, CliContext context)
+    {
+        var settings = new PlanSettings
+        {
+            InventoryPath = pair.Path == "-" ? "INVENTORY" : pair.Path,
+            IsSameFile = options.Base is not null,
+            Today = options.Today,
+        };
+        var plan = pair.New is null
+            ? Planner.CreateForDeletion(pair.Old!)
+            : Planner.CreatePlan(pair.Old, pair.New, settings);
+        if (isList && plan is { Verdict: Verdict.NoChange, NewWarnings.IsEmpty: true })
+            return plan.Verdict;
+        var (color, output) = (FindingReport.UseColor(options.Color, context), context.Out);
+        if (isList)
+            output.Write(options.Format == "markdown" ? $"\n# {Markdown.Code(pair.Path)}\n\n" : $"\n{pair.Path}\n");
+        if (plan is null)
+        {
+            // A comment must not show the text of an inventory as Markdown.
+            var unreadable = new[] { pair.Old, pair.New }.OfType<Compilation>().Where(c => c.Topology is null);
+            new TextFormat(color).Write([.. unreadable], options.Format == "text" ? output : context.Error);
+            if (options.Format == "markdown")
+                output.WriteLine("## ⛔ The old or the new inventory can't be read. The job's log says why.");
+        }
+        else if (options.Format == "json")
+            JsonText.Write(output, json => PlanJson.Create(plan).WriteTo(json));
+        else if (options.Format == "markdown")
+            new PlanMarkdownFormat(output).Write(plan);
+        else
+            new PlanTextFormat(color, output).Write(plan);
+        return plan?.Verdict;
+    }
 }

@@ -7,7 +7,7 @@ namespace ConsulGen.Cli;
 internal sealed class TransitionOptions : CommandOptions
 {
     [TransitionChoices]
-    [Value(0, MetaName = "KIND", Required = true, HelpText = "acl, address, ca, gossip-encryption, gossip-key or tls.")]
+    [Value(0, MetaName = "KIND", Required = true, HelpText = "acl, address, ca, gossip-encryption or tls.")]
     public string Kind { get; set; } = "";
 
     [Value(
@@ -26,7 +26,7 @@ internal sealed class TransitionOptions : CommandOptions
         "output",
         Required = true,
         MetaValue = "DIR",
-        HelpText = "Directory for the inventories of all phases, and a README.md with the steps."
+        HelpText = "Directory for the inventories of all phases, and a README.md."
     )]
     public string Output { get; set; } = "";
 }
@@ -56,8 +56,7 @@ internal static class TransitionCommand
             return ExitCode.Usage;
         }
 
-        if (InventoryPair.Compile(options.Old, options.New, context) is not var (old, next))
-            return ExitCode.Usage;
+        var (old, next) = InventoryPair.Compile(options.Old, options.New, context);
         if (old.Topology is null || next.Topology is null || next.HasErrors)
         {
             var broken = new[] { old, next }.Where(c => c.Topology is null || (c == next && c.HasErrors)).ToList();

@@ -2,7 +2,7 @@ consulgen: 1
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }
 risks:
-  - { accept: servers-changed, hosts: [server4], reason: a test cluster, until: 2027-01-31 }
+  - { accept: failure-tolerance-lowered, hosts: [server4, server5], reason: a test cluster, until: 2027-01-31 }
 datacenters:
   dc1:
     servers:

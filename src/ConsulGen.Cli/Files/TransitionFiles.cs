@@ -2,7 +2,7 @@ namespace ConsulGen.Cli;
 
 /// <summary>
 /// Writes the phases of a transition: <c>1-certificates.yml</c>, or a directory with that name if the inventory has
-/// several files, and a <c>README.md</c> with the steps. It doesn't overwrite files with other content.
+/// several files, and a <c>README.md</c> that explains them. It doesn't overwrite files with other content.
 /// </summary>
 /// <param name="bundle">The bundle's name, which all phases keep.</param>
 internal sealed class TransitionFiles(string directory, string bundle)
@@ -15,7 +15,7 @@ internal sealed class TransitionFiles(string directory, string bundle)
         var readme = new StringBuilder()
             .Line($"# {transition.Title}")
             .Line()
-            .Line("Deploy these inventories in order. Before each one, run `consulgen plan PREVIOUS NEXT`.");
+            .Line("Deploy these inventories in order. `consulgen plan PREVIOUS NEXT` prints the commands for each.");
         foreach (var (i, phase) in phases.Index())
         {
             var name = FormattableString.Invariant($"{i + 1}-{phase.Name}");
@@ -29,8 +29,7 @@ internal sealed class TransitionFiles(string directory, string bundle)
                 (sources.Length == 1 ? paths[0] : Path.Join(directory, name), Compilation.Run(sources, bundle))
             );
             readme.Line().Line($"## {name}").Line();
-            foreach (var (number, step) in phase.Steps.Index())
-                readme.Line(FormattableString.Invariant($"{number + 1}. {step}"));
+            readme.Line(string.Join('\n', phase.Notes));
         }
 
         files.Add((Path.Join(directory, "README.md"), readme.ToString()));

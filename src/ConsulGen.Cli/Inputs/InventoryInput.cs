@@ -37,6 +37,10 @@ internal static class InventoryInput
         );
     }
 
+    /// <summary>Whether a file belongs to the inventory of its directory.</summary>
+    public static bool IsPartOfDirectory(string file) =>
+        Path.GetExtension(file) is ".yml" or ".yaml" && !Path.GetFileName(file).StartsWith('.');
+
     private static Read FromDirectory(string path, string? besides)
     {
         string[] files;
@@ -51,15 +55,15 @@ internal static class InventoryInput
         }
 
         var inventories = files
-            .Where(f => Path.GetExtension(f) is ".yml" or ".yaml" && !Path.GetFileName(f).StartsWith('.'))
+            .Where(IsPartOfDirectory)
             .Where(f => besides is null || LinkPolicy.NameOf(f) != LinkPolicy.NameOf(besides))
             .OrderBy(Path.GetFileName, StringComparer.Ordinal)
             .ToList();
         if (inventories.Count == 0)
             throw new InputException(
                 files.Any(f => Path.GetFileName(f) == Manifest.FileName)
-                    ? $"{path} is a bundle, not an inventory. Name the inventory that it was built from. To get an "
-                        + "earlier version from Git, use: git show REVISION:FILE"
+                    ? $"{path} is a bundle, not an inventory. Name the inventory that it was built from. To compare "
+                        + "with an earlier revision in Git, use: consulgen plan --base REV INVENTORY"
                     : $"{path} has no *.yml or *.yaml files."
             );
         return FromFiles(

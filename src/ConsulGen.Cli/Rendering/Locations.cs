@@ -16,7 +16,7 @@ internal sealed class LocationText(bool color)
         string tone,
         string rule,
         string message,
-        MaskedSource source,
+        MaskedSource? source,
         TextWriter output
     )
     {
@@ -24,7 +24,7 @@ internal sealed class LocationText(bool color)
             ? FormattableString.Invariant($"{SafeText.Sanitize(span.Path)}:{span.Line}:{span.Column}: ")
             : "";
         output.WriteLine($"{Paint(place, "1")}{Paint(word, tone)} {Paint(rule, "1")}: {SafeText.Sanitize(message)}");
-        if (source.Line(span) is { } line)
+        if (source?.Line(span) is { } line)
             WriteSource(span, line, output);
     }
 

@@ -14,14 +14,11 @@ internal static class ExitCode
     /// <summary>Wrong usage, an unreadable input, or an output that can't be written.</summary>
     public const int Usage = 2;
 
-    /// <summary>With <c>plan --detailed-exitcode</c>: the change is safe in any order.</summary>
+    /// <summary>With <c>plan --detailed-exitcode</c>: the playbook applies the change.</summary>
     public const int SafeChange = 3;
 
-    /// <summary>Of <c>drift</c>: the cluster differs from the inventory.</summary>
-    public const int Differs = 3;
-
-    /// <summary>With <c>plan --detailed-exitcode</c>: the change is safe if you follow the steps.</summary>
-    public const int SafeInOrder = 4;
+    /// <summary>With <c>plan --detailed-exitcode</c>: you must also do something by hand.</summary>
+    public const int ManualTasks = 4;
 
     /// <summary>A bug in ConsulGen.</summary>
     public const int Defect = 70;

@@ -12,12 +12,8 @@ internal static class ManPage
                 + "the cluster."
         ),
         (ExitCode.Usage, "Wrong usage, an unreadable input, or an output that can't be written."),
-        (
-            ExitCode.SafeChange,
-            "With plan --detailed-exitcode: the change is safe in any order. With drift: the cluster differs from the "
-                + "inventory."
-        ),
-        (ExitCode.SafeInOrder, "With plan --detailed-exitcode: the change is safe if you follow the steps in order."),
+        (ExitCode.SafeChange, "With plan --detailed-exitcode: the playbook applies the change."),
+        (ExitCode.ManualTasks, "With plan --detailed-exitcode: you must also do something by hand."),
         (ExitCode.Defect, "A bug in ConsulGen."),
     ];
 

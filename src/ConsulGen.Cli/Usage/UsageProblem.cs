@@ -23,7 +23,6 @@ internal static class UsageProblem
         ["diff"] = "plan",
         ["preview"] = "plan",
         ["upgrade"] = "plan",
-        ["status"] = "drift",
         ["get"] = "inspect",
         ["list"] = "inspect",
         ["show"] = "inspect",

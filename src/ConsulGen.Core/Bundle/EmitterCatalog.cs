@@ -35,13 +35,12 @@ internal static class EmitterCatalog
         new ReadmeEmitter(),
         new DeployEmitter(),
         new RecoveryEmitter(),
-        new CaptureEmitter(),
         new AclEmitter(),
         new ClusterEmitter(),
     ];
 
     /// <summary>Emitters for a Compose bundle, which needs no deployment or recovery, and has another README.</summary>
     public static readonly ImmutableArray<ITopologyEmitter> Compose = Topology.RemoveAll(e =>
-        e is ReadmeEmitter or DeployEmitter or RecoveryEmitter or CaptureEmitter or AclEmitter
+        e is ReadmeEmitter or DeployEmitter or RecoveryEmitter or AclEmitter
     );
 }

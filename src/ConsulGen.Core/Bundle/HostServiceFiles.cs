@@ -18,8 +18,7 @@ public static class HostServiceFiles
         && AreEqual(Programs.Emit(old, before.Templates), Programs.Emit(next, after.Templates));
 
     /// <summary>
-    /// The keys whose files differ, with their old and new values. These can be equal if other hosts cause the
-    /// difference.
+    /// The keys whose files differ, with their old and new values. These can be equal.
     /// </summary>
     public static IEnumerable<(string Key, string? Old, string? New)> Compare(
         Agent old,
@@ -32,8 +31,6 @@ public static class HostServiceFiles
             yield return ("backup", Describe(old.Backup), Describe(next.Backup));
         if (!AreEqual(Names.Emit(old, before.Templates), Names.Emit(next, after.Templates)))
             yield return ("dns_forward", old.DnsForward?.Text, next.DnsForward?.Text);
-        if (FirewallBetween(old, before, next, after) is var (was, becomes))
-            yield return ("firewall", was, becomes);
     }
 
     /// <returns>Like <see cref="Compare"/>. Null if the files are the same.</returns>

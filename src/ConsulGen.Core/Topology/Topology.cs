@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 
 namespace ConsulGen.Core;
 
@@ -163,27 +162,6 @@ public sealed class Topology
     public T GetOrCreate<T>(Func<Topology, T> create)
         where T : class => (T)_derived.GetOrAdd(typeof(T), _ => create(this));
 
-    /// <summary>
-    /// The topology for which the files on the machines were built. For a running cluster, it also has the hosts that
-    /// are missing there.
-    /// </summary>
-    [AllowNull]
-    public Topology Deployed
-    {
-        get => field ?? this;
-        private init;
-    }
-
-    /// <summary>The topology of a running cluster, with the agents as they run and without missing ones.</summary>
-    public Topology AsCaptured(Func<Agent, Agent> running, Predicate<Agent> isMissing)
-    {
-        var deployed = Copy([.. Datacenters.Select(d => d.With(running))]);
-        return deployed.Copy(
-            [.. deployed.Datacenters.Select(d => d.With(a => isMissing(a) ? null : a))],
-            deployed: deployed
-        );
-    }
-
     /// <summary>The topology with only these hosts, also behind load balancers, under another name.</summary>
     public Topology WithOnlyHosts(Predicate<Host> isKept, string name) =>
         Copy(
@@ -244,8 +222,7 @@ public sealed class Topology
         ImmutableArray<Datacenter> datacenters,
         IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>>? files = null,
         TemplateSet? templates = null,
-        string? name = null,
-        Topology? deployed = null
+        string? name = null
     ) =>
         new(name ?? Name, datacenters)
         {
@@ -255,7 +232,6 @@ public sealed class Topology
             ConfigEntries = ConfigEntries,
             CustomFiles = files ?? CustomFiles,
             Templates = templates ?? Templates,
-            Deployed = deployed,
         };
 
     private static ImmutableArray<T> OnlyManaged<T>(ImmutableArray<T> hosts)

@@ -21,12 +21,6 @@ internal sealed record AddedCheck(string Service, ServiceCheck Check)
         return All(old, next).Where(c => !known.Contains(c.Check.Id));
     }
 
-    /// <summary>Includes checks that any reload resets.</summary>
-    public static IEnumerable<AddedCheck> FindOnReload(AgentChange change) =>
-        change is { Old: { } old, New: { } next } && ServiceIssues.ResetsChecksAtReload(old)
-            ? All(old, next)
-            : Find(change);
-
     private static IEnumerable<AddedCheck> All(Agent old, Agent next)
     {
         var names = old.Services.Select(s => s.Name).ToHashSet(StringComparer.Ordinal);

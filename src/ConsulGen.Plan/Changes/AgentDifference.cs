@@ -10,6 +10,9 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
     private readonly Func<SecretValue, SecretValue, bool> _isSameSecret = (old, next) =>
         old.Name == next.Name && Source(oldTopology, old) == Source(newTopology, next);
 
+    private readonly ILookup<string?, ListValue> _oldNames = CertificateNamesOf(oldTopology);
+    private readonly ILookup<string?, ListValue> _newNames = CertificateNamesOf(newTopology);
+
     private const int FewServices = 16;
 
     // Hosts of a group share the result, and several threads use it.
@@ -42,13 +45,23 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         if (oldTopology.HasCustomFiles || newTopology.HasCustomFiles)
             Collect("files.", FilesOf(oldTopology, old), FilesOf(newTopology, next), pairs);
         Collect("", ScalarHostKeys(old), ScalarHostKeys(next), pairs);
-        foreach (var (key, before, after) in HostServiceFiles.Compare(old, oldTopology.Deployed, next, newTopology))
+        foreach (var (key, before, after) in HostServiceFiles.Compare(old, oldTopology, next, newTopology))
             pairs.Add((key, ValueOf(before), ValueOf(after)));
+        // Load balancers add their names to the certificate. Other names follow from keys that are already listed.
+        if (
+            (old.Address, old.NodeName, old.IsServer) == (next.Address, next.NodeName, next.IsServer)
+            && _oldNames[old.BundlePath].FirstOrDefault() is { } oldNames
+            && _newNames[next.BundlePath].FirstOrDefault() is { } newNames
+            && !IsSame(oldNames, newNames)
+        )
+            pairs.Add(("certificate", oldNames, newNames));
         if (pairs.Count == 0)
             return [];
         // If the agent uses the host's address, bind_addr shows the same change.
         if (pairs.Exists(p => p.Path == "bind_addr"))
             pairs.RemoveAll(p => p.Path == "address");
+        if (pairs.Exists(p => p.Path == "node_name"))
+            pairs.RemoveAll(p => p.Path == "host");
         if (pairs.Exists(p => p.Path == "advertise_addr_wan"))
             pairs.RemoveAll(p => p.Path == "wan_address");
         var renames = TakeRenames(pairs, old, next);
@@ -62,7 +75,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
         // If the value is equal, other hosts cause the change.
         KeyChange Judge(string path, Value? before, Value? after) =>
-            path is not ("backup" or "dns_forward" or "firewall") && MeanTheSame(before, after)
+            path is not ("backup" or "dns_forward") && MeanTheSame(before, after)
                 ? new KeyChange(path, before, after, ChangeClass.NoEffect)
                 {
                     KeepsValue = true,
@@ -70,6 +83,11 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                 }
                 : KeyEffects.Classify(path, before, after, old, next);
     }
+
+    private static ILookup<string?, ListValue> CertificateNamesOf(Topology topology) =>
+        topology
+            .RequiredSecrets.Clusters.SelectMany(c => c.Certificates)
+            .ToLookup(c => c.Agent?.BundlePath, c => ListValue.From(c.Names.Select(name => name.Split(':', 2)[1])));
 
     private static bool IsUnitSetting(string path) =>
         path.StartsWith("systemd.", StringComparison.Ordinal)
@@ -259,6 +277,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             new (string Key, string? Text)[]
             {
                 ("address", agent.Address),
+                ("host", agent.Name),
                 ("managed", agent.IsManaged ? "true" : "false"),
                 ("wan_address", agent.WanAddress),
                 ("zone", agent.Zone),
@@ -266,17 +285,6 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                 .Where(k => !string.IsNullOrEmpty(k.Text))
                 .Select(k => (k.Key, (Value)ScalarValue.From(k.Text ?? "")))
         );
-}
-
-/// <summary>Items that are only in one of two lists.</summary>
-internal static class ListDifference
-{
-    /// <returns>Both are empty if only the order differs.</returns>
-    public static (ImmutableArray<Value> Removed, ImmutableArray<Value> Added) Create(ListValue old, ListValue next) =>
-        ([.. Except(old, next)], [.. Except(next, old)]);
-
-    private static IEnumerable<Value> Except(ListValue list, ListValue other) =>
-        list.Items.Where(i => !other.Items.Any(o => ValueComparison.AreEqual(i, o)));
 }
 
 /// <summary>A setting that gets its new name, as an upgrade requires.</summary>

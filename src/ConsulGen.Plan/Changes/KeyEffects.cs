@@ -7,9 +7,6 @@ namespace ConsulGen.Plan;
 /// </summary>
 public static class KeyEffects
 {
-    /// <summary>The note for all TLS keys.</summary>
-    public const string TlsSwitch = "a reload changes TLS only for new connections";
-
     private const string Tokens = "ACLs start or stop checking requests";
     private const string InRaft = "the running cluster reads it from Raft";
     private const string CaInRaft = "the running service mesh reads it from Raft";
@@ -30,6 +27,7 @@ public static class KeyEffects
         ("bind_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
         ("backup", ChangeClass.NoEffect, ChangeClass.NoEffect, "Consul doesn't restart for this"),
         ("bootstrap_expect", ChangeClass.NoEffect, ChangeClass.NoEffect, "used only to start a new cluster"),
+        ("certificate", ChangeClass.Reload, ChangeClass.Reload, "the names in the host's certificate"),
         ("config_entries.bootstrap", ChangeClass.NoEffect, ChangeClass.NoEffect, "the leader skips entries that exist"),
         ("connect.ca_config", ChangeClass.NoEffect, ChangeClass.NoEffect, CaInRaft),
         ("connect.ca_provider", ChangeClass.NoEffect, ChangeClass.NoEffect, CaInRaft),
@@ -51,7 +49,6 @@ public static class KeyEffects
             ChangeClass.Procedure,
             "agents with and without a key can't talk to each other"
         ),
-        ("firewall", ChangeClass.NoEffect, ChangeClass.NoEffect, "changes only the host's firewall"),
         ("node_id", ChangeClass.NotInPlace, ChangeClass.NotInPlace, "the cluster treats it as another node"),
         ("node_name", ChangeClass.Procedure, ChangeClass.Procedure, "the old name leaves the cluster first"),
         ("ports.serf_lan", ChangeClass.Procedure, ChangeClass.Restart, "other agents connect to it"),
@@ -113,12 +110,11 @@ public static class KeyEffects
             "consul.version" when next is null => new(ChangeClass.NoEffect, "the inventory no longer sets the release"),
             "managed" when after.IsManaged => new(
                 ChangeClass.Restart,
-                "install.sh replaces the host's files. `install.sh --check` shows how"
+                "the playbook replaces the host's files. Preview it with `--check --diff`"
             ),
             "managed" => new(ChangeClass.NoEffect, "ConsulGen stops managing the host, and deletes nothing there"),
             "backup" when next is null => new(ChangeClass.NoEffect, "backups stop; saved snapshots stay"),
             "dns_forward" when next is null => new(ChangeClass.NoEffect, "the host stops resolving Consul's names"),
-            "firewall" when next is null => new(ChangeClass.NoEffect, "ConsulGen's firewall rules are removed"),
             _ when path.StartsWith("files.", StringComparison.Ordinal) => new(
                 ChangeClass.NoEffect,
                 "your own file, which Consul doesn't read"
@@ -150,7 +146,7 @@ public static class KeyEffects
             case "bind_addr" when before.AdvertisedAddress == after.AdvertisedAddress:
                 return new(ChangeClass.Restart, "each host keeps its advertised address");
             case "encrypt" when isReplaced && before.KeepsKeyring && after.KeepsKeyring:
-                return new(ChangeClass.NoEffect, "running agents use the key in their keyring");
+                return new(ChangeClass.NoEffect, "the playbook changes the keyring");
             case "performance.raft_multiplier" when (before.IsServer || after.IsServer) && !LeaseAllows(before, after):
                 return new(ChangeClass.Restart, "a reload can't shorten the leader's lease");
             case "ports.serf_wan" when !WanJoins.IsJoined(before) && !WanJoins.IsJoined(after) && after.IsServer:
@@ -201,7 +197,7 @@ public static class KeyEffects
             "acl.default_policy" or "acl_default_policy" =>
                 $"requests without a rule will be {(after.Acl.DeniesByDefault ? "denied" : "allowed")}",
             "advertise_addr" or "bind_addr" => "the agent moves to the new address",
-            "consul.version" or "firewall" => null,
+            "consul.version" => null,
             "datacenter" => "the agent starts again without its data",
             "server" => after.IsServer ? "becomes a server" : "becomes a client" + DescribeClosedPort(before, after),
             _ => usual,
@@ -287,6 +283,15 @@ public static class KeyEffects
                 return after.Ports[port].IsOpen ? "the same port" : "the agent doesn't open this port";
         }
     }
+
+    public static string Describe(ChangeClass change) =>
+        change switch
+        {
+            ChangeClass.NoEffect => "no restart",
+            ChangeClass.Reload => "reload",
+            ChangeClass.NotInPlace => "leave and rejoin",
+            _ => "restart",
+        };
 
     public static bool IsTls(string path) =>
         OlderTlsKeys.Contains(path)

@@ -13,7 +13,18 @@ public sealed record TopologyChange(
     /// <summary>In ordinal order of datacenters and names.</summary>
     public ImmutableArray<LoadBalancerChange> LoadBalancers { get; init; } = [];
 
-    public ChangePaths Paths { get; init; } = ChangePaths.Default;
+    /// <summary>The name under which the cluster runs. Null if it isn't known.</summary>
+    public string? OldName { get; init; }
+
+    /// <summary>The servers, then the clients, then the load balancers.</summary>
+    public IEnumerable<HostChange> Hosts =>
+        Agents
+            .OrderByDescending(a => a.Agent.IsServer)
+            .Select(a => new HostChange(a.Agent, a.Update, a.Keys))
+            .Concat(LoadBalancers.Select(b => new HostChange(b.Balancer, b.Update, b.Keys)));
+
+    /// <summary>Whether a datacenter is a separate cluster that only the old inventory has.</summary>
+    public bool IsAbandoned(string datacenter) => Old.AreSeparate && Datacenter(datacenter) is { New: null };
 
     public DatacenterChange? Datacenter(string name) => Datacenters.FirstOrDefault(d => d.Name == name);
 }
@@ -23,11 +34,6 @@ public sealed record TopologyChange(
 /// both datacenters.</param>
 public sealed record DatacenterChange(string Name, Datacenter? Old, Datacenter? New, ImmutableArray<AgentChange> Agents)
 {
-    /// <summary>
-    /// Whether ACLs are on before the change, here or in the primary datacenter, so that commands need a token.
-    /// </summary>
-    public bool HasTokens { get; init; }
-
     public bool IsLive => Old is { Servers.IsEmpty: false };
 
     /// <summary>The number of servers that can fail before the change.</summary>
@@ -95,8 +101,7 @@ public sealed record AgentChange(Agent? Old, Agent? New)
 
     public string Name => Agent.Name;
 
-    /// <summary>False if only the address of its machine changes.</summary>
-    public bool MovesToOtherMachine { get; init; }
+    public HostUpdate Update { get; init; }
 
     /// <summary>
     /// The largest class of all changed keys. <see cref="ChangeClass.NoEffect"/> for a new or removed agent.
@@ -113,21 +118,6 @@ public sealed record AgentChange(Agent? Old, Agent? New)
         && old.Version != next.Version
             ? (old.Version, next.Version)
             : null;
-
-    /// <summary>Whether the agent gets another data directory.</summary>
-    public bool MovesData => this is { Old: { } old, New: { } next } && old.DataDirectory != next.DataDirectory;
-
-    /// <summary>TLS files that the agent didn't read before.</summary>
-    public IEnumerable<string> NewTlsFiles() =>
-        this is { Old: { } old, New: { } next }
-            ? TlsFiles.UsedBy(next).All.Except(TlsFiles.UsedBy(old).All, StringComparer.Ordinal)
-            : [];
-
-    /// <summary>
-    /// Whether a reload can lose the agent's services. It removes them, loads the TLS files, and adds the services
-    /// again. If a file is wrong, it stops in between (agent/agent.go since 1.4.4; tried with 1.18.2).
-    /// </summary>
-    public bool MayLoseServices() => Old is { Services.IsEmpty: false } && NewTlsFiles().Any();
 
     /// <summary>Null if the effective value stays the same.</summary>
     public KeyChange? Key(string path) => Keys.FirstOrDefault(k => k.Path == path && !k.KeepsValue);
@@ -157,8 +147,12 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
     public LoadBalancer Balancer =>
         New ?? Old ?? throw new InvalidOperationException("a load balancer changes from nothing to nothing");
 
-    /// <inheritdoc cref="AgentChange.MovesToOtherMachine"/>
-    public bool MovesToOtherMachine { get; init; }
+    public HostUpdate Update =>
+        Old is null ? HostUpdate.Add
+        : New is null ? HostUpdate.Remove
+        : Keys.IsEmpty ? HostUpdate.None
+        : Keys.All(k => k.Class == ChangeClass.NoEffect) ? HostUpdate.Files
+        : HostUpdate.Reload;
 }
 
 /// <summary>A changed value of one host.</summary>
@@ -201,17 +195,6 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
         };
 }
 
-public enum FileChangeKind
-{
-    Added,
-    Changed,
-    Removed,
-}
-
-/// <summary>A file of the bundle that is added, changed or removed.</summary>
-/// <param name="Path">Relative to the bundle, or to the host's directory.</param>
-public sealed record FileChange(FileChangeKind Kind, string Path);
-
 /// <summary>What a running agent needs to apply a change, from least to most.</summary>
 public enum ChangeClass
 {
@@ -223,7 +206,7 @@ public enum ChangeClass
 
     Restart,
 
-    /// <summary>Several phases with checks in between.</summary>
+    /// <summary>A restart that other agents notice.</summary>
     Procedure,
 
     /// <summary>The agent must leave, lose its data, and join as a new one.</summary>

@@ -6,26 +6,18 @@ internal static class TopologyDifference
     /// <param name="withFiles">False if one of them has errors, so that its bundle can't be built.</param>
     public static TopologyChange Compare(Topology old, Topology next, bool withFiles = true)
     {
+        var firewalls = new FirewallDifference(old, next);
         var difference = new AgentDifference(old, next, withFiles);
         var matches = HostMatching.Match(old, next).ToArray();
         ParallelWork.For(matches.Length, i =>
         {
-            if (
-                matches[i] is { Old: { } before, New: { } after } match
-                && difference.Compare(before, after) is { IsEmpty: false } keys
-            )
-                matches[i] = match with { Keys = keys };
+            var (before, after) = matches[i];
+            var keys =
+                before is null || after is null
+                    ? []
+                    : With(difference.Compare(before, after), firewalls.Compare(before, after));
+            matches[i] = matches[i] with { Keys = keys, Update = HostUpdates.Find(before, after, keys) };
         });
-        var balancers = LoadBalancers(old.Deployed, next);
-        var staying = matches
-            .Select(a => ((Host?)a.Old, (Host?)a.New))
-            .Concat(balancers.Select(b => ((Host?)b.Old, (Host?)b.New)))
-            .Where(h => h.Item1 is not null && h.Item1.MachineId == h.Item2?.MachineId)
-            .Select(h => h.Item1!.MachineId)
-            .ToHashSet();
-        for (var i = 0; i < matches.Length; i++)
-            if (MovesToOtherMachine(matches[i].Old, matches[i].New))
-                matches[i] = matches[i] with { MovesToOtherMachine = true };
         var agents = StableOrder.Sort(matches, (a, b) => Compare(a.Agent, b.Agent));
         var byDatacenter = agents
             .SelectMany(a => Identities(a).Select(name => (Name: name, Agent: a)))
@@ -35,30 +27,15 @@ internal static class TopologyDifference
             .Select(d => d.Name)
             .Distinct(StringComparer.Ordinal)
             .Order(StringComparer.Ordinal);
-        var hasTokens = old.Datacenters.Any(HasTokens);
-        return new TopologyChange(old, next, [.. names.Select(n => Datacenter(Find(old, n), Find(next, n), n))], agents)
+        var datacenters = names.Select(n => new DatacenterChange(n, Find(old, n), Find(next, n), [.. byDatacenter[n]]));
+        return new TopologyChange(old, next, [.. datacenters], agents)
         {
-            LoadBalancers =
-            [
-                .. balancers.Select(b => b with { MovesToOtherMachine = MovesToOtherMachine(b.Old, b.New) }),
-            ],
+            LoadBalancers = LoadBalancers(old, next, firewalls),
         };
-
-        // Another host stays on one of the two machines, so that machine keeps its address.
-        bool MovesToOtherMachine(Host? before, Host? after) =>
-            before is not null
-            && after is not null
-            && before.Address != after.Address
-            && (staying.Contains(before.MachineId) || staying.Contains(after.MachineId));
-
-        DatacenterChange Datacenter(Datacenter? before, Datacenter? after, string name) =>
-            new(name, before, after, [.. byDatacenter[name]])
-            {
-                HasTokens = before is null ? hasTokens && !next.AreSeparate : HasTokens(before),
-            };
     }
 
-    private static bool HasTokens(Datacenter datacenter) => datacenter.Servers.Any(s => s.Acl.IsOn);
+    private static ImmutableArray<KeyChange> With(IEnumerable<KeyChange> keys, KeyChange? firewall) =>
+        firewall is null ? [.. keys] : [.. keys.Append(firewall).OrderBy(k => k.Path, StringComparer.Ordinal)];
 
     private static int Compare(Host a, Host b) =>
         string.CompareOrdinal(a.Datacenter, b.Datacenter) is not 0 and var order
@@ -71,42 +48,40 @@ internal static class TopologyDifference
     private static Datacenter? Find(Topology topology, string name) =>
         topology.Datacenters.FirstOrDefault(d => d.Name == name);
 
-    private static ImmutableArray<LoadBalancerChange> LoadBalancers(Topology old, Topology next)
+    private static ImmutableArray<LoadBalancerChange> LoadBalancers(
+        Topology old,
+        Topology next,
+        FirewallDifference firewalls
+    )
     {
         var before = old
             .LoadBalancers.GroupBy(b => b.BundlePath, StringComparer.Ordinal)
             .ToDictionary(g => g.Key, g => g.First(), StringComparer.Ordinal);
-        var changes = next
-            .LoadBalancers.Select(b =>
-                Change(before.Remove(b.BundlePath, out var former) ? former : null, b, old, next)
-            )
-            .ToList();
-        changes.AddRange(before.Values.Select(b => Change(b, null, old, next)));
+        var changes = new List<LoadBalancerChange>();
+        foreach (var balancer in next.LoadBalancers)
+            changes.Add(
+                before.Remove(balancer.BundlePath, out var former)
+                    ? new(
+                        former,
+                        balancer,
+                        With(
+                            Compare(Describe(former, old), Describe(balancer, next)),
+                            firewalls.Compare(former, balancer)
+                        )
+                    )
+                    : new(null, balancer, [])
+            );
+        changes.AddRange(before.Values.Select(b => new LoadBalancerChange(b, null, [])));
         return StableOrder.Sort(changes, (a, b) => Compare(a.Balancer, b.Balancer));
     }
 
-    private static LoadBalancerChange Change(LoadBalancer? old, LoadBalancer? next, Topology from, Topology to)
-    {
-        if (old is null || next is null)
-            return new LoadBalancerChange(old, next, []);
-        var (before, after) = (Describe(old, from), Describe(next, to));
-        var keys = before
+    private static IEnumerable<KeyChange> Compare(MapValue before, MapValue after) =>
+        before
             .Entries.Select(e => e.Key)
             .Union(after.Entries.Select(e => e.Key), StringComparer.Ordinal)
             .Order(StringComparer.Ordinal)
             .Where(k => !ValueComparison.AreEqual(before[k], after[k]))
             .Select(k => new KeyChange(k, before[k], after[k], ChangeClass.Reload));
-        if (HostServiceFiles.FirewallBetween(old, from, next, to) is var (was, becomes))
-            keys = keys.Append(
-                new KeyChange(
-                    "firewall",
-                    AgentDifference.ValueOf(was),
-                    AgentDifference.ValueOf(becomes),
-                    ChangeClass.Reload
-                )
-            );
-        return new LoadBalancerChange(old, next, [.. keys.OrderBy(k => k.Path, StringComparer.Ordinal)]);
-    }
 
     private static List<string> Neighbors(LoadBalancer balancer, Topology topology) =>
         [
@@ -178,7 +153,7 @@ internal static class HostMatching
         {
             var before = Unique(old.Agents.Where(left.Contains), key);
             foreach (var (id, agent) in Unique(next.Agents.Where(a => !matched.ContainsKey(a)), key))
-                if (before.TryGetValue(id, out var former) && MayBeSameNode(former, agent) && left.Remove(former))
+                if (before.TryGetValue(id, out var former) && left.Remove(former))
                     matched[agent] = former;
         }
 
@@ -210,10 +185,6 @@ internal static class HostMatching
 
     private static string? At(Agent agent, string place, string part) =>
         agent.Address.Length > 0 ? $"{agent.Datacenter}/{place} {part}" : null;
-
-    /// <summary>Another name and another fixed node id mean another node, whatever its address is.</summary>
-    private static bool MayBeSameNode(Agent old, Agent next) =>
-        old.Name == next.Name || old.NodeId is null || next.NodeId is null || old.NodeId == next.NodeId;
 
     /// <summary>Agents by key. Skips keys that several agents have.</summary>
     private static Dictionary<string, Agent> Unique(IEnumerable<Agent> agents, Func<Agent, string?> key) =>

@@ -8,14 +8,14 @@ internal static class AcceptedRisks
 {
     /// <param name="today">Such as <c>2027-01-31</c>. Null if no acceptance expires.</param>
     public static (ImmutableArray<Risk> Remaining, ImmutableArray<AcceptedRisk> Accepted) Split(
-        ImmutableArray<Risk> risks,
+        IEnumerable<Risk> risks,
         ImmutableArray<RiskAcceptance> acceptances,
         string? today
     )
     {
         var remaining = new List<Risk>();
         var accepted = new List<AcceptedRisk>();
-        foreach (var risk in risks)
+        foreach (var risk in risks.Order(Comparer<Risk>.Create(Risk.Compare)))
         {
             var matching = acceptances.Where(a => Covers(a, risk)).ToList();
             if (matching.Find(a => !IsExpired(a, today)) is { } valid)
@@ -36,6 +36,7 @@ internal static class AcceptedRisks
 
     private static bool Covers(RiskAcceptance acceptance, Risk risk) =>
         acceptance.Accept == risk.Rule
+        && (risk.Severity < Severity.Error || RiskCatalog.All[risk.Rule].CanBeAccepted)
         && (acceptance.Hosts.IsEmpty || risk.Hosts.All(acceptance.Hosts.ToHashSet(StringComparer.Ordinal).Contains));
 
     // Dates in this form sort as text.

@@ -12,25 +12,19 @@ public abstract class RiskRule(string name, Severity severity, string title)
     /// <summary>One short sentence without a period, for <c>consulgen rules</c>.</summary>
     public string Title { get; } = title;
 
-    /// <summary>True if the plan's steps avoid the risk, so that a blocked plan still shows them.</summary>
-    public virtual bool StepsAvoidIt => false;
+    /// <summary>False if the deployment would fail after one of its errors anyway.</summary>
+    public virtual bool CanBeAccepted => true;
 
-    /// <summary>True if the steps work, but someone must accept the result first.</summary>
-    public virtual bool NeedsOnlyAcceptance => false;
+    /// <summary>When a person must follow its help, because the playbook can't. Null if it is only advice.</summary>
+    public virtual Timing? ManualTask => null;
 
-    /// <summary>True if no steps can work, even if the risk is accepted.</summary>
-    public virtual bool HasNoSteps => false;
-
-    /// <summary>True if its warning is about something that users lose, whichever steps you follow.</summary>
+    /// <summary>True if its warning is about something that users lose.</summary>
     public virtual bool InterruptsServices => false;
-
-    /// <summary>Whether only another inventory fixes its warning, and no step of the plan.</summary>
-    public virtual bool NeedsOtherInventory(TopologyChange change) => false;
 
     /// <summary>Checks the difference between the inventories.</summary>
     public virtual void Check(TopologyChange change, Report report) { }
 
-    /// <summary>Checks the plan's steps. Runs only if the plan has steps.</summary>
+    /// <summary>Checks the playbook's order. Runs only if nothing else blocks the plan.</summary>
     public virtual void Check(TopologyChange change, ImmutableArray<Stage> stages, Report report) { }
 
     /// <summary>Reports a risk. See <see cref="Risk"/>.</summary>

@@ -1,355 +1,218 @@
 namespace ConsulGen.Plan;
 
-/// <summary>Texts that several plan formats share.</summary>
+/// <summary>A risk or a finding of <c>lint</c>, as a plan shows it.</summary>
+/// <param name="Label">Such as <c>warning</c> or <c>accepted error</c>.</param>
+/// <param name="Note">What follows the message: <c>help</c>, or the reason of an acceptance. Null for nothing.</param>
+public sealed record PlanFinding(string Label, Finding Finding, (string Name, string Text)? Note);
+
+/// <summary>The sentences of a plan, which all formats share.</summary>
 public static class PlanText
 {
-    /// <summary>The verdict in JSON.</summary>
-    public static string Describe(Verdict verdict) =>
-        verdict switch
-        {
-            Verdict.NoChange => "no-change",
-            Verdict.Safe => "safe",
-            Verdict.SafeInOrder => "safe-in-order",
-            _ => "blocked",
-        };
+    /// <summary>With more datacenters in one line, hosts are only counted.</summary>
+    private const int MaxDatacenters = 2;
 
-    public static string Sentence(ChangePlan plan) =>
-        plan.Verdict switch
+    /// <summary>The name of a value in JSON, such as <c>no-change</c>.</summary>
+    public static string Describe<T>(T value)
+        where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
+
+    /// <summary>The first line.</summary>
+    public static string Sentence(ChangePlan plan)
+    {
+        var warnings = plan
+            .Risks.Where(r => r.Severity == Severity.Warning)
+            .Select(r => RiskCatalog.All[r.Rule])
+            .ToList();
+        var judgment =
+            plan.Accepted.Any(a => a.Risk.Severity == Severity.Error)
+                ? "Risky, but allowed by `risks` in the inventory."
+            : plan.Stages.Any(s => s.StopsWrites) ? "Causes an outage: writes fail while a server is down."
+            : warnings.Exists(r => r.InterruptsServices) ? "Can interrupt your services. Read the warnings first."
+            : warnings.Exists(r => r.ManualTask is null) || !plan.NewWarnings.IsEmpty ? "Read the warnings first."
+            : "Safe.";
+        var task = plan.Change.Old.Datacenters.IsEmpty ? "starts a new cluster" : "applies this change";
+        return plan.Verdict switch
         {
+            _ when plan.IsDeletion => "The inventory was deleted, but its cluster keeps running.",
             Verdict.NoChange => "Nothing changes.",
             Verdict.Blocked when !plan.Errors.IsEmpty =>
                 $"Blocked: the new inventory has {Quantity.Format(plan.Errors.Length, "error")}.",
             Verdict.Blocked => "Blocked: this change would break the running cluster.",
-            _ when plan.AcceptsError => "Risky, but allowed by `risks` in the inventory. Follow the steps in order.",
-            _ when StopsWrites(plan) =>
-                "Causes an outage: writes fail while a server is down. Follow the steps in order.",
-            Verdict.Safe when IsDisruptive(plan) && !IsBatched(plan) =>
-                "Can interrupt your services. Read the warnings first.",
-            _ when IsDisruptive(plan) =>
-                "Can interrupt your services. Read the warnings, then follow the steps in order.",
-            _ when IsUnresolved(plan) =>
-                "Risky: the steps don't fix every warning. Read the warnings, then follow the steps in order.",
-            _ when !plan.NewWarnings.IsEmpty && (plan.Verdict == Verdict.SafeInOrder || IsBatched(plan)) =>
-                "Read the warnings, then follow the steps in order.",
-            Verdict.SafeInOrder => "Safe if you follow the steps in order.",
-            _ when IsBatched(plan) => "Safe if you do one step at a time.",
-            _ when HasWarnings(plan) => "Safe, but read the warnings first. You can update the hosts in any order.",
-            _ => "Safe. You can update the hosts in any order.",
+            Verdict.ManualTasks => $"{judgment} The playbook {task}, and you must also do something by hand.",
+            _ => $"{judgment} The playbook {task}.",
         };
+    }
 
-    public static bool HasWarnings(ChangePlan plan) => !plan.NewWarnings.IsEmpty || WarningRules(plan).Any();
+    /// <summary>Whether a reviewer has no warning and no task to read.</summary>
+    public static bool IsRoutine(ChangePlan plan) =>
+        plan.Verdict <= Verdict.Safe
+        && !plan.Stages.Any(s => s.StopsWrites)
+        && Findings(plan).All(f => f.Finding.Severity == Severity.Info);
 
-    private static bool IsDisruptive(ChangePlan plan) => WarningRules(plan).Any(r => r.InterruptsServices);
+    /// <summary>The size of each datacenter, and whether the old inventory can be trusted.</summary>
+    public static IEnumerable<string> Summary(ChangePlan plan)
+    {
+        foreach (var names in plan.Change.Datacenters.GroupBy(DescribeSize, d => d.Name))
+            yield return $"{HostNames.Short(names)}: {names.Key}";
+        if (plan.OldErrors is [var first, ..])
+            yield return $"The old inventory has {Quantity.Format(plan.OldErrors.Length, "error")} (`{first.Rule}`), "
+                + "so it may not describe the running cluster, and you can't build it for a rollback.";
+    }
 
-    private static bool IsUnresolved(ChangePlan plan) =>
-        WarningRules(plan).Any(r => r.NeedsOtherInventory(plan.Change));
-
-    private static IEnumerable<RiskRule> WarningRules(ChangePlan plan) =>
-        plan.Risks.Where(r => r.Severity == Severity.Warning).Select(r => RiskCatalog.All[r.Rule]).Distinct();
-
-    private static bool IsBatched(ChangePlan plan) => plan.Stages.Any(s => s.IsBatched);
-
-    /// <summary>A removed datacenter needs no writes.</summary>
-    private static bool StopsWrites(ChangePlan plan) =>
-        plan
-            .Stages.SelectMany(s => s.Steps)
-            .Any(s =>
-                s.Quorum is { StopsWrites: true, Before.Voters: > 0 }
-                && plan.Change.Datacenter(s.Datacenter) is { New.Servers.IsEmpty: false }
+    /// <summary>Risks that are a task for a person are left out, unless they block the plan.</summary>
+    public static IEnumerable<PlanFinding> Findings(ChangePlan plan)
+    {
+        var gist = new MessageGist(plan.Change.Old, plan.Change.New);
+        var risks = plan
+            .Risks.Where(r => RiskCatalog.All[r.Rule].ManualTask is null || plan.Verdict == Verdict.Blocked)
+            .GroupBy(r => (r.Rule, r.Severity, r.Span, gist.Extract(r.Message)))
+            .Select(same => ToFinding(same.First(), same.Count() - 1));
+        foreach (var finding in plan.Errors.Concat(risks).Concat(plan.NewWarnings).OrderByDescending(f => f.Severity))
+            yield return new(Describe(finding.Severity), finding, finding.Help is null ? null : ("help", finding.Help));
+        foreach (var (risk, _, reason, until) in plan.Accepted)
+            yield return new(
+                "accepted " + Describe(risk.Severity),
+                ToFinding(risk, 0),
+                ("accepted because", until is null ? reason : $"{reason} (until {until})")
             );
 
-    public static string Describe(HostChangeKind kind) =>
-        kind switch
-        {
-            HostChangeKind.Added => "added",
-            HostChangeKind.Changed => "changed",
-            _ => "removed",
-        };
+        static Finding ToFinding(Risk risk, int more) =>
+            new(
+                risk.Rule,
+                risk.Severity,
+                risk.Span,
+                risk.Message + (more == 0 ? "" : $" The same applies in {Quantity.Format(more, "more place")}."),
+                risk.Help
+            );
+    }
 
-    public static string Describe(FileChangeKind kind) =>
-        kind switch
-        {
-            FileChangeKind.Added => "added",
-            FileChangeKind.Changed => "changed",
-            _ => "removed",
-        };
-
-    /// <summary>Null if the old inventory has none.</summary>
-    public static string? OldErrors(ChangePlan plan) =>
-        plan.OldErrors.IsEmpty
-            ? null
-            : $"The old inventory has {Quantity.Format(plan.OldErrors.Length, "error")}, so it may not describe the "
-                + "running cluster, and you can't build it for a rollback. First run `consulgen lint "
-                + $"{Shell.Word(plan.OldErrors[0].Span.Path)}`, fix the file, and plan again. If the cluster really "
-                + "runs like that, add `# consulgen:ignore RULE reason` to that line instead.";
-
-    public static string Role(string role, int count) =>
-        (role, count) switch
-        {
-            ("load_balancer", 1) => "load balancer",
-            ("load_balancer", _) => "load balancers",
-            (_, 1) => role,
-            _ => role + "s",
-        };
-
-    /// <summary>Such as <c>3 -> 5 servers, quorum 2 -> 3, tolerates 1 -> 2 server failures</c>.</summary>
-    public static string Servers(DatacenterChange datacenter)
+    /// <summary>A line for each stage. Reloads share one, and so do actions in the cluster.</summary>
+    public static IEnumerable<string> Order(ChangePlan plan)
     {
-        if (datacenter.Old is not { Servers.IsEmpty: false } old)
-            return datacenter.New is { Servers.IsEmpty: false } added ? Servers(added) : "no servers";
-        if (datacenter.New is not { Servers.IsEmpty: false } next)
-            return $"{Quantity.Format(old.Servers.Length, "server")} -> none";
-        var (before, after) = (Voters.QuorumOf(old), Voters.QuorumOf(next));
-        return $"{Change(old.Servers.Length, next.Servers.Length)} "
-            + $"{(next.Servers.Length == 1 ? "server" : "servers")}, "
-            + (
-                before.Voters == old.Servers.Length && after.Voters == next.Servers.Length
-                    ? ""
-                    : $"{Change(before.Voters, after.Voters)} {(after.Voters == 1 ? "voter" : "voters")}, "
+        for (var rest = plan.Stages.ToList(); rest.Count > 0;)
+        {
+            var line = rest.TakeWhile((stage, i) => i == 0 || SharesLine(rest[0], stage)).ToList();
+            var words = string.Join(", then ", line.Select(stage => Describe(stage, plan)));
+            yield return char.ToUpperInvariant(words[0]) + words[1..] + ".";
+            rest = rest[line.Count..];
+        }
+
+        static bool SharesLine(Stage first, Stage next) =>
+            first.Hosts.IsEmpty
+                ? next.Hosts.IsEmpty && next.Action != StageAction.Prune
+                : first.Action == StageAction.Reload && next.Action == StageAction.Reload;
+    }
+
+    /// <summary>What the placeholders in the commands stand for.</summary>
+    public static string Placeholders(Deployment deployment) =>
+        "HOSTS is your Ansible inventory" + (deployment.NeedsSecrets ? ", SECRETS the directory of secrets" : "");
+
+    /// <summary>The last line: how to roll back, or how to accept a risk. Null if there is nothing to say.</summary>
+    public static string? Closing(ChangePlan plan)
+    {
+        var errors = plan.Risks.Where(r => r.Severity == Severity.Error).Select(r => RiskCatalog.All[r.Rule]).ToList();
+        if (errors.Count > 0 && plan.Errors.IsEmpty && errors.TrueForAll(r => r.CanBeAccepted))
+            return "To deploy it anyway, add this to the new inventory: `risks: ["
+                + string.Join(", ", errors.Distinct().Select(r => $"{{ accept: {r.Name}, reason: ... }}"))
+                + "]`";
+        if (plan.Deployment is null || plan.Change.Old.Datacenters.IsEmpty)
+            return null;
+        var upgrades = plan.Change.Datacenters.SelectMany(ServerUpgrades.OfServers).Select(g => g.Key).ToList();
+        if (upgrades.Where(u => UpgradePath.MinorsAhead(u.New, u.Old) > 0).ToList() is [var upgrade, ..])
+            return "Reverting the commit can't roll this back, because servers can't be downgraded. Restore the "
+                + $"snapshot on empty servers with Consul {upgrade.Old}.";
+        if (plan.Change.Datacenters.FirstOrDefault(d => d is { IsLive: true, New: null }) is { } removed)
+            return $"Reverting the commit starts an empty {removed.Name}. To get its data back, save a snapshot first.";
+        return upgrades.Count > 0
+            ? "To roll back, revert the commit, accept the risk `version-downgraded`, and apply that plan."
+            : "To roll back, revert the commit and apply that plan.";
+    }
+
+    /// <summary>Such as <c>web[1:3]</c>, <c>web1 in dc2</c> or <c>60 clients in dc[1:3]</c>.</summary>
+    internal static string Describe(IEnumerable<Host> hosts, TopologyChange change)
+    {
+        var datacenters = hosts.GroupBy(h => h.Datacenter).ToList();
+        if (datacenters.Count > MaxDatacenters)
+        {
+            var roles = hosts.CountBy(HostChange.RoleOf).Select(r => Quantity.Format(r.Value, r.Key));
+            return $"{string.Join(" and ", roles)} in {HostNames.Short(datacenters.Select(d => d.Key))}";
+        }
+
+        return string.Join(
+            " and ",
+            datacenters.Select(d =>
+                HostNames.Short(
+                    d.OrderBy(h => h is not Agent { IsServer: true })
+                        .ThenBy(h => h.Name, NaturalOrder.Instance)
+                        .Select(h => h.Name),
+                    5
+                ) + (change.Datacenters.Length > 1 ? $" in {d.Key}" : "")
             )
-            + $"quorum {Change(before.Size, after.Size)}, tolerates {Change(before.Tolerance, after.Tolerance)} "
-            + $"server {(after.Tolerance == 1 ? "failure" : "failures")}";
+        );
     }
 
-    private static string Servers(Datacenter datacenter)
+    private static string Describe(Stage stage, ChangePlan plan)
     {
-        var quorum = Voters.QuorumOf(datacenter);
-        return $"new, {Quantity.Format(datacenter.Servers.Length, "server")}, "
-            + FormattableString.Invariant($"quorum {quorum.Size}, ")
-            + $"tolerates {Quantity.Format(quorum.Tolerance, "server failure")}";
-    }
-
-    /// <summary>Such as <c>10 -> 12 clients</c>; null without clients.</summary>
-    public static string? Clients(DatacenterChange datacenter)
-    {
-        var (before, after) = (datacenter.Old?.Clients.Length ?? 0, datacenter.New?.Clients.Length ?? 0);
-        var count = Change(datacenter.Old is null ? after : before, after);
-        return before + after == 0 ? null : $"{count} {(after == 1 ? "client" : "clients")}";
-    }
-
-    private static string Change(int before, int after) =>
-        before == after ? FormattableString.Invariant($"{after}") : FormattableString.Invariant($"{before} -> {after}");
-
-    /// <summary>Sentences before the first step. For a blocked plan, they replace the steps.</summary>
-    public static IEnumerable<string> Introduction(ChangePlan plan)
-    {
-        if (plan.Stages.IsEmpty)
-            yield break;
-        if (plan.Verdict == Verdict.Blocked)
+        var hosts = Describe(stage.Hosts, plan.Change);
+        var isServer = stage.Hosts is [Agent { IsServer: true }, ..];
+        var pace =
+            stage.Batches == 1 ? ""
+            : stage.Batches == stage.Hosts.Length ? ", one at a time"
+            : $" in {stage.Batches} batches";
+        var outcome =
+            stage.StopsWrites ? ". Writes fail meanwhile"
+            : stage.Voters is { } voters ? $" ({Quantity.Format(voters, "voter")})"
+            : "";
+        var votes = stage.Hosts.All(h => h is Agent { IsServer: true } server && Voters.MayVote(server));
+        var wait = votes ? $", and wait until {(stage.Hosts.Length > 1 ? "each" : "it")} votes" : "";
+        return stage.Action switch
         {
-            yield return "Careful steps can avoid the error. To get them, add this to the new inventory, and plan "
-                + "again:";
-            var rules = plan.Risks.Where(r => r.Severity == Severity.Error).Select(r => r.Rule).Distinct();
-            yield return $"`risks: [{string.Join(", ", rules.Select(r => $"{{ accept: {r}, reason: ... }}"))}]`";
-            yield break;
-        }
-
-        var steps = plan.Stages.SelectMany(s => s.Steps).ToList();
-        var actions = steps.SelectMany(s => s.Actions.Concat(s.RollBack)).ToList();
-        var commands = steps.SelectMany(s => s.WaitFor).Select(w => w.Command).OfType<StepAction>().ToList();
-        if (steps.Exists(s => !s.Hosts.IsEmpty))
-            yield return "On the hosts, work as root."
-                + (
-                    actions.Concat(commands).Any(a => a.NeedsToken)
-                        ? " First run `read -rs CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN` there, and paste a "
-                            + "management token."
-                        : ""
-                );
-        if (commands.Count > 0)
-            yield return "Text after `#` is the expected result. Repeat the command until you see it. If that takes "
-                + "more than a few minutes, stop and find the cause.";
-        if (actions.Exists(a => a.Text.Contains(plan.Change.Paths.Secrets, StringComparison.Ordinal) || a is WriteAcl))
-            yield return $"The commands expect your cluster's existing secrets in `{plan.Change.Paths.Secrets}`. "
-                + "Change that path if they are elsewhere.";
-    }
-
-    /// <summary>Sentences after the last step.</summary>
-    public static IEnumerable<string> Closing(ChangePlan plan)
-    {
-        if (plan.Verdict == Verdict.Blocked)
-            yield break;
-        var steps = plan.Stages.SelectMany(s => s.Steps).ToList();
-        if (steps.Count(s => !s.RollBack.IsEmpty) > 1)
-            yield return "To roll back several steps, start with the last one that you did."
-                + (
-                    steps.Where(RestartsServerInRollBack).DistinctBy(s => (s.Datacenter, s.Hosts[0])).Skip(1).Any()
-                        ? " After each server, wait until the cluster is healthy."
-                        : ""
-                );
-        if (
-            steps
-                .SelectMany(s => s.Actions)
-                .Any(a => a is CopyBundle && a.Text.Contains(plan.Change.Paths.Secrets, StringComparison.Ordinal))
-        )
-            yield return "When all is well, delete `~/consulgen-old*` and `~/consulgen-new*` on the hosts. They "
-                + "contain secrets.";
-    }
-
-    private static bool RestartsServerInRollBack(Step step) =>
-        step.Quorum is not null && step.RollBack.Any(a => a is InstallFiles);
-
-    /// <summary>Such as <c>step 3</c>, <c>steps 3 and 4</c> or <c>steps 3 to 5</c>.</summary>
-    public static string StepNumbers(int first, int last) =>
-        first == last
-            ? FormattableString.Invariant($"step {first}")
-            : FormattableString.Invariant($"steps {first} {(last == first + 1 ? "and" : "to")} {last}");
-
-    /// <summary>
-    /// The numbers of the first and last step that the playbook does. Null if it does none, if there are other steps
-    /// between them, if it would start while a server is stopped, or if it would do a later step too early.
-    /// </summary>
-    public static (int First, int Last)? PlaybookSteps(List<Step> steps)
-    {
-        var (first, last) = (steps.FindIndex(s => s.IsInPlaybook), steps.FindLastIndex(s => s.IsInPlaybook));
-        if (first < 0 || !steps[first..last].TrueForAll(s => s.IsInPlaybook))
-            return null;
-        if (
-            first > 0
-            && steps[first - 1].Actions.Any(a => a is LeaveCluster)
-            && steps[first - 1].Hosts.SequenceEqual(steps[first].Hosts)
-        )
-            return null;
-        // It installs the files of all hosts, and loads firewall rules that block hosts which are still to leave.
-        var later = steps[(last + 1)..].SelectMany(s => s.Actions).ToList();
-        var isEarly =
-            later.Exists(a => a is InstallFiles)
-            || (later.Exists(a => a is LoadFirewall) && later.Exists(a => a is LeaveCluster));
-        return isEarly ? null : (first + 1, last + 1);
-    }
-}
-
-/// <summary>What changes on a group of hosts, as the text and Markdown formats print it.</summary>
-public static class PlanChangeText
-{
-    /// <summary>In characters. A longer value is truncated.</summary>
-    private const int MaxValue = 60;
-
-    /// <summary>The number of hosts whose values are shown, if the values differ.</summary>
-    private const int MaxHosts = 3;
-
-    public static string Hosts(ChangePlan plan, ChangeGroup group) =>
-        (plan.Change.Datacenters.Length > 1 ? group.Datacenter + ": " : "") + HostNames.Short(group.Hosts);
-
-    /// <summary>Such as <c>new servers</c> or <c>restart</c>.</summary>
-    public static string Effect(ChangeGroup group) =>
-        group.Kind switch
-        {
-            HostChangeKind.Added => $"new {PlanText.Role(group.Role, group.Hosts.Length)}",
-            HostChangeKind.Removed => $"removed {PlanText.Role(group.Role, group.Hosts.Length)}",
-            _ when group is { Role: "server", Hosts.Length: > 1 } && Effect(group.Class) == "restart" =>
-                "restart, one at a time",
-            _ => Effect(group.Class),
+            StageAction.OpenFirewalls => "open the firewalls for new hosts",
+            StageAction.RotateGossipKey => "switch the running agents to the new gossip key",
+            StageAction.WriteAcl => "write the ACL policies and tokens",
+            StageAction.Snapshot => "take a snapshot",
+            StageAction.Bootstrap => $"start {hosts}, and wait for a leader",
+            StageAction.Add => $"add {hosts}{pace}{wait}{outcome}",
+            StageAction.Replace => $"replace {hosts}{pace}{wait}{outcome}",
+            StageAction.UpdateFiles => $"update the files of {hosts}",
+            StageAction.UpdateFirewalls => $"update the firewalls of {hosts}",
+            StageAction.Reload => $"reload {hosts}",
+            StageAction.Restart when isServer && stage.Batches > 1 =>
+                $"restart {hosts}{pace}, the leader last{outcome}",
+            StageAction.Restart => $"restart {hosts}{pace}{outcome}",
+            StageAction.Remove => $"remove {hosts}{pace}{outcome}",
+            StageAction.WriteEntries => "write the configuration entries",
+            StageAction.RegisterServices => "register the external services",
+            _ => "delete "
+                + HostNames.Short(
+                    plan.Changes.Where(c => c is { Kind: DifferenceKind.Removed, Type: not ("host" or "service") })
+                        .Select(c => c.Title)
+                        .DefaultIfEmpty("old policies"),
+                    3
+                ),
         };
-
-    /// <summary>Such as <c>removed configuration entry</c>.</summary>
-    public static string Effect(ClusterChange change) =>
-        $"{(change.Kind == HostChangeKind.Added ? "new" : PlanText.Describe(change.Kind))} {change.Noun}";
-
-    /// <summary>The steps have the details of a procedure. For its host, it is a restart.</summary>
-    public static string Effect(ChangeClass change) =>
-        ChangeText.Describe(change == ChangeClass.Procedure ? ChangeClass.Restart : change);
-
-    /// <summary>
-    /// A row for each key, with values such as <c>3 -> 5 (used only to start a new cluster)</c>, or <c>+ 10.0.0.4</c>
-    /// for a list. If the values differ between the hosts, the first hosts get a row each.
-    /// </summary>
-    public static IEnumerable<(string Key, string Values)> Rows(
-        TopologyChange change,
-        ChangeGroup group,
-        ValueText text
-    )
-    {
-        foreach (var (index, key) in group.Keys.Index())
-        {
-            var note = key.Note is null ? "" : $" ({key.Note})";
-            var values = group.VaryingKeys.Contains(key.Path)
-                ? group.KeysByHost.Take(MaxHosts).Select(keys => Values(change, keys[index], text)).ToList()
-                : [Values(change, key, text)];
-            var others = values.Count == 1 ? 0 : group.Hosts.Length - values.Count;
-            if (others == 0 && values.TrueForAll(v => v == values[0]))
-            {
-                yield return (key.Path, values[0] + note);
-                continue;
-            }
-
-            foreach (var (i, value) in values.Index())
-                yield return (
-                    $"{key.Path} of {group.Hosts[i]}",
-                    i == 0 ? value + note
-                    : i == values.Count - 1 && others > 0
-                        ? $"{value}, and so on for {Quantity.Format(others, "more host")}"
-                    : value
-                );
-        }
     }
 
-    /// <summary>An item of a join list with its port. Null for the items of other lists.</summary>
-    private static string? Endpoint(Value item, int defaultPort) =>
-        defaultPort > 0 && JoinEntry.Parse(item) is { } entry
-            ? Address.WithPort(entry.Host, entry.Port ?? defaultPort)
-            : null;
-
-    private static string Values(TopologyChange change, KeyChange key, ValueText text)
+    /// <summary>Such as <c>3 -> 5 servers, tolerates 1 -> 2 server failures, 20 clients</c>.</summary>
+    private static string DescribeSize(DatacenterChange datacenter)
     {
-        if (key.IsRename && Short(key.Old) == Short(key.New))
-            return Short(key.New);
-        if (key is { Old: SecretValue secret, New: SecretValue next } && secret.Name == next.Name)
-            return $"{Source(change.Old)} -> {Source(change.New)}";
-        if (key is { Old: ListValue old, New: ListValue now })
-        {
-            var (removed, added) = ListDifference.Create(old, now);
-            if (removed.Length + added.Length > 0)
-                return Difference(removed, added);
-            if (old.Items.Length == now.Items.Length && Short(old) != Short(now))
-                return "the same items in another order";
-        }
-
-        var (before, after) = (OrDefault(key.Old, key.Ports.Old.Number), OrDefault(key.New, key.Ports.New.Number));
-        return before == after ? $"{after}, updated" : $"{before} -> {after}";
-
-        string OrDefault(Value? value, int port) =>
-            value is null && port > 0 && key.Ports.Old != key.Ports.New && (key.Old ?? key.New) is ScalarValue
-                ? FormattableString.Invariant($"{port} (default)")
-                : Short(value);
-        string Difference(ImmutableArray<Value> removed, ImmutableArray<Value> added)
-        {
-            var kept = removed.Select(v => Endpoint(v, key.Ports.Old.Number)).OfType<string>().ToHashSet();
-            kept.IntersectWith(added.Select(v => Endpoint(v, key.Ports.New.Number)).OfType<string>());
-            string?[] parts =
-            [
-                Items("+", added.RemoveAll(v => kept.Contains(Endpoint(v, key.Ports.New.Number) ?? ""))),
-                Items("-", removed.RemoveAll(v => kept.Contains(Endpoint(v, key.Ports.Old.Number) ?? ""))),
-            ];
-            return parts is [null, null] ? "the same addresses and ports" : string.Join("; ", parts.OfType<string>());
-        }
-
-        string Source(Topology topology) =>
-            topology.SourceOf(secret.Name) is { } source ? $"{{ {text.Format(source)} }}" : "(hidden)";
-        string? Items(string sign, IReadOnlyCollection<Value> values) =>
-            values.Count == 0
+        var (old, next) = (datacenter.Old ?? datacenter.New!, datacenter.New ?? datacenter.Old!);
+        var (before, after) = (Voters.QuorumOf(old), Voters.QuorumOf(next));
+        var allVote = before.Voters == old.Servers.Length && after.Voters == next.Servers.Length;
+        string?[] parts =
+        [
+            datacenter.Old is null ? "new"
+            : datacenter.New is null ? "removed"
+            : null,
+            Count(old.Servers.Length, next.Servers.Length, "server"),
+            allVote ? null : Count(before.Voters, after.Voters, "voter"),
+            after.Voters == 0 ? null : "tolerates " + Count(before.Tolerance, after.Tolerance, "server failure"),
+            old.Clients.IsEmpty && next.Clients.IsEmpty
                 ? null
-                : $"{sign} "
-                    + TruncatedText.Truncate(string.Join(", ", values.Select(v => text.Format(v).Trim('"'))), MaxValue);
-        string Short(Value? value) =>
-            value is null
-                ? "not set"
-                : TruncatedText.Truncate(
-                    value is ScalarValue ? text.Format(value).Trim('"') : text.Format(value),
-                    MaxValue
-                );
-    }
-}
+                : Count(old.Clients.Length, next.Clients.Length, "client"),
+        ];
+        return string.Join(", ", parts.OfType<string>());
 
-/// <summary>Describes what a change needs.</summary>
-public static class ChangeText
-{
-    public static string Describe(ChangeClass change) =>
-        change switch
-        {
-            ChangeClass.NoEffect => "no restart",
-            ChangeClass.Reload => "reload",
-            ChangeClass.Restart => "restart",
-            ChangeClass.Procedure => "several steps",
-            _ => "leave and rejoin",
-        };
+        static string Count(int before, int after, string noun) =>
+            (before == after ? "" : $"{before} -> ") + Quantity.Format(after, noun);
+    }
 }

@@ -46,7 +46,7 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
         var hasPreset = block.IsWritten;
         if ((tokens.Count == 0 && !hasPreset) || old.Topology?.Agents.Any(a => a.IsServer && a.Acl.IsOn) is true)
             return TransitionResult.WithPhases([
-                new Phase("allow", next, [.. edits], [DeployWithAllow, Bootstrap, SetTokens, .. StepsBeforeDeny(next)]),
+                new Phase("allow", next, [.. edits], [DeployWithAllow, SetTokens, .. StepsBeforeDeny(next)]),
                 DenyPhase(next),
             ]);
 
@@ -64,7 +64,7 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
             );
         ImmutableArray<Fix> withoutTokens = [.. changed, .. removals.SelectMany(r => r ?? [])];
         return TransitionResult.WithPhases([
-            new Phase("allow", next, withoutTokens, [DeployWithAllow, Bootstrap, CreateTokens]),
+            new Phase("allow", next, withoutTokens, [DeployWithAllow]),
             new Phase("tokens", next, [.. edits], [DeployTokens, .. StepsBeforeDeny(next)]),
             DenyPhase(next),
         ]);
@@ -74,32 +74,22 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
     {
         if (next.Topology?.Agents.Any(a => a.Mesh is { HasServices: true, AllowsCallsByDefault: false }) is true)
             yield return CreateIntentions;
-        yield return "Watch the logs until \"blocked by ACLs\" and \"Permission denied\" no longer appear.";
+        yield return "Afterwards, watch the logs until \"blocked by ACLs\" and \"Permission denied\" no longer appear.";
     }
 
     private static Phase DenyPhase(Compilation next) => new("deny", next, [], [DeployWithDeny]);
 
-    private const string DeployWithAllow = "Deploy with the steps of the plan. ACLs are enabled, but deny nothing yet.";
+    private const string DeployWithAllow = "ACLs are enabled, but deny nothing yet.";
 
-    private const string DeployTokens = "Deploy. The agents reload and use their tokens. ACLs still deny nothing.";
+    private const string DeployTokens =
+        "The playbook creates the tokens, and the agents use them. ACLs still deny nothing.";
 
-    private const string DeployWithDeny =
-        "Deploy with the steps of the plan. Requests without a token are now denied. To roll back, deploy the "
-        + "inventory of the phase before.";
-
-    private const string CreateTokens =
-        "Create a policy and a token for the agents, for services, and for DNS, as the inventory names them. For DNS, "
-        + "use the anonymous token, or the `dns` token in Consul 1.17 and later.";
+    private const string DeployWithDeny = "Requests without a token are denied. To roll back, deploy the phase before.";
 
     private const string PolicyIsNotPlain = "`default_policy` is not a plain value. Write `deny`.";
 
-    private const string Bootstrap =
-        "Run `consul acl bootstrap` once, unless the inventory sets an initial management token. Keep its output in a "
-        + "safe place.";
-
     private const string SetTokens =
-        "Create a policy and a token for the agents, for services, and for DNS. Give each agent its token with `consul "
-        + "acl set-agent-token agent TOKEN`, or set `acl.tokens.agent` to a secret.";
+        "Afterwards, give each agent whose token isn't in the inventory one with `consul acl set-agent-token`.";
 
     private const string CreateIntentions =
         "Create an intention for each call through the service mesh, because the next phase denies all others. Use "

@@ -47,17 +47,13 @@ internal sealed class AddressTransition() : Transition("address", "Move servers 
                     host.Name,
                     old,
                     [.. edits],
-                    [
-                        $"Move {host.Name} to {to} with the steps of the plan. Wait until `consul operator raft "
-                            + "list-peers` shows it with its vote.",
-                        "Deploy the other hosts. They only learn the new address.",
-                    ]
+                    [$"{host.Name} leaves the cluster, and joins it again at {to}."]
                 )
             );
         }
 
         phases.Add(
-            new Phase("rest", next, [], ["Deploy the other changes of the new inventory with the steps of the plan."])
+            new Phase("rest", next, [], ["The other changes of the new inventory."])
         );
         return TransitionResult.WithPhases(phases.ToImmutable());
     }

@@ -38,21 +38,18 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
             return TransitionResult.None("The ca of a tls block is not a plain path.");
         if (edits.Old.Contains(null) || edits.New.Contains(null))
             return TransitionResult.None("A ca_file is not a plain path.");
-        // The tls block uses the files of `consulgen secrets`. A deployment copies them to the hosts.
-        var isPreset = SecurityBlockEdit.Read(next, "tls").IsWritten;
+        var isGenerated = next.Topology?.RequiredSecrets.Clusters.Any(c => c.NeedsCa) is true;
         return TransitionResult.WithPhases(
             new Phase(
                 "trust-both",
                 old,
                 [.. edits.Old.OfType<Fix>(), .. oldBlock],
                 [
-                    $"Put the certificates of both CAs into {both} on every host: `cat OLD_CA NEW_CA`."
-                        + Preset(
-                            " `consulgen secrets` does this if you add the new CA to its `ca.pem`. Keep `ca-key.pem`."
-                        ),
-                    "Put the same file in place as the `ca_file` of Prometheus, and of other programs that use the "
-                        + "agents' HTTPS API.",
-                    "Deploy this inventory. Agents now trust both CAs, and keep their old certificates.",
+                    isGenerated
+                        ? "Add `--rotate ca` to `consulgen secrets`. It creates a second CA."
+                        : $"First put the certificates of both CAs into {both} on every host.",
+                    "Agents trust both CAs, and keep their old certificates. Give both CAs to Prometheus and to other "
+                        + "programs that use the agents' HTTPS API.",
                 ]
             ),
             new Phase(
@@ -60,13 +57,10 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
                 next,
                 [.. edits.New.OfType<Fix>(), .. newBlock],
                 [
-                    "Put new certificates and keys in place on every host."
-                        + Preset(
-                            " `consulgen secrets` creates them after you replace "
-                                + "its `ca-key.pem` with the new CA's key."
-                        ),
-                    "Deploy this inventory, servers first. If only the content of the files changes, reload the "
-                        + "agents. They now use the new certificates, and still trust both CAs.",
+                    isGenerated
+                        ? "Add `--rotate ca` to `consulgen secrets` again. It issues new certificates."
+                        : "First put new certificates and keys on every host, and reload the agents.",
+                    "Agents use the new certificates, and still trust both CAs.",
                     .. next.Topology?.Agents.Any(a => a.Tls.NeedsRestartForGrpc("cert_file")) is true
                         ? ["Restart agents that serve gRPC. In this release, a reload doesn't change that certificate."]
                         : ImmutableArray<string>.Empty,
@@ -77,14 +71,11 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
                 next,
                 [],
                 [
-                    "Deploy this inventory when every agent uses its new certificate. "
-                        + "Agents then trust only the new CA."
-                        + Preset(" First remove the old CA from the `ca.pem` of `consulgen secrets`."),
+                    (isGenerated ? "Add `--drop-previous ca` to `consulgen secrets`. " : "")
+                        + "Agents trust only the new CA.",
                 ]
             )
         );
-
-        string Preset(string note) => isPreset ? note : "";
     }
 
     private static List<DeclaredKey> Files(Compilation inventory) =>

@@ -18,7 +18,8 @@ internal sealed class GossipTransition() : Transition("gossip-encryption", "Enab
             );
         if (DeclaredKeys.At(old, "encrypt").Any() || SecurityBlockEdit.Read(old, "gossip").IsWritten)
             return TransitionResult.None(
-                "The old inventory already has `encrypt`. To replace the key, use the transition " + "gossip-key."
+                "The old inventory already has `encrypt`. To replace the key, run "
+                    + "`consulgen secrets --rotate gossip.key`."
             );
         var (incoming, outgoing) = (
             Edits(next, keys, "encrypt_verify_incoming"),
@@ -39,9 +40,7 @@ internal sealed class GossipTransition() : Transition("gossip-encryption", "Enab
                 next,
                 [.. incoming, .. outgoing, .. none],
                 [
-                    "Deploy with the steps of the plan, which restart the agents. All agents now have the key, but "
-                        + "still send and accept plaintext.",
-                    "Wait until `consul keyring -list` shows the key on every agent.",
+                    "All agents get the key, but still send and accept plaintext.",
                 ]
             ),
             new Phase(
@@ -49,11 +48,10 @@ internal sealed class GossipTransition() : Transition("gossip-encryption", "Enab
                 next,
                 [.. incoming, .. half],
                 [
-                    "Deploy with the steps of the plan. All agents now send encrypted messages, but still accept "
-                        + "plaintext.",
+                    "All agents send encrypted messages, but still accept plaintext.",
                 ]
             ),
-            new Phase("incoming", next, [], ["Deploy with the steps of the plan. Agents now reject plaintext."])
+            new Phase("incoming", next, [], ["Agents reject plaintext."])
         );
     }
 

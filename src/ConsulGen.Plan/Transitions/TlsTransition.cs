@@ -22,23 +22,9 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
     ];
     private static readonly ImmutableArray<string> Outgoing = ["verify_outgoing", "verify_server_hostname"];
 
-    private static readonly ImmutableArray<string> Certificates =
-    [
-        "Copy the CA's certificate, and each agent's own certificate and key, to every host. Servers need the name "
-            + "`server.<datacenter>.<domain>`.",
-        "Deploy with the steps of the plan. Agents now have certificates, but don't require " + "TLS yet.",
-    ];
-
-    private static readonly ImmutableArray<string> Talking =
-    [
-        "Deploy with the steps of the plan. All agents now use TLS, but servers still accept " + "plaintext.",
-        "Wait until `consul members` shows all agents alive.",
-    ];
-
-    private static readonly ImmutableArray<string> Insisting =
-    [
-        "Deploy with the steps of the plan. Servers now reject clients without a certificate " + "of the CA.",
-    ];
+    private const string Certificates = "Agents get certificates, but don't require TLS yet.";
+    private const string Talking = "All agents use TLS, but servers still accept plaintext.";
+    private const string Insisting = "Servers reject agents without a certificate of the CA.";
 
     public override TransitionResult Phases(Compilation old, Compilation next)
     {
@@ -70,13 +56,13 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
             return TransitionResult.None(block.ExplainFailure("tls", "verify"));
         var phases = ImmutableArray.CreateBuilder<Phase>();
         if (calls || (insists && !wasOn))
-            phases.Add(new Phase("certificates", next, [.. Off(incoming.Concat(outgoing)), .. none], Certificates));
+            phases.Add(new Phase("certificates", next, [.. Off(incoming.Concat(outgoing)), .. none], [Certificates]));
         if (insists && calls)
-            phases.Add(new Phase("outgoing", next, [.. Off(incoming), .. half], Talking));
+            phases.Add(new Phase("outgoing", next, [.. Off(incoming), .. half], [Talking]));
         phases.Add(
-            insists ? new Phase("incoming", next, [], Insisting)
-            : calls ? new Phase("outgoing", next, [], Talking)
-            : new Phase("certificates", next, [], Certificates)
+            insists ? new Phase("incoming", next, [], [Insisting])
+            : calls ? new Phase("outgoing", next, [], [Talking])
+            : new Phase("certificates", next, [], [Certificates])
         );
         return TransitionResult.WithPhases(phases.ToImmutable());
     }

@@ -28,8 +28,8 @@ public abstract class Transition(string name, string title)
 /// <param name="Name">The file's name without number and extension.</param>
 /// <param name="Base">The inventory that the edits apply to.</param>
 /// <param name="Edits">The changes to that inventory.</param>
-/// <param name="Steps">What to do after it is deployed, in order, as sentences.</param>
-public sealed record Phase(string Name, Compilation Base, ImmutableArray<Fix> Edits, ImmutableArray<string> Steps)
+/// <param name="Notes">What it does, and what a person must do, as sentences.</param>
+public sealed record Phase(string Name, Compilation Base, ImmutableArray<Fix> Edits, ImmutableArray<string> Notes)
 {
     /// <summary>The edited files. Comments and layout stay the same.</summary>
     public ImmutableArray<SourceText> Sources => [.. Base.Sources.Select(s => Fixes.Apply(s, Edits))];
@@ -45,7 +45,6 @@ public static class TransitionCatalog
         new AddressTransition(),
         new CaTransition(),
         new GossipTransition(),
-        new GossipKeyTransition(),
         new TlsTransition(),
     ];
 

@@ -2,58 +2,48 @@ import { element, inline } from './dom.js';
 import { findingItem } from './findings.js';
 
 const paragraphs = (texts) => texts.map((text) => element('p', {}, ...inline(text)));
+const items = (texts) => texts.map((text) => element('li', {}, ...inline(text)));
 
-function change({ kind, hosts, effect, keys }) {
+/** A heading with its list, or nothing if the list is empty. */
+const section = (heading, tag, className, children) =>
+  children.length ? [element('h2', {}, heading), element(tag, { className }, ...children)] : [];
+
+function change({ kind, title, effect, details }) {
+  const rows = details.map(({ key, value }) => element('li', {}, element('code', {}, key), ` ${value}`));
   return element(
     'li',
     { className: kind },
-    element('strong', {}, hosts),
+    element('strong', {}, title),
     ` ${effect}`,
-    keys.length
-      ? element('ul', {}, ...keys.map((key) => element('li', {}, element('code', {}, key.path), ` ${key.value}`)))
-      : null,
+    rows.length ? element('ul', {}, ...rows) : null,
   );
 }
 
-/** Sentences, and a block for commands that follow each other. */
-function blocks(lines) {
-  const result = [];
-  for (const [i, { text, is_command: isCommand }] of lines.entries()) {
-    if (!isCommand) result.push(...paragraphs([text]));
-    else if (lines[i - 1]?.is_command) result.at(-1).append('\n' + text);
-    else result.push(element('pre', { tabIndex: 0 }, text));
-  }
-  return result;
-}
-
-function step({ before, title, lines, roll_back_heading: heading, roll_back: rollBack }, index) {
-  const undo = rollBack.length ? [element('p', { className: 'soft' }, heading), ...blocks(rollBack)] : [];
-  const item = element('li', {}, element('p', {}, title), ...blocks(lines), ...undo);
-  return [...paragraphs(before), element('ol', { className: 'steps', start: index + 1 }, item)];
-}
-
-function steps({ steps: all, introduction, closing }) {
-  const content = [...paragraphs(introduction), ...all.flatMap(step), ...paragraphs(closing)];
-  return content.length ? [element('h2', {}, all.length ? 'Steps' : 'No steps'), ...content] : [];
-}
-
-/** @param {any} plan What Program.Plan returns. */
+/** @param {any} plan What `consulgen plan --format json` prints. */
 export function showPlan(panel, plan) {
   if (!plan.verdict) {
     panel.replaceChildren(element('p', {}, 'One of the inventories is not valid YAML.'));
     return;
   }
 
-  const risks = [...plan.findings, ...plan.risks, ...plan.accepted];
+  const accepted = plan.accepted.map((risk) => ({ ...risk, severity: 'accepted' }));
+  // A line can be one of the old inventory, which the editor doesn't show.
+  const risks = [...plan.errors, ...plan.risks, ...plan.new_warnings, ...accepted].map((r) => ({ ...r, line: null }));
   panel.replaceChildren(
-    element('p', { className: `verdict ${plan.verdict}` }, plan.sentence),
-    ...(plan.verdict === 'no-change'
-      ? [element('p', {}, 'Change the inventory, for example add 2 servers, to see what happens to the cluster.')]
-      : plan.summary.map((line) => element('p', {}, line))),
+    element('p', { className: `verdict ${plan.verdict}` }, ...inline(plan.sentence)),
+    ...paragraphs(
+      plan.verdict === 'no-change'
+        ? ['Change the inventory, for example add 2 servers, to see what happens to the cluster.']
+        : plan.summary,
+    ),
     element('ol', { className: 'findings' }, ...risks.map((risk) => findingItem(risk))),
-    ...(plan.changes.length
-      ? [element('h2', {}, 'Changes'), element('ul', { className: 'changes' }, ...plan.changes.map(change))]
+    ...section('Changes', 'ul', 'changes', plan.changes.map(change)),
+    ...section('Before', 'ul', 'steps', items(plan.before)),
+    ...section('Order', 'ol', 'steps', items(plan.order)),
+    ...(plan.commands.length
+      ? [element('h2', {}, 'Apply'), element('pre', { tabIndex: 0 }, plan.commands.join('\n'))]
       : []),
-    ...steps(plan),
+    ...section('After', 'ul', 'steps', items(plan.after)),
+    ...paragraphs(plan.closing ? [plan.closing] : []),
   );
 }

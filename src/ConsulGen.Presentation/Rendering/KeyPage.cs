@@ -81,8 +81,8 @@ public static class KeyPage
         if (KeyEffects.Known(key.Path) is var (server, client, note))
         {
             var ofAll = server == client || key.IsForServers;
-            return ChangeText.Describe(server)
-                + (ofAll ? ": " : $" on servers, {ChangeText.Describe(client)} on clients: ")
+            return KeyEffects.Describe(server)
+                + (ofAll ? ": " : $" on servers, {KeyEffects.Describe(client)} on clients: ")
                 + note;
         }
 
@@ -90,6 +90,6 @@ public static class KeyPage
             key.ReloadableSince is not { } reloadable ? "restart"
             : reloadable <= key.Since.Earliest ? "reload"
             : $"reload since {reloadable}, restart before";
-        return KeyEffects.IsTls(key.Path) ? $"{usual}; {KeyEffects.TlsSwitch}" : usual;
+        return KeyEffects.IsTls(key.Path) ? $"{usual}; a reload changes TLS only for new connections" : usual;
     }
 }

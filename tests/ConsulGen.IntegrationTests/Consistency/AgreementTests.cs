@@ -75,14 +75,8 @@ public class AgreementTests
             Compile(Ignored + inventory.Yaml("info")),
             Compile(Ignored + (inventory with { Servers = 4, Replicas = 1 }).Yaml("info"))
         )!;
-        var risk = Assert.Single(plan.Risks, d => d.Rule == "servers-changed");
-        Assert.Equal(votes, risk.Message.Contains("changes the quorum", StringComparison.Ordinal));
-        Assert.Contains(votes ? "is a voter" : "is a peer", risk.Help, StringComparison.Ordinal);
-        var step = Assert.Single(plan.Stages.SelectMany(w => w.Steps), s => s.Title == "Add dc1-4");
-        Assert.Equal(votes ? 4 : 3, step.Quorum!.After.Voters);
-        Assert.Contains(step.WaitFor, w =>
-            w.Expected == (votes ? "4 voters, including dc1-4" : "3 voters, and dc1-4 without a vote")
-        );
+        Assert.Equal(votes ? 4 : 3, Assert.Single(plan.Stages, s => s.Action == StageAction.Add).Voters);
+        Assert.Equal(votes, PlanText.Order(plan).Any(line => line.Contains("it votes", StringComparison.Ordinal)));
     }
 
     /// <summary>Lint and simulate give the same numbers.</summary>
@@ -184,41 +178,9 @@ public class AgreementTests
 
     private static void CheckPlan(ChangePlan plan, Inventory inventory)
     {
-        var steps = plan.Stages.SelectMany(w => w.Steps).Where(s => s.Quorum is not null).ToList();
-        Assert.NotEmpty(steps);
-        Assert.All(steps, s =>
-            Assert.Equal((inventory.Voters, inventory.Voters), (s.Quorum!.Before.Voters, s.Quorum.After.Voters))
-        );
-        Assert.All(steps, s =>
-            Assert.Contains(s.WaitFor, w =>
-                w.Expected.StartsWith(
-                    inventory.Voters == 1 ? "1 voter," : Invariant($"{inventory.Voters} voters,"),
-                    StringComparison.Ordinal
-                )
-            )
-        );
-        Assert.All(
-            plan.Stages.Where(w => w.Title == "Prepare")
-                .SelectMany(w => w.Steps)
-                .Where(s => s.Title.StartsWith("Check that", StringComparison.Ordinal)),
-            s =>
-            {
-                Assert.Contains(
-                    inventory.Voters == 1
-                        ? "1 voter, the leader"
-                        : Invariant($"{inventory.Voters} voters, one is the leader"),
-                    s.WaitFor.Select(w => w.Expected)
-                );
-                Assert.Contains(s.WaitFor, w =>
-                    w.Expected.EndsWith(
-                        Invariant($"Failure Tolerance: {inventory.Tolerance}"),
-                        StringComparison.Ordinal
-                    )
-                );
-            }
-        );
-        if (inventory.IsFederated)
-            AssertBefore("dc2-1", "dc1-1", string.Join(' ', steps.SelectMany(s => s.Hosts)));
+        Assert.Equal(inventory.Tolerance == 0, plan.Stages.Any(s => s.StopsWrites));
+        var summary = PlanText.Summary(plan).First();
+        Assert.Contains($"tolerates {inventory.Tolerance} server", summary, StringComparison.Ordinal);
     }
 
     private static void AssertBefore(string first, string second, string text) =>

@@ -1,8 +1,7 @@
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>
-/// A running datacenter with a machine for each server. It installs bundles and runs the steps of plans like an
-/// operator.
+/// A running datacenter with a machine for each server. It installs bundles like an operator.
 /// </summary>
 internal sealed class LiveCluster : IDisposable
 {
@@ -182,38 +181,6 @@ internal sealed class LiveCluster : IDisposable
         Await(RaftCluster.WithVoters(Agents.Keys));
     }
 
-    /// <summary>Runs a step's commands on its hosts, and waits for its conditions.</summary>
-    public void Carry(Step step, string bundle)
-    {
-        foreach (var host in step.Hosts)
-            foreach (var action in step.Actions)
-                Carry(action, host, bundle);
-        if (step.Quorum is { } quorum)
-            Await(quorum.After);
-    }
-
-    /// <summary>Runs all steps in order, with the leader last if the plan says so.</summary>
-    /// <param name="around">Gets each step, whether it is the leader's, and the action that runs it.</param>
-    public void Carry(ChangePlan plan, string bundle, Action<Step, bool, Action>? around = null)
-    {
-        foreach (var stage in plan.Stages)
-        {
-            var left = stage.Steps.ToList();
-            var saysLeader = stage.LeaderLast;
-            while (left.Count > 0)
-            {
-                var leader = Leader();
-                var step = saysLeader ? left.Find(s => s.Hosts.All(h => h != leader)) ?? left[0] : left[0];
-                left.Remove(step);
-                void Work() => Carry(step, bundle);
-                if (around is null)
-                    Work();
-                else
-                    around(step, step.Hosts.Any(h => h == leader) && step.Quorum is not null, Work);
-            }
-        }
-    }
-
     /// <summary>Writes keys to any of these hosts until the cluster stops.</summary>
     /// <returns>Returns the acknowledged writes so far.</returns>
     public Func<IReadOnlyList<(double Time, string Key)>> Write(params IEnumerable<string> hosts)
@@ -253,39 +220,5 @@ internal sealed class LiveCluster : IDisposable
             ["curl", "-s", "-f", "--max-time", "3", "http://127.0.0.1:8500/v1/" + path]
         );
         return code == 0 && said.Length > 0 ? JsonNode.Parse(said) : null;
-    }
-
-    private void Carry(StepAction action, string host, string bundle)
-    {
-        switch (action)
-        {
-            case InstallFiles install:
-                Install(bundle, host);
-                if (install.Then == AfterInstall.Restart)
-                    Stop(host);
-                if (install.Then != AfterInstall.LeaveRunning && !_running.Contains(host))
-                    StartAndJoin(host);
-                else if (install.Then == AfterInstall.Start)
-                    _machines.Do($"kill -HUP ${{agents[{host}]}}");
-                break;
-            case StopAgent:
-                Stop(host);
-                break;
-            case ReloadAgent:
-                _machines.Do($"kill -HUP ${{agents[{host}]}}");
-                break;
-            // The machines already have the program.
-            case InstallConsul or FetchFile or Instruction:
-                break;
-            case { Text: var consul } when consul.StartsWith("consul ", StringComparison.Ordinal):
-                Consul(host, consul.Split(' ')[1..]);
-                break;
-            case { Text: var curl } when curl.StartsWith("curl -s ", StringComparison.Ordinal):
-                _machines.On(host, curl.Split(' '));
-                break;
-            default:
-                Assert.Fail($"this test can't run: {action}");
-                break;
-        }
     }
 }

@@ -60,22 +60,11 @@ public sealed class LiveMonitoringTests
             for _ in {1..30}; do [[ ! $(find_failed) ]] || break; sleep 1; done
             echo "failed server: $(find_failed)"
             echo "cut off: $cut"
-
-            crash $leader
-            crash $cut
-            for last in s1 s2 s3; do [[ $last == $leader || $last == $cut ]] || break; done
-            for _ in {1..30}; do
-                [[ $(on $last 'curl -s 127.0.0.1:8500/v1/status/leader') == *:* ]] || break
-                sleep 1
-            done
-            on $last 'cat >capture.sh && sh capture.sh state && tar -c state' <capture.sh | tar -x -C ~
-            consulgen drift "$INVENTORY" --members ~/state/members.txt --raft ~/state/raft.txt || [[ $? == 3 ]]
             """
         );
 
         var cut = Regex.Match(output, "\ncut off: (s[123])\n").Groups[1].Value;
         Assert.Contains($"\nfailed server: {cut}\n", output, StringComparison.Ordinal);
-        Assert.Contains("no-leader", output, StringComparison.Ordinal);
     }
 
     /// <summary>Follows what plans say about Prometheus, and what transitions say about the CA.</summary>

@@ -55,7 +55,7 @@ public sealed class MarkdownReaderTests
         if (pages.Count == 0 || Planner.CreatePlan(old, next) is not { } plan)
             return pages;
         using var written = new StringWriter(CultureInfo.InvariantCulture);
-        new PlanMarkdownFormat(isVerbose: false).Write(plan, old, next, written);
+        new PlanMarkdownFormat(written).Write(plan);
         pages["plan"] = written.ToString();
         return pages;
     }

@@ -55,7 +55,7 @@ public sealed partial class GitHubActionTests
 
         Assert.Equal(0, Step(request, "Show what the change does").ExitCode);
         var first = File.ReadAllText(comments);
-        Assert.Contains("### `inventories/prod.yml`", first, StringComparison.Ordinal);
+        Assert.Contains("# `inventories/prod.yml`", first, StringComparison.Ordinal);
         Assert.Contains("log_level", first, StringComparison.Ordinal);
         Assert.DoesNotContain("lab", first, StringComparison.Ordinal);
 
@@ -64,7 +64,7 @@ public sealed partial class GitHubActionTests
         File.WriteAllText(inventory, File.ReadAllText(inventory).Replace("DEBUG", "INFO", StringComparison.Ordinal));
         Assert.Equal(0, Step(request, "Show what the change does").ExitCode);
         var second = File.ReadAllText(comments);
-        Assert.Contains("No inventory is changed anymore.", second, StringComparison.Ordinal);
+        Assert.Contains("no longer changes a cluster.", second, StringComparison.Ordinal);
         Assert.Equal(2, Id().Count(second));
     }
 
@@ -98,9 +98,6 @@ public sealed partial class GitHubActionTests
             var ran = Run.Program("shellcheck", ["--shell", "bash", "--exclude", "SC2086,SC2016", "-"], script);
             Assert.True(ran.ExitCode == 0, ran.Out);
         }
-
-        var shared = Run.Program("shellcheck", [Repository.PathOf("packaging/plan-comment")]);
-        Assert.True(shared.ExitCode == 0, shared.Out);
     }
 
     /// <summary>

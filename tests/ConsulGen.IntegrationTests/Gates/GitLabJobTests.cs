@@ -30,13 +30,13 @@ public sealed class GitLabJobTests
         Assert.Equal(1, first.ExitCode);
         Assert.Contains("output/lab is up to date", first.Out + first.Error, StringComparison.Ordinal);
         Assert.StartsWith("[", File.ReadAllText(Path.Join(request.Job, "consulgen.json")), StringComparison.Ordinal);
-        Assert.Contains("### `inventories/prod.yml`", File.ReadAllText(note), StringComparison.Ordinal);
+        Assert.Contains("# `inventories/prod.yml`", File.ReadAllText(note), StringComparison.Ordinal);
 
         request.Build();
         File.WriteAllText(note, "**What this change does to Consul** before");
         var second = Job(request);
         Assert.True(second.ExitCode == 0, second.Error);
-        Assert.Contains("### `inventories/prod.yml`", File.ReadAllText(note), StringComparison.Ordinal);
+        Assert.Contains("# `inventories/prod.yml`", File.ReadAllText(note), StringComparison.Ordinal);
         Assert.Equal(4, File.ReadAllLines(note + ".calls").Length);
     }
 

@@ -35,10 +35,9 @@ public class PlanJsonTests
 
         var plan = await Check(scratch.Path);
 
-        Assert.Equal(
-            """[{"kind":"changed","type":"configuration entry","name":"service-defaults web"}]""",
-            JsonNode.Parse(plan)?["cluster_changes"]?.ToJsonString()
-        );
+        var change = JsonNode.Parse(plan)!["changes"]![0]!;
+        Assert.Equal("entry service-defaults web", (string?)change["title"]);
+        Assert.Equal("http -> tcp", (string?)change["details"]![0]!["value"]);
     }
 
     [Fact]

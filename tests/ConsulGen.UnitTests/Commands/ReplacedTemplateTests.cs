@@ -125,7 +125,7 @@ public sealed class ReplacedTemplateTests : IDisposable
     }
 
     [Theory]
-    [InlineData("consul.service", "s1")]
+    [InlineData("consul.service", "s[1:3]")]
     [InlineData("haproxy.cfg", "lb")]
     public void a_plan_shows_a_replaced_template(string name, string host)
     {

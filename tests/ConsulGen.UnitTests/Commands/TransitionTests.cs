@@ -130,7 +130,7 @@ public sealed class TransitionTests : IDisposable
 
     [Theory]
     [InlineData(
-        "consulgen: Unknown transition \"gosip\". Use one of acl, address, ca, gossip-encryption, gossip-key, tls.\n",
+        "consulgen: Unknown transition \"gosip\". Use one of acl, address, ca, gossip-encryption, tls.\n",
         "gosip",
         "old.yml",
         "new.yml",

@@ -8,7 +8,6 @@ public class UnusableInventoryTests
     [Theory]
     [InlineData("inspect", "-")]
     [InlineData("simulate", "-")]
-    [InlineData("drift", "-", "--members", "/dev/null")]
     public void its_findings_are_the_output(params string[] command)
     {
         var ran = Tool.RunWith(Inventory, command);

@@ -89,7 +89,7 @@ public sealed class PhaseTests
     [InlineData(3, 1)]
     public void a_skipped_phase_of_gossip_leads_to_the_transition(int from, int to) =>
         Assert.Contains(
-            "`consulgen transition gossip-encryption old.yml new.yml`",
+            "`consulgen transition gossip-encryption old.yml new.yml -o phases`",
             Plan("gossip-encryption-changed", from, to, Agents).Risks.Single(d => d.Severity == Severity.Error).Help,
             StringComparison.Ordinal
         );

@@ -13,25 +13,10 @@ public sealed class PlanMarkdownTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [Fact]
-    public void steps_that_touch_no_host_are_there()
+    public void a_value_does_not_end_its_block()
     {
-        var plan = Plan(
-            "prometheus: { scrape_agents: true }\n" + Hosts,
-            "prometheus: { scrape_agents: true, scrape_interval: 30s }\n" + Hosts
-        );
-        Assert.Contains("\n\n<details><summary>1 step</summary>\n", plan, StringComparison.Ordinal);
-        Assert.Contains("1. Update Prometheus. On ", plan, StringComparison.Ordinal);
-        Assert.DoesNotContain("mermaid", plan, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void a_command_does_not_end_its_block()
-    {
-        var plan = Plan(
-            "agent: { data_dir: \"/a\\n```\\n</details>\" }\n" + Hosts,
-            "agent: { data_dir: /b }\nrisks: [{ accept: data-directory-moved, reason: rehearsed }]\n" + Hosts
-        );
-        Assert.Contains("   cp -a -- '/a?```?</details>/.' /b/\n", plan, StringComparison.Ordinal);
+        var plan = Plan(Hosts, "agent: { node_meta: { a: \"\\n```\\n@all\" } }\n" + Hosts);
+        Assert.Equal(["```diff", "```", "```sh", "```"], plan.Split('\n').Where(l => l.TrimStart().StartsWith('`')));
     }
 
     [Theory]

@@ -72,10 +72,10 @@ public sealed class UpgradeRiskTests
     }
 
     [Theory]
-    [InlineData("1.8.19", "1.8.4", Severity.Warning)]
-    [InlineData("1.9.0", "1.8.19", Severity.Error)]
-    public void only_a_downgrade_to_another_minor_release_is_blocked(string old, string next, Severity level) =>
-        Assert.Equal(level, Only("version-downgraded", Inventory(old), Inventory(next)).Severity);
+    [InlineData("1.8.19", "1.8.4")]
+    [InlineData("1.9.0", "1.8.19")]
+    public void every_downgrade_of_servers_is_blocked(string old, string next) =>
+        Assert.Equal(Severity.Error, Only("version-downgraded", Inventory(old), Inventory(next)).Severity);
 
     [Fact]
     public void downgraded_clients_get_a_warning() =>
@@ -193,7 +193,6 @@ public sealed class UpgradeRiskTests
         var plan = RiskPage.Plan(old, old.Replace("dc1", "dc2", StringComparison.Ordinal));
 
         Assert.Contains(plan.Risks, d => d.Rule == "datacenter-renamed");
-        Assert.DoesNotContain(plan.Risks, d => d.Rule == "host-moved-datacenter");
     }
 
     [Fact]

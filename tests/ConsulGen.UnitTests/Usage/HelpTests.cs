@@ -30,7 +30,7 @@ public sealed class HelpTests : IDisposable
     [InlineData("lint x.yml --profile prod", "Unknown value \"prod\" for --profile. Did you mean production?", "lint")]
     [InlineData("build --out x", "build has no option --out. Did you mean --output?", "build")]
     [InlineData("deploy", "Unknown command \"deploy\". To deploy, run build, and follow the README in the bundle.", "")]
-    [InlineData("plan", "plan needs OLD.", "plan")]
+    [InlineData("transition -o x", "transition needs KIND and OLD.", "transition")]
     [InlineData("secrets x.yml", "secrets needs --output DIR.", "secrets")]
     public void a_mistake_is_explained(string line, string problem, string command)
     {
@@ -113,7 +113,7 @@ public sealed class HelpTests : IDisposable
         Assert.Contains($"\n\nUsage: consulgen {command} ", help.Out, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [ConsumerFact("git")]
     public void its_examples_work()
     {
         var inventory = File.ReadAllText(Repository.PathOf("inventories/ha-lb.yml")) + "gossip: {}\n";
@@ -123,6 +123,9 @@ public sealed class HelpTests : IDisposable
             "consul.d/consul.hcl",
             "server = true\nbootstrap_expect = 1\ndata_dir = \"/opt/consul\"\nbind_addr = \"10.0.0.1\"\n"
         );
+        const string Commit =
+            "git init -q && git add . && git -c user.name=t -c user.email=t@example.org commit -qm old";
+        Assert.Equal(0, Run.Program("sh", ["-c", Commit], directory: _directory.Path).ExitCode);
         foreach (var example in AllCommands.Usage().Commands.SelectMany(v => v.Examples))
         {
             var words = example[example.IndexOf("consulgen ", StringComparison.Ordinal)..]

@@ -1,156 +1,76 @@
 namespace ConsulGen.Cli;
 
-/// <summary>For people: the verdict, the risks, what changes on which hosts, and the steps.</summary>
-internal sealed class PlanTextFormat(bool color, bool isVerbose) : IPlanFormat
+/// <summary>For a terminal: the verdict, risks, changes, the order, and the commands.</summary>
+internal sealed class PlanTextFormat(bool color, TextWriter output)
 {
+    /// <summary>Longer titles and keys don't widen their column.</summary>
+    private const int MaxColumn = 40;
+
     private readonly LocationText _text = new(color);
 
-    public void Write(ChangePlan plan, Compilation old, Compilation next, TextWriter output)
+    /// <summary>Each change with its sign, and its details below it.</summary>
+    public static IEnumerable<string> Describe(ImmutableArray<Change> changes)
     {
-        output.WriteLine(_text.Paint(PlanText.Sentence(plan), AnsiColor(plan.Verdict)));
-        if (PlanText.OldErrors(plan) is { } errors)
-            output.WriteLine(errors);
-        foreach (var datacenter in plan.Change.Datacenters)
-            output.WriteLine(
-                $"  {datacenter.Name}: "
-                    + string.Join(
-                        ", ",
-                        new[] { PlanText.Servers(datacenter), PlanText.Clients(datacenter) }.OfType<string>()
-                    )
-            );
-        WriteRisks(plan, old, next, output);
-        WriteChanges(plan, new ValueText(old, next), output);
-        WriteSteps(plan, output);
-    }
-
-    private void WriteRisks(ChangePlan plan, Compilation old, Compilation next, TextWriter output)
-    {
-        if (plan.Findings.Length + plan.Risks.Length + plan.Accepted.Length == 0)
-            return;
-        output.WriteLine();
-        var source = new MaskedSource(old, next);
-        var findings = new TextFormat(color);
-        foreach (var finding in plan.Findings)
-            findings.Write(finding, source, output);
-        foreach (var risk in plan.Risks)
+        var width = ColumnWidth(changes.Select(c => c.Title));
+        foreach (var change in changes)
         {
-            WriteRisk(risk, FindingText.Describe(risk.Severity), source, output);
-            _text.WriteNote("help", risk.Help, output);
-        }
-
-        // The help says how to avoid a risk, which would contradict the steps of an accepted one.
-        foreach (var accepted in plan.Accepted)
-        {
-            WriteRisk(accepted.Risk, $"accepted {FindingText.Describe(accepted.Risk.Severity)}", source, output);
-            var until = accepted.Until is null ? "" : $" (until {accepted.Until})";
-            _text.WriteNote("accepted because", accepted.Reason + until, output);
-        }
-    }
-
-    private void WriteRisk(Risk risk, string severity, MaskedSource source, TextWriter output) =>
-        _text.WriteHead(
-            risk.Span,
-            severity,
-            TextFormat.AnsiColor(risk.Severity),
-            risk.Rule,
-            risk.Message,
-            source,
-            output
-        );
-
-    private void WriteChanges(ChangePlan plan, ValueText values, TextWriter output)
-    {
-        if (plan.Groups.IsEmpty && plan.ClusterChanges.IsEmpty)
-            return;
-        output.WriteLine();
-        output.WriteLine(Heading("Changes"));
-        var hosts = plan.Groups.Select(g => PlanChangeText.Hosts(plan, g)).ToList();
-        var width = hosts
-            .Concat(plan.ClusterChanges.Select(c => c.Name))
-            .Select(h => h.Length)
-            .Where(length => length <= 40)
-            .DefaultIfEmpty()
-            .Max();
-        foreach (var (group, names) in plan.Groups.Zip(hosts))
-        {
-            WriteChange(group.Kind, names, PlanChangeText.Effect(group));
-            var rows = PlanChangeText.Rows(plan.Change, group, values).ToList();
-            var keyWidth = Math.Min(44, rows.Select(r => r.Key.Length).DefaultIfEmpty().Max());
-            foreach (var (key, value) in rows)
-                output.WriteLine($"      {SafeText.Sanitize(key).PadRight(keyWidth)}  {value}");
-        }
-
-        foreach (var change in plan.ClusterChanges)
-            WriteChange(change.Kind, change.Name, PlanChangeText.Effect(change));
-
-        void WriteChange(HostChangeKind kind, string name, string effect)
-        {
-            var (sign, tone) = kind switch
+            var sign = change.Kind switch
             {
-                HostChangeKind.Added => ("+", "32"),
-                HostChangeKind.Removed => ("-", "31"),
-                _ => ("~", "33"),
+                DifferenceKind.Added => '+',
+                DifferenceKind.Removed => '-',
+                _ => '~',
             };
-            output.WriteLine($"  {_text.Paint(sign, tone)} {SafeText.Sanitize(name).PadRight(width)}  {effect}");
+            yield return $"{sign} {change.Title.PadRight(width)}  {change.Effect}".TrimEnd();
+            var keyWidth = ColumnWidth(change.Details.Select(d => d.Key));
+            foreach (var (key, value) in change.Details)
+                yield return $"    {key.PadRight(keyWidth)}  {value}";
         }
     }
 
-    private void WriteSteps(ChangePlan plan, TextWriter output)
+    public void Write(ChangePlan plan)
     {
-        if (plan.Stages.IsEmpty)
-            return;
-        output.WriteLine();
-        output.WriteLine(Heading(plan.Verdict == Verdict.Blocked ? "No steps" : "Steps"));
-        foreach (var line in PlanText.Introduction(plan))
-            output.WriteLine("  " + SafeText.Sanitize(line));
-        foreach (var step in StepText.FromPlan(plan, isVerbose))
-        {
-            WriteParagraph(step.Before, output);
-            WriteStep(step, output);
-        }
-
-        WriteParagraph([.. PlanText.Closing(plan)], output);
-    }
-
-    private static void WriteParagraph(ImmutableArray<string> lines, TextWriter output)
-    {
-        if (!lines.IsEmpty)
-            output.WriteLine();
-        foreach (var line in lines)
-            output.WriteLine("  " + SafeText.Sanitize(line));
-    }
-
-    private void WriteStep(StepText step, TextWriter output)
-    {
-        output.WriteLine();
-        output.WriteLine(FormattableString.Invariant($"{step.Number,3}. {SafeText.Sanitize(step.Title)}"));
-        WriteLines(step.Lines, "     ", output);
-        if (step.RollBack.IsEmpty)
-            return;
-        var heading = "     " + _text.Paint(SafeText.Sanitize(step.RollBackHeading), "36");
-        if (step.ShortRollBack is { } line)
-        {
-            output.WriteLine($"{heading} {SafeText.Sanitize(line)}");
-            return;
-        }
-
-        output.WriteLine(heading);
-        WriteLines(step.RollBack, "       ", output);
-    }
-
-    private static void WriteLines(ImmutableArray<StepLine> lines, string indent, TextWriter output)
-    {
-        foreach (var line in lines)
-            output.WriteLine(indent + (line.IsCommand ? "$ " : "") + SafeText.Sanitize(line.Text));
-    }
-
-    private string Heading(string text) => _text.Paint(text, "1");
-
-    private static string AnsiColor(Verdict verdict) =>
-        verdict switch
+        var tone = plan.Verdict switch
         {
             Verdict.Blocked => "31;1",
-            Verdict.SafeInOrder => "33;1",
-            _ => "32;1",
+            _ when PlanText.IsRoutine(plan) => "32;1",
+            _ => "33;1",
         };
+        output.WriteLine(_text.Paint(PlanText.Sentence(plan), tone));
+        WriteLines(PlanText.Summary(plan));
+        foreach (var (index, (label, finding, note)) in PlanText.Findings(plan).Index())
+        {
+            if (index == 0)
+                output.WriteLine();
+            var findingTone = TextFormat.AnsiColor(finding.Severity);
+            _text.WriteHead(finding.Span, label, findingTone, finding.Rule, finding.Message, source: null, output);
+            if (note is var (name, text))
+                _text.WriteNote(name, text, output);
+        }
+
+        WriteSection("Changes", Describe(plan.Changes));
+        WriteSection("Before", plan.Before);
+        WriteSection("Order", PlanText.Order(plan).Select((line, i) => $"{i + 1}. {line}"));
+        if (plan.Deployment is { } deployment)
+            WriteSection($"Apply ({PlanText.Placeholders(deployment)})", deployment.Commands);
+        WriteSection("After", plan.After);
+        if (PlanText.Closing(plan) is { } closing)
+            output.Write($"\n{SafeText.Sanitize(closing)}\n");
+    }
+
+    private static int ColumnWidth(IEnumerable<string> texts) =>
+        texts.Select(t => t.Length).Where(length => length <= MaxColumn).DefaultIfEmpty().Max();
+
+    private void WriteSection(string heading, IEnumerable<string> lines)
+    {
+        if (!lines.Any())
+            return;
+        output.Write($"\n{_text.Paint(heading, "1")}\n");
+        WriteLines(lines);
+    }
+
+    private void WriteLines(IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+            output.WriteLine("  " + SafeText.Sanitize(line));
+    }
 }

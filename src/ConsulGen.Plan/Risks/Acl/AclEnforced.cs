@@ -14,7 +14,8 @@ internal sealed class AclEnforced()
 
     private const string Phases =
         "Use three changes: enable ACLs with `default_policy: allow`, give every agent a token, then set "
-            + "`default_policy: deny`. `consulgen transition acl old.yml new.yml` writes an inventory for each change.";
+            + "`default_policy: deny`. `consulgen transition acl old.yml new.yml -o phases` writes an inventory for "
+            + "each change.";
 
     public override bool InterruptsServices => true;
 
@@ -51,19 +52,19 @@ internal sealed class AclEnforced()
                     early.Span,
                     $"{datacenter.Name} enables ACLs, but `{early.Path}` is already set for "
                         + $"{AgentCount.Describe([.. shown.Select(a => a.Agent)], "agents")}. The token can't exist "
-                        + "before `consul acl bootstrap`, so servers reject it.",
-                    "First deploy without tokens: `acl: { default_policy: allow, tokens: null }`. Then create and add "
-                        + "them. `consulgen transition acl old.yml new.yml` writes an inventory for each change.",
+                        + "before all servers have restarted, so they reject it.",
+                    "First deploy without tokens: `acl: { default_policy: allow, tokens: null }`. Then add "
+                        + "them. `consulgen transition acl old.yml new.yml -o phases` writes an inventory for each "
+                        + "change.",
                     shown.Select(a => a.Agent.Name)
                 );
             else if (enabled is [var server, ..])
                 report(
-                    Severity.Warning,
+                    Severity.Info,
                     server.SpanOf([.. Keys]),
                     $"{AgentCount.Describe(enabled, "servers")} in {datacenter.Name} will start to check ACL tokens. "
                         + "Requests without a token still work, but those with an unknown token fail.",
-                    "Restart all servers, and run `consul acl bootstrap` once. Give every agent a token before you set "
-                        + "`default_policy: deny`.",
+                    "Give every agent a token before you set `default_policy: deny`.",
                     enabled.Select(a => a.Name)
                 );
         }
@@ -141,7 +142,7 @@ internal sealed class AclEnforced()
                 first.SpanOf([.. Keys]),
                 $"{denies}. DNS and other anonymous requests return nothing, unless the anonymous token allows them.",
                 $"Let the anonymous token or `{first.Agent.Acl.DnsTokenKey ?? first.Agent.Acl.KeyOf("default")}` read "
-                    + "nodes and services. Restart one server first, and look for \"Permission denied\" in the logs.",
+                    + "nodes and services. Afterwards, look for \"Permission denied\" in the logs.",
                 datacenter.KeptServers.Select(a => a.Name)
             );
     }

@@ -18,6 +18,8 @@ internal sealed class AclLoosened()
         "acl",
     ];
 
+    public override bool CanBeAccepted => false;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
@@ -42,7 +44,7 @@ internal sealed class AclLoosened()
                         ),
                     implied
                         ? "Set `acl.enabled: true` next to `primary_datacenter`."
-                        : "Keep `acl.enabled: true`. If requests fail, give their token the missing policy.",
+                        : "Keep `acl.enabled: true`. To turn ACLs off, first deploy `default_policy: allow`.",
                     off.Select(a => a.Name)
                 );
             }

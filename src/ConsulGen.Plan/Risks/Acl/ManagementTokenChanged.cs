@@ -18,6 +18,8 @@ internal sealed class ManagementTokenChanged()
         "acl_master_token",
     ];
 
+    public override Timing? ManualTask => Timing.After;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

@@ -1,6 +1,9 @@
 namespace ConsulGen.Plan;
 
-/// <summary>See <see cref="PersistedTokenSteps"/>.</summary>
+/// <summary>
+/// With <c>acl.enable_token_persistence</c>, a token that was set over the API overrides the one in the files. Setting
+/// an empty token and reloading the files removes it (agent/token/persistence.go; tried with 1.6.5 and 1.18.2).
+/// </summary>
 internal sealed class PersistedTokensOverrideFiles()
     : RiskRule(
         "persisted-tokens-override-files",
@@ -8,28 +11,34 @@ internal sealed class PersistedTokensOverrideFiles()
         "Agents can ignore new tokens in their files, because they saved older ones"
     )
 {
+    public override Timing? ManualTask => Timing.After;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
         {
-            var agents = datacenter.Agents.Where(a => !PersistedTokenSteps.SlotsOf(a).IsEmpty).ToList();
+            var agents = datacenter.Agents.Where(a => SlotsOf(a).Any()).ToList();
             if (agents is not [var first, ..])
                 continue;
-            var keys = agents
-                .SelectMany(a => PersistedTokenSteps.SlotsOf(a))
-                .Distinct(StringComparer.Ordinal)
-                .Select(s => "acl.tokens." + s)
-                .ToList();
+            var slots = agents.SelectMany(SlotsOf).Distinct(StringComparer.Ordinal).ToList();
+            var keys = slots.ConvertAll(slot => "acl.tokens." + slot);
             report(
                 Severity.Warning,
                 first.SpanOf([.. keys]),
                 $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} may keep an old token instead of the "
                     + $"new {string.Join(", ", keys.Select(k => $"`{k}`"))}. A token that was set over the API is "
                     + $"saved in `data_dir`, and overrides the configuration files.",
-                "Follow the steps of this plan. They clear the saved token with `consul acl set-agent-token`. Until "
-                    + "then, don't delete the old token from the cluster, because agents may still use it.",
+                $"If you ever set it that way, run `consul acl set-agent-token {slots[0]} ''` and `consul reload` on "
+                    + "each agent. Until then, don't delete the old token.",
                 agents.Select(a => a.Name)
             );
         }
     }
+
+    private static IEnumerable<string> SlotsOf(AgentChange agent) =>
+        agent.Update != HostUpdate.Replace && Persists(agent.Old) && Persists(agent.New)
+            ? AclSettings.TokensToCreate.Where(s => agent.Key("acl.tokens." + s) is { Old: not null, New: not null })
+            : [];
+
+    private static bool Persists(Agent? agent) => agent is { Acl: { IsOn: true, PersistsTokens: true } };
 }

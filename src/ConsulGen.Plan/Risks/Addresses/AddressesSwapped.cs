@@ -4,7 +4,7 @@ namespace ConsulGen.Plan;
 internal sealed class AddressesSwapped()
     : RiskRule("addresses-swapped", Severity.Error, "Hosts exchange their addresses")
 {
-    public override bool HasNoSteps => true;
+    public override bool CanBeAccepted => false;
 
     public override void Check(TopologyChange change, Report report)
     {

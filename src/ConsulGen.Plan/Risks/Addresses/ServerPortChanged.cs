@@ -8,19 +8,16 @@ internal sealed class ServerPortChanged()
 {
     private static readonly ImmutableArray<string> Ports = ["server", "serf_lan", "serf_wan"];
 
-    public override bool StepsAvoidIt => true;
-
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
         {
             var servers = datacenter.KeptServers.Where(s => Moved(s).Any()).ToList();
-            if (servers is not [var first, ..])
-                continue;
             // With another WAN port, the servers of the datacenter still find each other.
-            var level = datacenter.StopsWithout(servers.Where(s => Moved(s).Any(p => p != "serf_wan")))
-                ? Severity.Error
-                : Severity.Warning;
+            var isMajority = datacenter.StopsWithout(servers.Where(s => Moved(s).Any(p => p != "serf_wan")));
+            if (servers is not [var first, ..] || !(isMajority || servers.Exists(s => Moved(s).Contains("serf_wan"))))
+                continue;
+            var level = isMajority ? Severity.Error : Severity.Warning;
             var ports = string.Join(
                 ", ",
                 Moved(first)
@@ -40,10 +37,9 @@ internal sealed class ServerPortChanged()
                         level == Severity.Error
                             ? $"If they change together, they can't find each other, and {datacenter.Name} loses its "
                                 + $"quorum."
-                            : "Until they learn the new ports, other agents connect to the old ones."
+                            : "Until they learn the new ports, other datacenters connect to the old ones."
                     ),
-                "Open the old and the new ports in the firewall. Then change one server at a time: run `consul leave`, "
-                    + $"start it with the new port, and wait until it is {AgentCount.DescribeTargetState(servers)}.",
+                "Change one server per deployment, and open the old and the new ports in your network.",
                 servers.Select(s => s.Name)
             );
         }

@@ -13,6 +13,8 @@ internal sealed class AutopilotSetOnLiveDatacenter()
 {
     private const string Prefix = "autopilot.";
 
+    public override Timing? ManualTask => Timing.After;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
@@ -26,13 +28,15 @@ internal sealed class AutopilotSetOnLiveDatacenter()
                 first.SpanOf("autopilot"),
                 $"{string.Join(". ", keys.Select(k => k.Describe()))}. New files alone have no effect in "
                     + $"{datacenter.Name}, because running servers read autopilot settings from Raft.",
-                AutopilotSteps.Changes(datacenter).Any()
-                    ? "Follow the steps of this plan. They run `consul operator autopilot set-config`."
-                    : "Set the same value on all servers. The steps can then change it in Raft too.",
+                $"Run `{Shell.Line(["consul", "operator", "autopilot", "set-config", .. keys.Select(ToOption)])}`.",
                 servers.Select(s => s.Name)
             );
         }
     }
+
+    private static string ToOption(KeyChange key) =>
+        $"-{key.Path[Prefix.Length..].Replace('_', '-')}="
+        + (key.New?.ToString() ?? AgentKeys.Instance.Find(key.Path)?.Default);
 
     /// <summary>
     /// Empty if only <c>autopilot</c> itself changes: an empty map, or a wrong type, which lint reports.

@@ -1,24 +1,17 @@
 namespace ConsulGen.Plan;
 
 /// <summary>
-/// An error although the steps work, because nobody notices the lower tolerance before the next server fails.
+/// An error although the playbook can apply it, because nobody notices the lower tolerance until a server fails.
 /// </summary>
 /// <remarks>Consul's documentation "Consensus protocol, deployment table".</remarks>
 internal sealed class FailureToleranceLowered()
     : RiskRule("failure-tolerance-lowered", Severity.Error, "A datacenter will tolerate fewer failures")
 {
-    private const string Accept =
-        "To accept the risk, add `{ accept: failure-tolerance-lowered, reason: \"your reason\" }` to `risks` in the "
-            + "new inventory.";
-
-    public override bool NeedsOnlyAcceptance => true;
-
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
         {
-            // A server that is down when the cluster is captured still belongs to it.
-            var old = Voters.QuorumOf(change.Old.Deployed.Datacenters.FirstOrDefault(d => d.Name == datacenter.Name));
+            var old = Voters.QuorumOf(datacenter.Old);
             var next = Voters.QuorumOf(datacenter.New);
             if (old.Voters == 0 || datacenter.New is not { Agents.IsEmpty: false })
                 continue;
@@ -58,7 +51,7 @@ internal sealed class FailureToleranceLowered()
             ),
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"Keep at least {(2 * old.Tolerance) + 1} {datacenter.Noun}s. {Accept}"
+                $"Keep at least {(2 * old.Tolerance) + 1} {datacenter.Noun}s."
             ),
             gone.Count > 0 ? gone : [datacenter.Name]
         );
@@ -93,7 +86,7 @@ internal sealed class FailureToleranceLowered()
                     $"{datacenter.Name} will be unavailable if {kind} {group.Key} fails, because {group.Count()} of "
                         + $"its {Quantity.Format(after.Length, datacenter.Noun)} will run there."
                 ),
-                $"Spread the {datacenter.Noun}s over more {kind}s. {Accept}",
+                $"Spread the {datacenter.Noun}s over more {kind}s.",
                 group.Select(a => a.Name)
             );
     }

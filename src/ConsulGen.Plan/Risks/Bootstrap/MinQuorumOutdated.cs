@@ -11,8 +11,6 @@ internal sealed class MinQuorumOutdated()
         "`autopilot.min_quorum` doesn't match the new number of servers"
     )
 {
-    public override bool NeedsOtherInventory(TopologyChange change) => true;
-
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

@@ -51,8 +51,7 @@ internal sealed class RaftProtocolRaised()
                     $"{AgentCount.Describe(raised, "servers")} in {datacenter.Name} will switch to `raft_protocol: 3`. "
                         + "Each one joins Raft again with its ID, and autopilot reports no health until all have "
                         + "switched.",
-                    "Restart one server at a time, the leader last. Wait until `consul operator raft list-peers` "
-                        + $"shows it with protocol 3 as {AgentCount.DescribeTargetState(raised)}.",
+                    "Afterwards, check that `consul operator raft list-peers` shows protocol 3 for every server.",
                     raised.Select(s => s.Name)
                 );
         }

@@ -8,6 +8,8 @@ namespace ConsulGen.Plan;
 internal sealed class RaftStoreChanged()
     : RiskRule("raft-store-changed", Severity.Warning, "Servers change how they store Raft's log")
 {
+    public override Timing? ManualTask => Timing.After;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
@@ -28,8 +30,8 @@ internal sealed class RaftStoreChanged()
                     ? $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} won't switch to "
                         + "`raft_logstore.backend: wal`. A server that has a `raft.db` keeps using it."
                     : $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will switch to "
-                        + $"`raft_logstore.backend: {store}`. Switch one server at a time, because each starts with an "
-                        + $"empty Raft log, and must copy the data from the leader.",
+                        + $"`raft_logstore.backend: {store}`. Each starts with an empty Raft log, and must copy the "
+                        + "data from the leader.",
                 "One server at a time: stop it, move the `raft` directory out of `data_dir`, start it, and wait until "
                     + $"it is {AgentCount.DescribeTargetState(servers)}.",
                 servers.Select(s => s.Name)

@@ -34,7 +34,7 @@ internal sealed class ReadReplicaChanged()
                     )
                     : $"{AgentCount.Servers(servers.Count, datacenter)} will gain or lose a vote. This can change the "
                         + "quorum.",
-                "Change one server at a time. Wait until `consul operator raft list-peers` shows its " + "new state.",
+                "Change one server per deployment, and check its new state with `consul operator raft list-peers`.",
                 servers.Select(s => s.Name)
             );
         }

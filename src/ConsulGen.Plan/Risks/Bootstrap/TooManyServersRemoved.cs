@@ -7,8 +7,6 @@ namespace ConsulGen.Plan;
 internal sealed class TooManyServersRemoved()
     : RiskRule("too-many-servers-removed", Severity.Error, "The change removes more servers than the quorum allows")
 {
-    public override bool StepsAvoidIt => true;
-
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
@@ -20,30 +18,14 @@ internal sealed class TooManyServersRemoved()
             )
                 continue;
             var gone = datacenter.VotersOf(datacenter.RemovedServers);
-            if (gone.Count <= quorum.Tolerance)
-                continue;
-            var removed = string.Create(
-                CultureInfo.InvariantCulture,
-                $"{AgentCount.Voters(gone.Count, datacenter)} will be removed, but the cluster tolerates the loss of "
-                    + $"only {quorum.Tolerance} at a time."
-            );
-            if (LeaveOneByOne(datacenter))
-                report(
-                    Severity.Warning,
-                    datacenter.ServersSpan,
-                    $"{removed} If you stop them together, {datacenter.Name} loses its quorum.",
-                    "Run `consul leave` on one server. Continue when it is gone from `consul operator raft "
-                        + "list-peers`.",
-                    gone.Select(g => g.Name)
-                );
-            else
+            if (gone.Count > quorum.Tolerance && !LeaveOneByOne(datacenter))
                 report(
                     Severity.Error,
                     datacenter.ServersSpan,
-                    $"{removed} The cluster could lose its quorum. Writes would then fail until you recover it by "
-                        + $"hand.",
-                    $"Use {Quantity.Format(gone.Count, "separate change")} that remove one server each. To replace a "
-                        + "server, wait until its replacement is a voter, then remove it.",
+                    $"{AgentCount.Voters(gone.Count, datacenter)} will be removed, but the cluster tolerates the loss "
+                        + $"of only {quorum.Tolerance} at a time. If they stop before the playbook has removed them, "
+                        + "writes fail until you recover the cluster by hand.",
+                    $"Use {Quantity.Format(gone.Count, "separate change")} that remove one server each.",
                     gone.Select(g => g.Name)
                 );
         }

@@ -6,8 +6,6 @@ namespace ConsulGen.Plan;
 internal sealed class TooMuchInOneChange()
     : RiskRule("too-much-in-one-change", Severity.Warning, "The change combines steps that are safer apart")
 {
-    public override bool NeedsOtherInventory(TopologyChange change) => true;
-
     public override void Check(TopologyChange change, Report report)
     {
         var balanced = change
@@ -32,8 +30,7 @@ internal sealed class TooMuchInOneChange()
                     datacenter.ServersSpan,
                     $"{datacenter.Name} changes {string.Join(", ", kinds[..^1])} and {kinds[^1]} at once. If a step "
                         + "fails, the cause is hard to find, and you must roll back everything.",
-                    "Deploy each change separately. Take a snapshot before each one with `consul snapshot save "
-                        + "backup.snap`.",
+                    "Deploy each change separately.",
                     datacenter
                         .Agents.Where(a => datacenter.OldServer(a) is not null || datacenter.NewServer(a) is not null)
                         .Select(a => a.Name)

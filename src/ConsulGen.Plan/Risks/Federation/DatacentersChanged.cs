@@ -1,9 +1,5 @@
 namespace ConsulGen.Plan;
 
-/// <summary>
-/// Servers that stop without leaving stay listed for <c>reconnect_timeout_wan</c>, three days:
-/// github.com/hashicorp/consul issues 1656, 5881, 7477 and 10429.
-/// </summary>
 internal sealed class DatacentersChanged()
     : RiskRule("datacenters-changed", Severity.Warning, "A datacenter is added or removed")
 {
@@ -27,11 +23,8 @@ internal sealed class DatacentersChanged()
                 report(
                     Severity.Warning,
                     (datacenter.New ?? datacenter.Old)?.Span ?? default,
-                    $"{datacenter.Name} will be removed. Requests to it will fail. Unless you run `consul leave` on "
-                        + "its servers, other datacenters list them as failed for 3 days.",
-                    "Run `consul leave` on all its agents, servers last. If `consul members -wan` in another "
-                        + "datacenter still lists one of its servers, force it out there, such as with `consul "
-                        + $"force-leave {datacenter.Old?.Servers.FirstOrDefault()?.NodeName}.{datacenter.Name}`.",
+                    $"{datacenter.Name} will be removed with its data. Requests to it will fail.",
+                    "Check that no DNS name, prepared query or failover still uses it.",
                     datacenter.RemovedServers.Select(a => a.Name)
                 );
             else if (datacenter is { IsLive: false, New.Servers: { IsEmpty: false } servers })

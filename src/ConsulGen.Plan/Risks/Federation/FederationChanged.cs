@@ -72,14 +72,10 @@ internal sealed class FederationChanged()
     private static string Help(Link was, Link becomes, string? primary) =>
         (was, becomes) switch
         {
-            (_, Link.None) => "Close the WAN port in the same change: set `ports.serf_wan: -1` for the servers. "
-                + "Restart one server at a time, and check `consul members -wan`.",
+            (_, Link.None) => "Close the WAN port in the same change: set `ports.serf_wan: -1` for the servers.",
             (Link.None, _) => "First export the ACLs, intentions and configuration entries of the secondary, and use "
-                + "one gossip key and CA. Restart the primary's servers first, one at a time.",
-            (_, Link.Gateways) => $"First start the gateways of {primary ?? "the primary"} with `-expose-servers`, and "
-                + "create certificates for `server.<datacenter>.<domain>`. Then restart one server at a time. Begin in "
-                + "the primary datacenter.",
-            _ => "Open the ports `server` and `serf_wan` in both directions. Then restart one server at a time. Begin "
-                + "in the primary datacenter.",
+                + "one gossip key and CA.",
+            (_, Link.Gateways) => $"First start the gateways of {primary ?? "the primary"} with `-expose-servers`.",
+            _ => "First open the ports `server` and `serf_wan` in both directions.",
         };
 }

@@ -10,8 +10,6 @@ internal sealed class WanLinkChanged()
 {
     private static readonly ImmutableArray<string> Addresses = ["advertise_addr_wan", "serf_wan"];
 
-    public override bool NeedsOtherInventory(TopologyChange change) => FindLostPrimary(change) is not null;
-
     public override void Check(TopologyChange change, Report report)
     {
         var live = change.Datacenters.Where(d => d is { IsLive: true, New.Servers.IsEmpty: false }).ToList();
@@ -61,8 +59,8 @@ internal sealed class WanLinkChanged()
             key.Span.Exists ? key.Span : first.Agent.Span,
             $"{key.Describe()} on {AgentCount.Describe(servers, "servers")} in {datacenter.Name}. Other datacenters "
                 + "mark a server as failed if they can't reach its new address.",
-            "Open routes and firewalls for the new addresses first. Restart one server at a time, and check `consul "
-                + "members -wan` in the other datacenters.",
+            "Open routes and firewalls for the new addresses first. Afterwards, check `consul members -wan` in the "
+                + "other datacenters.",
             servers.Select(s => s.Name)
         );
     }

@@ -43,10 +43,6 @@ internal sealed class GossipEncryptionChanged()
                     .Select(next => (Old: old, New: next))
             )
             .ToList();
-        var keyring = after.Gossip.HasKey
-            ? ""
-            : " While an agent is stopped, delete `serf/local.keyring` and `serf/remote.keyring` in `data_dir`. "
-                + "Otherwise, it keeps using that key.";
         if (conflicts is [var conflict, ..])
         {
             report(
@@ -55,12 +51,10 @@ internal sealed class GossipEncryptionChanged()
                 $"{AgentCount.Describe(changed, "agents")} {which} will change from {conflict.Old.Name} to "
                     + $"{conflict.New.Name} in one step. Restarted agents couldn't gossip with the other agents, so "
                     + $"the cluster would split until all have restarted.",
-                (
-                    GossipPhase.SkipsPhase(conflict.Old, conflict.New)
-                        ? "Split the change into phases, and restart all agents in each phase. `consulgen transition "
-                            + "gossip-encryption old.yml new.yml` writes an inventory for each change."
-                        : "Set `encrypt_verify_outgoing` to true before `encrypt_verify_incoming`."
-                ) + keyring,
+                GossipPhase.SkipsPhase(conflict.Old, conflict.New)
+                    ? "Use one change per phase. `consulgen transition gossip-encryption old.yml new.yml -o phases` "
+                        + "writes an inventory for each change."
+                    : "Set `encrypt_verify_outgoing` to true before `encrypt_verify_incoming`.",
                 changed.Select(a => a.Name)
             );
             return true;
@@ -68,13 +62,16 @@ internal sealed class GossipEncryptionChanged()
 
         if (!isWan)
             report(
-                Severity.Warning,
+                Strictness(after.Gossip) < Strictness(before.Gossip) ? Severity.Warning : Severity.Info,
                 first.SpanOf([.. Keys]),
                 $"{AgentCount.Describe(changed, "agents")} {which} will change from {before.Gossip.Name} to "
-                    + $"{after.Gossip.Name}. This works with running agents, but each one needs a restart.",
-                "Restart all agents, one at a time, before you change gossip encryption again." + keyring,
+                    + $"{after.Gossip.Name}. The agents stay connected.",
+                "Finish this change on all agents before you change gossip encryption again.",
                 changed.Select(a => a.Name)
             );
         return false;
     }
+
+    private static int Strictness(GossipPhase phase) =>
+        !phase.HasKey ? 0 : 1 + (phase.VerifiesOutgoing ? 1 : 0) + (phase.VerifiesIncoming ? 1 : 0);
 }

@@ -11,7 +11,6 @@ internal sealed class RetryJoinServersRemoved()
 
     public override void Check(TopologyChange change, Report report)
     {
-        CheckStartOrder(change, report);
         foreach (var datacenter in change.Datacenters)
         {
             if (datacenter is not { Old: { } old, New: { } next })
@@ -47,12 +46,17 @@ internal sealed class RetryJoinServersRemoved()
             }
 
             var fresh = lost.Where(StartsFresh).ToList();
+            lost.AddRange(
+                datacenter.Agents.Where(a =>
+                    a.Key(Key) is not null && NamesNobody(a.Agent, next) && !NamesNobody(a.Old!, old)
+                )
+            );
             ReportList(Severity.Error, fresh, "none", "With an empty `data_dir`, such an agent can't join.");
             ReportList(
                 Severity.Warning,
                 [.. lost.Except(fresh)],
                 "none",
-                "If such an agent leaves the cluster, it can't join again."
+                "If such an agent is reinstalled or leaves the cluster, it can't join again."
             );
             ReportList(Severity.Warning, single, "only one", "While that server is down, an agent can't join.");
 
@@ -74,40 +78,18 @@ internal sealed class RetryJoinServersRemoved()
         }
     }
 
-    /// <summary>Reports servers that start before any server in their list runs.</summary>
-    private static void CheckStartOrder(TopologyChange change, Report report)
-    {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var alone = JoinSimulator.FindAlone(datacenter).Select(a => a.Server).ToList();
-            if (alone is not [var first, ..])
-                continue;
-            report(
-                Severity.Warning,
-                first.Agent.Config[Key] is { Span.Exists: true } list ? list.Span : first.Agent.Span,
-                $"{first.Name} in {datacenter.Name} could start a second cluster, because "
-                    + (
-                        BootstrapExpect.SelfElectionKey(first.Agent) is { } key
-                            ? $"`{key}` makes it the leader."
-                            : "no server runs yet at the addresses in its new `retry_join`."
-                    )
-                    + (
-                        alone.Count > 1
-                            ? $" The same applies to {Quantity.Format(alone.Count - 1, "other server")}."
-                            : ""
-                    ),
-                "Follow the steps of this plan. They give this server a temporary `retry_join` with servers that "
-                    + "already run.",
-                alone.Select(a => a.Name)
-            );
-        }
-    }
+    /// <summary>Whether the list has only IP addresses, and none of them belongs to a host of the inventory.</summary>
+    private static bool NamesNobody(Agent joiner, Datacenter datacenter) =>
+        joiner.Config[Key] is ListValue { Items: [_, ..] } list
+        && list.Items.All(item =>
+            JoinEntry.Parse(item) is { IsLoopback: false, Host: var host }
+            && Address.IsIP(host)
+            && !datacenter.Addresses.ContainsKey(host)
+            && !datacenter.LoadBalancers.Any(b => b.Addresses.Contains(host))
+        );
 
     private static bool StartsFresh(AgentChange agent) =>
-        agent.Old is null
-        || agent.Old.Datacenter != agent.Agent.Datacenter
-        || agent.MovesData
-        || (agent.Class > ChangeClass.Reload && agent.Old.Stop.Leaves);
+        agent.Update >= HostUpdate.Replace || agent is { Update: HostUpdate.Restart, Old.Stop.Leaves: true };
 
     /// <summary>
     /// How many of the servers the list contains, without the agent itself. Null if an entry can mean any host.

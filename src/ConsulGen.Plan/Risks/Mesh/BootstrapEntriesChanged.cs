@@ -11,6 +11,8 @@ internal sealed class BootstrapEntriesChanged()
         "Changed `config_entries.bootstrap` entries don't reach a running datacenter"
     )
 {
+    public override Timing? ManualTask => Timing.After;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

@@ -1,33 +1,72 @@
+using EntryId = (string Kind, string Name, string Place);
+
 namespace ConsulGen.Plan;
 
-/// <summary>agent/consul/state/config_entry.go; github.com/hashicorp/nomad issue 14802.</summary>
+/// <summary>
+/// Consul rejects each write or deletion that leaves another entry invalid (agent/consul/state/config_entry.go; tried
+/// with 1.8.4, 1.12.9 and 1.21.4). The playbook repeats rejected ones as long as others succeed.
+/// </summary>
 internal sealed class ConfigEntryRecreated()
-    : RiskRule("config-entry-recreated", Severity.Warning, "A configuration entry must be deleted while others change")
+    : RiskRule("config-entry-recreated", Severity.Error, "A configuration entry must be deleted while others change")
 {
-    public override bool InterruptsServices => true;
+    /// <summary>Each write checks all entries, so larger changes aren't tried.</summary>
+    private const int MaxChecks = 250_000;
+
+    public override bool CanBeAccepted => false;
 
     public override void Check(TopologyChange change, Report report)
     {
-        if (change.New.Agents.FirstOrDefault(a => a.IsServer) is not { } server)
+        var (present, wanted) = (ById(change.Old), ById(change.New));
+        var pending = wanted
+            .Keys.Union(present.Keys)
+            .Where(id =>
+                !ValueComparison.AreEqual(present.GetValueOrDefault(id)?.Body, wanted.GetValueOrDefault(id)?.Body)
+            )
+            .ToList();
+        if (
+            change.New.Agents.FirstOrDefault(a => a.IsServer) is not { } server
+            || pending.Count == 0
+            || (long)pending.Count * (present.Count + wanted.Count) > MaxChecks
+        )
             return;
-        foreach (var entry in new EntrySchedule(change, server).Recreated)
+        List<ConfigEntry> bootstrapped = [.. ConfigEntry.FindBootstrapped(change.Old.Datacenters)];
+        // Invalid before or after the change, so they need entries that the inventory doesn't have.
+        HashSet<EntryId> unknown = [.. FindRejected(present), .. FindRejected(wanted)];
+        while (pending.FindIndex(id => !FindBroken(id).Any()) is >= 0 and var next)
         {
-            var name = TruncatedText.Truncate(entry.Name);
-            var effect = entry.Kind switch
-            {
-                "ingress-gateway" => "the gateway accepts no connections",
-                "service-intentions" => $"wildcard intentions or the default policy decide who can call {name}",
-                _ => $"requests for {name} ignore its rules",
-            };
-            report(
-                Severity.Warning,
-                entry.Body.Span,
-                $"Consul rejects this change while the {entry.Kind} `{name}` exists. Consul updates one entry at a "
-                    + $"time, and in any order, a new entry contradicts an old one. The steps delete `{name}` and "
-                    + $"write it again. Meanwhile, {effect}.",
-                "Run the steps for configuration entries without a pause. The playbook can't do them.",
-                [server.Name]
-            );
+            present = Apply(pending[next]);
+            pending.RemoveAt(next);
         }
+
+        if (pending.Count == 0)
+            return;
+        var blockers = pending.SelectMany(id => FindBroken(id).Where(other => other != id)).Concat(pending);
+        var entry = blockers.Select(id => wanted.GetValueOrDefault(id) ?? present[id]).MaxBy(e => e.Order)!;
+        var name = TruncatedText.Truncate(entry.Name);
+        report(
+            Severity.Error,
+            entry.Body.Span,
+            $"Consul rejects this change while the {entry.Kind} `{name}` exists. Consul updates one entry at a time, "
+                + "and in any order, a new entry contradicts an old one.",
+            $"Use two changes. First remove `{name}`. Then change the other entries, and add it again.",
+            [server.Name]
+        );
+
+        Dictionary<EntryId, ConfigEntry> Apply(EntryId id) =>
+            present.Where(e => e.Key != id).Concat(wanted.Where(e => e.Key == id)).ToDictionary();
+
+        IEnumerable<EntryId> FindBroken(EntryId id) => FindRejected(Apply(id)).Except(unknown);
+
+        IEnumerable<EntryId> FindRejected(Dictionary<EntryId, ConfigEntry> entries) =>
+            ConfigEntryConflict
+                .FindRejected([.. entries.Values, .. bootstrapped], server)
+                .Except(bootstrapped)
+                .Select(IdOf);
     }
+
+    private static Dictionary<EntryId, ConfigEntry> ById(Topology topology) =>
+        topology.ConfigEntries.OrderBy(e => e.Order).DistinctBy(IdOf).ToDictionary(IdOf);
+
+    private static EntryId IdOf(ConfigEntry entry) =>
+        (entry.Kind, entry.Name, string.Join(' ', Tenancy.Options(entry.Body)));
 }

@@ -4,6 +4,8 @@ namespace ConsulGen.Plan;
 internal sealed class EnvoyRestartNeeded()
     : RiskRule("envoy-restart-needed", Severity.Info, "Running proxies ignore a changed setting until they restart")
 {
+    public override Timing? ManualTask => Timing.After;
+
     public override void Check(TopologyChange change, Report report)
     {
         var (oldDefaults, newDefaults) = (FindDefaults(change.Old), FindDefaults(change.New));
@@ -21,7 +23,7 @@ internal sealed class EnvoyRestartNeeded()
                 setting.First().Span,
                 $"You must restart the proxies to apply the new `{setting.Key}`, because Envoy reads it only when it "
                     + $"starts.",
-                "After the last step, restart `consul connect envoy` for one proxy at a time.",
+                "Restart `consul connect envoy` for one proxy at a time.",
                 setting.Select(s => s.Name).Distinct()
             );
     }

@@ -20,6 +20,8 @@ internal sealed class MeshCaSetOnLiveDatacenter()
         + "of the old root path. If Vault can't sign it, add `-force-without-cross-signing`. Connections then fail "
         + "until all proxies have new certificates.";
 
+    public override Timing? ManualTask => Timing.After;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

@@ -7,7 +7,7 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Error, "An agent gets another node ID")
 {
-    public override bool StepsAvoidIt => true;
+    public override Timing? ManualTask => Timing.Before;
 
     public override void Check(TopologyChange change, Report report)
     {
@@ -17,7 +17,9 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
             {
                 var agents = datacenter
                     .Agents.Where(a =>
-                        a.Key("node_id") is not null && (datacenter.OldServer(a) is not null) == isServer
+                        a.Update != HostUpdate.Replace
+                        && a.Key("node_id") is not null
+                        && (datacenter.OldServer(a) is not null) == isServer
                     )
                     .ToList();
                 var changed = agents
@@ -31,8 +33,8 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
                             + $"{datacenter.Name} changes. An agent can't join with a new ID while the cluster knows "
                             + $"its name under the old ID."
                             + (isServer ? " The old ID also still counts for the quorum." : ""),
-                        "Keep the old `node_id`. Or change one agent at a time: run `consul leave`, clear `data_dir`, "
-                            + "and start the agent.",
+                        "Keep the old `node_id`. Or deploy to one agent at a time with `--limit`, and first run "
+                            + "`consul leave` there and clear its `data_dir`.",
                         changed.Select(a => a.Name)
                     );
                 var unpinned = agents
@@ -45,7 +47,7 @@ internal sealed class NodeIdChanged() : RiskRule("node-id-changed", Severity.Err
                         $"The node ID of {AgentCount.Describe(unpinned, isServer ? "servers" : "clients")} in "
                             + $"{datacenter.Name} is no longer set. An agent uses the ID in its `data_dir`, or creates "
                             + "a new one.",
-                        "Follow the steps of this plan. They write the ID into `data_dir` first.",
+                        "Write each agent's current ID into the file `node-id` in its `data_dir`.",
                         unpinned.Select(a => a.Name)
                     );
                 var pinned = agents.Where(a => a is { Old.NodeId: null, New.NodeId: not null }).ToList();

@@ -10,7 +10,7 @@ internal sealed class ChangedTagsReset()
     {
         var services =
             from agent in change.Agents
-            where agent is { Old: not null, New: not null, Class: >= ChangeClass.Reload }
+            where agent is { Update: HostUpdate.Reload or HostUpdate.Restart }
             from service in agent.New!.Services.Where(MayChange)
             where agent.Old!.Services.Any(s => s.Id == service.Id && MayChange(s))
             group (Agent: agent, Service: service) by service.Definition["enable_tag_override"]!.Span;
@@ -20,7 +20,7 @@ internal sealed class ChangedTagsReset()
             report(
                 Severity.Info,
                 group.Key,
-                $"{first.Name} will {(first.Class == ChangeClass.Reload ? "reload" : "restart")} and reset the tags of "
+                $"{first.Name} will {(first.Update == HostUpdate.Reload ? "reload" : "restart")} and reset the tags of "
                     + $"the service {service.Name}. Tags that other programs set through the API are lost.",
                 "After the change, let these programs set their tags again.",
                 group.Select(s => s.Agent.Name).Distinct(StringComparer.Ordinal)

@@ -1,6 +1,6 @@
 namespace ConsulGen.Plan;
 
-/// <summary>See <see cref="AddedCheck"/>. Restarts are reported by service-restarts-at-once.</summary>
+/// <summary>See <see cref="AddedCheck"/>. The playbook reloads all clients at once.</summary>
 internal sealed class ChecksStartCritical()
     : RiskRule(
         "checks-start-critical",
@@ -36,7 +36,7 @@ internal sealed class ChecksStartCritical()
                         + $"on {AgentCount.Describe([.. service.Select(s => s.Agent)], "agents")}. A new check starts "
                         + "as critical, so these instances disappear from DNS until the check passes."
                         + (check.Interval is { } interval ? $" Its first run is within {interval}." : ""),
-                    "Set `status: passing` on the check. Or reload the agents in batches.",
+                    "Set `status: passing` on the check. Or deploy to some agents at a time, with `--limit`.",
                     service.Select(s => s.Agent.Name)
                 );
             }

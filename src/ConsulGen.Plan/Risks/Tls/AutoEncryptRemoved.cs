@@ -15,20 +15,24 @@ internal sealed class AutoEncryptRemoved()
     {
         foreach (var datacenter in change.Datacenters)
         {
-            if (AutoEncryptRemoval.Find(datacenter) is not { } end)
-                continue;
-            report(
-                end.ClientsCanGoFirst ? Severity.Warning : Severity.Error,
-                end.Servers[0].SpanOf("auto_encrypt.allow_tls", "auto_encrypt"),
-                $"{AgentCount.Describe(end.Servers, "servers")} in {datacenter.Name} will stop accepting the "
-                    + $"`auto_encrypt` certificates of {AgentCount.Describe(end.Clients, "clients")}. Each client "
-                    + $"needs its own certificate before then. Otherwise, it loses its connection to the servers.",
-                end.ClientsCanGoFirst
-                    ? "Follow the steps of this plan. The clients get their own certificates before the servers change."
-                    : "First give the clients their own certificates, but keep `auto_encrypt.allow_tls: true` on the "
+            var servers = datacenter
+                .KeptServers.Where(a =>
+                    a is { Old.Automatic.IssuesCertificates: true, New: { Automatic.TrustsMesh: false } next }
+                    && next.Tls.VerifyIncoming(TlsSettings.Rpc) is not null
+                )
+                .ToList();
+            var clients = datacenter.Clients.Where(a => a.Old is { Automatic.RequestsCertificate: true }).ToList();
+            if (servers.Count > 0 && clients.Count > 0)
+                report(
+                    Severity.Error,
+                    servers[0].SpanOf("auto_encrypt.allow_tls", "auto_encrypt"),
+                    $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will stop accepting the "
+                        + $"`auto_encrypt` certificates of {AgentCount.Describe(clients, "clients")}. Servers change "
+                        + "first, so these clients would lose their connection.",
+                    "First give the clients their own certificates, but keep `auto_encrypt.allow_tls: true` on the "
                         + "servers. Remove this key in the next change.",
-                end.Clients.Select(a => a.Name)
-            );
+                    clients.Select(a => a.Name)
+                );
         }
     }
 }

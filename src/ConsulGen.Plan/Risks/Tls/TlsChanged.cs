@@ -66,7 +66,6 @@ internal sealed class TlsChanged()
                 .Distinct()
                 .Order(StringComparer.Ordinal)
                 .ToList();
-            var needsRestart = before.Tls.IsOn != after.Tls.IsOn;
             var what =
                 $"{AgentCount.Describe(changed, "agents")} in {datacenter.Name} will change from "
                 + $"{PhaseOf(RpcTls.FromAgent(before))} to "
@@ -82,12 +81,12 @@ internal sealed class TlsChanged()
                     first.SpanOf([.. Keys]),
                     $"{what} in one step. {conflict}",
                     "Use one change per phase: certificates, then `verify_outgoing`, then `verify_incoming`. "
-                        + "`consulgen transition tls old.yml new.yml` writes an inventory for each change.",
+                        + "`consulgen transition tls old.yml new.yml -o phases` writes an inventory for each change.",
                     changed.Select(a => a.Name)
                 );
             else
                 report(
-                    Severity.Warning,
+                    Step(RpcTls.FromAgent(after)) < Step(RpcTls.FromAgent(before)) ? Severity.Warning : Severity.Info,
                     first.SpanOf([.. Keys]),
                     $"{what}. The agents stay connected"
                         + (
@@ -96,11 +95,8 @@ internal sealed class TlsChanged()
                                     + $"`server.{datacenter.Name}.{DnsService.DomainOf(after)}`"
                                 : ""
                         )
-                        + (needsRestart ? ", but each one needs a restart." : "."),
-                    needsRestart
-                        ? "Restart all agents before you change TLS again: servers first, one at a time, the leader "
-                            + "last."
-                        : "Finish this change on all agents before you change TLS again.",
+                        + ".",
+                    "Finish this change on all agents before you change TLS again.",
                     changed.Select(a => a.Name)
                 );
         }

@@ -11,7 +11,9 @@ internal sealed class DefaultChanged()
             var upgraded = datacenter.Agents.Where(a => a.VersionChange() is not null).ToList();
             if (upgraded.Count == 0)
                 continue;
-            foreach (var row in DefaultChanges.All)
+            // Streaming is only a risk while servers don't support it.
+            var serversStream = datacenter.KeptServers.All(s => s.Old!.Version.Has(Feature.StreamingByDefault));
+            foreach (var row in DefaultChanges.All.Where(r => !serversStream || r.Key != "use_streaming_backend"))
             {
                 var agents = upgraded
                     .Where(a => a is { Old: { } old, New: { } next } && row.Affects(old, next))

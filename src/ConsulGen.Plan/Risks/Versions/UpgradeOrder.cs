@@ -13,50 +13,25 @@ internal sealed class UpgradeOrder()
         var upgraded = Upgraded(change);
         CheckClientsAhead(change, upgraded, report);
         CheckSecondariesAhead(change, upgraded, report);
-        // An upgrade that skips releases has other steps: upgrade-skips-stops.
-        if (
-            upgraded is not [var first, ..]
-            || !upgraded.Exists(a => a.Agent.IsServer)
-            || upgraded.Exists(a =>
-                a.Agent.IsServer && a.VersionChange() is var (old, next) && UpgradePath.AreTooFarApart(old, next)
-            )
-        )
-            return;
-        var primary = PrimaryDatacenter.NameIn(change.New);
-        var isPrimaryLast = PrimaryDatacenter.IsUpgradedLast(
-            upgraded.Select(a => a.VersionChange()).OfType<(ConsulVersion, ConsulVersion)>()
-        );
-        var steps = upgraded
-            .GroupBy(a => (a.Agent.Datacenter, a.Agent.IsServer))
-            .OrderBy(g => PrimaryDatacenter.IsPrimary(g.Key.Datacenter, primary) == isPrimaryLast)
-            .ThenBy(g => g.Key.Datacenter, StringComparer.Ordinal)
-            .ThenBy(g => !g.Key.IsServer)
-            .Select(g =>
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"the {(g.Key.IsServer ? "servers" : "clients")} of {g.Key.Datacenter}"
-                )
-            )
-            .ToList();
-        report(
-            Severity.Warning,
-            first.SpanOf("consul.version"),
-            $"The upgrade {Versions(upgraded)} must begin with the servers, because newer agents send requests that "
-                + "older servers don't support.",
-            $"Upgrade {string.Join(", then ", steps)}. Restart one server at a time, the leader last, and wait until "
-                + $"it is {AgentCount.DescribeTargetState(upgraded.Where(a => a.Agent.IsServer))}.",
-            upgraded.Select(a => a.Name)
-        );
+        CheckPrimaryLast(change, upgraded, report);
     }
 
-    /// <summary>Whether servers that must be upgraded first keep their release.</summary>
-    public override bool NeedsOtherInventory(TopologyChange change)
+    /// <summary>The playbook always begins with the primary datacenter.</summary>
+    private static void CheckPrimaryLast(TopologyChange change, List<AgentChange> upgraded, Report report)
     {
-        var (upgraded, isFound) = (Upgraded(change), false);
-        Report note = (_, _, _, _, _) => isFound = true;
-        CheckClientsAhead(change, upgraded, note);
-        CheckSecondariesAhead(change, upgraded, note);
-        return isFound;
+        var primary = PrimaryDatacenter.NameIn(change.New);
+        var servers = upgraded
+            .Where(a => a.Agent.IsServer && PrimaryDatacenter.IsUpgradedLast([a.VersionChange()!.Value]))
+            .ToLookup(a => PrimaryDatacenter.IsPrimary(a.Agent.Datacenter, primary));
+        if (servers[true].FirstOrDefault() is { } first && servers[false].Any())
+            report(
+                Severity.Warning,
+                first.SpanOf("consul.version"),
+                $"In an upgrade to Consul {first.Agent.Version}, the primary datacenter {primary} must be last, but "
+                    + "the playbook begins with it. Replication of ACLs can fail meanwhile.",
+                "Upgrade the other datacenters first, in a separate change.",
+                servers[true].Select(s => s.Name)
+            );
     }
 
     private static List<AgentChange> Upgraded(TopologyChange change) =>
@@ -128,11 +103,5 @@ internal sealed class UpgradeOrder()
                 servers.Select(s => s.Name)
             );
         }
-    }
-
-    private static string Versions(List<AgentChange> agents)
-    {
-        var changes = agents.Select(a => a.VersionChange() ?? default).Distinct().ToList();
-        return changes is [var (old, next)] ? $"from {old} to {next}" : $"to {agents.Max(a => a.Agent.Version)}";
     }
 }

@@ -7,8 +7,6 @@ internal sealed class UpgradeToBadRelease()
         "The new Consul release has a known bug that affects this cluster"
     )
 {
-    public override bool NeedsOtherInventory(TopologyChange change) => true;
-
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

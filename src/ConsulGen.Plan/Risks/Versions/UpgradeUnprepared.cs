@@ -4,8 +4,6 @@ namespace ConsulGen.Plan;
 internal sealed class UpgradeUnprepared()
     : RiskRule("upgrade-unprepared", Severity.Error, "The upgrade needs a preparation")
 {
-    public override bool NeedsOtherInventory(TopologyChange change) => true;
-
     public override void Check(TopologyChange change, Report report)
     {
         CheckStreams(change, report);
@@ -41,8 +39,8 @@ internal sealed class UpgradeUnprepared()
     /// <summary>Consul rejects an unknown token even if the default policy is <c>allow</c>.</summary>
     private static void CheckDefaultToken(TopologyChange change, Report report)
     {
-        var primaries = change.Datacenters.Where(SecretsStage.GetsTokenApi).Select(d => d.Name).ToList();
-        // The primary's clients restart after the step that creates the tokens.
+        var primaries = change.Datacenters.Where(GetsTokenApi).Select(d => d.Name).ToList();
+        // The primary's clients restart after the playbook has created the tokens.
         var agents = change
             .Agents.Where(a =>
                 a is { Old.Acl.HasDefaultToken: false, New: { } next }
@@ -64,6 +62,13 @@ internal sealed class UpgradeUnprepared()
             agents.Select(a => a.Name)
         );
     }
+
+    /// <summary>Whether the primary's servers upgrade from a release that can't create a given token.</summary>
+    private static bool GetsTokenApi(DatacenterChange datacenter) =>
+        datacenter.KeptServers.Any(s =>
+            s is { Old: { Acl.IsOn: true } old, New: { Acl: { IsOn: true, IsInPrimary: true } } next }
+            && Feature.ChosenTokenSecrets.IsAddedBetween(old.Version, next.Version)
+        );
 
     /// <summary>A value from the inventory or the environment can be a token that the cluster already has.</summary>
     private static bool GetsGeneratedToken(Agent agent) =>

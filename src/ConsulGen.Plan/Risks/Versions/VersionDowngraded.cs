@@ -20,7 +20,7 @@ internal sealed class VersionDowngraded()
                     s.VersionChange() is var (old, next) && UpgradePath.MinorsAhead(next, old) == 0
                 );
                 report(
-                    isPatch ? Severity.Warning : Severity.Error,
+                    Severity.Error,
                     first.SpanOf("consul.version"),
                     $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will be downgraded from Consul "
                         + $"{before} to {after}. "
@@ -30,7 +30,7 @@ internal sealed class VersionDowngraded()
                                 : "Servers don't start with data of a newer release."
                         ),
                     isPatch
-                        ? "Take a snapshot first. If a later patch release exists, upgrade to it instead."
+                        ? "If a later patch release exists, upgrade to it instead."
                         : "Avoid the downgrade. If you need it, start with empty data directories, and restore a "
                             + "snapshot from the older release. Changes after that snapshot are lost.",
                     servers.Select(s => s.Name)

@@ -113,7 +113,7 @@ public sealed class ReloadTests
                 .Plan(Inventory(row, row.Before, release), Inventory(row, row.After, release))
                 .Change.Agents.Single(a => a.Agent.IsServer == (row.Agent != "client"))
                 .Keys.Where(k => k.Path.StartsWith(row.Key, StringComparison.Ordinal))
-                .Select(k => ChangeText.Describe(k.Class))
+                .Select(k => KeyEffects.Describe(k.Class))
                 .Distinct()
         );
 

@@ -64,7 +64,7 @@ public static class DefaultChanges
             [(Feature.StreamingByDefault.Since, "true")],
             _ => true,
             "Agents stream service health from the servers, which must support it (`rpc.enable_streaming`).",
-            "Upgrade the servers first, or set `use_streaming_backend: false`.",
+            "Keep `rpc.enable_streaming` on the servers, or set `use_streaming_backend: false`.",
             "CHANGELOG 1.10.0"
         ),
         new(

@@ -1,0 +1,129 @@
+using System.Diagnostics;
+using System.IO.Enumeration;
+
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// Reads inventories from a commit, with the files that they name. It follows links inside the repository. Every method
+/// throws <see cref="InputException"/> if Git can't answer, so that a missing file always means a new inventory.
+/// </summary>
+internal sealed class GitRevision(string revision)
+{
+    private readonly Dictionary<string, string> _commits = new(StringComparer.Ordinal);
+
+    /// <returns>Null if the commit has no such file or directory.</returns>
+    public Compilation? Compile(string path)
+    {
+        if (Read(path) is not var (isDirectory, bytes))
+            return null;
+        var files = isDirectory
+            ? List(path).Where(InventoryInput.IsPartOfDirectory).Select(f => Path.Join(path, f))
+            : [];
+        List<SourceText> sources = isDirectory ? [.. files.Select(ReadFile)] : [ToSource(path, bytes)];
+        if (sources.Count == 0)
+            return null;
+        var directory = isDirectory ? path : Path.GetDirectoryName(path);
+        var name = isDirectory
+            ? Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
+            : Path.GetFileNameWithoutExtension(path);
+        return Compilation.Run(sources, name, templates: template => ReadTemplate(Path.Join(directory, template)));
+    }
+
+    public static bool IsPattern(string path) => path.AsSpan().ContainsAny('*', '?');
+
+    /// <summary>The paths in the commit or on disk that match a pattern with <c>*</c> and <c>?</c>.</summary>
+    public IEnumerable<string> Expand(string pattern)
+    {
+        if (!IsPattern(pattern))
+            return [pattern];
+        var own = Path.GetFileName(pattern);
+        return from parent in Expand(Path.GetDirectoryName(pattern) ?? "")
+               let directory = parent.Length == 0 ? "." : parent
+               let onDisk = Directory.Exists(directory) ? Directory.GetFileSystemEntries(directory) : []
+               from name in onDisk.Select(f => Path.GetFileName(f)).Union(List(directory)).Order(StringComparer.Ordinal)
+               where !name.StartsWith('.') && FileSystemName.MatchesSimpleExpression(own, name, ignoreCase: false)
+               select Path.Join(parent, name);
+    }
+
+    private TemplateSource ReadTemplate(string path)
+    {
+        try
+        {
+            return new TemplateSource(ReadFile(path));
+        }
+        catch (InputException e)
+        {
+            return new TemplateSource(null, e.Message);
+        }
+    }
+
+    private SourceText ReadFile(string path) =>
+        Read(path) is (false, var bytes) ? ToSource(path, bytes) : throw Unreadable(path, "It is not a file.");
+
+    private SourceText ToSource(string path, byte[] bytes) =>
+        bytes.Length > Limits.Bytes
+            ? throw InputFile.TooLarge($"{revision}:{path}", Limits.Bytes)
+            : new SourceText($"{revision}:{path}", InputFile.Decode($"{revision}:{path}", bytes));
+
+    /// <summary>The names in a directory. Empty if it isn't one.</summary>
+    private IEnumerable<string> List(string path) =>
+        Find(path).Header is [var id, "tree", _]
+            ? Git(path, "", "ls-tree", "-z", "--full-tree", "--name-only", id).Output.Split('\0')[..^1]
+            : [];
+
+    /// <returns>Null if the path didn't exist.</returns>
+    private (bool IsDirectory, byte[] Bytes)? Read(string path)
+    {
+        var (header, bytes) = Find(path);
+        if (header is [_, "blob" or "tree", _])
+            return (header[1] == "tree", bytes);
+        // A link that leads nowhere, a submodule, or an object that a partial clone lacks.
+        for (var at = Path.GetFullPath(path); Path.GetDirectoryName(at) is { } parent; at = parent)
+            if (Find(parent).Header is [_, "tree", _])
+                return List(parent).Contains(Path.GetFileName(at))
+                    ? throw Unreadable(path, "It is in a submodule, or a link that leads out of the repository.")
+                    : null;
+        return null;
+    }
+
+    /// <summary>The answer of <c>git cat-file --batch</c>: the words of its first line, and the content.</summary>
+    private (string[] Header, byte[] Bytes) Find(string path)
+    {
+        if (path.Any(char.IsControl))
+            throw Unreadable(path, "Its name has a control character.");
+        var root = RootOf(path);
+        if (!_commits.TryGetValue(root, out var commit))
+            _commits[root] = commit = Git(path, "", "rev-parse", "--verify", "--end-of-options", revision + "^{commit}")
+                .Output.Trim();
+        var relative = Path.GetRelativePath(root, path).Replace('\\', '/').TrimEnd('/');
+        var answer = Git(
+            path,
+            $"{commit}:{(relative == "." ? "" : relative)}\n",
+            "cat-file",
+            "--batch",
+            "--follow-symlinks"
+        ).Bytes;
+        var end = Array.IndexOf(answer, (byte)'\n');
+        return (
+            Encoding.UTF8.GetString(answer, 0, end).Split(' '),
+            end + 1 < answer.Length ? answer[(end + 1)..^1] : []
+        );
+    }
+
+    /// <summary>The top of the work tree. It is found without following links, which can have changed.</summary>
+    private string RootOf(string path)
+    {
+        for (var at = Path.GetFullPath(path); at is not null; at = Path.GetDirectoryName(at))
+            if (Path.Exists(Path.Join(at, ".git")))
+                return at;
+        throw Unreadable(path, "It is not in a Git repository.");
+    }
+
+    private ExternalProgram.Result Git(string path, string input, params string[] arguments)
+    {
+        var result = ExternalProgram.Run(new ProcessStartInfo("git", ["-C", RootOf(path), .. arguments]), input);
+        return result.ExitCode == 0 ? result : throw Unreadable(path, "Git says: " + result.Error.Split('\n')[0]);
+    }
+
+    private InputException Unreadable(string path, string reason) => new($"Can't read {path} in {revision}. {reason}");
+}

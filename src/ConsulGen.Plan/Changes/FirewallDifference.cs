@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+
+namespace ConsulGen.Plan;
+
+/// <summary>Says which ports a host's firewall opens or closes, and for whom.</summary>
+internal sealed class FirewallDifference(Topology oldTopology, Topology newTopology)
+{
+    // Thousands of hosts have the same callers, each with thousands of addresses.
+    private readonly ConcurrentDictionary<string, (string Opened, string Closed)> _known = [];
+
+    /// <returns>Null if the firewall stays the same.</returns>
+    public KeyChange? Compare(Host old, Host next)
+    {
+        if (HostServiceFiles.FirewallBetween(old, oldTopology, next, newTopology) is not var (was, becomes))
+            return null;
+        var (before, after) = (CallersByPort(old, oldTopology), CallersByPort(next, newTopology));
+        var effects =
+            from port in before.Concat(after).Select(p => p.Key).Distinct()
+            let change = Compare([.. before[port]], [.. after[port]], old.Datacenter)
+            from effect in new[] { (Verb: "opens", For: change.Opened), (Verb: "closes", For: change.Closed) }
+            where effect.For.Length > 0
+            group port by effect into ports
+            select $"{ports.Key.Verb} {string.Join(", ", ports)} for {ports.Key.For}";
+        var note = becomes is null ? "Consul's ports are no longer filtered" : string.Join("; ", effects);
+        return new KeyChange("firewall", AgentDifference.ValueOf(was), AgentDifference.ValueOf(becomes), default)
+        {
+            Note = note.Length > 0 ? note : "the same ports stay open",
+        };
+    }
+
+    private static ILookup<string, Callers> CallersByPort(Host host, Topology topology) =>
+        (host.Firewall is null ? [] : Connections.ForTopology(topology).OpenPortsOf(host))
+            .SelectMany(port => port.From, (port, callers) => (port.Ports, callers))
+            .ToLookup(p => p.Ports, p => p.callers);
+
+    private (string Opened, string Closed) Compare(List<Callers> old, List<Callers> next, string datacenter)
+    {
+        if (old.Count == 0 || next.Count == 0 || old.Exists(c => c.IsAnyone) != next.Exists(c => c.IsAnyone))
+            return (next.Exists(c => c.IsAnyone) || old.Count == 0 ? Names(next) : "", DescribeClosed(old, next));
+        return _known.GetOrAdd($"{datacenter} {Names(old)} -> {Names(next)}", _ => (Only(next, old), Only(old, next)));
+    }
+
+    private static string DescribeClosed(List<Callers> old, List<Callers> next) =>
+        next.Count == 0 ? Names(old)
+        : old.Exists(c => c.IsAnyone) ? "anyone except " + Names(next)
+        : "";
+
+    private static string Names(List<Callers> callers) => string.Join(", ", callers.Select(c => c.Name).Distinct());
+
+    private static string Only(List<Callers> callers, List<Callers> others) =>
+        HostNames.Short(callers.SelectMany(c => c.Sources).Except(others.SelectMany(c => c.Sources)));
+}

@@ -1,0 +1,78 @@
+namespace ConsulGen.Plan;
+
+/// <summary>What the playbook does to a host, from least to most.</summary>
+public enum HostUpdate
+{
+    None,
+
+    /// <summary>Only files change that Consul doesn't read.</summary>
+    Files,
+
+    Reload,
+
+    Restart,
+
+    /// <summary>The old agent leaves the cluster, and a new one joins without its data.</summary>
+    Replace,
+
+    Add,
+
+    Remove,
+}
+
+/// <summary>The change of an agent or a load balancer.</summary>
+/// <param name="Host">The new host, or the old one if it is removed.</param>
+public readonly record struct HostChange(Host Host, HostUpdate Update, ImmutableArray<KeyChange> Keys)
+{
+    /// <summary>server, client or load balancer.</summary>
+    public string Role => RoleOf(Host);
+
+    public static string RoleOf(Host host) => (host as Agent)?.Role.Name ?? "load balancer";
+}
+
+/// <summary>Makes the decisions of the playbook and of <c>install.sh</c> from the inventories.</summary>
+internal static class HostUpdates
+{
+    public static HostUpdate Find(Agent? old, Agent? next, ImmutableArray<KeyChange> keys)
+    {
+        if (old is null || next is null)
+            return old is null ? HostUpdate.Add : HostUpdate.Remove;
+        if (Identity(old) != Identity(next))
+            return HostUpdate.Replace;
+        // These keys are in no file of the host.
+        if (keys.All(k => k is { Path: "zone" or "managed" or "consul.version", Class: ChangeClass.NoEffect }))
+            return HostUpdate.None;
+        if (keys.Any(k => k.Class >= ChangeClass.Restart) || !ValueComparison.AreEqual(AtStart(old), AtStart(next)))
+            return HostUpdate.Restart;
+        return keys.All(k => IsBesideConsul(k.Path, next)) ? HostUpdate.Files : HostUpdate.Reload;
+    }
+
+    /// <summary>
+    /// Gossip refuses a new address for a running name, and Consul refuses a new name for a running node ID: issues
+    /// 1580 and 6381 of hashicorp/consul.
+    /// </summary>
+    private static (string, string, string, string, bool, int, int) Identity(Agent agent) =>
+        (
+            agent.Datacenter,
+            agent.Name,
+            agent.NodeName,
+            agent.Address,
+            agent.IsServer,
+            agent.IsServer ? agent.Ports.Server.Number : 0,
+            agent.IsServer ? agent.Ports.SerfLan.Number : 0
+        );
+
+    /// <summary>The playbook changes the gossip key in the keyring.</summary>
+    private static MapValue AtStart(Agent agent) =>
+        MapValue.Sorted(
+            RestartSettings.Select(agent, agent.Config).Entries.Where(e => e.Key != "encrypt"),
+            Origin.Derived
+        );
+
+    private static bool IsBesideConsul(string path, Agent agent) =>
+        path is "backup" or "dns_forward" or "firewall" or "zone"
+        || (
+            path.StartsWith("files.", StringComparison.Ordinal)
+            && !path.StartsWith($"files.{agent.Install.ConfigDir}/", StringComparison.Ordinal)
+        );
+}

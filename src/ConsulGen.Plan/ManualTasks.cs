@@ -1,0 +1,95 @@
+namespace ConsulGen.Plan;
+
+/// <summary>When a person must act.</summary>
+public enum Timing
+{
+    Before,
+    After,
+}
+
+/// <summary>Finds what the playbook can't do. Each task is in words, not a command.</summary>
+internal static class ManualTasks
+{
+    /// <param name="canBuild">False if one of the inventories has errors.</param>
+    public static IEnumerable<(Timing Timing, string Text)> Find(
+        TopologyChange change,
+        List<Risk> risks,
+        bool canBuild
+    ) =>
+        [
+            .. from risk in risks
+            let timing = RiskCatalog.All[risk.Rule].ManualTask
+            where timing is not null
+            select (timing.Value, $"{risk.Message} {risk.Help}"),
+            .. ForManagementToken(change).Select(text => (Timing.Before, text)),
+            .. ForUnmanagedHosts(change),
+            .. ForDatacenters(change).Select(text => (Timing.After, text)),
+            .. canBuild && ChangesPrometheus(change)
+                ?
+                [
+                    (
+                        Timing.After,
+                        "Copy `prometheus/` and its secrets to Prometheus as the bundle's README shows, and reload it."
+                    ),
+                ]
+                : Array.Empty<(Timing, string)>(),
+        ];
+
+    /// <summary>Before Consul 1.5.0, the cluster has a management token, but its secrets don't.</summary>
+    private static IEnumerable<string> ForManagementToken(TopologyChange change) =>
+        from cluster in change.New.RequiredSecrets.Clusters
+        where cluster.Values.Any(v => v is { Kind: SecretKind.ManagementToken, Definition: null })
+        let server = cluster.Datacenters.SelectMany(d => change.Datacenter(d.Name)?.Old?.Servers ?? []).FirstOrDefault()
+        where
+            server is { Acl.IsOn: true }
+            && change.Old.RequiredSecrets.ClusterOf(server).ManagementToken?.Reference is null
+        select $"Save the cluster's management token as `{cluster.PathOf(SecretFiles.ManagementToken)}` in the "
+            + "directory of secrets.";
+
+    /// <summary>Servers change before their clients, but leave after their replacements have joined.</summary>
+    private static IEnumerable<(Timing, string)> ForUnmanagedHosts(TopologyChange change) =>
+        from host in change.Hosts
+        where !host.Host.IsManaged && host.Update > HostUpdate.Files
+        group host.Host.Name by (host.Update, IsServer: host.Host is Agent { IsServer: true }) into hosts
+        let task = hosts.Key.Update switch
+        {
+            HostUpdate.Add => "add",
+            HostUpdate.Remove => "remove",
+            HostUpdate.Replace => "remove, clear and start",
+            HostUpdate.Restart => "update and restart",
+            _ => "update and reload",
+        }
+        select (
+            hosts.Key is { IsServer: true, Update: not HostUpdate.Remove } ? Timing.Before : Timing.After,
+            $"Ask the owner to {task} {HostNames.Short(hosts)}"
+                + (hosts.Key.IsServer && hosts.Count() > 1 ? ", one at a time" : "")
+                + ". ConsulGen doesn't manage "
+                + (hosts.Count() > 1 ? "them." : "it.")
+        );
+
+    private static IEnumerable<string> ForDatacenters(TopologyChange change)
+    {
+        foreach (var datacenter in change.Datacenters)
+        {
+            if (change.IsAbandoned(datacenter.Name))
+                yield return $"Stop the agents of {datacenter.Name}. The playbook can't see a separate cluster that "
+                    + "the inventory no longer has.";
+            if (HasGateways(datacenter.New) && !HasGateways(datacenter.Old))
+                yield return $"Start Envoy for the mesh gateways of {datacenter.Name}, unless it runs. Other "
+                    + "datacenters can't reach its servers before that.";
+        }
+
+        static bool HasGateways(Datacenter? datacenter) =>
+            datacenter?.Servers.Any(s => s.Mesh.FederatesThroughGateways) is true;
+    }
+
+    private static bool ChangesPrometheus(TopologyChange change) =>
+        change.New.Monitoring is not null && !PrometheusFiles(change.Old).SequenceEqual(PrometheusFiles(change.New));
+
+    private static IEnumerable<BundleFile> PrometheusFiles(Topology topology) =>
+        topology.Monitoring is null
+            ? []
+            : BundleBuilder
+                .SharedFiles(topology)
+                .Where(f => f.Path.StartsWith("prometheus/", StringComparison.Ordinal));
+}

@@ -1,0 +1,47 @@
+namespace ConsulGen.Plan;
+
+/// <summary>Finds the warnings of <c>lint</c> that a change introduces.</summary>
+internal static class NewWarnings
+{
+    /// <param name="risks">A known bug that one of them reports isn't repeated.</param>
+    public static ImmutableArray<Finding> Find(Compilation? old, Compilation next, List<Risk> risks)
+    {
+        var gist = new MessageGist(old?.Topology, next.Topology);
+        var known = (old?.Findings ?? []).CountBy(f => (f.Rule, gist.Extract(f.Message))).ToDictionary();
+        var added = ImmutableArray.CreateBuilder<Finding>();
+        foreach (var warning in next.Findings.Where(f => f.Severity == Severity.Warning))
+        {
+            var key = (warning.Rule, gist.Extract(warning.Message));
+            if (known.GetValueOrDefault(key) > 0)
+                known[key]--;
+            else if (!IsAmong(risks, warning))
+                added.Add(warning);
+        }
+
+        return added.ToImmutable();
+    }
+
+    private static bool IsAmong(List<Risk> risks, Finding warning) =>
+        warning is { Rule: "known-bad-release", Message: var message }
+        && message.Split("known bug.", 2) is [_, var effect]
+        && risks.Exists(r => r.Message.EndsWith(effect, StringComparison.Ordinal));
+}
+
+/// <summary>Reduces a message to what stays the same if it is about other hosts, or about more of them.</summary>
+internal sealed partial class MessageGist(params Topology?[] topologies)
+{
+    private static readonly string[] Fillers = ["and", "other", "hosts", "agents", "servers", "clients", "has", "have"];
+
+    private readonly HashSet<string> _skipped =
+    [
+        .. Fillers,
+        .. topologies.OfType<Topology>().SelectMany(t => t.Hosts).SelectMany(h => new[] { h.Name, h.Datacenter }),
+    ];
+
+    public string Extract(string message) =>
+        string.Join(' ', Word().Matches(message).Select(m => m.Value).Where(word => !_skipped.Contains(word)));
+
+    /// <summary>Numbers and versions aren't words.</summary>
+    [GeneratedRegex(@"\w*[A-Za-z]([\w.-]*\w)?")]
+    private static partial Regex Word();
+}

@@ -1,0 +1,180 @@
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// The order in which the playbook applies a change, as in its <c>schedule.py</c>. Each change of a server runs on a
+/// <see cref="RaftCluster"/>. Unmanaged hosts count for the quorum, but are in no stage.
+/// </summary>
+internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
+{
+    private static readonly (HostUpdate Update, StageAction Action)[] InPlace =
+    [
+        (HostUpdate.Files, StageAction.UpdateFiles),
+        (HostUpdate.Reload, StageAction.Reload),
+    ];
+
+    private readonly List<Stage> _stages = [];
+
+    public static ImmutableArray<Stage> Create(TopologyChange change, ClusterObjects objects) =>
+        new Schedule(change, objects).Create();
+
+    private ImmutableArray<Stage> Create()
+    {
+        var kept = PrimaryDatacenter.First(change.New).Select(d => change.Datacenter(d.Name)!).ToList();
+        var writesAcl = objects.Writes(ClusterObjects.Token);
+        var hasAclApi = !change.Old.RequiredSecrets.Acl.IsEmpty;
+        var opensFirewalls = OpensFirewalls();
+        AddIf(opensFirewalls, StageAction.OpenFirewalls);
+        AddIf(change.Agents.Any(GossipKeyChanged.HasNewKey), StageAction.RotateGossipKey);
+        AddIf(writesAcl && hasAclApi, StageAction.WriteAcl);
+        AddIf(kept.Exists(d => d.IsLive && d.Agents.Any(NeedsSnapshot)), StageAction.Snapshot);
+        foreach (var datacenter in kept)
+        {
+            if (datacenter.IsLive)
+                ChangeServers(datacenter);
+            else
+                Add(StageAction.Bootstrap, datacenter.AddedServers);
+            AddIf(writesAcl && !hasAclApi && datacenter == kept[0], StageAction.WriteAcl);
+        }
+
+        AddIf(objects.Writes(ClusterObjects.Entry), StageAction.WriteEntries);
+        ChangeClients(kept);
+        foreach (var (update, action) in InPlace.Append((HostUpdate.Add, StageAction.Add)))
+            AddBalancers(action, update);
+        AddIf(objects.Writes(ClusterObjects.ExternalService), StageAction.RegisterServices);
+
+        var removed = change.Agents.Where(a => a.New is null && !change.IsAbandoned(a.Agent.Datacenter)).ToList();
+        Add(StageAction.Remove, removed.Where(a => !a.Agent.IsServer));
+        AddBalancers(StageAction.Remove, HostUpdate.Remove);
+        Add(
+            StageAction.Remove,
+            removed.Where(a => a.Agent.IsServer && change.Datacenter(a.Agent.Datacenter)?.New is null)
+        );
+        AddIf(objects.Changes.Any(o => o.New is null), StageAction.Prune);
+        if (!opensFirewalls)
+            Add(
+                new Stage(
+                    StageAction.UpdateFirewalls,
+                    [.. change.Hosts.Where(h => IsFirewallOnly(h.Keys)).Select(h => h.Host)]
+                )
+            );
+        return [.. _stages];
+    }
+
+    private bool OpensFirewalls() =>
+        change.Hosts.Any(h => h.Update is HostUpdate.Add or HostUpdate.Replace)
+        && change.Hosts.Any(h => h.Keys.Any(ChangesRules));
+
+    private static bool IsFirewallOnly(ImmutableArray<KeyChange> keys) => keys is [var key] && ChangesRules(key);
+
+    private static bool ChangesRules(KeyChange key) =>
+        key.Path == "firewall" && ValueComparison.AreEqual(key.Old, key.New);
+
+    private static bool NeedsSnapshot(AgentChange agent) =>
+        agent is { Update: >= HostUpdate.Restart, Agent.IsManaged: true }
+        && (agent.Old is { IsServer: true } || agent.New is { IsServer: true });
+
+    private void ChangeServers(DatacenterChange datacenter)
+    {
+        var old = datacenter.Old!.Servers;
+        var zoneTag = old.Select(Autopilot.ZoneTagOf).FirstOrDefault(t => t is not null);
+        // An old and a new server can have the same name.
+        var cluster = RaftCluster.WithVoters(old, s => "old " + s.Name);
+        var kept = datacenter.KeptServers.ToLookup(a => a.Update);
+        foreach (var server in datacenter.AddedServers)
+            Run(server.Old is null ? StageAction.Add : StageAction.Replace, server, Join(server));
+        foreach (var (update, action) in InPlace)
+            Add(action, kept[update].Where(a => !IsFirewallOnly(a.Keys)));
+        foreach (var server in kept[HostUpdate.Restart])
+            Run(StageAction.Restart, server, [Move(RaftMoveKind.Stop, server), Move(RaftMoveKind.Start, server)]);
+        foreach (var server in kept[HostUpdate.Replace])
+            Run(StageAction.Replace, server, [Move(RaftMoveKind.Leave, server), .. Join(server)]);
+        foreach (var server in datacenter.RemovedServers)
+            Run(StageAction.Remove, new AgentChange(server.Old, null), [Move(RaftMoveKind.Leave, server)]);
+
+        void Run(StageAction action, AgentChange server, RaftMove[] moves)
+        {
+            var effect = QuorumEffect.Simulate(cluster, moves);
+            cluster = effect.After;
+            var voters = action == StageAction.Restart ? (int?)null : cluster.Voters;
+            Add(new Stage(action, [server.Agent]) { Voters = voters, StopsWrites = effect.StopsWrites });
+        }
+
+        static RaftMove Move(RaftMoveKind kind, AgentChange server) => new(kind, "old " + server.Old!.Name);
+
+        RaftMove[] Join(AgentChange change)
+        {
+            var (server, id) = (change.Agent, "new " + change.Name);
+            var zone = server.Version.IsEnterprise ? Autopilot.ZoneOf(server, zoneTag) : null;
+            return Voters.MayVote(server)
+                ? [new(RaftMoveKind.Join, id, zone), new(RaftMoveKind.Promote, id)]
+                : [new(RaftMoveKind.Join, id)];
+        }
+    }
+
+    private void ChangeClients(List<DatacenterChange> datacenters)
+    {
+        var clients = datacenters
+            .SelectMany(d => d.Agents.Where(a => a.New is { IsServer: false } next && next.Datacenter == d.Name))
+            .ToLookup(a => a is { Update: HostUpdate.Replace, Old.IsServer: true } ? HostUpdate.Add : a.Update);
+        foreach (var (update, action) in InPlace)
+            Add(action, clients[update].Where(a => !IsFirewallOnly(a.Keys)));
+        Add(StageAction.Replace, clients[HostUpdate.Replace]);
+        Add(StageAction.Add, clients[HostUpdate.Add]);
+        foreach (
+            var restarting in clients[HostUpdate.Restart]
+                .Select(a => a.Agent)
+                .Where(a => a.IsManaged)
+                .GroupBy(a => a.Datacenter)
+        )
+        {
+            var batches = RestartBatches.Create(change.Datacenter(restarting.Key)!.New!.Clients, restarting, c => c);
+            Add(new Stage(StageAction.Restart, [.. batches.SelectMany(b => b)]) { Batches = batches.Length });
+        }
+    }
+
+    private void AddBalancers(StageAction action, HostUpdate update)
+    {
+        foreach (var balancer in change.LoadBalancers)
+            if (
+                balancer.Update == update
+                && !IsFirewallOnly(balancer.Keys)
+                && !change.IsAbandoned(balancer.Balancer.Datacenter)
+            )
+                Add(new Stage(action, [balancer.Balancer]));
+    }
+
+    private void AddIf(bool isNeeded, StageAction action)
+    {
+        if (isNeeded)
+            _stages.Add(new Stage(action, []));
+    }
+
+    private void Add(StageAction action, IEnumerable<AgentChange> agents) =>
+        Add(new Stage(action, [.. agents.Select(a => a.Agent)]));
+
+    /// <summary>Hosts that follow each other with the same role and action share a stage.</summary>
+    private void Add(Stage stage)
+    {
+        stage = stage with { Hosts = stage.Hosts.RemoveAll(h => !h.IsManaged) };
+        if (stage.Hosts is not [var first, ..])
+            return;
+        var isSame =
+            _stages is [.., { Hosts: [var other, ..] } before]
+            && before.Action == stage.Action
+            && HostChange.RoleOf(other) == HostChange.RoleOf(first)
+            && (stage.Voters is null || other.Datacenter == first.Datacenter);
+        if (!isSame)
+        {
+            _stages.Add(stage);
+            return;
+        }
+
+        var last = _stages[^1];
+        _stages[^1] = stage with
+        {
+            Hosts = [.. last.Hosts, .. stage.Hosts],
+            Batches = last.Batches + stage.Batches,
+            StopsWrites = last.StopsWrites || stage.StopsWrites,
+        };
+    }
+}

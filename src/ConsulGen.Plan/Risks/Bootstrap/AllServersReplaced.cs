@@ -1,0 +1,27 @@
+namespace ConsulGen.Plan;
+
+/// <summary>The playbook finds a datacenter through its servers, and new servers copy the data from them.</summary>
+internal sealed class AllServersReplaced()
+    : RiskRule("all-servers-replaced", Severity.Error, "No server of a running datacenter stays")
+{
+    public override bool CanBeAccepted => false;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters.Where(d => d is { IsLive: true, New.Servers.IsEmpty: false }))
+        {
+            var old = datacenter.Old!.Servers;
+            var kept = datacenter.KeptServers.Where(s => s.Update != HostUpdate.Replace || old.Length > 1);
+            if (kept.Any() || !old.Any(s => s.IsManaged))
+                continue;
+            report(
+                Severity.Error,
+                datacenter.ServersSpan,
+                $"{AgentCount.Servers(old.Length, datacenter)} will be removed or replaced. The new servers would "
+                    + "start without the data, so the playbook refuses this.",
+                "Use two changes. First add new servers, and keep the old ones as they are. Then remove the old ones.",
+                old.Select(s => s.Name)
+            );
+        }
+    }
+}

@@ -1,0 +1,219 @@
+namespace ConsulGen.Plan;
+
+public enum DifferenceKind
+{
+    Added,
+    Changed,
+    Removed,
+}
+
+/// <summary>Things that change in the same way: one line of a plan, with its details.</summary>
+/// <param name="Type">Such as <c>host</c>, <c>service</c> or <c>token</c>.</param>
+/// <param name="Names">All of them. Hosts have the form <c>dc1/web1</c>.</param>
+/// <param name="Title">The names in short, such as <c>web[01:20]</c> or <c>token dc1.web1.agent</c>.</param>
+/// <param name="Effect">Such as <c>restart</c>. Can be empty.</param>
+public sealed record Change(DifferenceKind Kind, string Type, ImmutableArray<string> Names, string Title, string Effect)
+{
+    /// <summary>Keys with their changed values, without secrets.</summary>
+    public ImmutableArray<(string Key, string Value)> Details { get; init; } = [];
+}
+
+/// <summary>Describes what a reviewer must judge. More hosts don't make it longer.</summary>
+internal sealed class ChangeList(TopologyChange change, ValueText text)
+{
+    /// <summary>In characters. A longer value is truncated.</summary>
+    private const int MaxValue = 100;
+
+    /// <summary>How many different changes of one key are shown.</summary>
+    private const int MaxVariants = 3;
+
+    public static ImmutableArray<Change> Create(TopologyChange change, ClusterObjects objects, ValueText text)
+    {
+        var list = new ChangeList(change, text);
+        return [.. list.ForHosts(), .. list.ForServices(), .. list.ForObjects(objects)];
+    }
+
+    private IEnumerable<Change> ForHosts() =>
+        from host in change.Hosts
+        where host.Update != HostUpdate.None || !host.Keys.IsEmpty
+        let role = host.Update >= HostUpdate.Replace || host.Host is LoadBalancer ? host.Role : ""
+        group host by (host.Update, role, string.Join('\n', host.Keys.Select(k => k.Path))) into hosts
+        orderby hosts.Key.Update switch
+        {
+            HostUpdate.Add => 0,
+            HostUpdate.Remove => 1,
+            _ => 2,
+        }
+        select new Change(
+            hosts.Key.Update switch
+            {
+                HostUpdate.Add => DifferenceKind.Added,
+                HostUpdate.Remove => DifferenceKind.Removed,
+                _ => DifferenceKind.Changed,
+            },
+            "host",
+            [.. hosts.Select(h => $"{h.Host.Datacenter}/{h.Host.Name}")],
+            PlanText.Describe(hosts.Select(h => h.Host), change),
+            DescribeEffect([.. hosts])
+        )
+        {
+            Details = MergeKeys(hosts.First().Keys.SelectMany((key, i) => DescribeKey([.. hosts], key.Path, i))),
+        };
+
+    private static string DescribeEffect(List<HostChange> hosts)
+    {
+        var role = hosts[0].Role + (hosts.Count > 1 ? "s" : "");
+        return hosts[0].Update switch
+        {
+            HostUpdate.Add => $"new {role}, {HostNames.Short(hosts.Select(h => h.Host.Address).Distinct(), 3)}",
+            HostUpdate.Remove => $"removed {role}",
+            HostUpdate.Replace => $"replaced {role}: the old agent leaves, and a new one joins without its data",
+            HostUpdate.Restart => "restart",
+            HostUpdate.Reload => "reload, no restart",
+            _ => "no restart",
+        };
+    }
+
+    /// <summary>One row, or one for each group of hosts if the values differ.</summary>
+    private IEnumerable<(string, string)> DescribeKey(List<HostChange> hosts, string path, int index)
+    {
+        var variants = hosts
+            .GroupBy(h => Describe(h.Keys[index]), h => h.Host)
+            .OrderByDescending(v => v.Count())
+            .ToList();
+        if (variants is [var only])
+            return [(path, only.Key)];
+        var rows = variants.Take(MaxVariants).Select(v => ($"{path} of {PlanText.Describe(v, change)}", v.Key));
+        var others = variants.Skip(MaxVariants).Sum(v => v.Count());
+        return others == 0 ? rows : rows.Append(($"{path} of {Quantity.Format(others, "more host")}", "other values"));
+    }
+
+    /// <summary>Keys that follow each other with the same change share a row, such as a proxy's listeners.</summary>
+    private ImmutableArray<(string, string)> MergeKeys(IEnumerable<(string Key, string Value)> rows) =>
+        [
+            .. rows.GroupBy(r => (r.Key.Split('.')[0] == "listeners" ? "" : r.Key, r.Value), r => r.Key)
+                .Select(keys => (text.Format(HostNames.Short(keys, MaxVariants)), keys.Key.Value)),
+        ];
+
+    /// <summary>Services that lose instances.</summary>
+    private IEnumerable<Change> ForServices() =>
+        from datacenter in change.Datacenters
+        where datacenter is { Old: not null, New: not null }
+        let after = CountInstances(datacenter.New!)
+        from before in CountInstances(datacenter.Old!)
+        let left = after.GetValueOrDefault(before.Key)
+        where left < before.Value
+        let place = change.Datacenters.Length > 1 ? $" in {datacenter.Name}" : ""
+        group text.Format(before.Key) by (
+            left,
+            Effect: $"{before.Value} -> {Quantity.Format(left, "instance")}{place}"
+        ) into names
+        select Create(
+            names.Key.left == 0 ? DifferenceKind.Removed : DifferenceKind.Changed,
+            "service",
+            names,
+            names.Key.Effect
+        );
+
+    private static Dictionary<string, int> CountInstances(Datacenter datacenter) =>
+        datacenter.Agents.SelectMany(a => a.Services).CountBy(s => s.Name).ToDictionary();
+
+    /// <summary>New and changed policies show as the rights of their tokens.</summary>
+    private IEnumerable<Change> ForObjects(ClusterObjects objects) =>
+        from pair in objects.Changes
+        let item = (pair.New ?? pair.Old)!
+        where item.Type != ClusterObjects.Policy || (pair.New is null && item.Owner is null)
+        let kind = pair.Old is null ? DifferenceKind.Added
+        : pair.New is null ? DifferenceKind.Removed
+        : DifferenceKind.Changed
+        let details = pair.New is null ? [] : MergeKeys(Compare("", pair.Old?.Body ?? MapValue.Empty, item.Body))
+        let effect = pair.New is null ? "deleted" : DescribeRights(pair.Old?.Rights, item.Rights)
+        group (Name: text.Format(item.Name), details) by (kind, item.Type, effect, string.Concat(details)) into items
+        select Create(items.Key.kind, items.Key.Type, items.Select(i => i.Name), text.Format(items.Key.effect)) with
+        {
+            Details = items.First().details,
+        };
+
+    private static Change Create(DifferenceKind kind, string type, IEnumerable<string> names, string effect) =>
+        new(kind, type, [.. names], $"{type} {HostNames.Short(names, MaxVariants + 1)}", effect);
+
+    private static string DescribeRights(ImmutableArray<string>? old, ImmutableArray<string> rights) =>
+        old is not { } before
+            ? string.Join(", ", rights)
+            : JoinLists(
+                ("gains", string.Join(", ", rights.Except(before))),
+                ("loses", string.Join(", ", before.Except(rights)))
+            );
+
+    private IEnumerable<(string, string)> Compare(string prefix, MapValue old, MapValue next) =>
+        from key in old.Entries.Concat(next.Entries).Select(e => e.Key).Distinct()
+        where !ValueComparison.AreEqual(old[key], next[key])
+        where prefix.Length > 0 || key.ToLowerInvariant() is not ("kind" or "name" or "id")
+        from row in (old[key], next[key]) is (null or MapValue, null or MapValue)
+            ? Compare($"{prefix}{key}.", old.Map(key), next.Map(key))
+            : [(prefix + key, old.IsEmpty ? Short(next[key]) : Describe(new(key, old[key], next[key], default)))]
+        select row;
+
+    /// <summary>Such as <c>3 -> 5 (used only to start a new cluster)</c>, or <c>+ 10.0.0.4</c> for a list.</summary>
+    private string Describe(KeyChange key) =>
+        key is { Path: "firewall", Note: { } ports } && ValueComparison.AreEqual(key.Old, key.New) ? ports
+        : key.Note is null ? DescribeValues(key)
+        : $"{DescribeValues(key)} ({key.Note})";
+
+    private string DescribeValues(KeyChange key)
+    {
+        if (key.IsRename && Short(key.Old) == Short(key.New))
+            return Short(key.New);
+        if (key is { Old: SecretValue secret, New: SecretValue next } && secret.Name == next.Name)
+            return $"{Source(change.Old, secret)} -> {Source(change.New, secret)}";
+        if (key is { Old: ListValue old, New: ListValue now })
+        {
+            var (removed, added) = (
+                Only(old, key.Ports.Old, now, key.Ports.New),
+                Only(now, key.Ports.New, old, key.Ports.Old)
+            );
+            return JoinLists(("+", added), ("-", removed)) is [_, ..] items ? items : "the same items";
+        }
+
+        var (before, after) = (OrDefault(key.Old, key.Ports.Old), OrDefault(key.New, key.Ports.New));
+        return before == after ? $"{after}, updated" : $"{before} -> {after}";
+
+        string OrDefault(Value? value, Port port) =>
+            value is null && port.IsOpen && key.Ports.Old != key.Ports.New && (key.Old ?? key.New) is ScalarValue
+                ? $"{port.Number} (default)"
+                : Short(value);
+    }
+
+    /// <summary>The items that the other list lacks. In join lists, the default port is optional.</summary>
+    private string Only(ListValue list, Port port, ListValue other, Port otherPort)
+    {
+        var endpoints = other.Items.Select(i => Endpoint(i, otherPort)).OfType<string>().ToHashSet();
+        var items = list.Items.Where(item =>
+            Endpoint(item, port) is { } endpoint
+                ? !endpoints.Contains(endpoint)
+                : !other.Items.Any(o => ValueComparison.AreEqual(item, o))
+        );
+        return HostNames.Short(items.Select(Short), MaxVariants + 1);
+
+        static string? Endpoint(Value item, Port defaultPort) =>
+            defaultPort.IsOpen && JoinEntry.Parse(item) is { } entry
+                ? Address.WithPort(entry.Host, entry.Port ?? defaultPort.Number)
+                : null;
+    }
+
+    private static string JoinLists(params (string Label, string Items)[] lists) =>
+        string.Join("; ", lists.Where(l => l.Items.Length > 0).Select(l => $"{l.Label} {l.Items}"));
+
+    private string Source(Topology topology, SecretValue secret) =>
+        topology.SourceOf(secret.Name) is { } source ? $"{{ {text.Format(source)} }}"
+        : topology.Secrets.ContainsKey(secret.Name) ? "(hidden)"
+        : "(generated)";
+
+    private string Short(Value? value) =>
+        value is null
+            ? "not set"
+            : TruncatedText.Truncate(
+                value is ScalarValue ? text.Format(value).Trim('"') : text.Format(value),
+                MaxValue
+            );
+}

@@ -1,0 +1,109 @@
+namespace ConsulGen.Tests.Commands;
+
+/// <summary><c>plan --base</c> reads the whole old inventory from Git, or fails.</summary>
+public sealed class PlanBaseTests : IDisposable
+{
+    private const string Hosts = """
+        datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
+
+        """;
+
+    private readonly ScratchDirectory _repository = new();
+
+    public void Dispose() => _repository.Dispose();
+
+    [ConsumerFact("git")]
+    public void a_change_behind_a_link_is_seen()
+    {
+        _repository.Write("shared/security.yml", "tls: {}\n");
+        _repository.Write("prod/hosts.yml", Hosts);
+        File.CreateSymbolicLink(_repository["prod/security.yml"], "../shared/security.yml");
+        _repository.Write(".gitattributes", "shared export-ignore\n");
+        Commit();
+        Assert.StartsWith("Nothing changes.", Plan(0, "prod"), StringComparison.Ordinal);
+
+        _repository.Write("shared/security.yml", "gossip: null\n");
+        Assert.Contains("error tls-changed", Plan(1, "prod/"), StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("git")]
+    public void templates_come_from_the_revision_too()
+    {
+        _repository.Write(
+            "inventories/prod.yml",
+            "files: { motd: { dest: /etc/motd, template: motd.liquid } }\n" + Hosts
+        );
+        _repository.Write("inventories/motd.liquid", "old\n");
+        Commit();
+        _repository.Write("inventories/motd.liquid", "new\n");
+
+        Assert.Contains("files./etc/motd", Plan(3, "inventories/prod.yml"), StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("git")]
+    public void new_deleted_and_moved_inventories_are_reported()
+    {
+        _repository.Write("inventories/gone.yml", Hosts);
+        _repository.Write("inventories/same.yml", Hosts);
+        _repository.Write("inventories/a.yml", "name: moved\nagent: { log_level: WARN }\n" + Hosts);
+        Commit();
+        File.Delete(_repository["inventories/gone.yml"]);
+        File.Delete(_repository["inventories/a.yml"]);
+        _repository.Write("inventories/b.yml", "name: moved\n" + Hosts);
+        _repository.Write("inventories/first.yml", "gossip: {}\n" + Hosts);
+
+        var plans = Plan(4, "inventories/*.yml");
+        Assert.Equal(
+            ["inventories/b.yml", "inventories/first.yml", "inventories/gone.yml"],
+            plans.Split('\n').Where(line => Regex.IsMatch(line, @"^inventories/\w+\.yml$"))
+        );
+        Assert.Contains("log_level  WARN -> not set", plans, StringComparison.Ordinal);
+        Assert.Contains("The inventory was deleted, but its cluster keeps running.", plans, StringComparison.Ordinal);
+        var first = Plan(3, "inventories/first.yml");
+        Assert.Contains("-o SECRETS --new-cluster\n", first, StringComparison.Ordinal);
+        Assert.Contains("-e consulgen_new_cluster=true\n", first, StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("git")]
+    public void the_gate_fails_if_the_old_inventory_cannot_be_read()
+    {
+        _repository.Write("broken.yml", "datacenters: [\n");
+        File.CreateSymbolicLink(_repository["dangling.yml"], "nowhere.yml");
+        Commit();
+        Git("update-index", "--add", "--cacheinfo", $"160000,{new string('1', 40)},module");
+        Git("commit", "-qm", "submodule");
+        File.Delete(_repository["dangling.yml"]);
+        string[] paths = ["broken.yml", "dangling.yml", "module/prod.yml"];
+        foreach (var path in paths)
+        {
+            _repository.Write(path, Hosts);
+            Plan(2, path);
+        }
+
+        Plan(2, "never-existed.yml");
+        Plan(2, "nothing/*.yml");
+        Assert.Equal(2, Tool.Run("plan", "--base", "no-such-branch", _repository["broken.yml"]).ExitCode);
+    }
+
+    private string Plan(int exitCode, string inventory)
+    {
+        string[] command = [.. Tool.Program, "plan", "--base", "HEAD", inventory, "--detailed-exitcode"];
+        var ran = Run.Program(command[0], command[1..], directory: _repository.Path);
+        Assert.True(ran.ExitCode == exitCode, $"{inventory}: {ran}");
+        return ran.Out;
+    }
+
+    private void Commit()
+    {
+        Git("init", "-q");
+        Git("add", ".");
+        Git("commit", "-qm", "old");
+    }
+
+    private void Git(params string[] arguments)
+    {
+        string[] author = ["-c", "user.name=test", "-c", "user.email=test@example.org"];
+        var ran = Run.Program("git", [.. author, .. arguments], directory: _repository.Path);
+        Assert.True(ran.ExitCode == 0, ran.Error);
+    }
+}
