@@ -122,8 +122,8 @@ internal sealed class AgentFinder
         _files.TryGetValue(path, out var file) ? [file] : [.. _directories[path]];
 
     /// <summary>
-    /// A relative path is relative to the file with the command. A file that will be copied to <c>/etc/consul.d</c> often lies next to
-    /// the unit that names it there.
+    /// A relative path is relative to the file with the command. A file that will be copied to <c>/etc/consul.d</c>
+    /// often lies next to the unit that names it there.
     /// </summary>
     private IEnumerable<ConfigFile> Beside(SourceText source, string path)
     {

@@ -13,7 +13,7 @@ internal static partial class UnreadFiles
             findings.Add(
                 ImportRules.Todo,
                 span,
-                "This file seems to configure agents, but import doesn't read scripts, templates or other tools' files.",
+                "This file seems to configure agents, but import doesn't read scripts, templates or other formats.",
                 "Copy each host's configuration directory and its unit or supervisor program, and import those."
             );
         else

@@ -1,5 +1,3 @@
-using static ConsulGen.Lint.IssueConditions;
-
 namespace ConsulGen.Lint;
 
 /// <summary>Bugs of the certificate authorities of the service mesh.</summary>

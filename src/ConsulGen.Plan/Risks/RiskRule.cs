@@ -9,7 +9,7 @@ public abstract class RiskRule(string name, Severity severity, string title)
 
     public Severity Severity { get; } = severity;
 
-    /// <summary>One short sentence without a period, for <c>consulgen rules</c>.</summary>
+    /// <summary>One short sentence without a period, for <c>consulgen explain</c>.</summary>
     public string Title { get; } = title;
 
     /// <summary>False if the deployment would fail after one of its errors anyway.</summary>

@@ -1,6 +1,7 @@
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>Real shells read the completions, and real man programs read the manual page.</summary>
+[System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
 public sealed class CompletionTests : IDisposable
 {
     private readonly ScratchDirectory _scratch = new();

@@ -15,6 +15,7 @@ internal sealed class OldTlsKeys() : LintRule("old-tls-keys", Severity.Warning, 
         var agents = topology.Agents.DistinctBy(a => (a.DeclaredConfig, a.Version)).ToList();
         // New keys override old ones of nearer levels, so only a fix of all levels keeps the meaning.
         var canFix = agents.TrueForAll(CanMoveKeys);
+        var withBlock = agents.Select(a => a.DeclaredConfig["tls"]?.Origin.Level).ToHashSet();
         var levels = agents
             .Where(a => a.Version.Has(Feature.TlsStanza))
             .SelectMany(FindOldKeys)
@@ -26,7 +27,7 @@ internal sealed class OldTlsKeys() : LintRule("old-tls-keys", Severity.Warning, 
         {
             var stanzas = entries.SelectMany(Convert).ToLookup(s => s.Stanza);
             var keys = string.Join(", ", entries.Select(e => $"`{e.Key}`"));
-            var hasBlock = agents.Exists(a => a.DeclaredConfig["tls"]?.Origin.Level == entries[0].Value.Origin.Level);
+            var hasBlock = withBlock.Contains(entries[0].Value.Origin.Level);
             report(
                 entries[0].KeySpan,
                 $"Consul {Feature.TlsStanza.Since} and later log a warning at each start about {keys}.",
@@ -86,7 +87,7 @@ internal sealed class OldTlsKeys() : LintRule("old-tls-keys", Severity.Warning, 
         var between = Enumerable.Range(first.Line, last.Line - first.Line).Except(entries.Select(e => e.KeySpan.Line));
         lines.AddRange(between.Select(source.Line));
         var length = source.IndexOf(last.Line, source.Line(last.Line).Length + 1) - Start(first);
-        var lineEnd = source.Text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
+        var lineEnd = source.Text.AsSpan(0, Start(first)).TrimEnd(' ').EndsWith("\r\n") ? "\r\n" : "\n";
         return new Fix(first with { Length = length }, string.Join(lineEnd, lines));
 
         bool HasOwnLine(Entry entry) =>

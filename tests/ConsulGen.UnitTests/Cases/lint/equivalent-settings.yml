@@ -1,4 +1,4 @@
-# Servers that are told the same in other words do not differ. Reported are the older words, and that east, which decides, is behind.
+# Servers with equivalent settings don't differ. Reported are the older words, and that east, which decides, is behind.
 consul: { version: 1.10.11 }
 agent: { encrypt: { secret: gossip }, ca_file: /tls/ca.pem, cert_file: /tls/agent.pem, key_file: /tls/key.pem, verify_incoming: true, verify_outgoing: true }
 secrets: { gossip: { env: GOSSIP_KEY }, agent: { env: AGENT_TOKEN } }

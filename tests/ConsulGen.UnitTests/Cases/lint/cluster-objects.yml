@@ -1,4 +1,4 @@
-# What the running cluster is told is checked as what agents read.
+# Objects in the running cluster get the same checks as the agents' files.
 consul: { version: 1.10.11 }
 secrets: { password: { env: PASSWORD } }
 agent: { data_dir: /opt/consul }
