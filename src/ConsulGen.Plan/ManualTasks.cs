@@ -22,17 +22,10 @@ internal static class ManualTasks
             where timing is not null
             select (timing.Value, $"{risk.Message} {risk.Help}"),
             .. ForManagementToken(change).Select(text => (Timing.Before, text)),
+            .. ForGossipKey(change).Select(text => (Timing.Before, text)),
             .. ForUnmanagedHosts(change),
             .. ForDatacenters(change).Select(text => (Timing.After, text)),
-            .. canBuild && ChangesPrometheus(change)
-                ?
-                [
-                    (
-                        Timing.After,
-                        "Copy `prometheus/` and its secrets to Prometheus as the bundle's README shows, and reload it."
-                    ),
-                ]
-                : Array.Empty<(Timing, string)>(),
+            .. (canBuild ? ForPrometheus(change) : []).Select(text => (Timing.After, text)),
         ];
 
     /// <summary>Before Consul 1.5.0, the cluster has a management token, but its secrets don't.</summary>
@@ -45,6 +38,13 @@ internal static class ManualTasks
             && change.Old.RequiredSecrets.ClusterOf(server).ManagementToken?.Reference is null
         select $"Save the cluster's management token as `{cluster.PathOf(SecretFiles.ManagementToken)}` in the "
             + "directory of secrets.";
+
+    /// <summary><c>consulgen secrets</c> refuses another key, unless it is told to take it.</summary>
+    private static IEnumerable<string> ForGossipKey(TopologyChange change) =>
+        from agent in change.Agents
+        where agent.Key("encrypt") is { Old: SecretValue, New: SecretValue } && change.RotatesGossipKey(agent)
+        group agent by change.New.RequiredSecrets.ClusterOf(agent.Agent).PathOf(SecretFiles.GossipKey) into cluster
+        select $"If the new source has another gossip key, add `--rotate {cluster.Key}` to `consulgen secrets` once.";
 
     /// <summary>Servers change before their clients, but leave after their replacements have joined.</summary>
     private static IEnumerable<(Timing, string)> ForUnmanagedHosts(TopologyChange change) =>
@@ -83,8 +83,10 @@ internal static class ManualTasks
             datacenter?.Servers.Any(s => s.Mesh.FederatesThroughGateways) is true;
     }
 
-    private static bool ChangesPrometheus(TopologyChange change) =>
-        change.New.Monitoring is not null && !PrometheusFiles(change.Old).SequenceEqual(PrometheusFiles(change.New));
+    private static IEnumerable<string> ForPrometheus(TopologyChange change) =>
+        PrometheusFiles(change.Old).SequenceEqual(PrometheusFiles(change.New)) ? []
+        : change.New.Monitoring is null ? ["Remove the cluster's jobs and alerts from Prometheus."]
+        : ["Copy `prometheus/` and its secrets to Prometheus as the bundle's README shows, and reload it."];
 
     private static IEnumerable<BundleFile> PrometheusFiles(Topology topology) =>
         topology.Monitoring is null

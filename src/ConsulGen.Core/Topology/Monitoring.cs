@@ -14,6 +14,9 @@ public sealed record Monitoring
 
     public SourceSpan TokenFileSpan { get; init; }
 
+    /// <summary>Whether each datacenter has its own CA.</summary>
+    public bool HasSeparateClusters { get; init; }
+
     /// <summary>The CA of agents with HTTPS, on the Prometheus machine. Null if it isn't set.</summary>
     public string? CaFile { get; init; }
 

@@ -146,7 +146,7 @@ public static class KeyEffects
             case "bind_addr" when before.AdvertisedAddress == after.AdvertisedAddress:
                 return new(ChangeClass.Restart, "each host keeps its advertised address");
             case "encrypt" when isReplaced && before.KeepsKeyring && after.KeepsKeyring:
-                return new(ChangeClass.NoEffect, "the playbook changes the keyring");
+                return new(ChangeClass.NoEffect, "running agents use their keyring");
             case "performance.raft_multiplier" when (before.IsServer || after.IsServer) && !LeaseAllows(before, after):
                 return new(ChangeClass.Restart, "a reload can't shorten the leader's lease");
             case "ports.serf_wan" when !WanJoins.IsJoined(before) && !WanJoins.IsJoined(after) && after.IsServer:
@@ -266,7 +266,7 @@ public static class KeyEffects
             case "domain" or "alt_domain" when DnsService.DomainsOf(before).SequenceEqual(DnsService.DomainsOf(after)):
                 return $"the DNS domain stays {DnsService.DomainOf(after)}";
             case "node_id" when before.NodeId is null:
-                return "no restart is needed if the agent already has this ID";
+                return "the agent must already have this ID";
             case "node_id" when after.NodeId is null && before.DataDirectory is not null:
                 return "the agent keeps its ID in a file";
             case "raft_logstore.backend" when RaftStore.UsedBy(before) == RaftStore.AfterChange(before, after):

@@ -23,6 +23,23 @@ public sealed record TopologyChange(
             .Select(a => new HostChange(a.Agent, a.Update, a.Keys))
             .Concat(LoadBalancers.Select(b => new HostChange(b.Balancer, b.Update, b.Keys)));
 
+    /// <summary>
+    /// Whether the agent can get another gossip key. Another name or file for the secret doesn't change its value.
+    /// </summary>
+    public bool RotatesGossipKey(AgentChange agent) =>
+        agent.Key("encrypt") is { Old: { } old, New: { } next }
+        && (IsGiven(Old, old, orSource: false) || IsGiven(New, next, orSource: true));
+
+    /// <param name="orSource">Also counts a variable or a command, and not only a value in the inventory.</param>
+    private static bool IsGiven(Topology topology, Value key, bool orSource) =>
+        key is not SecretValue secret
+        || topology.Secrets.GetValueOrDefault(secret.Name)?.Source switch
+        {
+            SecretSource.Literal => true,
+            SecretSource.Environment or SecretSource.Command => orSource,
+            _ => false,
+        };
+
     /// <summary>Whether a datacenter is a separate cluster that only the old inventory has.</summary>
     public bool IsAbandoned(string datacenter) => Old.AreSeparate && Datacenter(datacenter) is { New: null };
 

@@ -24,7 +24,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         var hasAclApi = !change.Old.RequiredSecrets.Acl.IsEmpty;
         var opensFirewalls = OpensFirewalls();
         AddIf(opensFirewalls, StageAction.OpenFirewalls);
-        AddIf(change.Agents.Any(GossipKeyChanged.HasNewKey), StageAction.RotateGossipKey);
+        AddIf(change.Agents.Any(change.RotatesGossipKey), StageAction.RotateGossipKey);
         AddIf(writesAcl && hasAclApi, StageAction.WriteAcl);
         AddIf(kept.Exists(d => d.IsLive && d.Agents.Any(NeedsSnapshot)), StageAction.Snapshot);
         foreach (var datacenter in kept)

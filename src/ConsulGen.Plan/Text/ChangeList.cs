@@ -139,10 +139,10 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
 
     private static string DescribeRights(ImmutableArray<string>? old, ImmutableArray<string> rights) =>
         old is not { } before
-            ? string.Join(", ", rights)
+            ? HostNames.Short(rights)
             : JoinLists(
-                ("gains", string.Join(", ", rights.Except(before))),
-                ("loses", string.Join(", ", before.Except(rights)))
+                ("gains", HostNames.Short(rights.Except(before))),
+                ("loses", HostNames.Short(before.Except(rights)))
             );
 
     private IEnumerable<(string, string)> Compare(string prefix, MapValue old, MapValue next) =>

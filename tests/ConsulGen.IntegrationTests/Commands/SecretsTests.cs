@@ -127,6 +127,22 @@ public sealed class SecretsTests : SecretsFixture
     }
 
     [Fact]
+    public void prometheus_has_a_certificate_of_each_separate_cluster()
+    {
+        var inventory =
+            "agent: { client_addr: 0.0.0.0, tls: { https: { verify_incoming: true } } }\n"
+            + "prometheus: { scrape_agents: true }\n"
+            + Edit(Separate, "tls: {}", "tls: { https: true }");
+        var scrape = Inputs.Build(inventory).Text("prometheus/prometheus.yml");
+        Assert.All(Inputs.Compile(inventory).Topology!.RequiredSecrets.Clusters, cluster =>
+        {
+            var path = $"/etc/prometheus/consul-client-{cluster.Directory}.pem";
+            Assert.Contains(new SecretCopy("prometheus.pem", path), cluster.Prometheus);
+            Says(path, scrape);
+        });
+    }
+
+    [Fact]
     public void only_what_the_command_created_for_a_removed_host_is_deleted()
     {
         Succeed(Secured, "--new-cluster");

@@ -52,11 +52,18 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
     {
         if (!monitoring.ScrapeAgents)
             yield break;
-        // A scrape job has only one scheme and one token.
+        var areSplit = monitoring.HasSeparateClusters && ScrapeTls.Client(monitoring, topology.Agents) is not null;
+        // A scrape job has only one scheme, one token and one client certificate.
         foreach (
             var group in topology
                 .Agents.Where(a => a.Address.Length > 0)
-                .GroupBy(a => (Port: MetricsPort.Find(a), Token: ScrapeToken.FileFor(monitoring, a)))
+                .GroupBy(a =>
+                    (
+                        Port: MetricsPort.Find(a),
+                        Token: ScrapeToken.FileFor(monitoring, a),
+                        Cluster: areSplit ? a.Acl.Primary : null
+                    )
+                )
                 .OrderBy(g => g.Key.Port, StringComparer.Ordinal)
         )
         {
@@ -66,7 +73,7 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
             var name =
                 (port == "http" ? AgentJob : AgentJob + "-https")
                 + (
-                    group.Key.Token is null || group.Key.Token == monitoring.TokenFile
+                    !areSplit && (group.Key.Token is null || group.Key.Token == monitoring.TokenFile)
                         ? ""
                         : "@" + agents[0].Acl.Primary
                 );

@@ -50,21 +50,22 @@ public static class ScrapeTls
 {
     private const string DefaultCa = "/etc/prometheus/consul-ca.pem";
 
-    private static readonly (string Certificate, string Key) DefaultClient = (
-        "/etc/prometheus/consul-client.pem",
-        "/etc/prometheus/consul-client-key.pem"
-    );
-
     /// <summary>
     /// The CA file. Null if no agent has a CA of its own, so that the CAs of Prometheus' machine apply.
     /// </summary>
     public static string? Ca(Monitoring monitoring, IEnumerable<Agent> asked) =>
         monitoring.CaFile ?? (Encrypted(asked).Any(a => a.Tls.HasCa(TlsSettings.Https)) ? DefaultCa : null);
 
-    /// <summary>The client certificate. Null if no agent requires one.</summary>
-    public static (string Certificate, string Key)? Client(Monitoring monitoring, IEnumerable<Agent> asked) =>
-        monitoring.Client
-        ?? (Encrypted(asked).Any(a => a.Tls.VerifyIncoming(TlsSettings.Https) is not null) ? DefaultClient : null);
+    /// <summary>The client certificate. Null if no agent requires one. Each separate cluster issues its own.</summary>
+    public static (string Certificate, string Key)? Client(Monitoring monitoring, IEnumerable<Agent> asked)
+    {
+        if (monitoring.Client is { } chosen)
+            return chosen;
+        if (Encrypted(asked).FirstOrDefault(a => a.Tls.VerifyIncoming(TlsSettings.Https) is not null) is not { } agent)
+            return null;
+        var stem = "/etc/prometheus/consul-client" + (monitoring.HasSeparateClusters ? "-" + agent.Acl.Primary : "");
+        return (stem + ".pem", stem + "-key.pem");
+    }
 
     /// <summary>
     /// Whether some agents have certificates from <c>auto_encrypt</c>. Prometheus also needs the roots of the mesh's CA

@@ -29,6 +29,8 @@ public sealed class TopologyResolver
     private Topology Resolve()
     {
         var monitoring = MonitoringReader.Read(_inventory.Prometheus, _findings);
+        if (monitoring is not null && _inventory.Federation.Kind == Federation.None)
+            monitoring = monitoring with { HasSeparateClusters = true };
         var hosts = _inventory.Datacenters.SelectMany(HostReferences.Indexed).ToArray();
         HostResolver[] resolvers = [new(_inventory, 2), new(_inventory, 2)];
         var drafts = new Draft[hosts.Length];

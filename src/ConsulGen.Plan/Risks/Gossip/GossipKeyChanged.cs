@@ -7,15 +7,13 @@ namespace ConsulGen.Plan;
 internal sealed class GossipKeyChanged()
     : RiskRule("gossip-key-changed", Severity.Error, "The gossip key changes for agents without a keyring file")
 {
-    /// <summary>Whether the agent can get another key. Two sources of a secret can also have the same one.</summary>
-    public static bool HasNewKey(AgentChange agent) => agent.Key("encrypt") is { Old: not null, New: not null };
-
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
         {
             var agents = datacenter
-                .Agents.Where(a => HasNewKey(a) && a is not { Old.KeepsKeyring: true, New.KeepsKeyring: true })
+                .Agents.Where(change.RotatesGossipKey)
+                .Where(a => a is not { Old.KeepsKeyring: true, New.KeepsKeyring: true })
                 .ToList();
             if (agents is [var first, ..])
                 report(
