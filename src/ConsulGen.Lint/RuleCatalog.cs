@@ -118,6 +118,7 @@ public static class RuleCatalog
         new LoopbackAddress(),
         new MachineHoldsQuorum(),
         new ManagementTokenIgnored(),
+        new MaxQueryTimeIgnored(),
         new MeshGatewayFederation(),
         new MeshNotEnabled(),
         new MetadataLimit(),
