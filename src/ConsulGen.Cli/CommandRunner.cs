@@ -22,11 +22,6 @@ internal static class CommandRunner
         {
             return Fail(context, e.Message, ExitCode.Usage);
         }
-        catch (BrokenPipeException)
-        {
-            // Only the language server gets here, when its editor has closed.
-            return ExitCode.Ok;
-        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
             // Standard output is closed or full.

@@ -1,5 +1,3 @@
 using ConsulGen.Cli;
 
-var context = CliContext.ForConsole();
-StandardStream.ReserveDescriptors();
-return CommandRunner.Run(args, context);
+return CommandRunner.Run(args, CliContext.ForConsole());

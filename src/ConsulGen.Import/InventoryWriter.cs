@@ -31,9 +31,8 @@ internal static class InventoryWriter
         );
         if (secrets.Count > 0)
             top.Insert(behind, ("secrets", MapValue.InOrder(sources)));
-        return PlainYaml
-            .Write((MapValue)Written(MapValue.InOrder(top.Prepend(("consulgen", ScalarValue.From(1))))), comment)
-            .ToString();
+        var root = MapValue.InOrder(top.Prepend(("consulgen", ScalarValue.From(1))));
+        return YamlWriter.Write(Written(root), comment, forEditing: true);
     }
 
     /// <summary>False if servers are missing from the import, or if some may not vote.</summary>

@@ -37,7 +37,7 @@ internal static class FileWatcher
             }
 
             context.Out.Flush();
-            if (context.Out is SanitizingWriter { IsAbandoned: true })
+            if (context.HasLostReader())
                 return ExitCode.Ok;
             context.Note("Waiting for changes. Press Ctrl-C to stop.");
             while (ReadFileStamps(inventories) == seen)

@@ -293,8 +293,7 @@ internal sealed class UnchangedBundle
     public static UnchangedBundle Compare(Bundle bundle, BundleDirectory place)
     {
         place.Check();
-        using var directory = new LinkFreeDirectory(place.DirectoryPath);
-        return new UnchangedBundle(bundle, place, directory);
+        return new UnchangedBundle(bundle, place, new LinkFreeDirectory(place.DirectoryPath));
     }
 
     public BundleChanges Changes(ImmutableArray<BundleChange> changes) => new(changes, Index.Files.Length);

@@ -49,8 +49,8 @@ public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
                     var comparison = Compare(place, index, force);
                     if (comparison.HasWork)
                     {
-                        using (var staging = new StagingDirectory(place.Staging, place.DirectoryPath, bundle, onFile))
-                            staging.WriteNextBundle(comparison, index);
+                        var staging = new StagingDirectory(place.Staging, place.DirectoryPath, bundle, onFile);
+                        staging.WriteNextBundle(comparison, index);
                         place.Swap();
                     }
 
@@ -65,9 +65,7 @@ public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
 
     private BundleChanges WriteNew(BundleDirectory place, Bundle bundle)
     {
-        BundleIndex index;
-        using (var staging = new StagingDirectory(place.Staging, place.DirectoryPath, bundle, onFile))
-            index = staging.WriteFirstBundle();
+        var index = new StagingDirectory(place.Staging, place.DirectoryPath, bundle, onFile).WriteFirstBundle();
         place.Swap();
         return new BundleChanges(
             [.. index.Files.Select(f => new BundleChange(f.Path, ChangeKind.Added))],

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Security.Cryptography;
 
 namespace ConsulGen.Cli;
@@ -10,22 +9,6 @@ internal static class FileContent
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
     private const UnixFileMode Execute =
         UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
-
-    /// <summary>Whether a file with the same length has the same content.</summary>
-    public static bool Holds(string path, ReadOnlySpan<byte> bytes)
-    {
-        // Separate buffers for 50,000 files would need 40 MB and a fifth more time.
-        var buffer = ArrayPool<byte>.Shared.Rent(bytes.Length);
-        try
-        {
-            var actual = buffer.AsSpan(0, bytes.Length);
-            return Read(path, actual) == actual.Length && actual.SequenceEqual(bytes);
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
-    }
 
     public static string Hash(string path, long length)
     {
@@ -69,8 +52,9 @@ internal static class FileContent
         var file = File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName ?? path;
         // Opening the file checks its permissions, which replacing it in the directory wouldn't.
         using var old = new FileStream(file, FileMode.Open, FileAccess.ReadWrite);
-        Span<byte> mark = stackalloc byte[Encoding.UTF8.Preamble.Length];
-        if (mark[..old.ReadAtLeast(mark, mark.Length, throwOnEndOfStream: false)].SequenceEqual(Encoding.UTF8.Preamble))
+        var mark = new byte[Encoding.UTF8.Preamble.Length];
+        old.ReadAtLeast(mark, mark.Length, throwOnEndOfStream: false);
+        if (Encoding.UTF8.Preamble.SequenceEqual(mark))
             text = '\ufeff' + text;
         var next = Path.Join(Path.GetDirectoryName(file), $".{Path.GetRandomFileName()}.consulgen");
         try
@@ -91,26 +75,4 @@ internal static class FileContent
     /// <summary>Git also stores only whether the owner can execute a file.</summary>
     public static bool HasModeOf(UnixFileMode mode, bool executable) =>
         OperatingSystem.IsWindows() || mode.HasFlag(UnixFileMode.UserExecute) == executable;
-
-    private static int Read(string path, Span<byte> buffer)
-    {
-        if (buffer.IsEmpty)
-            return 0;
-        using var handle = File.OpenHandle(
-            path,
-            FileMode.Open,
-            FileAccess.Read,
-            FileShare.ReadWrite | FileShare.Delete
-        );
-        var done = 0;
-        while (done < buffer.Length)
-        {
-            var read = RandomAccess.Read(handle, buffer[done..], done);
-            if (read == 0)
-                break;
-            done += read;
-        }
-
-        return done;
-    }
 }

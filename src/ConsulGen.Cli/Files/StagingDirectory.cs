@@ -7,7 +7,7 @@ namespace ConsulGen.Cli;
 /// programs' files keep their inode, owner and attributes.
 /// </summary>
 /// <param name="onFile">Is called for each written file.</param>
-internal sealed class StagingDirectory(string directory, string former, Bundle bundle, Action? onFile) : IDisposable
+internal sealed class StagingDirectory(string directory, string former, Bundle bundle, Action? onFile)
 {
     private const UnixFileMode OwnerMayAll = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -22,14 +22,11 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
     private readonly string _directory = Path.GetFullPath(directory);
     private readonly string _former = Path.GetFullPath(former);
     private bool _umaskIsHarmless;
-    private int? _descriptor;
 
     /// <summary>Writes a new bundle in one pass, if there is no old one.</summary>
     public BundleIndex WriteFirstBundle()
     {
         var created = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
-        // Most directories exist already, which this checks without creating a string.
-        var known = created.GetAlternateLookup<ReadOnlySpan<char>>();
         CreateRoot();
         MakeDirectory(new DiskEntry("", EntryKind.Directory));
         created[""] = true;
@@ -47,9 +44,9 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
         // Two threads can create the same directory, but each waits until it exists.
         void MakeParent(string path)
         {
-            if (known.ContainsKey(path.AsSpan(0, Math.Max(path.LastIndexOf('/'), 0))))
-                return;
             var parent = RelativePath.Parent(path);
+            if (created.ContainsKey(parent))
+                return;
             MakeParent(parent);
             MakeDirectory(new DiskEntry(parent, EntryKind.Directory));
             created[parent] = true;
@@ -68,13 +65,7 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
         if (OperatingSystem.IsWindows())
             return;
         foreach (var closed in directories.Where(f => f.Mode != default && !f.Mode.HasFlag(OwnerMayAll)))
-            File.SetUnixFileMode(In(_directory, closed.Path), closed.Mode);
-    }
-
-    public void Dispose()
-    {
-        if (_descriptor is { } descriptor)
-            LinuxCalls.Close(descriptor);
+            File.SetUnixFileMode(Path.Join(_directory, closed.Path), closed.Mode);
     }
 
     /// <summary>
@@ -88,20 +79,11 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
             _umaskIsHarmless =
                 (Directory.CreateDirectory(_directory, NewDirectory).UnixFileMode & ~UnixFileMode.SetGroup)
                 == NewDirectory;
-        // With another umask, the class library sets each mode again.
-        if (_umaskIsHarmless)
-            _descriptor = LinuxCalls.TryOpen(_directory);
     }
 
     private void MakeDirectory(DiskEntry entry)
     {
-        if (
-            _descriptor is { } descriptor
-            && entry.Mode == default
-            && LinuxCalls.TryMakeDirectory(descriptor, entry.Path, NewDirectory)
-        )
-            return;
-        var path = In(_directory, entry.Path);
+        var path = Path.Join(_directory, entry.Path);
         if (OperatingSystem.IsWindows())
         {
             Directory.CreateDirectory(path);
@@ -130,19 +112,13 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
     private void Create(BundleFile file)
     {
         onFile?.Invoke();
-        if (
-            _descriptor is { } descriptor
-            && LinuxCalls.TryCreate(descriptor, file.Path, FileContent.ModeOf(file.Executable), file.Content.Bytes)
-        )
-            return;
-        // If it failed before, it fails again here with an error message.
-        FileContent.Create(In(_directory, file.Path), file.Content.Bytes, file.Executable, _umaskIsHarmless);
+        FileContent.Create(Path.Join(_directory, file.Path), file.Content.Bytes, file.Executable, _umaskIsHarmless);
     }
 
     private void LinkOrCopy(DiskEntry entry)
     {
-        var from = In(_former, entry.Path);
-        var to = In(_directory, entry.Path);
+        var from = Path.Join(_former, entry.Path);
+        var to = Path.Join(_directory, entry.Path);
         if ((entry.Kind == EntryKind.File || OperatingSystem.IsLinux()) && NativeMethods.TryLink(from, to))
             return;
         if (entry.Kind == EntryKind.File)
@@ -158,8 +134,6 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
         else
             File.CreateSymbolicLink(to, target);
     }
-
-    private static string In(string top, string path) => Path.Join(top, path);
 
     private static int Depth(string path) => path.Length == 0 ? 0 : 1 + path.AsSpan().Count('/');
 }

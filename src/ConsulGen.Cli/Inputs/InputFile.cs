@@ -6,8 +6,6 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal static class InputFile
 {
-    private const int RegularFile = 0x8000;
-
     /// <summary>Standard input, and pipes from <c>&lt;(…)</c>. They always have a writer.</summary>
     private static readonly string[] DescriptorPaths = ["/dev/fd/", "/proc/self/fd/", "/dev/stdin"];
 
@@ -59,7 +57,7 @@ internal static class InputFile
     }
 
     /// <summary>False for pipes and devices, where reading could wait. True if the system doesn't tell.</summary>
-    public static bool IsFile(string path) => Descriptors.TypeAt(path) is null or RegularFile;
+    public static bool IsFile(string path) => !NativeMethods.IsSpecialFile(path);
 
     public static InputException TooLarge(string path, int maxBytes) =>
         new(

@@ -11,6 +11,9 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     /// <summary>Standard error, for progress that is erased again. Null if it isn't a terminal.</summary>
     public TextWriter? Screen { get; init; }
 
+    /// <summary>Whether the program that reads the output has ended, as <c>head</c> does.</summary>
+    public Func<bool> HasLostReader { get; init; } = () => false;
+
     public bool IsQuiet { get; init; }
 
     /// <summary>
@@ -46,7 +49,7 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     {
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         var takesColor = SupportsColor();
-        // CommandLineParser requests the console's width, which would send an escape sequence to some terminals.
+        // Otherwise, .NET's console sends an escape sequence to the terminal before the first output.
         if (!OperatingSystem.IsWindows())
             Environment.SetEnvironmentVariable("TERM", null);
         var error = new StreamWriter(StandardStream.Error(), utf8) { NewLine = "\n", AutoFlush = true };
@@ -57,6 +60,7 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
         )
         {
             OutputSupportsColor = takesColor,
+            HasLostReader = () => NativeMethods.IsBrokenPipe(1),
             Screen = Console.IsErrorRedirected ? null : error,
         };
     }

@@ -5,9 +5,7 @@ namespace ConsulGen.Cli;
 /// that a terminal would execute, and texts that a CI runner would treat as commands (<c>::error</c>, <c>##[group]</c>,
 /// <c>##vso[…]</c>).
 /// </summary>
-/// <remarks>A text for <see cref="WriteLine(string?)"/> is one line, even if it contains line feeds. If the reader
-/// stops early, as <c>head</c> does, the rest is dropped and the command continues, so that its exit code stays the
-/// same.</remarks>
+/// <remarks>A text for <see cref="WriteLine(string?)"/> is one line, even if it contains line feeds.</remarks>
 internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.FormatProvider)
 {
     /// <summary>Whether the line so far contains only spaces and at most one colon.</summary>
@@ -18,9 +16,6 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
     /// Whether the last characters are two number signs and letters. A bracket would complete a command.
     /// </summary>
     private bool _isArmed;
-
-    /// <summary>Whether the reader of the output has stopped.</summary>
-    public bool IsAbandoned { get; private set; }
 
     public override Encoding Encoding => inner.Encoding;
 
@@ -54,23 +49,7 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
     /// <summary>Prints an intended command for the CI runner.</summary>
     public void WriteCommand(string line) => Pass(SafeText.Sanitize(line) + '\n');
 
-    public override void Flush() => Send("", flush: true);
-
-    private void Send(ReadOnlySpan<char> text, bool flush = false)
-    {
-        if (IsAbandoned)
-            return;
-        try
-        {
-            inner.Write(text);
-            if (flush)
-                inner.Flush();
-        }
-        catch (BrokenPipeException)
-        {
-            IsAbandoned = true;
-        }
-    }
+    public override void Flush() => inner.Flush();
 
     private bool IsHarmless(ReadOnlySpan<char> text) =>
         ForbiddenCharacters.IndexIn(text, allowLineFeed: true) < 0
@@ -95,7 +74,7 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
         var line = text[(text.LastIndexOf('\n') + 1)..];
         _isAtStart = (_isAtStart || line.Length < text.Length) && (line.Trim() is "" or ":");
         _last = text[^1];
-        Send(text);
+        inner.Write(text);
     }
 
     private void WriteFiltered(ReadOnlySpan<char> text)
@@ -120,7 +99,7 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
             i += length - 1;
         }
 
-        Send(shown.ToString());
+        inner.Write(shown.ToString());
     }
 
     /// <summary>The length of a color or bold code at the start of the text. 0 for other control sequences.</summary>

@@ -8,42 +8,24 @@ public static class Network
     public static bool IsIPv4(string network) => Address.IsIPv4(network.Split('/')[0]);
 
     /// <summary>Doesn't accept bits after the prefix, because firewalls treat these differently.</summary>
-    public static bool IsValid(string text)
-    {
-        if (text.Split('/') is not [var address, ..] parts || !Address.IsIP(address))
-            return false;
-        if (parts.Length == 1)
-            return true;
-        var bits = Address.IsIPv4(address) ? 32 : 128;
-        return parts.Length == 2
-            && parts[1].Length is > 0 and <= 3
-            && int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var length)
-            && length <= bits
-            && (NumberOf(IPAddress.Parse(address)) & HostMask(bits - length)) == 0;
-    }
+    public static bool IsValid(string text) =>
+        Address.IsIP(text) || Parse(text)?.BaseAddress.Equals(IPAddress.Parse(text.Split('/')[0])) == true;
 
     /// <summary>
     /// Accepts bits after the prefix, such as 10.0.0.5/8, as Consul does (tried with 1.6.5 to 1.10.11).
     /// </summary>
-    public static bool IsCidr(string text) =>
-        text.Split('/') is [var address, { Length: > 0 and <= 3 } bits]
-        && Address.IsIP(address)
-        && int.TryParse(bits, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
-        && length <= (Address.IsIPv4(address) ? 32 : 128);
+    public static bool IsCidr(string text) => Parse(text) is not null;
+
+    /// <summary>Null unless the text is in CIDR notation. Bits after the prefix are cleared.</summary>
+    public static IPNetwork? Parse(string text) =>
+        Address.IsIP(text.Split('/')[0]) && IPNetwork.TryParse(text, out var network) ? network : null;
 
     /// <summary>
     /// Whether a network contains an address. Ignores bits after the prefix, as Consul does. False if one of them is
     /// invalid.
     /// </summary>
-    public static bool Contains(string network, string address)
-    {
-        if (network.Split('/') is not [var start, var prefix] || !IPAddress.TryParse(start, out var first))
-            return false;
-        if (!IPAddress.TryParse(address, out var ip) || ip.AddressFamily != first.AddressFamily)
-            return false;
-        var free = (ip.GetAddressBytes().Length * 8) - int.Parse(prefix, CultureInfo.InvariantCulture);
-        return (NumberOf(ip) | HostMask(free)) == (NumberOf(first) | HostMask(free));
-    }
+    public static bool Contains(string network, string address) =>
+        IPAddress.TryParse(address, out var ip) && Parse(network)?.Contains(ip) == true;
 
     /// <summary>
     /// The smallest list of networks that contains exactly these addresses and networks, IPv4 first. Networks don't
@@ -93,10 +75,10 @@ public static class Network
     /// <returns>The length of its addresses in bits, 32 or 128, and its first and last address.</returns>
     private static (int Bits, UInt128 First, UInt128 Last) RangeOf(string network)
     {
-        var parts = network.Split('/');
-        var address = IPAddress.Parse(parts[0]);
+        var cidr = Parse(network);
+        var address = cidr?.BaseAddress ?? IPAddress.Parse(network);
         var bits = address.GetAddressBytes().Length * 8;
-        var free = parts.Length == 1 ? 0 : bits - int.Parse(parts[1], CultureInfo.InvariantCulture);
+        var free = bits - (cidr?.PrefixLength ?? bits);
         if (address.IsIPv4MappedToIPv6 && free <= 32)
             (address, bits) = (address.MapToIPv4(), 32);
         var first = NumberOf(address);

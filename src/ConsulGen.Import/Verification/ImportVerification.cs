@@ -269,7 +269,7 @@ public sealed class ImportVerification
         ];
 
     private static string Text(Value? value) =>
-        value is null ? "" : JsonWriter.Write(MapValue.Derived(("value", value))).ToString();
+        value is null ? "" : JsonWriter.Write(MapValue.Derived(("value", value)));
 }
 
 /// <summary>A setting that differs between the files and the inventory.</summary>

@@ -8,6 +8,7 @@ namespace ConsulGen.Tests.Commands;
 public class OfflineTests
 {
     [Theory]
+    [InlineData(typeof(Topology))]
     [InlineData(typeof(Compilation))]
     [InlineData(typeof(CommandRunner))]
     public void the_program_references_no_networking_code(Type of)
@@ -23,7 +24,7 @@ public class OfflineTests
         Assert.All(used, t =>
             Assert.Contains(
                 $"{t.Space}.{t.Name}",
-                (string[])["System.Net.IPAddress", "System.Net.Sockets.AddressFamily"]
+                (string[])["System.Net.IPAddress", "System.Net.IPNetwork", "System.Net.Sockets.AddressFamily"]
             )
         );
     }

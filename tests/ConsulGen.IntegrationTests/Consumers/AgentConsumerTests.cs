@@ -80,7 +80,7 @@ public class AgentConsumerTests
     // Another test checks the JSON writer with a different reader.
     private static JsonObject Parse(string path, string text) =>
         JsonNode.Parse(
-            path.EndsWith(".hcl", StringComparison.Ordinal) ? JsonWriter.Write(HclReader.Read(text)).ToString() : text,
+            path.EndsWith(".hcl", StringComparison.Ordinal) ? JsonWriter.Write(HclReader.Read(text)) : text,
             documentOptions: Strict
         ) as JsonObject
         ?? throw new JsonException($"{path} is no object");

@@ -42,7 +42,7 @@ public class ComposeConsumerTests
         );
         var document = MapValue.InOrder(("services", MapValue.InOrder(("s", service))));
 
-        var ran = Composed(ComposeWriter.Write(document).ToString(), "config");
+        var ran = Composed(ComposeWriter.Write(document), "config");
 
         // The output is a Compose file too, so dollars are doubled again.
         const string Read =

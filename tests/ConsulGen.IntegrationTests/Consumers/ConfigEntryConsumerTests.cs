@@ -74,7 +74,7 @@ public class ConfigEntryConsumerTests
             [
                 .. list
                     .Items.OfType<MapValue>()
-                    .Select(e => System.Text.Json.Nodes.JsonNode.Parse(JsonWriter.Write(e).ToString())!.ToJsonString()),
+                    .Select(e => System.Text.Json.Nodes.JsonNode.Parse(JsonWriter.Write(e))!.ToJsonString()),
             ]
             : [];
     }

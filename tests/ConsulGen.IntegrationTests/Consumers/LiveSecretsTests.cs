@@ -253,7 +253,7 @@ public sealed class LiveSecretsTests : IDisposable
         var files = _machines["bundle/live/" + agent.BundlePath];
         _machines.Do($"mkdir -p {root}/opt/consul && cp -a {files}/rootfs/. {keys}/rootfs/. {root}");
         var secrets = (MapValue)Filled(SecretSplit.Split(agent).Secrets);
-        File.WriteAllText(root + "/etc/consul.d/secrets.json", JsonWriter.Write(secrets).ToString());
+        File.WriteAllText(root + "/etc/consul.d/secrets.json", JsonWriter.Write(secrets));
         Run(agent, version);
 
         Value Filled(Value value) =>

@@ -1,6 +1,5 @@
 namespace ConsulGen.Tests.Files;
 
-/// <summary>Both ways to read a file give the same result.</summary>
 public sealed class LinkFreeDirectoryTests : IDisposable
 {
     private readonly OutputDirectory _output = new();
@@ -36,52 +35,35 @@ public sealed class LinkFreeDirectoryTests : IDisposable
         "a/b/file/x|1\n|",
     ];
 
-    public static TheoryData<string, bool> Files
-    {
-        get
-        {
-            var data = new TheoryData<string, bool>();
-            foreach (var file in Held.Concat(Others))
-            {
-                data.Add(file, true);
-                data.Add(file, false);
-            }
-
-            return data;
-        }
-    }
+    public static TheoryData<string> Files => [.. Held, .. Others];
 
     public void Dispose() => _output.Dispose();
 
     [Theory]
     [MemberData(nameof(Files))]
-    public void finds_files_but_follows_no_link(string file, bool inOneCall)
+    public void finds_files_but_follows_no_link(string file)
     {
         var parts = file.Split('|');
-        using var directory = new LinkFreeDirectory(_output[""], inOneCall);
+        var directory = new LinkFreeDirectory(_output[""]);
         Assert.Equal(
             Held.Contains(file),
             directory.Holds(new BundleFile(parts[0], parts[1], executable: parts[2] == "x"))
         );
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void a_missing_directory_has_no_files(bool inOneCall)
+    [Fact]
+    public void a_missing_directory_has_no_files()
     {
-        using var directory = new LinkFreeDirectory(_output.Outside("none"), inOneCall);
+        var directory = new LinkFreeDirectory(_output.Outside("none"));
         Assert.False(directory.Holds(new BundleFile("empty", "")));
     }
 
-    [MachineTheory(Needs.Linux)]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void does_not_wait_for_a_pipe(bool inOneCall)
+    [MachineFact(Needs.Linux)]
+    public void does_not_wait_for_a_pipe()
     {
         File.Delete(_output["empty"]);
         Run.Program("mkfifo", [_output["empty"]]);
-        using var directory = new LinkFreeDirectory(_output[""], inOneCall);
+        var directory = new LinkFreeDirectory(_output[""]);
         Assert.False(directory.Holds(new BundleFile("empty", "1\n")));
     }
 }

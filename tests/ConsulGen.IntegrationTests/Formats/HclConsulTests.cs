@@ -20,9 +20,9 @@ public class HclConsulTests
             version,
             directory,
             "consul.hcl",
-            HclWriter.Write(config, "comment ${x} \" {").ToString()
+            HclWriter.Write(config, "comment ${x} \" {")
         );
-        var json = await Loaded(version, directory, "consul.json", JsonWriter.Write(config).ToString());
+        var json = await Loaded(version, directory, "consul.json", JsonWriter.Write(config));
 
         Assert.Equal(json, hcl);
         Assert.Contains("\"ID\":\"nasty199\"", hcl, StringComparison.Ordinal);

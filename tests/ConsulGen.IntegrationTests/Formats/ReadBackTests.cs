@@ -116,8 +116,8 @@ public sealed class ReadBackTests
             ("floats", List(Float("1E+20"), Float("-0.5"), Float("1E-07"))),
             ("all", Texts(texts)),
         ]);
-        var yaml = directory.Write("a.yml", YamlWriter.Write(document, "comment: [x").ToString());
-        var json = directory.Write("a.json", JsonWriter.Write(document).ToString());
+        var yaml = directory.Write("a.yml", YamlWriter.Write(document, "comment: [x"));
+        var json = directory.Write("a.json", JsonWriter.Write(document));
 
         var ran = Run.Program(
             Programs.Path("python3:yaml"),

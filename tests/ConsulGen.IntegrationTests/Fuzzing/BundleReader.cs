@@ -21,13 +21,13 @@ internal static class BundleReader
     )
     {
         var (failed, read) = (new List<string>(), 0);
-        // Some files are rare, and a hundred of a kind are enough.
-        var last = Fuzz.First + (4 * Fuzz.Count);
-        for (var seed = Fuzz.First; seed < last && read < Fuzz.Count && failed.Count < 20;)
+        // Some files are rare, so the search for the first one takes longer. A hundred of a kind are enough.
+        bool HasSeeds(int seed, int found) => seed - Fuzz.First < (found == 0 ? 50 : 4) * Fuzz.Count;
+        for (var seed = Fuzz.First; HasSeeds(seed, read) && read < Fuzz.Count && failed.Count < 20;)
         {
             using var scratch = new ScratchDirectory();
             var (paths, texts) = (new List<string>(), new Dictionary<int, string>());
-            for (; seed < last && paths.Count < Batch; seed++)
+            for (; HasSeeds(seed, read + paths.Count) && paths.Count < Batch; seed++)
             {
                 var text = HostileInventory.Text(seed, HostileInventory.ValueOf(seed), version, key);
                 var compilation = Compilation.Run([new SourceText("inventory.yml", text)], "inventory");

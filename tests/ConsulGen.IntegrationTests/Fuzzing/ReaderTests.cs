@@ -70,7 +70,8 @@ public sealed class ReaderTests
                 try: options.realize(['-c', path + '.all'])
                 except BaseException as problem: print(path + ':', repr(problem))
             EOF
-            """
+            """,
+            key: "consul"
         );
 
     /// <summary>install.sh reads a setting from each line.</summary>

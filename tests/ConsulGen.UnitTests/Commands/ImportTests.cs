@@ -150,7 +150,7 @@ public class ImportTests
                 )
             );
             files.Add(
-                new SourceText(FormattableString.Invariant($"old/n{i}.json"), JsonWriter.Write(config).ToString())
+                new SourceText(FormattableString.Invariant($"old/n{i}.json"), JsonWriter.Write(config))
             );
         }
 

@@ -39,8 +39,8 @@ public class ConfigTextTests
     [InlineData("", "{}")]
     public void reads_hcl(string text, string json) =>
         Assert.Equal(
-            JsonWriter.Write(Read("a.json", json)).ToString(),
-            JsonWriter.Write(Read("a.hcl", text)).ToString()
+            JsonWriter.Write(Read("a.json", json)),
+            JsonWriter.Write(Read("a.hcl", text))
         );
 
     [Theory]
@@ -92,9 +92,9 @@ public class ConfigTextTests
         ]);
 
         Assert.True(
-            ValueComparison.AreEqual(document, Read("a.hcl", HclWriter.Write(document, "a comment").ToString()))
+            ValueComparison.AreEqual(document, Read("a.hcl", HclWriter.Write(document, "a comment")))
         );
-        Assert.True(ValueComparison.AreEqual(document, Read("a.json", JsonWriter.Write(document).ToString())));
+        Assert.True(ValueComparison.AreEqual(document, Read("a.json", JsonWriter.Write(document))));
     }
 
     [Fact]

@@ -81,10 +81,10 @@ public class HclWriterTests
     {
         var fits = new string('x', 100 - "a = [\"\", \"b\"]".Length);
 
-        Assert.Equal($"a = [\"{fits}\", \"b\"]\n", HclWriter.Write(Map(("a", Texts(fits, "b")))).ToString());
+        Assert.Equal($"a = [\"{fits}\", \"b\"]\n", HclWriter.Write(Map(("a", Texts(fits, "b")))));
         Assert.Equal(
             $"a = [\n  \"{fits}x\",\n  \"b\",\n]\n",
-            HclWriter.Write(Map(("a", Texts(fits + "x", "b")))).ToString()
+            HclWriter.Write(Map(("a", Texts(fits + "x", "b"))))
         );
     }
 
@@ -98,7 +98,7 @@ public class HclWriterTests
     [InlineData("${x}", "\"\\u0024{x}\"")]
     [InlineData("", "\"\"")]
     public void quotes_a_key_that_is_not_an_identifier(string key, string written) =>
-        Assert.Equal($"{written} = 1\n", HclWriter.Write(Map((key, Number(1)))).ToString());
+        Assert.Equal($"{written} = 1\n", HclWriter.Write(Map((key, Number(1)))));
 
     [Theory]
     [InlineData("$", "\\u0024")]
@@ -134,8 +134,8 @@ public class HclWriterTests
         ]);
 
         Assert.Equal(
-            JsonWriter.Write(document).ToString(),
-            JsonWriter.Write(HclReader.Read(HclWriter.Write(document, "a comment").ToString())).ToString()
+            JsonWriter.Write(document),
+            JsonWriter.Write(HclReader.Read(HclWriter.Write(document, "a comment").ToString()))
         );
     }
 }

@@ -50,15 +50,15 @@ public class JsonWriterTests
     {
         var fits = new string('x', 100 - "  \"a\": [\"\"],".Length);
 
-        Assert.Equal($"{{\n  \"a\": [\"{fits}\"]\n}}\n", JsonWriter.Write(Map(("a", Texts(fits)))).ToString());
+        Assert.Equal($"{{\n  \"a\": [\"{fits}\"]\n}}\n", JsonWriter.Write(Map(("a", Texts(fits)))));
         Assert.Equal(
             $"{{\n  \"a\": [\n    \"{fits}x\"\n  ]\n}}\n",
-            JsonWriter.Write(Map(("a", Texts(fits + "x")))).ToString()
+            JsonWriter.Write(Map(("a", Texts(fits + "x"))))
         );
     }
 
     [Fact]
-    public void writes_an_empty_document() => Assert.Equal("{}\n", JsonWriter.Write(Map()).ToString());
+    public void writes_an_empty_document() => Assert.Equal("{}\n", JsonWriter.Write(Map()));
 
     [Theory]
     [InlineData("\"\\/", "\\\"\\\\/")]
@@ -67,6 +67,13 @@ public class JsonWriterTests
     [InlineData("é日\ud83d\ude00<&>${x}", "é日\ud83d\ude00<&>${x}")]
     public void escapes_only_what_it_must(string text, string written) =>
         Assert.Equal($"\"{written}\"", JsonWriter.Quote(text));
+
+    [Fact]
+    public void keeps_the_mark_and_no_text_imitates_it() =>
+        Assert.Equal(
+            "{\n  \"a\": \"\\\\\ue123 \\\\uE123\"\n}\n",
+            JsonWriter.Write(Map(("a", Text("\\\ue123 \\uE123"))))
+        );
 
     [Fact]
     public void refuses_a_secret() =>
@@ -78,7 +85,7 @@ public class JsonWriterTests
         var texts = EdgeCaseStrings.Texts(1000);
 
         var read = JsonNode
-            .Parse(JsonWriter.Write(Map(("a", Texts(texts)))).ToString())
+            .Parse(JsonWriter.Write(Map(("a", Texts(texts)))))
             ?["a"]?.AsArray()
             .Select(n => n?.GetValue<string>());
 

@@ -63,10 +63,10 @@ public class YamlWriterTests
     {
         Assert.Equal(
             "- hosts: \"all\"\n  serial: 1\n",
-            YamlWriter.Write(List(Map(("hosts", Text("all")), ("serial", Number(1))))).ToString()
+            YamlWriter.Write(List(Map(("hosts", Text("all")), ("serial", Number(1)))))
         );
-        Assert.Equal("{}\n", YamlWriter.Write(Map()).ToString());
-        Assert.Equal("[]\n", YamlWriter.Write(List()).ToString());
+        Assert.Equal("{}\n", YamlWriter.Write(Map()));
+        Assert.Equal("[]\n", YamlWriter.Write(List()));
     }
 
     [Fact]
@@ -74,8 +74,8 @@ public class YamlWriterTests
     {
         var fits = new string('x', 100 - "a: [\"\"]".Length);
 
-        Assert.Equal($"a: [\"{fits}\"]\n", YamlWriter.Write(Map(("a", Texts(fits)))).ToString());
-        Assert.Equal($"a:\n  - \"{fits}x\"\n", YamlWriter.Write(Map(("a", Texts(fits + "x")))).ToString());
+        Assert.Equal($"a: [\"{fits}\"]\n", YamlWriter.Write(Map(("a", Texts(fits)))));
+        Assert.Equal($"a:\n  - \"{fits}x\"\n", YamlWriter.Write(Map(("a", Texts(fits + "x")))));
     }
 
     [Theory]
@@ -90,7 +90,7 @@ public class YamlWriterTests
     [InlineData("<<", "\"<<\"")]
     [InlineData("", "\"\"")]
     public void quotes_a_key_that_is_not_plain(string key, string written) =>
-        Assert.Equal($"{written}: 1\n", YamlWriter.Write(Map((key, Number(1)))).ToString());
+        Assert.Equal($"{written}: 1\n", YamlWriter.Write(Map((key, Number(1)))));
 
     [Theory]
     [InlineData("yes", "yes")]
@@ -107,7 +107,7 @@ public class YamlWriterTests
     [InlineData("2e3", "2.0e+3")]
     [InlineData("0.5", "0.5")]
     public void writes_floats_that_yaml_1_1_recognizes(string number, string written) =>
-        Assert.Equal($"a: {written}\n", YamlWriter.Write(Map(("a", Float(number)))).ToString());
+        Assert.Equal($"a: {written}\n", YamlWriter.Write(Map(("a", Float(number)))));
 
     [Fact]
     public void refuses_a_secret() =>

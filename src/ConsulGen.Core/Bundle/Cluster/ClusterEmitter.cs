@@ -58,7 +58,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
 
     private static MapValue WithHash(MapValue body, string bundle)
     {
-        var mark = $"{bundle} {ShortHash.Compute(JsonWriter.Write(body).ToString())}";
+        var mark = $"{bundle} {ShortHash.Compute(JsonWriter.Write(body))}";
         return Merge.Maps(body, MapValue.Derived(("Meta", MapValue.Derived((Mark, ScalarValue.From(mark))))));
     }
 }

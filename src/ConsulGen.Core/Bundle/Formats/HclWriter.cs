@@ -8,12 +8,12 @@ internal static class HclWriter
 {
     private const int Indent = 2;
 
-    public static StringBuilder Write(MapValue root, string? comment = null)
+    public static string Write(MapValue root, string? comment = null)
     {
         var text = new StringBuilder();
         Comments.WriteHeader(text, comment);
         Attributes(text, root, 0);
-        return text;
+        return text.ToString();
     }
 
     /// <summary>
@@ -47,8 +47,12 @@ internal static class HclWriter
 
     private static void List(StringBuilder text, ListValue list, int indent)
     {
-        if (InlineList.TryWrite(text, list, Scalar))
+        if (InlineList.Format(list, Scalar, text.Column()) is { } line)
+        {
+            text.Append(line);
             return;
+        }
+
         text.Line("[");
         var inner = indent + Indent;
         foreach (var item in list.Items)
@@ -68,20 +72,13 @@ internal static class HclWriter
         else if (value is ListValue list)
             List(text, list, indent);
         else
-            Scalar(text, value);
+            text.Append(Scalar(value));
     }
 
-    private static void Scalar(StringBuilder text, Value value)
-    {
-        if (value is ScalarValue { Kind: ScalarKind.String } scalar)
-            Literal.Write(text, scalar.Text, Escape);
-        else
-            text.Append(FormatUnquoted(value));
-    }
-
-    private static string FormatUnquoted(Value value) =>
+    private static string Scalar(Value value) =>
         value switch
         {
+            ScalarValue { Kind: ScalarKind.String } scalar => Quote(scalar.Text),
             ScalarValue { Kind: ScalarKind.Integer or ScalarKind.Float } scalar => Numbers.Format(scalar),
             ScalarValue { Kind: ScalarKind.Boolean } scalar => scalar.Text,
             ScalarValue => throw new InvalidOperationException("HCL 1 has no null"),

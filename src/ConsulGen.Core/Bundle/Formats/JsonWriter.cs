@@ -1,82 +1,77 @@
+using System.Buffers;
+using System.Text.Encodings.Web;
+
 namespace ConsulGen.Core;
 
-/// <summary>Writes JSON without byte order mark. Non-ASCII characters aren't escaped.</summary>
-public static class JsonWriter
+/// <summary>Writes values as indented JSON, with short lists on one line.</summary>
+public static partial class JsonWriter
 {
-    private const int Indent = 2;
-
-    public static StringBuilder Write(MapValue root)
+    private static readonly JsonWriterOptions Options = new()
     {
-        var text = new StringBuilder();
-        Map(text, root, 0);
-        return text.Line();
+        Indented = true,
+        NewLine = "\n",
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
+
+    /// <exception cref="InvalidOperationException">It contains a secret.</exception>
+    public static string Write(MapValue root)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(buffer, Options))
+            Write(json, root);
+        // Callers replace ForbiddenCharacters.Mark, which the encoder has escaped.
+        var text = Encoding.UTF8.GetString(buffer.WrittenSpan);
+        return EscapedMark().Replace(text, "$1" + ForbiddenCharacters.Mark) + "\n";
     }
 
-    /// <summary>A string with its quotes.</summary>
+    /// <summary>A string with its quotes, which YAML and terminals read too.</summary>
     public static string Quote(string value) => Literal.Quote(value, Literal.Escape);
 
-    private static void Map(StringBuilder text, MapValue map, int indent)
+    private static void Write(Utf8JsonWriter json, Value value)
     {
-        if (map.IsEmpty)
+        switch (value)
         {
-            text.Append("{}");
-            return;
+            case MapValue map:
+                json.WriteStartObject();
+                foreach (var (key, _, item) in map.Entries)
+                {
+                    json.WritePropertyName(key);
+                    var taken = (json.CurrentDepth * Options.IndentSize) + key.Length + "\"\": ,".Length;
+                    if (item is ListValue items && InlineList.Format(items, Scalar, taken) is { } line)
+                        json.WriteRawValue(line);
+                    else
+                        Write(json, item);
+                }
+
+                json.WriteEndObject();
+                break;
+            case ListValue list:
+                json.WriteStartArray();
+                foreach (var item in list.Items)
+                    Write(json, item);
+                json.WriteEndArray();
+                break;
+            case ScalarValue { Kind: ScalarKind.String } text:
+                json.WriteStringValue(text.Text);
+                break;
+            default:
+                // Keeps the digits of a number.
+                JsonElement.Parse(Scalar(value)).WriteTo(json);
+                break;
         }
-
-        text.Line("{");
-        var inner = indent + Indent;
-        for (var i = 0; i < map.Entries.Length; i++)
-        {
-            Literal.Write(text.Append(' ', inner), map.Entries[i].Key, Literal.Escape);
-            text.Append(": ");
-            Any(text, map.Entries[i].Value, inner);
-            text.Line(i < map.Entries.Length - 1 ? "," : "");
-        }
-
-        text.Append(' ', indent).Append('}');
     }
 
-    private static void List(StringBuilder text, ListValue list, int indent)
-    {
-        // Leaves room for a comma.
-        if (InlineList.TryWrite(text, list, Scalar, behind: 1))
-            return;
-        text.Line("[");
-        var inner = indent + Indent;
-        for (var i = 0; i < list.Items.Length; i++)
-        {
-            text.Append(' ', inner);
-            Any(text, list.Items[i], inner);
-            text.Line(i < list.Items.Length - 1 ? "," : "");
-        }
-
-        text.Append(' ', indent).Append(']');
-    }
-
-    private static void Any(StringBuilder text, Value value, int indent)
-    {
-        if (value is MapValue map)
-            Map(text, map, indent);
-        else if (value is ListValue list)
-            List(text, list, indent);
-        else
-            Scalar(text, value);
-    }
-
-    private static void Scalar(StringBuilder text, Value value)
-    {
-        if (value is ScalarValue { Kind: ScalarKind.String } scalar)
-            Literal.Write(text, scalar.Text, Literal.Escape);
-        else
-            text.Append(FormatUnquoted(value));
-    }
-
-    private static string FormatUnquoted(Value value) =>
+    private static string Scalar(Value value) =>
         value switch
         {
+            ScalarValue { Kind: ScalarKind.String } scalar => Quote(scalar.Text),
             ScalarValue { Kind: ScalarKind.Integer or ScalarKind.Float } scalar => Numbers.Format(scalar),
             ScalarValue { Kind: ScalarKind.Boolean } scalar => scalar.Text,
             ScalarValue { Kind: ScalarKind.Null } => "null",
             _ => throw new InvalidOperationException($"{value.GetType().Name} cannot be written as JSON"),
         };
+
+    /// <summary>After an even number of backslashes, which are escaped ones.</summary>
+    [GeneratedRegex(@"(?<!\\)((?:\\\\)*)\\uE123")]
+    private static partial Regex EscapedMark();
 }

@@ -27,14 +27,6 @@ public static class Literal
         return literal.Append('"').ToString();
     }
 
-    public static void Write(StringBuilder text, string value, Func<char, string?> escape)
-    {
-        if (value.AsSpan().IndexOfAnyExcept(Plain) < 0)
-            text.Append('"').Append(value).Append('"');
-        else
-            text.Append(Quote(value, escape));
-    }
-
     /// <summary>
     /// The escape sequences that all three formats share: controls, and characters that editors or parsers treat as
     /// line ends or control characters.
@@ -59,7 +51,7 @@ public static class Literal
 }
 
 /// <summary>Numbers in the form that JSON, HCL 1, YAML 1.1 and YAML 1.2 all read as the same number.</summary>
-public static class Numbers
+public static partial class Numbers
 {
     /// <summary>
     /// Throws for numbers that not all formats have: HCL 1 reads a leading zero as octal, and JSON has no infinity.
@@ -69,30 +61,7 @@ public static class Numbers
             ? scalar.Text
             : throw new InvalidOperationException($"\"{scalar.Text}\" is not a number that every format can hold");
 
-    public static bool IsJsonNumber(string text)
-    {
-        var at = text.StartsWith('-') ? 1 : 0;
-        var whole = Digits(text, ref at);
-        if (whole == 0 || (whole > 1 && text[at - whole] == '0'))
-            return false;
-        if (at < text.Length && text[at] == '.')
-        {
-            at++;
-            if (Digits(text, ref at) == 0)
-                return false;
-        }
-
-        if (at < text.Length && text[at] is 'e' or 'E')
-        {
-            at++;
-            if (at < text.Length && text[at] is '+' or '-')
-                at++;
-            if (Digits(text, ref at) == 0)
-                return false;
-        }
-
-        return at == text.Length;
-    }
+    public static bool IsJsonNumber(string text) => JsonNumber().IsMatch(text);
 
     /// <summary>
     /// Reads a number with a decimal point or an exponent as Go does: <c>8500.0</c> and <c>85e2</c> are the integer
@@ -111,42 +80,22 @@ public static class Numbers
             : new ScalarValue(ScalarKind.Float, value.ToString("R", CultureInfo.InvariantCulture));
     }
 
-    private static int Digits(string text, ref int at)
-    {
-        var start = at;
-        while (at < text.Length && char.IsAsciiDigit(text[at]))
-            at++;
-        return at - start;
-    }
+    [GeneratedRegex(@"\A-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?\z")]
+    private static partial Regex JsonNumber();
 }
 
-/// <summary>A list of scalars on one line, such as <c>["a", "b"]</c>. It is the same in JSON, HCL 1 and YAML.</summary>
+/// <summary>A list of scalars on one line, such as <c>["a", "b"]</c>. It is the same in JSON and HCL 1.</summary>
 internal static class InlineList
 {
     private const int Columns = 100;
 
-    /// <summary>
-    /// Returns false without writing anything if the list contains other values or doesn't fit into the line.
-    /// </summary>
-    /// <param name="behind">The number of columns for what follows.</param>
-    public static bool TryWrite(StringBuilder text, ListValue list, Action<StringBuilder, Value> scalar, int behind = 0)
+    /// <summary>Null if the list contains other values or doesn't fit into the line.</summary>
+    /// <param name="taken">The number of columns for the rest of the line.</param>
+    public static string? Format(ListValue list, Func<Value, string> scalar, int taken)
     {
-        if (list.Items.Any(i => i is MapValue or ListValue))
-            return false;
-        var (start, column) = (text.Length, text.Column());
-        text.Append('[');
-        for (var i = 0; i < list.Items.Length; i++)
-        {
-            if (i > 0)
-                text.Append(", ");
-            scalar(text, list.Items[i]);
-            if (column + text.Length - start + 1 + behind <= Columns)
-                continue;
-            text.Length = start;
-            return false;
-        }
-
-        text.Append(']');
-        return true;
+        if (list.Items.Length > Columns || list.Items.Any(i => i is MapValue or ListValue))
+            return null;
+        var line = $"[{string.Join(", ", list.Items.Select(scalar))}]";
+        return list.Items.IsEmpty || taken + line.Length <= Columns ? line : null;
     }
 }

@@ -1,18 +1,30 @@
 namespace ConsulGen.Core;
 
-/// <summary>Writes YAML that 1.1 and 1.2 parsers read alike, with all strings in double quotes.</summary>
-public static class YamlWriter
+/// <summary>Writes YAML that 1.1 and 1.2 parsers read alike.</summary>
+public sealed partial class YamlWriter
 {
     private const int Indent = 2;
 
+    private readonly StringBuilder _text = new();
+    private readonly bool _isForEditing;
+
+    private YamlWriter(bool isForEditing) => _isForEditing = isForEditing;
+
+    private int Columns => _isForEditing ? 120 : 100;
+
     /// <param name="root">A map or a list.</param>
-    public static StringBuilder Write(Value root, string? comment = null)
+    /// <param name="forEditing">For a file that people continue to edit: without unnecessary quotes, and with short
+    /// mappings on one line. Otherwise, all strings are in double quotes.</param>
+    /// <exception cref="InvalidOperationException">It contains a secret.</exception>
+    public static string Write(Value root, string? comment = null, bool forEditing = false)
     {
-        var text = new StringBuilder();
-        Comments.WriteHeader(text, comment);
-        if (!TryLine(text, root))
-            Block(text, root, 0);
-        return text;
+        var writer = new YamlWriter(forEditing);
+        Comments.WriteHeader(writer._text, comment);
+        if (root is MapValue { IsEmpty: true } or ListValue { Items.IsEmpty: true })
+            writer._text.Line(writer.Flow(root));
+        else
+            writer.WriteBlock(root, 0);
+        return writer._text.ToString();
     }
 
     /// <summary>
@@ -21,84 +33,75 @@ public static class YamlWriter
     public static string Quote(string value) => Literal.Quote(value, Escape);
 
     /// <summary>Writes a map or list. The first line starts at the current position.</summary>
-    private static void Block(StringBuilder text, Value value, int indent)
+    private void WriteBlock(Value value, int indent)
     {
-        if (value is MapValue map)
+        var children = value is MapValue map
+            ? map.Entries.Select(entry => (Start: Key(entry.Key) + ":", entry.Value))
+            : ((ListValue)value).Items.Select(item => (Start: "-", Value: item));
+        foreach (var (i, (start, child)) in children.Index())
         {
-            for (var i = 0; i < map.Entries.Length; i++)
+            _text.Append(' ', i > 0 ? indent : 0).Append(start);
+            if (OneLine(child, indent + start.Length + 1) is { } line)
             {
-                if (i > 0)
-                    text.Append(' ', indent);
-                Entry(text, map.Entries[i], indent);
+                _text.Append(' ').Line(line);
+                continue;
             }
-        }
-        else if (value is ListValue list)
-        {
-            for (var i = 0; i < list.Items.Length; i++)
-            {
-                if (i > 0)
-                    text.Append(' ', indent);
-                text.Append("- ");
-                var inner = indent + Indent;
-                if (!TryLine(text, list.Items[i]))
-                    Block(text, list.Items[i], inner);
-            }
+
+            if (value is MapValue)
+                _text.Line().Append(' ', indent + Indent);
+            else
+                _text.Append(' ');
+            WriteBlock(child, indent + Indent);
         }
     }
 
-    private static void Entry(StringBuilder text, Entry entry, int indent)
+    /// <summary>Null if the value needs several lines.</summary>
+    private string? OneLine(Value value, int column)
     {
-        text.Append(IsBareKey(entry.Key) ? entry.Key : Quote(entry.Key)).Append(':');
-        var end = text.Length;
-        if (TryLine(text.Append(' '), entry.Value))
-            return;
-        text.Length = end;
-        text.Line().Append(' ', indent + Indent);
-        Block(text, entry.Value, indent + Indent);
+        if (value is not (MapValue { IsEmpty: false } or ListValue { Items.IsEmpty: false }))
+            return Flow(value);
+        var isFlat = _isForEditing
+            ? IsFlat(value, value is MapValue ? 0 : 1)
+            : value is ListValue list && !list.Items.Any(item => item is MapValue or ListValue);
+        return isFlat && Flow(value) is var line && column + line.Length <= Columns ? line : null;
     }
 
-    /// <summary>Returns false without writing anything if the value needs several lines.</summary>
-    private static bool TryLine(StringBuilder text, Value value)
-    {
-        if (value is MapValue map)
-        {
-            if (!map.IsEmpty)
-                return false;
-            text.Append("{}");
-        }
-        else if (value is ListValue list)
-        {
-            if (!InlineList.TryWrite(text, list, Scalar))
-                return false;
-        }
-        else
-        {
-            Scalar(text, value);
-        }
-
-        text.Line();
-        return true;
-    }
-
-    private static void Scalar(StringBuilder text, Value value)
-    {
-        if (value is ScalarValue { Kind: ScalarKind.String } scalar)
-            Literal.Write(text, scalar.Text, Escape);
-        else
-            text.Append(FormatUnquoted(value));
-    }
-
-    private static string? Escape(char c) => c is '\ufffe' or '\uffff' ? Literal.Hex(c) : Literal.Escape(c);
-
-    private static string FormatUnquoted(Value value) =>
+    /// <summary>Whether it contains only scalars, and lists of scalars and simple mappings.</summary>
+    private static bool IsFlat(Value value, int depth) =>
         value switch
         {
+            MapValue map => map.IsEmpty
+                || (
+                    depth < 2
+                    && map.Entries.All(e => e.Value is not MapValue { IsEmpty: false } && IsFlat(e.Value, depth + 1))
+                ),
+            ListValue list => depth < 3 && list.Items.All(i => i is not ListValue && IsFlat(i, depth)),
+            _ => true,
+        };
+
+    private string Flow(Value value) =>
+        value switch
+        {
+            MapValue { IsEmpty: true } => "{}",
+            MapValue map => $"{{ {string.Join(", ", map.Entries.Select(e => $"{Key(e.Key)}: {Flow(e.Value)}"))} }}",
+            ListValue list => $"[{string.Join(", ", list.Items.Select(Flow))}]",
+            ScalarValue { Kind: ScalarKind.String } scalar => _isForEditing ? Word(scalar.Text) : Quote(scalar.Text),
             ScalarValue { Kind: ScalarKind.Integer } scalar => Numbers.Format(scalar),
             ScalarValue { Kind: ScalarKind.Float } scalar => Float(Numbers.Format(scalar)),
             ScalarValue { Kind: ScalarKind.Boolean } scalar => scalar.Text,
             ScalarValue { Kind: ScalarKind.Null } => "null",
             _ => throw new InvalidOperationException($"{value.GetType().Name} cannot be written as YAML"),
         };
+
+    private string Key(string key) =>
+        _isForEditing ? Word(key)
+        : PlainKey().IsMatch(key) && !ReservedWord().IsMatch(key) ? key
+        : Quote(key);
+
+    private static string Word(string text) =>
+        PlainScalar().IsMatch(text) && !ReservedWord().IsMatch(text) ? text : Quote(text);
+
+    private static string? Escape(char c) => c is '\ufffe' or '\uffff' ? Literal.Hex(c) : Literal.Escape(c);
 
     /// <summary>YAML 1.1 reads <c>1e3</c> as a string. It needs a decimal point and a sign in the exponent.</summary>
     private static string Float(string number)
@@ -113,15 +116,24 @@ public static class YamlWriter
         return char.IsAsciiDigit(power[0]) ? $"{mantissa}e+{power}" : $"{mantissa}e{power}";
     }
 
-    private static bool IsBareKey(string key)
-    {
-        if (key is "null" or "true" or "false" or "yes" or "no" or "on" or "off" or "y" or "n")
-            return false;
-        foreach (var c in key)
-            if (!char.IsAsciiLetterLower(c) && !char.IsAsciiDigit(c) && c != '_')
-                return false;
-        return key.Length > 0 && !char.IsAsciiDigit(key[0]);
-    }
+    [GeneratedRegex(@"\A[a-z_][a-z0-9_]*\z")]
+    private static partial Regex PlainKey();
+
+    /// <summary>
+    /// Texts that start with a letter or slash, durations, IPv4 addresses and releases, without a colon before a space.
+    /// </summary>
+    [GeneratedRegex(
+        @"\A([A-Za-z/][A-Za-z0-9_./-]*|[0-9]+(ms|s|m|h)|[0-9]+(\.[0-9]+){2,3})\z",
+        RegexOptions.CultureInvariant
+    )]
+    private static partial Regex PlainScalar();
+
+    /// <summary>Words that YAML 1.1 or 1.2 doesn't read as strings.</summary>
+    [GeneratedRegex(
+        @"\A(true|false|null|yes|no|on|off|y|n)\z",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+    )]
+    private static partial Regex ReservedWord();
 }
 
 /// <summary>
@@ -133,7 +145,7 @@ internal static class ComposeWriter
     /// <summary>The start of a path in the home directory of the user who runs Compose.</summary>
     public static readonly string Home = ForbiddenCharacters.Mark.ToString();
 
-    public static StringBuilder Write(MapValue document, string? comment = null) =>
+    public static string Write(MapValue document, string? comment = null) =>
         YamlWriter.Write(Escaped(document), comment);
 
     private static Value Escaped(Value value) =>

@@ -153,7 +153,7 @@ internal static class InstallConf
         var text = JsonWriter.Write(
             (MapValue)SecretsTemplate.ReplaceSecretsWithNames(RestartSettings.Select(agent, agent.Config))
         );
-        return new Content(text.Line(agent.Tls.IsOn ? "TLS" : "no TLS")).Hash;
+        return new Content(text + (agent.Tls.IsOn ? "TLS\n" : "no TLS\n")).Hash;
     }
 }
 
@@ -167,7 +167,6 @@ internal static class SecretsTemplate
         new StringBuilder().Append(
             JsonWriter
                 .Write((MapValue)ReplaceSecretsWithNames(secrets))
-                .ToString()
                 .Replace("@", "\\u0040", StringComparison.Ordinal)
                 .Replace(ForbiddenCharacters.Mark, '@')
         );

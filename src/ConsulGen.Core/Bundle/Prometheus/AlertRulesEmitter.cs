@@ -23,7 +23,7 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
         if (!templates.IsReplaced(Template))
             yield return new BundleFile(
                 "prometheus/rules/consul.rules.test.yml",
-                new Content(AlertTestFile.Write(alerts, model, topology))
+                AlertTestFile.Write(alerts, model, topology)
             );
     }
 

@@ -3,7 +3,7 @@ namespace ConsulGen.Core;
 /// <summary>Writes a test for promtool in which each built-in alert fires within ten minutes.</summary>
 internal static class AlertTestFile
 {
-    public static StringBuilder Write(List<Alert> alerts, AlertsModel model, Topology topology) =>
+    public static string Write(List<Alert> alerts, AlertsModel model, Topology topology) =>
         YamlWriter.Write(
             MapValue.InOrder(
                 ("rule_files", ListValue.From(["consul.rules.yml"])),

@@ -1,4 +1,5 @@
-using System.Net;
+using System.Text.Encodings.Web;
+using System.Text.Unicode;
 
 namespace ConsulGen.Core;
 
@@ -8,6 +9,8 @@ namespace ConsulGen.Core;
 /// </summary>
 internal static partial class Escapes
 {
+    private static readonly HtmlEncoder Html = HtmlEncoder.Create(UnicodeRanges.All);
+
     /// <summary>Filters for places where a template's default escaping doesn't fit.</summary>
     public static readonly ImmutableArray<(string Name, Func<string, string> Escape)> Filters =
     [
@@ -30,7 +33,7 @@ internal static partial class Escapes
     /// <summary>A part of a string in double quotes.</summary>
     public static string Yaml(string value) => YamlWriter.Quote(value)[1..^1];
 
-    public static string Xml(string value) => XmlMarkup().Replace(value, m => WebUtility.HtmlEncode(m.Value));
+    public static string Xml(string value) => XmlMarkup().Replace(value, m => Html.Encode(m.Value));
 
     /// <summary>Text on one line that starts no markup.</summary>
     public static string Markdown(string value) =>
@@ -46,7 +49,7 @@ internal static partial class Escapes
             "json" or "yml" or "yaml" or "toml" => value => Literal.Quote(value, Literal.Escape)[1..^1],
             "hcl" or "nomad" or "tf" => value => HclWriter.Quote(value)[1..^1],
             "sh" or "bash" or "env" => value => ShellExpansion().Replace(value, "\\$0"),
-            "html" or "htm" or "xml" or "svg" => value => WebUtility.HtmlEncode(value),
+            "html" or "htm" or "xml" or "svg" => Html.Encode,
             _ => value => value,
         };
 

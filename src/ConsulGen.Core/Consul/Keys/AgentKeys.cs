@@ -30,21 +30,7 @@ public sealed class AgentKeys
 
     public AgentKey? Find(string path) => _byPath.GetValueOrDefault(path);
 
-    /// <summary>Finds a key without creating a string for its path.</summary>
-    public AgentKey? Find(string prefix, string name)
-    {
-        Span<char> path = stackalloc char[128];
-        // No key of Consul is as long.
-        if (prefix.Length + name.Length > path.Length)
-            return null;
-        prefix.CopyTo(path);
-        name.CopyTo(path[prefix.Length..]);
-        return _byPath
-            .GetAlternateLookup<ReadOnlySpan<char>>()
-            .TryGetValue(path[..(prefix.Length + name.Length)], out var key)
-            ? key
-            : null;
-    }
+    public AgentKey? Find(string prefix, string name) => Find(prefix + name);
 
     /// <summary>
     /// The key of a check that an alternative name means. Checks accept names in any case, and some aliases.

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace ConsulGen.Core;
 
 /// <summary>
@@ -132,9 +130,7 @@ public sealed class MapValue : Value
             changed[i] = changed[i] with { Value = value };
         }
 
-        return changed is null
-            ? this
-            : new MapValue(ImmutableCollectionsMarshal.AsImmutableArray(changed), _isSorted) { Origin = Origin };
+        return changed is null ? this : new MapValue([.. changed], _isSorted) { Origin = Origin };
     }
 
     /// <summary>Two of 64 bits. A shift uses only the lowest 6 bits of its count.</summary>

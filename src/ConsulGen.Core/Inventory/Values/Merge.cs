@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace ConsulGen.Core;
 
 /// <summary>
@@ -56,7 +54,7 @@ public static class Merge
             }
         }
 
-        return MapValue.Sorted(ImmutableCollectionsMarshal.AsImmutableArray(merged), below.Origin);
+        return MapValue.Sorted(merged, below.Origin);
     }
 
     /// <summary>The number of keys in both.</summary>

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
@@ -277,7 +276,7 @@ public sealed class YamlReader
 
     private static ImmutableArray<T> TakeFrom<T>(List<T> open, int start)
     {
-        var taken = ImmutableArray.Create(CollectionsMarshal.AsSpan(open)[start..]);
+        ImmutableArray<T> taken = [.. open[start..]];
         open.RemoveRange(start, open.Count - start);
         return taken;
     }

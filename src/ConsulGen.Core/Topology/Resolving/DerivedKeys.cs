@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace ConsulGen.Core;
 
 /// <summary>
@@ -82,7 +80,7 @@ internal sealed class DerivedKeys(
             Add("telemetry", _telemetry);
         return declared.IsEmpty
             ? MapValue.Sorted([.. _keys], Origin.Derived)
-            : Merge.Maps(CollectionsMarshal.AsSpan(_keys), declared);
+            : Merge.Maps([.. _keys], declared);
 
         void Add(string key, Value value) => _keys.Add(new Entry(key, SourceSpan.None, value));
     }

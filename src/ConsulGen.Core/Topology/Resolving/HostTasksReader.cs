@@ -114,7 +114,7 @@ internal sealed class SourceReader(FindingBag findings)
                     item.Span,
                     $"`{TruncatedText.Truncate(item.Text)}` in `{key}` "
                         + (
-                            !HasPrefix(item.Text) ? "is not an IP address or a network."
+                            !Network.IsCidr(item.Text) ? "is not an IP address or a network."
                             : item.Text.EndsWith("/0", StringComparison.Ordinal)
                                 ? "means all addresses, because its prefix length is 0."
                             : "could mean one host or its whole network."
@@ -131,11 +131,5 @@ internal sealed class SourceReader(FindingBag findings)
 
         static string ExampleNetwork(string text) =>
             text.Contains(':', StringComparison.Ordinal) ? "2001:db8::/64" : "10.0.1.0/24";
-
-        static bool HasPrefix(string text) =>
-            text.Split('/') is [var address, var length]
-            && Core.Address.IsIP(address)
-            && int.TryParse(length, NumberStyles.None, CultureInfo.InvariantCulture, out var bits)
-            && bits <= (Core.Address.IsIPv6(address) ? 128 : 32);
     }
 }

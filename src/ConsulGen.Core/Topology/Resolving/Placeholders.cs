@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace ConsulGen.Core;
 
 /// <summary>
@@ -140,23 +138,20 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
             };
         }
 
-        // Thousands of hosts expand placeholders. The stack buffer avoids allocations other than the result.
-        var result = new DefaultInterpolatedStringHandler(0, 0, CultureInfo.InvariantCulture, stackalloc char[256]);
-        var length = 0;
+        var result = new StringBuilder();
         for (var rest = text.AsSpan(); ;)
         {
             var open = rest.IndexOf("${", StringComparison.Ordinal);
             var literal = open < 0 ? rest : rest[..open];
-            length += literal.Length;
             if (open > 0 && rest[open - 1] == '$')
             {
-                result.AppendFormatted(literal[..^1]);
-                result.AppendLiteral("${");
+                result.Append(literal[..^1]);
+                result.Append("${");
                 rest = rest[(open + 2)..];
                 continue;
             }
 
-            result.AppendFormatted(literal);
+            result.Append(literal);
             if (open < 0)
                 break;
             rest = rest[(open + 2)..];
@@ -172,10 +167,9 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
             }
 
             var value = LookUpText(rest[..close], scalar.Span, depth);
-            result.AppendLiteral(value);
-            length += value.Length;
+            result.Append(value);
             rest = rest[(close + 1)..];
-            if (length <= MaxLength)
+            if (result.Length <= MaxLength)
                 continue;
             ReportInvalid(
                 scalar.Span,
@@ -185,9 +179,9 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
             return new ScalarValue(ScalarKind.String, "") { Origin = scalar.Origin };
         }
 
-        if (!limit.TryTake(length, scalar.Span))
+        if (!limit.TryTake(result.Length, scalar.Span))
             return scalar;
-        return new ScalarValue(ScalarKind.String, result.ToStringAndClear()) { Origin = scalar.Origin };
+        return new ScalarValue(ScalarKind.String, result.ToString()) { Origin = scalar.Origin };
     }
 
     /// <summary>Limits maps and lists, because nested lists can grow exponentially.</summary>

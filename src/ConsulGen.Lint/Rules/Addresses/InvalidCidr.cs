@@ -23,11 +23,7 @@ internal sealed class InvalidCidr() : LintRule("invalid-cidr", Severity.Error, "
     {
         if (agent.Config.At("connect", key) is not ScalarValue { HasPlaceholders: false, Text.Length: > 0 } value)
             return;
-        if (
-            Network.IsCidr(value.Text)
-            && Network.IsIPv4(value.Text) == isIPv4
-            && int.Parse(value.Text.Split('/')[1], CultureInfo.InvariantCulture) <= (isIPv4 ? 30 : 126)
-        )
+        if (Network.IsIPv4(value.Text) == isIPv4 && Network.Parse(value.Text)?.PrefixLength <= (isIPv4 ? 30 : 126))
             return;
         report(
             agent.SpanOf(value),

@@ -104,12 +104,12 @@ internal sealed class MutationBase
         var agent = (compilation.Topology ?? throw new InvalidOperationException("nothing was read")).Agents.Single(a =>
             a.Name == Host
         );
-        var document = Parse(JsonWriter.Write(agent.Config).ToString());
+        var document = Parse(JsonWriter.Write(agent.Config));
         // Services in the configuration itself come first, like files in the order of their names.
         var services = document["services"] as JsonArray ?? [];
         document["services"] = services;
         foreach (var service in agent.Services)
-            services.Add(JsonNode.Parse(JsonWriter.Write(service.Definition).ToString()));
+            services.Add(JsonNode.Parse(JsonWriter.Write(service.Definition)));
         return document.ToJsonString();
     }
 

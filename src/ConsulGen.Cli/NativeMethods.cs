@@ -1,0 +1,98 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// System calls that .NET lacks. Those named <c>Try</c> return false if the system or file system doesn't support them.
+/// </summary>
+internal static class NativeMethods
+{
+    private const int CurrentDirectory = -100; // AT_FDCWD of Linux
+
+    /// <summary>Creates a hard link to a file or, on Linux, to a symbolic link.</summary>
+    public static bool TryLink(string existing, string created) =>
+        !OperatingSystem.IsWindows() && Link(Terminated(existing), Terminated(created)) == 0;
+
+    /// <summary>Swaps two directories in one step, so that both paths always exist.</summary>
+    public static bool TryExchange(string one, string other)
+    {
+        const uint Exchange = 2; // RENAME_EXCHANGE
+        return TryOnLinux(() =>
+            RenameAt2(CurrentDirectory, Terminated(one), CurrentDirectory, Terminated(other), Exchange)
+        );
+    }
+
+    /// <summary>Locks a file without waiting. On Windows, opening it has locked it already.</summary>
+    public static bool TryLock(SafeFileHandle file)
+    {
+        const int ExclusiveWithoutWaiting = 2 | 4; // LOCK_EX | LOCK_NB
+        return OperatingSystem.IsWindows() || Lock(file, ExclusiveWithoutWaiting) == 0;
+    }
+
+    /// <summary>Whether the path leads to a pipe, a device or a directory. False if the system doesn't tell.</summary>
+    public static bool IsSpecialFile(string path)
+    {
+        // From linux/stat.h: STATX_TYPE, the index of stx_mode, S_IFMT and S_IFREG.
+        const int Type = 1;
+        const int Mode = 14;
+        const int TypeMask = 0xf000;
+        const int RegularFile = 0x8000;
+        var status = new ushort[128];
+        return TryOnLinux(() => StatX(CurrentDirectory, Terminated(path), 0, Type, status))
+            && (status[Mode] & TypeMask) != RegularFile;
+    }
+
+    /// <summary>
+    /// Whether a standard stream was open when the program started. If it wasn't, its number now belongs to a file of
+    /// the runtime, which would be closed when another program starts.
+    /// </summary>
+    public static bool IsInherited(int descriptor)
+    {
+        const int GetFlags = 1; // F_GETFD, whose only flag is FD_CLOEXEC
+        return OperatingSystem.IsWindows() || Control(descriptor, GetFlags) == 0;
+    }
+
+    /// <summary>Whether the descriptor is a pipe whose reader has ended. The console ignores that error.</summary>
+    public static bool IsBrokenPipe(int descriptor)
+    {
+        const short Writable = 4; // POLLOUT
+        const int Broken = 8 | 16; // POLLERR | POLLHUP
+        var request = new PollRequest(descriptor, Writable, 0);
+        return !OperatingSystem.IsWindows() && Poll(ref request, 1, 0) > 0 && (request.Happened & Broken) != 0;
+    }
+
+    private static bool TryOnLinux(Func<int> call)
+    {
+        try
+        {
+            return OperatingSystem.IsLinux() && call() == 0;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return false; // an old libc
+        }
+    }
+
+    private static byte[] Terminated(string path) => Encoding.UTF8.GetBytes(path + '\0');
+
+    [DllImport("libc", EntryPoint = "link")]
+    private static extern int Link(byte[] existing, byte[] created);
+
+    [DllImport("libc", EntryPoint = "renameat2")]
+    private static extern int RenameAt2(int fromDirectory, byte[] from, int toDirectory, byte[] to, uint flags);
+
+    [DllImport("libc", EntryPoint = "flock")]
+    private static extern int Lock(SafeFileHandle file, int operation);
+
+    [DllImport("libc", EntryPoint = "statx")]
+    private static extern int StatX(int directory, byte[] path, int flags, uint mask, [Out] ushort[] status);
+
+    [DllImport("libc", EntryPoint = "fcntl")]
+    private static extern int Control(int descriptor, int command);
+
+    [DllImport("libc", EntryPoint = "poll")]
+    private static extern int Poll(ref PollRequest request, nint count, int milliseconds);
+
+    private readonly record struct PollRequest(int Descriptor, short Events, short Happened);
+}
