@@ -24,19 +24,23 @@ public sealed record BundledHost(
             .Select(l => l.Split('=', 2))
             .Where(l => l.Length == 2)
             .ToLookup(l => l[0], l => l[1]);
+        var tokens = settings["source"]
+            .Select(s => s.Split("tokens.json#", 2).ElementAtOrDefault(1)?.Split(" secrets/", 2))
+            .Where(parts => parts?.Length == 2)
+            .ToLookup(parts => parts![1], parts => parts![0]);
         return new BundledHost(
             settings["role"].FirstOrDefault(""),
             settings["version"].Select(ConsulVersion.Parse).FirstOrDefault(),
             template is null ? MapValue.Empty : (MapValue)Named(ConfigText.Read(template, findings) ?? MapValue.Empty),
-            // Bundles don't contain the names of variables.
             [
-                .. settings["secret"]
-                    .Select(s => s.Split(' ', 2))
-                    .Select(s =>
-                        s is [var name, var path]
-                            ? (name, "file", path)
-                            : (s[0], "env", "CONSUL_" + s[0].ToUpperInvariant())
-                    ),
+                .. from secret in settings["secret"].Select(s => s.Split(' ', 2))
+                let token = tokens[secret[0]].FirstOrDefault()
+                // A generated token, such as dc1.web1.agent, needs no source.
+                where token?.Contains('.', StringComparison.Ordinal) is not true
+                select secret is [var name, var path]
+                    ? (name, "file", path)
+                    // Bundles contain the name of a variable only for a token.
+                    : (secret[0], "env", token ?? "CONSUL_" + secret[0].ToUpperInvariant()),
             ]
         )
         {
