@@ -5,11 +5,17 @@
 #   tests/lab/lab.sh INVENTORY [ARGUMENTS OF BASH]
 #
 # The shell is on a machine of its own, which reaches every host with `ssh root@ADDRESS`. It starts in the bundle's
-# directory. Its home has the inventory, and the Consul programs of CONSUL_BIN_DIR as ~/consul/VERSION/consul.
-# Besides the usual commands there are:
+# directory. Its home has the inventory ($INVENTORY), the Consul programs of CONSUL_BIN_DIR as ~/consul/VERSION/consul,
+# and a team's Ansible inventory, ~/hosts.ini: a user with sudo, behind a bastion. CONSULGEN is the program to test;
+# the default is the debug build. Besides the usual commands there are:
 #
-#   deploy [OPTIONS]        builds the bundle and its secrets, starts new hosts, and runs the playbook
-#   first_start             the same for a new cluster, in seconds, with the commands for a deployment by hand
+#   deploy [OPTIONS]        prepare, playbook, and check_promise if the run was complete
+#   prepare                 builds the bundle and its secrets, and starts the machines of new hosts
+#   playbook [OPTIONS]      runs the playbook with $HOSTS or ~/hosts.ini. The first run may start a new cluster.
+#   check_promise           asks the hosts and the cluster whether they are what the bundle says: see promise.py
+#   edit EXPRESSION...      changes the inventory with sed
+#   api HOST PATH [OPTIONS] curl for /v1/PATH on a host, with the management token
+#   serve_downloads         from now on, the playbook must download Consul, from a mirror on this machine
 #   on HOST COMMAND         runs a command on a host, even if its network is cut
 #   stop HOST, start HOST   shuts a host down, and starts it again from its disk
 #   crash HOST              cuts the power
@@ -27,65 +33,58 @@ repository=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../.." && pwd)
 # --- commands for scenarios ---
 
 deploy() {
-    prepare && ansible-playbook deploy/site.yml -e secrets="$HOME/secrets" "$@"
+    prepare && playbook "$@" || return
+    [[ " $* " == *' --'@(check|limit|tags)[\ =]* ]] || check_promise
 }
 
 prepare() {
     local new=''
     [[ -e $HOME/secrets ]] || new=--new-cluster
-    consulgen build "$INVENTORY" -o "$HOME/bundles" --quiet && cd "$HOME"/bundles/* && start_hosts &&
-        consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet $new >/dev/null
+    consulgen build "$INVENTORY" -o "$HOME/bundles" --quiet && cd "$HOME"/bundles/* && start_hosts || return
+    consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet $new >/dev/null && mkdir -p "$HOME/secrets" || return
+    [[ -e $HOME/mirror ]] || copy_programs
 }
 
-first_start() {
-    prepare && install_all -l && create_tokens && install_all -L
+playbook() {
+    local consent=()
+    [[ -e $LAB/run/deployed ]] || consent=(-e consulgen_new_cluster=true)
+    ansible-playbook -i "${HOSTS:-$HOME/hosts.ini}" deploy/site.yml -e consulgen_secrets="$HOME/secrets" \
+        -e consulgen_mirror=http://127.0.0.1:8099 "${consent[@]}" "$@" </dev/null || return
+    [[ " $* " == *' --check '* ]] || touch "$LAB/run/deployed"
 }
 
-install_all() { # -l|-L: servers, or all other hosts
-    local conf job jobs=() result=0
-    while read -r conf; do
-        install_host "${conf%/install.conf}" &
-        jobs+=($!)
-    done < <(grep "$1" '^role=server' hosts/*/*/install.conf)
-    for job in "${jobs[@]}"; do wait "$job" || result=1; done
-    return $result
+check_promise() { python3 "$LAB/run/promise.py" "$PWD" "$HOME/secrets"; }
+
+edit() { for expression; do sed -i -e "$expression" "$INVENTORY"; done; }
+
+api() { # HOST PATH [OPTIONS OF curl]
+    local header
+    header="X-Consul-Token: $(cat "$HOME/secrets/management.token" 2>/dev/null)"
+    on "$1" "curl -fsS -m 20 -H @- $(printf '%q ' "127.0.0.1:8500/v1/$2" "${@:3}")" <<<"$header"
 }
 
-install_host() { # DIRECTORY OF THE BUNDLE [OPTIONS OF install.sh]
-    local version binary secrets=()
-    version=$(sed -n 's/^version=//p' "$1/install.conf") binary=$(sed -n 's/^binary=//p' "$1/install.conf")
-    binary+=-$version
-    [[ ! $version ]] || on "${1##*/}" "[[ -e $binary ]] || { cat >$binary; chmod 755 $binary; }" \
-        <"$HOME/consul/$version/consul" || return
-    [[ ! -d $HOME/secrets/$1 ]] || secrets=(-C "$HOME/secrets/$1" .)
-    tar -c install.sh -C "$1" . "${secrets[@]}" | on "${1##*/}" \
-        "d=\$(mktemp -d) && tar -x --no-same-owner -C \$d && bash \$d/install.sh ${*:2}; s=\$?; rm -rf \$d; exit \$s"
-}
-
-create_tokens() { # on the first server of each datacenter that has ACLs
-    local acl servers server
-    for acl in acl/*/; do
-        [[ -d $acl ]] || return 0
-        mapfile -t servers < <(grep -l '^role=server' "hosts/${acl#acl/}"*/install.conf | xargs -n 1 dirname)
-        # shellcheck disable=SC2016 # the host expands it
-        tar -c -C "$acl" policies -C "$HOME/secrets/$acl" . | on "${servers[0]##*/}" '
-            d=$(mktemp -d) && cd "$d" && tar -x --no-same-owner || exit
-            for _ in {1..60}; do
-                ! consul acl policy list -token-file=management.token &>/dev/null || break
-                sleep 0.5
-            done
-            for p in policies/*.hcl; do
-                consul acl policy create -token-file=management.token -name "$(basename "$p" .hcl)" -rules "@$p" || exit
-            done
-            for t in tokens/*.json; do
-                curl -fsS -o /dev/null -H @header http://127.0.0.1:8500/v1/acl/token -T "$t" || exit
-            done
-            rm -rf "$d"' || return
-        for server in "${servers[@]}"; do
-            rm -f "$HOME/secrets/$server/rootfs/etc/consul.d/initial-management.json"
-            on "${server##*/}" 'rm -f /etc/consul.d/initial-management.json' || return
-        done
+copy_programs() { # faster than through SSH
+    local conf version binary machine
+    for conf in hosts/*/*/install.conf; do
+        version=$(sed -n 's/^version=//p' "$conf") binary=$(sed -n 's/^binary=//p' "$conf")-$version
+        machine=$(grep -lFx "$(sed -n 's/^address=//p' "$conf")" "$LAB"/run/*.address) machine=${machine##*/}
+        [[ ! $version || ! -e $LAB/run/${machine%.address}.pid || ! -e $HOME/consul/$version ]] ||
+            on "${machine%.address}" "[[ -e $binary ]] || install -D -m 755 /dev/stdin $binary" \
+                <"$HOME/consul/$version/consul" || return
     done
+}
+
+serve_downloads() {
+    local version name
+    for version in $(cd "$HOME/consul" && echo *); do
+        name=$HOME/mirror/$version/consul_$version
+        mkdir -p "${name%/*}"
+        python3 -c 'import sys, zipfile; zipfile.ZipFile(sys.argv[1], "w").write(sys.argv[2], "consul")' \
+            "${name}_linux_$(dpkg --print-architecture).zip" "$HOME/consul/$version/consul"
+        (cd "${name%/*}" && sha256sum -- *.zip >"${name}_SHA256SUMS")
+    done
+    python3 -m http.server --bind 127.0.0.1 --directory "$HOME/mirror" 8099 &>"$LAB/run/mirror.log" &
+    until curl -so /dev/null 127.0.0.1:8099; do sleep 0.1; done
 }
 
 on() { # HOST COMMAND
@@ -208,6 +207,7 @@ add_machine() { # NAME ADDRESS [FILES]
     echo "lab$number" >"$LAB/run/$1.port"
     echo "$2" >"$LAB/run/$1.address"
     echo "$2 $1" >>/etc/hosts
+    echo "$1 ansible_host=$2" >>"$HOME/hosts.ini"
     ln -s "${3:-/nothing}" "$LAB/run/$1.files"
     cp -a --reflink=auto "$LAB/run/system/." "$root"
     echo "$1" >"$root/etc/hostname"
@@ -233,6 +233,7 @@ start_hosts() { # that the bundle has, and that have no machine yet
         address=$(sed -n 's/^address=//p' "$conf")
         # Two agents can share a machine.
         ! grep -qsFx "$address" "$LAB"/run/*.address || continue
+        [[ ! -e $LAB/run/$name.address ]] || name+=-$(date +%s) # The host has moved to a new machine.
         add_machine "$name" "$address" "$PWD/${conf%/install.conf}/rootfs"
         new+=("$name")
     done
@@ -301,6 +302,13 @@ make_system() {
     [[ ! -e supervisor/supervisord.conf ]] ||
         sed -i 's|^files *=.*|files = conf.d/*.conf ../supervisord.d/*.ini|' supervisor/supervisord.conf
     cp "$HOME/.ssh/id_ed25519.pub" "$root/root/.ssh/authorized_keys"
+    echo 'deploy:x:4242:4242::/home/deploy:/bin/sh' >>passwd
+    echo 'deploy:x:4242:' >>group
+    echo 'deploy:*:19000::::::' >>shadow
+    # Root's umask must make no difference.
+    printf '%s\n' 'Defaults !fqdn, umask=0077' 'deploy ALL=(ALL) NOPASSWD: ALL' >sudoers.d/deploy
+    install -d -o 4242 -g 4242 -m 700 "$root"/home/deploy{,/.ssh}
+    install -o 4242 -g 4242 -m 600 "$HOME/.ssh/id_ed25519.pub" "$root/home/deploy/.ssh/authorized_keys"
     cd "$OLDPWD" || return
 }
 
@@ -343,9 +351,16 @@ printf '%s\n' 'StrictHostKeyChecking accept-new' 'LogLevel ERROR' >"$HOME/.ssh/c
 for i in "${CONSUL_BIN_DIR:-/nothing}"/*/consul; do
     [[ ! -e $i ]] || ln -s "$(dirname -- "$i")" "$HOME/consul/"
 done
-program=$repository/artifacts/bin/ConsulGen.Cli/debug/consulgen.dll
-printf '#!/bin/sh\nexec dotnet "%s" "$@"\n' "$program" >"$HOME/bin/consulgen"
-chmod 755 "$HOME/bin/consulgen"
+if [[ ${CONSULGEN-} ]]; then
+    ln -s "$(realpath -- "$CONSULGEN")" "$HOME/bin/consulgen"
+else
+    program=$repository/artifacts/bin/ConsulGen.Cli/debug/consulgen.dll
+    printf '#!/bin/sh\nexec dotnet "%s" "$@"\n' "$program" >"$HOME/bin/consulgen"
+    chmod 755 "$HOME/bin/consulgen"
+fi
+cp "$repository/tests/lab/promise.py" "$LAB/run"
+printf '%s\n' '[all:vars]' 'ansible_user=deploy' "ansible_ssh_common_args='-J deploy@10.255.255.253'" \
+    '[consul_servers]' >"$HOME/hosts.ini"
 
 export INVENTORY=$HOME/${input##*/}
 cp -r -- "$input" "$INVENTORY"
@@ -358,6 +373,7 @@ ip link set lab up
 ip address add 10.255.255.254/32 dev lab
 ip route add default dev lab
 export -f deploy start_hosts add_host add_machine on unplug plug crash stop power_off start boot wait_for
-export -f leader ask keep_closed list_open_ports during prepare first_start install_all install_host create_tokens
-start_hosts || exit
+export -f leader ask keep_closed list_open_ports during prepare playbook check_promise edit api copy_programs
+export -f serve_downloads
+add_machine bastion 10.255.255.253 && start_hosts && wait_for bastion || exit
 bash "$@"

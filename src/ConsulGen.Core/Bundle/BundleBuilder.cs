@@ -35,10 +35,9 @@ public static class BundleBuilder
         host = InlinePlaintextSecrets(host, topology);
         var placed = PlacedFiles(host, topology);
         var hidden = host is Agent secretive ? SecretSplit.Split(secretive).Secrets : MapValue.Empty;
-        var copies = topology.RequiredSecrets.For(host);
         var conf = host is Agent agent
-            ? InstallConf.Create(agent, hidden, copies, placed)
-            : InstallConf.Create((LoadBalancer)host, copies, placed);
+            ? InstallConf.Create(agent, topology, hidden, placed)
+            : InstallConf.Create((LoadBalancer)host, topology, placed);
         // In ordinal order of paths.
         var files = new List<BundleFile>(placed.Count + 2)
         {

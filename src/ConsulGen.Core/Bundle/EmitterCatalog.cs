@@ -35,12 +35,11 @@ internal static class EmitterCatalog
         new ReadmeEmitter(),
         new DeployEmitter(),
         new RecoveryEmitter(),
-        new AclEmitter(),
         new ClusterEmitter(),
     ];
 
     /// <summary>Emitters for a Compose bundle, which needs no deployment or recovery, and has another README.</summary>
     public static readonly ImmutableArray<ITopologyEmitter> Compose = Topology.RemoveAll(e =>
-        e is ReadmeEmitter or DeployEmitter or RecoveryEmitter or AclEmitter
+        e is ReadmeEmitter or DeployEmitter or RecoveryEmitter
     );
 }

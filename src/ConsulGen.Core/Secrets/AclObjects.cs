@@ -108,14 +108,7 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
 /// <summary>An ACL policy that the cluster needs.</summary>
 /// <param name="Purpose">One short sentence without a full stop.</param>
 /// <param name="Rules">HCL, with a line feed at the end.</param>
-public sealed record AclPolicy(string Name, string Purpose, string Rules)
-{
-    /// <summary>
-    /// What Consul stores as the policy's description. It ends with a hash of the rules, so a list of all policies
-    /// shows which ones are missing or out of date.
-    /// </summary>
-    public string Description => $"{Purpose} (consulgen {ShortHash.Compute(Rules)})";
-}
+public sealed record AclPolicy(string Name, string Purpose, string Rules);
 
 /// <summary>
 /// The policies of the tokens that <c>consulgen secrets</c> creates. Each allows only what one job needs. See
@@ -209,12 +202,4 @@ public sealed record AclToken(string Name)
 
     /// <param name="Datacenter">In lower case, as Consul stores it.</param>
     public readonly record struct NodeIdentity(string NodeName, string Datacenter);
-}
-
-/// <summary>Eight hex digits of a text's SHA-256: enough to see that two versions differ.</summary>
-internal static class ShortHash
-{
-    private const int Length = 8;
-
-    public static string Compute(string text) => Content.HashOf(Encoding.UTF8.GetBytes(text))[..Length];
 }

@@ -40,6 +40,12 @@ public sealed class RequiredSecrets
     /// <summary>What a deployment sends to the host, besides its files in the bundle.</summary>
     public IReadOnlyList<SecretCopy> For(Host host) => ClusterOf(host).For(host);
 
+    /// <summary>Null if the host must have the secret already.</summary>
+    public SecretLocation? Locate(Agent agent, SecretValue secret) =>
+        agent.Secrets.GetValueOrDefault(secret.Name) is { Source: SecretSource.Literal } literal
+            ? new SecretLocation(null, literal.Text)
+            : For(agent).Where(c => c.Name == secret.Name).Select(c => new SecretLocation(c.Reference, null)).FirstOrDefault();
+
     private static string PrimaryOf(Datacenter datacenter) =>
         datacenter.Agents is [var first, ..] ? first.Acl.Primary : datacenter.Name.ToLowerInvariant();
 }

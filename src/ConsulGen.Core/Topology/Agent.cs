@@ -88,6 +88,9 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
 /// <summary>How Consul is installed on a host: the inventory's <c>consul</c> block.</summary>
 public sealed record ConsulInstall(ConsulVersion Version)
 {
+    /// <summary>The <see cref="Method"/> of a binary that a package or an image provides.</summary>
+    public const string External = "external";
+
     /// <summary>False if the inventory sets no valid version, so that the recommended release is used.</summary>
     public bool IsPinned { get; private init; }
 
@@ -106,7 +109,17 @@ public sealed record ConsulInstall(ConsulVersion Version)
 
     public string Group { get; init; } = "consul";
 
-    public bool Supervisor { get; init; }
+    /// <summary><c>systemd</c>, <c>supervisor</c>, or <c>none</c> for a host that gets only its files.</summary>
+    public string ServiceManager { get; init; } = "systemd";
+
+    public bool Systemd => ServiceManager == "systemd";
+
+    public bool Supervisor => ServiceManager == "supervisor";
+
+    public bool HasService => Systemd || Supervisor;
+
+    /// <summary>Where the binary comes from: <c>download</c>, <c>local</c> or <see cref="External"/>.</summary>
+    public string Method => Source.Text("install") ?? "download";
 
     /// <summary>The name of the systemd unit or supervisor program, without a suffix.</summary>
     public string Unit { get; init; } = "consul";

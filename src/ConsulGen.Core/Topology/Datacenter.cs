@@ -20,6 +20,9 @@ public sealed record Datacenter(
     /// <summary>Servers first.</summary>
     public ImmutableArray<Agent> Agents { get; } = [.. Servers, .. Clients];
 
+    /// <summary>Servers, clients, and then load balancers.</summary>
+    public IEnumerable<Host> Hosts => Agents.Concat<Host>(LoadBalancers);
+
     /// <summary>The inventory's list of servers.</summary>
     public SourceSpan ServersSpan { get; init; } = Span;
 

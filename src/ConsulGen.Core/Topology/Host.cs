@@ -34,6 +34,15 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// </summary>
     public MapValue Settings { get; init; } = MapValue.Empty;
 
+    /// <summary>The machine's name in Ansible's inventory. Null if it is <see cref="Name"/>.</summary>
+    public string? AnsibleName => Settings.Text("ansible_name");
+
+    /// <summary>For the bundle's own Ansible inventory. Null if it is <see cref="Address"/>.</summary>
+    public string? SshHost => Settings.Map("ssh").Text("host");
+
+    /// <summary>For the bundle's own Ansible inventory. Null if SSH chooses it.</summary>
+    public string? SshUser => Settings.Map("ssh").Text("user");
+
     /// <summary>Null without a firewall.</summary>
     public Firewall? Firewall { get; init; }
 

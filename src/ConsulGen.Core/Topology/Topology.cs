@@ -87,6 +87,9 @@ public sealed class Topology
             _ => null,
         };
 
+    /// <summary>The inventory's <c>risks</c>. The playbook doesn't stop for them.</summary>
+    public ImmutableArray<RiskAcceptance> AcceptedRisks { get; init; } = [];
+
     /// <summary>Null without Prometheus.</summary>
     public Monitoring? Monitoring { get; init; }
 
@@ -229,6 +232,7 @@ public sealed class Topology
             Federation = Federation,
             Secrets = Secrets,
             Monitoring = Monitoring,
+            AcceptedRisks = AcceptedRisks,
             ConfigEntries = ConfigEntries,
             CustomFiles = files ?? CustomFiles,
             Templates = templates ?? Templates,

@@ -232,7 +232,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                 ("config_dir", install.ConfigDir),
                 ("config_format", install.Json ? "json" : "hcl"),
                 ("group", install.Group),
-                ("service_manager", install.Supervisor ? "supervisor" : "systemd"),
+                ("service_manager", install.ServiceManager),
                 ("unit", install.Unit),
                 ("unit_dir", install.UnitDir),
                 ("user", install.User),

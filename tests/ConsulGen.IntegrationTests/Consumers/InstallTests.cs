@@ -140,7 +140,7 @@ public class InstallTests
                 cp /usr/local/bin/consul /opt/bin/consul-1.10.11
                 install old | tail -n 1
                 install new --restart
-                printf '%s\n' '#!/bin/bash' '[[ $1 == validate ]]' >/opt/bin/consul-1.11.11
+                printf '%s\n' '#!/bin/bash' 'echo Consul v1.11.11; [[ $1 != agent ]]' >/opt/bin/consul-1.11.11
                 chmod 755 /opt/bin/consul-1.11.11
                 install new | tail -n 1
                 install new --restart | tail -n 1

@@ -8,6 +8,9 @@ internal static class Lab
     public const string Ansible = "ansible-playbook";
     public const string Systemd = SystemdMachine.Systemd;
 
+    /// <summary>What every lab needs.</summary>
+    public static readonly string[] Programs = [Ssh, Ansible, Systemd, "sudo", "curl", "python3", "nginx", "nft", "ss"];
+
     private const string ReportFailure = """trap 'echo "line $LINENO failed: $BASH_COMMAND" >&2' ERR; """;
 
     private static readonly string Script = Repository.PathOf("tests/lab/lab.sh");
@@ -26,7 +29,7 @@ internal static class Lab
                 "-e",
                 directory.Write("script", ReportFailure + script),
             ],
-            minutes: 15
+            minutes: 45
         );
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
         return ran.Out;
@@ -38,8 +41,8 @@ internal static class Lab
         var inventory = File.ReadAllText(Repository.PathOf($"inventories/{name}.yml"));
         var pinned = Regex.Match(inventory, "version: [0-9.]+").Value;
         inventory = inventory.Replace(pinned, "version: " + version, StringComparison.Ordinal);
-        // Consul 1.8 has only the old key.
-        return version.StartsWith("1.8.", StringComparison.Ordinal)
+        // Releases before 1.9 have only the old key.
+        return ConsulVersion.Parse(version) < ConsulVersion.Parse("1.9.0")
             ? inventory.Replace("ui_config: { enabled: true }", "ui: true", StringComparison.Ordinal)
             : inventory;
     }

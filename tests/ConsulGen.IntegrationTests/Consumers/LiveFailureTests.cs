@@ -40,8 +40,9 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
         """;
 
     private const string Users = """
-        first_start &>~/log || { tail -n 40 ~/log; exit 1; }
-        url=http://10.0.2.100:8500/v1/kv header=@$HOME/secrets/acl/dc1/header
+        { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
+        url=http://10.0.2.100:8500/v1/kv header=@$HOME/header
+        echo "X-Consul-Token: $(<~/secrets/management.token)" >~/header
         write() {
             i=$((i + 1))
             curl -sf -m 2 -H "$header" -X PUT "$url/w/$i" -d x && echo "w/$i" >>~/acknowledged
@@ -52,7 +53,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
         }
         look_up() { on w1 'dig +short +time=1 +tries=2 @127.0.0.1 web.service.consul | grep -qx 10.0.1.1'; }
         as_admin() { # HOST COMMAND
-            on "$1" "read -r CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN; ${*:2}" <~/secrets/acl/dc1/management.token
+            on "$1" "read -r CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN; ${*:2}" <~/secrets/management.token
         }
         wait_for_voters() { # a server that comes back votes after 10 seconds
             for _ in {1..60}; do
@@ -75,7 +76,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
 
         """;
 
-    [LabTheory("nft", "tc")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void writes_pause_for_seconds_and_none_is_lost(string version) =>
         Check(
@@ -98,7 +99,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("nft", "tc")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void a_bad_network_loses_no_write(string version) =>
         Check(
@@ -125,7 +126,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("nft", "tc")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void the_next_deployment_finishes_one_that_was_killed(string version) =>
         Check(
@@ -152,7 +153,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("nft", "tc")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void a_deployment_can_be_repeated_after_a_host_was_unreachable(string version) =>
         Check(
@@ -174,7 +175,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("nft", "tc")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void certificates_are_renewed_while_clients_write(string version) =>
         Check(
@@ -186,7 +187,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             }
             old=$(certificate)
             renew() {
-                rm ~/secrets/hosts/dc1/*/rootfs/etc/consul.d/tls/agent*.pem && deploy &&
+                consulgen secrets "$INVENTORY" -o ~/secrets --renew-before 400d && deploy &&
                     new=$(certificate) && [[ $new != "$old" ]]
             }
             during 'all certificates are renewed' renew
@@ -197,7 +198,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
                 .Replace("client_addr:", "addresses: { http: 0.0.0.0 }, client_addr:", StringComparison.Ordinal)
         );
 
-    [LabTheory("firewall-cmd")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "firewall-cmd")]
     [ConsulSince("1.7.3")]
     public void firewalld_lets_agents_in_during_a_rolling_change(string version) =>
         Check(
@@ -214,7 +215,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             inventory: Inventory.Replace("nftables", "firewalld", StringComparison.Ordinal)
         );
 
-    [LabTheory("nft", "/usr/bin/qemu-x86_64", Clock)]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "/usr/bin/qemu-x86_64", Clock)]
     [ConsulSince("1.7.3")]
     public void a_clock_that_jumps_loses_no_write(string version) =>
         Check(
@@ -248,7 +249,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("nft", "supervisord")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "supervisord")]
     [ConsulSince("1.7.3")]
     public void supervisor_keeps_servers_running(string version) =>
         Check(
@@ -263,7 +264,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             inventory: Inventory.Replace("VERSION", "VERSION, service_manager: supervisor", StringComparison.Ordinal)
         );
 
-    [LabTheory("nft")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft")]
     [ConsulSince("1.7.3")]
     public void agents_get_certificates_although_a_server_fails(string version) =>
         Check(
@@ -285,7 +286,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             inventory: "name: failures\n" + Inventory.Replace("tls: {}\n", "", StringComparison.Ordinal)
         );
 
-    [LabTheory("nft")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft")]
     [ConsulSince("1.15.0")]
     public void the_leader_transfers_its_leadership_before_it_restarts(string version) =>
         Check(
@@ -303,7 +304,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("nft")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft")]
     [ConsulUpgrade]
     public void an_upgrade_stops_at_a_full_disk(string old, string version) =>
         Check(
@@ -323,7 +324,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
         );
 
     /// <summary>The recovery page describes the restore.</summary>
-    [LabTheory("nft", "tc")]
+    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void full_and_lost_disks_lose_no_write(string version) =>
         Check(
@@ -397,7 +398,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
                   hosts: { lb1: { address: 10.0.2.1 } }
             """,
             """
-            first_start &>~/log || { tail -n 40 ~/log; exit 1; }
+            { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
             url=http://10.0.2.1:8500/v1/kv/watched
             curl -sf -m 5 --retry 30 --retry-delay 1 --retry-all-errors -X PUT "$url" -d x >/dev/null
             index=$(curl -s "$url" | grep -o '"ModifyIndex":[0-9]*')
@@ -449,7 +450,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
                   hosts: { lb1: { address: 10.0.2.1 } }
             """,
             """
-            first_start &>~/log || { tail -n 40 ~/log; exit 1; }
+            { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
             url=http://10.0.2.1:8500/v1/kv/watched
             curl -sf -m 5 --retry 30 --retry-delay 1 --retry-all-errors -X PUT "$url" -d x >/dev/null
             { sleep 2; unplug s1; } &

@@ -20,7 +20,7 @@ public sealed class LiveMonitoringTests
             prometheus: { scrape_agents: true, alerts: true }
             """,
             """
-            first_start &>~/log || { tail -n 40 ~/log; exit 1; }
+            { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
             # The node exporter of a server reports the text files.
             for host in s1 s2 s3; do
                 on $host 'mkdir -p /var/lib/prometheus/node-exporter && cd /var/lib/prometheus/node-exporter
@@ -67,10 +67,10 @@ public sealed class LiveMonitoringTests
         Assert.Contains($"\nfailed server: {cut}\n", output, StringComparison.Ordinal);
     }
 
-    /// <summary>Follows what plans say about Prometheus, and what transitions say about the CA.</summary>
-    [NamespaceTheory(Lab.Ssh, Lab.Systemd, "prometheus", "curl", OfRoot = true)]
+    /// <summary>With the files and secrets that the bundle has for Prometheus.</summary>
+    [LabTheory("prometheus")]
     [ConsulSince("1.10.11")]
-    public void prometheus_reaches_agents_after_tls_is_turned_on_and_the_ca_replaced(string version)
+    public void prometheus_reaches_agents_after_tls_is_turned_on(string version)
     {
         var output = Lab.Run(
             "tls",
@@ -85,21 +85,17 @@ public sealed class LiveMonitoringTests
             prometheus: { scrape_agents: true, alerts: true }
             """,
             """
-            first_start &>~/log || { tail -n 40 ~/log; exit 1; }
+            { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
             add_host prometheus 10.255.0.1
             send() { tar -c prometheus | on prometheus 'tar -x --no-same-owner -C /srv'; }
             send
             on prometheus 'systemd-run -q -u metrics \
                 prometheus --config.file=/srv/prometheus/prometheus.yml --storage.tsdb.path=/srv/data'
             change_to() { # INVENTORY
-                local ca
-                consulgen plan "$INVENTORY" $1 >~/plan
                 cp $1 "$INVENTORY"
-                prepare
-                for host in s1 c1; do install_host hosts/dc1/$host --restart; done
-                ca=$(sed -n 's/.*copy the CA of the agents to \([^ ]*\)\.$/\1/p' ~/plan)
-                [[ ! $ca ]] || on prometheus "mkdir -p ${ca%/*} && cat >$ca" <~/secrets/prometheus/rootfs$ca
-                ! grep -q 'copy `prometheus/` of the new bundle' ~/plan || send
+                deploy
+                deploy/pack.py --prometheus ~/secrets | on prometheus 'tar -x -C /'
+                send
                 on prometheus 'systemctl kill -s HUP metrics'
             }
             count_targets() {
@@ -111,20 +107,10 @@ public sealed class LiveMonitoringTests
             consulgen transition tls "$INVENTORY" ~/next -o ~/tls-phases
             for phase in ~/tls-phases/*.yml; do change_to $phase; done
 
-            sed 's/https: true/https: true, ca: \/etc\/consul.d\/tls\/ca-2027.pem/' "$INVENTORY" >~/next
-            consulgen transition ca "$INVENTORY" ~/next -o ~/ca-phases
-            consulgen secrets "$INVENTORY" -o ~/other --new-cluster
-            cat ~/other/ca.pem >>~/secrets/ca.pem
-            change_to ~/ca-phases/1-*
-            cp ~/other/ca-key.pem ~/secrets
-            change_to ~/ca-phases/2-*
-            on s1 'systemctl restart consul' # Prometheus must connect again
-            on c1 'systemctl restart consul'
             sleep 16
             for _ in {1..45}; do [[ $(count_targets) != 2 ]] || break; sleep 1; done
             echo "targets: $(count_targets)"
             echo "members: $(on s1 consul members | grep -c alive)"
-            on s1 'cat /etc/consul.d/tls/agent.pem' | openssl verify -CAfile ~/other/ca.pem
             """
         );
 

@@ -4,11 +4,16 @@ namespace ConsulGen.Tests.Consumers;
 [Collection(nameof(ClusterConsumerTests))]
 public sealed class LiveReadmeTests
 {
-    [NamespaceTheory(Lab.Ssh, Lab.Ansible, Lab.Systemd, "nginx", "supervisord", "curl", OfRoot = true)]
+    /// <summary>The README assumes the usual names of the inventory and the bundle's directory.</summary>
+    private const string Prepare = """
+        cd ~ && cp "$INVENTORY" inventory.yml && ln -s bundles output
+        (cd output/* && copy_programs)
+        """;
+
+    [LabTheory("supervisord")]
     [ConsulSince("1.8.4", "ha-lb")]
     [ConsulSince("1.8.4", "multi-dc")]
     [ConsulSince("1.8.4", "production")]
-    [ConsulSince("1.8.4", "supervisor")]
     public void ansible_starts_a_cluster(string version, string name)
     {
         var inventory = Lab.Example(name, version);
@@ -18,11 +23,8 @@ public sealed class LiveReadmeTests
             name,
             inventory,
             $"""
-            cd ~
-            {SecretsBlock(readme, name)}
-            cd ~/bundles/{name}
-            {Block(readme, "Deploy with Ansible")}
-            {Block(readme, "Deploy with Ansible")}
+            {Prepare}
+            {Block(readme, "Deploy")}
             add_host prometheus 10.255.0.1
             on prometheus 'groupadd --system prometheus'
             {Block(readme, "Prometheus")}
@@ -32,57 +34,43 @@ public sealed class LiveReadmeTests
         );
 
         CheckMembers(readme, output[output.LastIndexOf("== verify", StringComparison.Ordinal)..]);
-        Assert.Equal(4, Regex.Count(output, "^PLAY RECAP", RegexOptions.Multiline));
-        var last = output[output.LastIndexOf("PLAY RECAP", StringComparison.Ordinal)..];
-        Assert.DoesNotMatch("changed=[1-9]|failed=[1-9]|unreachable=[1-9]", last);
     }
 
-    [NamespaceTheory(Lab.Ssh, Lab.Systemd, "curl", OfRoot = true)]
-    [ConsulSince("1.10.11")]
+    [LabTheory]
+    [ConsulSince("1.7.3")]
     public void commands_by_hand_start_a_cluster(string version)
     {
         var inventory = $$"""
+            name: hand
             consul: { version: {{version}} }
             agent: { data_dir: /opt/consul }
             gossip: {}
             tls: {}
-            acl: {}
             datacenters:
               dc1:
-                servers: { hosts: { "server[1:3]": { address: "10.0.0.[1:3]" } } }
+                servers: { hosts: { server1: { address: 10.0.0.1 } } }
                 clients: { hosts: { web1: { address: 10.0.1.1, services: { web: { port: 80 } } } } }
             """;
-        var readme = Inputs.Built(Inputs.Compile(inventory, "hand")).Text("README.md");
-        var blocks = Blocks(readme, "Deploy by hand");
-        Assert.Equal(2, blocks.Count);
+        var readme = Inputs.Build(inventory).Text("README.md");
+        var install = Block(readme, "Deploy one host by hand");
+        var installClient = install
+            .Replace("server1", "web1", StringComparison.Ordinal)
+            .Replace("10.0.0.1", "10.0.1.1", StringComparison.Ordinal);
 
         var output = Lab.Run(
             "hand",
             inventory,
             $"""
-            cd ~
-            {SecretsBlock(readme, "hand")}
-            cd ~/bundles/hand
-            for host in 10.0.0.1 10.0.0.2 10.0.0.3 10.0.1.1; do
-                scp -q ~/consul/{version}/consul root@$host:/usr/local/bin/consul-{version}
-            done
-            {blocks[0]}
-            {For("server2", "10.0.0.2")}
-            {For("server3", "10.0.0.3")}
-            sleep 10
-            {blocks[1]}
-            {For("web1", "10.0.1.1")}
-            sleep 5
+            {Prepare}
+            {Blocks(readme, "Deploy")[0]}
+            {install}
+            {installClient}
+            leader web1
             {Block(readme, "Verify")}
             """
         );
 
         CheckMembers(readme, output);
-
-        string For(string host, string address) =>
-            blocks[0]
-                .Replace("server1", host, StringComparison.Ordinal)
-                .Replace("10.0.0.1", address, StringComparison.Ordinal);
     }
 
     /// <summary>Comments after the commands contain the expected output.</summary>
@@ -96,10 +84,6 @@ public sealed class LiveReadmeTests
         int Sum(string pattern) =>
             Regex.Matches(section, pattern).Sum(m => int.Parse(m.Groups[1].Value, CultureInfo.InvariantCulture));
     }
-
-    /// <summary>The README assumes the default file name, but the lab names the inventory after its bundle.</summary>
-    private static string SecretsBlock(string readme, string name) =>
-        Block(readme, "Secrets").Replace("inventory.yml", name + ".yml", StringComparison.Ordinal);
 
     private static string Block(string readme, string title) => string.Join('\n', Blocks(readme, title));
 

@@ -65,16 +65,16 @@ public class LiveRecoveryTests
         cluster.Consul("s1", "snapshot", "save", "after-recovery.snap");
     }
 
-    /// <summary>Follows <c>docs/recover.md</c>. The plan must not run commands on servers that are lost.</summary>
-    [NamespaceTheory(Lab.Ssh, Lab.Ansible, Lab.Systemd, "curl", OfRoot = true)]
+    /// <summary>Follows <c>docs/recover.md</c>.</summary>
+    [LabTheory]
     [ConsulSince("1.8.4")]
-    public void a_plan_replaces_the_lost_servers(string version)
+    public void the_playbook_replaces_the_lost_servers(string version)
     {
         var output = Lab.Run(
             "live",
             Inventory(version, "s1", "s2", "s3").Text,
             """
-            first_start &>~/log || { tail -n 40 ~/log; exit 1; }
+            { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
             leader s1
             on s1 'consul kv put kept yes'
             sleep 2 # until s1 has the key
@@ -86,12 +86,8 @@ public class LiveRecoveryTests
             on s1 'systemctl stop consul && cd /opt/consul/data/raft && cat >peers.json && chown consul peers.json &&
                 systemctl start consul' <recovery/dc1/s1/peers.json
             leader s1
-            cp "$INVENTORY" ~/old.yml
             sed -i '/ s[23]:/s/-8000-/-9000-/' "$INVENTORY"
-            on s1 'cat >capture.sh && sh capture.sh state && tar -c state' <capture.sh | tar -x -C ~
-            prepare
-            consulgen plan ~/old.yml "$INVENTORY" --cluster-state ~/state --format ansible >deploy/change.yml
-            ansible-playbook deploy/change.yml -e secrets="$HOME/secrets"
+            deploy
             echo "voters: $(on s1 'consul operator raft list-peers' | grep -c ' true ')"
             on s3 'consul kv get kept'
             """

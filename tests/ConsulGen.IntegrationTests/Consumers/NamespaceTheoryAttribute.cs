@@ -59,6 +59,5 @@ internal sealed class LabTheoryAttribute : NamespaceTheoryAttribute
 {
     /// <param name="programs">More programs than each cluster needs.</param>
     public LabTheoryAttribute(params string[] programs)
-        : base([Lab.Ssh, Lab.Ansible, Lab.Systemd, "haproxy", "keepalived", "unbound", "dig", .. programs]) =>
-        OfRoot = true;
+        : base([.. Lab.Programs, .. programs]) => OfRoot = true;
 }

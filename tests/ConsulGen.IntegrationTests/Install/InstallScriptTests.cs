@@ -99,21 +99,12 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(before, _host.Snapshot());
     }
 
-    /// <summary>Also with a list from an earlier script, which has no version.</summary>
-    [ConsumerTheory("bash")]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void removes_only_what_it_installed_and_no_longer_has(bool isListOfEarlierScript)
+    [ConsumerFact("bash")]
+    public void removes_only_what_it_installed_and_no_longer_has()
     {
         const string Service = "/etc/consul.d/service-web.hcl";
-        const string List = "/var/lib/consulgen/consul.files";
         _host.Install();
         _host.Write("/etc/consul.d/foreign.hcl", "");
-        if (isListOfEarlierScript)
-            _host.Write(
-                List,
-                $"{new string('a', 64)}  {Service}\n{new string('b', 64)}  restart\n{new string('c', 64)}  program\n"
-            );
         File.Delete(_host.HostDirectory + "/rootfs" + Service);
         _host.Build(
             """
@@ -127,10 +118,9 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(0, _host.Install().ExitCode);
 
         Assert.False(File.Exists(_host.Root + Service));
-        Assert.Equal(isListOfEarlierScript, File.Exists(_host.Root + Secrets));
+        Assert.False(File.Exists(_host.Root + Secrets));
         Assert.True(File.Exists(_host.Root + "/etc/consul.d/foreign.hcl"));
-        Assert.True(File.Exists(_host.Root + "/etc/consul.d/agent.token"));
-        Assert.StartsWith("2  version\n", _host.Read(List), StringComparison.Ordinal);
+        Assert.False(File.Exists(_host.Root + "/etc/consul.d/agent.token"));
     }
 
     [ConsumerFact("bash")]
@@ -149,19 +139,59 @@ public sealed class InstallScriptTests : IDisposable
             Assert.Equal($"consul-{version}", new FileInfo(_host.Root + "/usr/local/bin/consul").LinkTarget);
         }
 
-        File.Delete(_host.Root + "/usr/local/bin/consul-1.21.4");
-        var ran = _host.Install();
-        Assert.Contains(
-            "copy Consul 1.21.4 to /usr/local/bin/consul-1.21.4 first",
-            ran.Error,
-            StringComparison.Ordinal
-        );
 
         File.Delete(_host.Root + "/usr/local/bin/consul");
         _host.Write("/usr/local/bin/consul", "of a package");
         _host.Write("/usr/local/bin/consul-1.21.4", "");
         Assert.Equal(0, _host.Install().ExitCode);
         Assert.Equal("of a package", _host.Read("/usr/local/bin/consul"));
+    }
+
+    [ConsumerTheory("bash")]
+    [InlineData("host=inventory/dc1/server1", "these are the secrets of inventory/dc1/server1")]
+    [InlineData("cluster_id=2", "these secrets belong to another cluster")]
+    [InlineData("member=another address", "consul on this machine is another agent")]
+    public void refuses_what_was_packed_for_another_host_or_cluster(string identity, string error)
+    {
+        _host.AddSecret("identity.conf", "host=inventory/dc1/web1\ncluster_id=1\nmember=first address\n");
+        Assert.Equal(0, _host.Install().ExitCode);
+        var before = _host.Snapshot();
+        _host.AddSecret("identity.conf", identity + "\n");
+        _host.AddSecret("secrets/gossip_key", "second-key\n");
+
+        var ran = _host.Install();
+
+        Assert.Equal(1, ran.ExitCode);
+        Assert.Contains(error, ran.Error, StringComparison.Ordinal);
+        Assert.Equal(before, _host.Snapshot());
+    }
+
+    [ConsumerFact("bash")]
+    public void check_shows_nothing_of_a_file_that_it_did_not_write()
+    {
+        _host.Write(Config, "encrypt = \"old-key\"\n");
+
+        var ran = _host.Install("--check");
+
+        Assert.Contains("replaces a file that ConsulGen didn't write", ran.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("old-key", ran.Out + ran.Error, StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("bash")]
+    public void a_removed_host_keeps_only_foreign_files_and_data_without_secrets()
+    {
+        Assert.Equal(0, _host.Install().ExitCode);
+        foreach (var file in new[] { "node-id", "serf/local.keyring", "acl-tokens.json", "foreign" })
+            _host.Write("/opt/consul/" + file, "");
+
+        Assert.EndsWith("web1: removed\n", _host.Install("--remove").Out, StringComparison.Ordinal);
+
+        var left = Directory.GetFiles(_host.Root, "*", SearchOption.AllDirectories);
+        Assert.Equal(
+            ["/opt/consul.removed/node-id", "/opt/consul/foreign"],
+            left.Select(f => Regex.Replace(f[_host.Root.Length..], "removed-.{6}", "removed"))
+                .Order(StringComparer.Ordinal)
+        );
     }
 
     /// <summary>The agent's user owns <c>/opt/consul</c>, and could replace a directory in it by a link.</summary>
@@ -230,7 +260,7 @@ public sealed class InstallScriptTests : IDisposable
 
         var ran = _host.Install("--check");
 
-        Assert.Equal((3, "web1: 0 files would be changed\n"), (ran.ExitCode, ran.Out));
+        Assert.Equal((3, "the last run was interrupted\nweb1: 0 files would be changed\n"), (ran.ExitCode, ran.Out));
     }
 
     /// <summary>The next run finishes the job. No temporary file keeps a secret.</summary>
@@ -252,7 +282,7 @@ public sealed class InstallScriptTests : IDisposable
             Assert.True(next.ExitCode == 0, next.Error);
             Assert.Equal("web1: nothing to do\n", _host.Install().Out);
             Assert.Equal(
-                [_host.Root + "/var/lib/consulgen/consul.files"],
+                [_host.Root + "/var/lib/consulgen/consul.state"],
                 Directory.GetFiles(_host.Root + "/var/lib/consulgen")
             );
             Assert.Equal(

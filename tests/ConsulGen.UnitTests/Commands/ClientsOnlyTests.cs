@@ -25,6 +25,8 @@ public sealed class ClientsOnlyTests : IDisposable
         Assert.Equal(0, Tool.Run("build", inventory, "-o", _directory.Path).ExitCode);
         var page = File.ReadAllText(_directory["apps/README.md"]);
         Assert.Contains("ssh root@10.0.1.1 ", page, StringComparison.Ordinal);
-        Assert.True(Directory.Exists(_directory["apps/acl/dc1/policies"]));
+        Assert.True(Directory.Exists(_directory["apps/cluster/dc1/policies"]));
+        Assert.Contains("--from old-secrets", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("new-cluster", page, StringComparison.Ordinal);
     }
 }

@@ -15,9 +15,9 @@ public sealed class UnmanagedHostTests : IDisposable
         await Snapshot.Check(File.ReadAllText(_directory["own/README.md"]), "readme/managed-by-others", "md");
         var table = File.ReadAllText(_directory["own/deploy/inventory.yml"]);
         foreach (var host in new[] { "node1", "node2", "web2", "lb1" })
-            Assert.Contains($" {host}: {{", table, StringComparison.Ordinal);
+            Assert.Contains($" {host}:\n", table, StringComparison.Ordinal);
         foreach (var host in new[] { "node3", "web1", "lb2" })
-            Assert.DoesNotContain($" {host}: {{", table, StringComparison.Ordinal);
+            Assert.DoesNotContain($" {host}:\n", table, StringComparison.Ordinal);
     }
 
     [Fact]

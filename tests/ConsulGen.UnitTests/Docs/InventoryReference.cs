@@ -22,6 +22,7 @@ internal static partial class InventoryReference
         "service",
         "check",
         "port_set",
+        "ssh",
         "firewall",
         "backup",
         "supervisor",

@@ -77,7 +77,7 @@ public class ExampleTests
         Assert.NotNull(manifest);
         Assert.Equal(bundle.Files.Select(f => f.Path).Where(p => p != Manifest.FileName), manifest.Files.Keys);
         Assert.Equal(
-            bundle.Files.Where(f => f.Path.EndsWith(".sh", StringComparison.Ordinal)),
+            bundle.Files.Where(f => f.Path is "install.sh" or "deploy/pack.py"),
             bundle.Files.Where(f => f.Executable)
         );
     }

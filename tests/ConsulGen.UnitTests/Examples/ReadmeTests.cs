@@ -27,46 +27,7 @@ public class ReadmeTests
         var titles = Readme($"dc1: {{ {Servers} }}")
             .Split('\n')
             .Where(l => l.StartsWith("## ", StringComparison.Ordinal));
-        Assert.Equal(
-            ["## Members", "## Deploy with Ansible", "## Deploy by hand", "## Verify", "## Roll back"],
-            titles
-        );
-    }
-
-    /// <summary>Vault otherwise registers itself with any server (hashicorp/vault 2556).</summary>
-    [Fact]
-    public void programs_must_use_the_agent_of_their_own_host() =>
-        Assert.Contains(
-            "must use the agent of their own host.\n`consul.service.consul` leads to any server.\n",
-            Readme($"dc1: {{ {Servers} }}", "dns_forward: dnsmasq\nagent: { client_addr: 0.0.0.0 }\n"),
-            StringComparison.Ordinal
-        );
-
-    [Theory]
-    [InlineData("acl: {}", true)]
-    [InlineData("acl: { default_policy: allow }", false)]
-    public void programs_need_a_token_if_acls_deny_by_default(string acl, bool need) =>
-        Assert.Equal(
-            need,
-            Readme($"dc1: {{ {Servers} }}", acl + "\n")
-                .Contains("Give each program an ACL token", StringComparison.Ordinal)
-        );
-
-    [Theory]
-    [InlineData("`Host: web.ingress.consul`", Ingress, "name: web", "name: web, hosts: [a.example]")]
-    [InlineData("`Host: SERVICE.ingress.consul`", Ingress, "name: \"*\"", "name: web, hosts: [\"*\"]")]
-    [InlineData("certificate entries with `consul config write`: `c`", Api, "certificates: [{ name: c }]", "")]
-    [InlineData("CA signs the HTTPS certificates", "tls: { https: true, clients: % }", "auto_encrypt", "files")]
-    [InlineData("that token must be global", Sidecar, "wan", "none")]
-    public void it_says_what_the_mesh_needs(string text, string keys, string needs, string other)
-    {
-        const string Datacenters =
-            $"dc1: {{ {Servers}, clients: {{ hosts: {{ c: {{ address: 10.0.1.1 }} }} }} }}, "
-            + "dc2: { servers: { hosts: { t: { address: 10.1.0.1 } } } }";
-        string With(string value) => Readme(Datacenters, keys.Replace("%", value, StringComparison.Ordinal) + "\n");
-
-        Assert.Contains(text, With(needs), StringComparison.Ordinal);
-        Assert.DoesNotContain(text, With(other), StringComparison.Ordinal);
+        Assert.Equal(["## Members", "## Deploy", "## Deploy one host by hand", "## Verify", "## Roll back"], titles);
     }
 
     [Fact]
@@ -77,7 +38,7 @@ public class ReadmeTests
                 + "} } } }"
         );
         Assert.Contains(
-            "| [web[0001:1000]](hosts/dc1) | 1000 clients | web[0001:1000].example.com |",
+            @"| [web\[0001:1000\]](hosts/dc1) | 1000 clients | web\[0001:1000\].example.com |",
             text,
             StringComparison.Ordinal
         );
@@ -105,7 +66,7 @@ public class ReadmeTests
     [Fact]
     public void it_says_how_to_start_a_sidecar() =>
         Assert.Contains(
-            "\nconsul connect envoy -sidecar-for web\n",
+            "\nconsul connect envoy -sidecar-for web  #",
             Readme(
                 $"dc1: {{ {Servers}, clients: {{ services: {{ web: {{ connect: {{ sidecar_service: {{}} }} }} }}, "
                     + "hosts: { c1: { address: 10.0.0.4 } } } }"
@@ -116,7 +77,7 @@ public class ReadmeTests
     [Fact]
     public void it_says_which_envoy_to_install() =>
         Assert.Contains(
-            "Use Envoy 1.29 with Consul 1.19.2.",
+            "Install Envoy 1.29,",
             Readme(
                 $"dc1: {{ consul: {{ version: 1.19.2 }}, {Servers}, clients: {{ services: {{ web: {{ connect: {{ "
                     + "sidecar_service: {} } } }, hosts: { c1: { address: 10.0.0.4 } } } }"
@@ -127,7 +88,7 @@ public class ReadmeTests
     [Fact]
     public void a_sidecar_knows_the_ca_of_an_agent_with_grpc_over_tls() =>
         Assert.Contains(
-            "\nconsul connect envoy -sidecar-for web -grpc-addr https://127.0.0.1:8503 -grpc-ca-file /etc/ca.pem\n",
+            "\nconsul connect envoy -sidecar-for web -grpc-addr https://127.0.0.1:8503 -grpc-ca-file /etc/ca.pem  #",
             Readme(
                 $"dc1: {{ {Servers}, clients: {{ agent: {{ ports: {{ grpc_tls: 8503 }}, tls: {{ defaults: {{ "
                     + "ca_file: /etc/ca.pem, cert_file: /etc/a.pem, key_file: /etc/a.key } } }, services: { web: { "
@@ -144,7 +105,7 @@ public class ReadmeTests
     [InlineData("1.7.3", "ports: { grpc: 8502 }, addresses: { grpc: 10.0.0.4 }", " -grpc-addr 10.0.0.4:8502")]
     public void a_sidecar_finds_the_grpc_port(string version, string keys, string options) =>
         Assert.Contains(
-            $"\nconsul connect envoy -sidecar-for web{options}\n",
+            $"\nconsul connect envoy -sidecar-for web{options}  #",
             Readme(
                 $"dc1: {{ consul: {{ version: {version} }}, {Servers}, clients: {{ agent: {{ {keys}, ca_file: /c/ca, "
                     + "cert_file: /c/a, key_file: /c/k }, services: { web: { connect: { sidecar_service: {} } } }, "
@@ -166,23 +127,6 @@ public class ReadmeTests
             ),
             StringComparison.Ordinal
         );
-
-    [Fact]
-    public void several_sidecars_on_a_host_need_their_own_admin_ports()
-    {
-        const string Sidecar = "connect: { sidecar_service: {} }";
-        string Sidecars(string services) =>
-            Readme(
-                $"dc1: {{ {Servers}, clients: {{ services: {{ {services} }}, "
-                    + "hosts: { c1: { address: 10.0.0.4 } } } }"
-            );
-        Assert.DoesNotContain("-admin-bind", Sidecars($"web: {{ {Sidecar} }}"), StringComparison.Ordinal);
-        Assert.Contains(
-            "-admin-bind",
-            Sidecars($"web: {{ {Sidecar} }}, shop: {{ {Sidecar} }}"),
-            StringComparison.Ordinal
-        );
-    }
 
     [Fact]
     public void it_says_what_programs_need_if_the_api_demands_a_certificate()
@@ -216,38 +160,12 @@ public class ReadmeTests
         Assert.Contains("ssh root@10.0.0.2 '\n  consul members", text, StringComparison.Ordinal);
     }
 
-    /// <summary>The command for a server uses a directory of secrets, which these load balancers don't have.</summary>
-    [Fact]
-    public void deployment_by_hand_names_the_hosts_without_secrets()
-    {
-        const string Balancers =
-            "load_balancers: { listeners: { servers: [http] }, hosts: { \"lb[1:2]\": { address: \"10.0.1.[1:2]\" } } }";
-        const string Sentence = "These hosts have no secrets: lb1, lb2. For them, leave out\n";
-        var inventory =
-            "consul: { version: 1.21.4 }\nagent: { client_addr: 0.0.0.0 }\n"
-            + $"datacenters: {{ dc1: {{ {Servers}, {Balancers} }} }}\n";
-        Assert.Contains(Sentence, Inputs.Build(inventory + "gossip: {}\n").Text("README.md"), StringComparison.Ordinal);
-        Assert.DoesNotContain("have no secrets", Inputs.Build(inventory).Text("README.md"), StringComparison.Ordinal);
-
-        // Only the load balancers have a secret: the password of their shared address.
-        var shared = inventory.Replace("listeners:", "vip: 10.0.1.9, listeners:", StringComparison.Ordinal);
-        Assert.Contains(
-            "These hosts have secrets: lb1, lb2. For them, add\n",
-            Inputs.Build(shared + "secrets: { vip_password: { file: /etc/vip.password } }\n").Text("README.md"),
-            StringComparison.Ordinal
-        );
-    }
-
     [Fact]
     public void the_diagram_is_the_one_that_graph_draws()
     {
         var inventory = $"consul: {{ version: 1.21.4 }}\ndatacenters: {{ dc1: {{ {Servers} }} }}\n";
-        var drawn = Tool.RunWith(inventory, "graph", "-", "--format", "mermaid").Out;
-        Assert.Contains(
-            $"\n```mermaid\n{drawn}```\n",
-            Inputs.Build(inventory).Text("README.md"),
-            StringComparison.Ordinal
-        );
+        var drawn = Tool.RunWith(inventory, "graph", "-", "--format", "svg").Out;
+        Assert.Equal(drawn, Inputs.Build(inventory).Text("topology.svg"));
     }
 
     private static string Readme(string datacenters, string others = "") =>

@@ -47,7 +47,7 @@ public sealed class RandomInventoryRegressionTests
         );
         Assert.Contains(
             "node \"tokens\" {",
-            bundle.Text("acl/dc1/policies/agent-tokens.hcl"),
+            bundle.Text("cluster/dc1/policies/agent-tokens.hcl"),
             StringComparison.Ordinal
         );
     }

@@ -53,7 +53,7 @@ internal sealed class HostValues
                 ("config_format", agent.Install.Json ? "json" : "hcl"),
                 ("user", agent.Install.User),
                 ("group", agent.Install.Group),
-                ("service_manager", agent.Install.Supervisor ? "supervisor" : "systemd"),
+                ("service_manager", agent.Install.ServiceManager),
                 ("unit", agent.Install.Unit),
                 ("unit_dir", agent.Install.UnitDir),
             }

@@ -8,7 +8,7 @@ internal sealed class SystemdEmitter : IAgentEmitter
 {
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
-        if (agent.Install.Supervisor)
+        if (!agent.Install.Systemd)
             return [];
         var unit = templates.Render("consul.service", Systemd.Argument, new SystemdModel(agent));
         return [new($"{agent.Install.UnitDir}/{agent.Install.Unit}.service", Systemd.Override(unit, agent.Systemd))];

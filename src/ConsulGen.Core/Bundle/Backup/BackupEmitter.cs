@@ -12,13 +12,13 @@ internal sealed class BackupEmitter : IAgentEmitter
             yield break;
         var model = new BackupModel(agent, backup, api);
         yield return new HostFile(model.Script, templates.Render("backup.sh", Shell.Quote, model), "0755");
-        if (!agent.Install.Supervisor)
+        if (agent.Install.Systemd)
         {
             var unit = $"{agent.Install.UnitDir}/{model.Unit}-backup";
             yield return new HostFile(unit + ".service", templates.Render("backup.service", Systemd.Argument, model));
             yield return new HostFile(unit + ".timer", templates.Render("backup.timer", Systemd.Argument, model));
         }
-        else if (model.CronTimes is not null)
+        else if (agent.Install.Supervisor && model.CronTimes is not null)
         {
             // cron ignores files with a dot in their name.
             var path = $"/etc/cron.d/{model.Unit.Replace('.', '_')}-backup";

@@ -1,38 +1,59 @@
 namespace ConsulGen.Core;
 
 /// <summary>
-/// <c>cluster/&lt;datacenter&gt;/</c>: configuration entries and external services as JSON for Consul's API. Their
-/// metadata contain a hash, so that the playbook writes only changed ones.
+/// <c>cluster/&lt;datacenter&gt;/</c>: what lives in Consul itself. The playbook compares it with the cluster, and
+/// writes what differs. The secrets of tokens are in the directory of <c>consulgen secrets</c>.
 /// </summary>
 internal sealed class ClusterEmitter : ITopologyEmitter
 {
-    /// <summary>The key in the metadata. Its value starts with the bundle's name.</summary>
-    private const string Mark = "consulgen";
+    public IEnumerable<BundleFile> Emit(Topology topology) =>
+        [.. topology.RequiredSecrets.Clusters.SelectMany(EmitAcl), .. EmitEntries(topology), .. EmitServices(topology)];
 
-    public IEnumerable<BundleFile> Emit(Topology topology)
+    private static IEnumerable<BundleFile> EmitAcl(ClusterSecrets cluster)
     {
-        foreach (var datacenter in topology.ConfigEntries.IsEmpty ? [] : PrimaryDatacenter.FindAuthoritative(topology))
-        {
-            var version = datacenter.Agents.Min(a => a.Version);
-            foreach (var file in topology.ConfigEntries.GroupBy(FileOf, StringComparer.OrdinalIgnoreCase))
-                yield return new BundleFile(
-                    $"cluster/{datacenter.Name}/config/{file.Key}.json",
-                    new Content(JsonWriter.Write(WithHash(file.First(), version, topology.Name)))
-                );
-        }
-
-        foreach (var datacenter in topology.Datacenters)
-            foreach (
-                var (agent, service) in datacenter
-                    .External.Select(s => (s.Agent.Name, s.Service))
-                    .DistinctBy(s => (s.Name, s.Service.Id.ToLowerInvariant()))
-            )
-                yield return new BundleFile(
-                    $"cluster/{datacenter.Name}/services/{agent}/{service.Id}.json",
-                    new Content(JsonWriter.Write(WithHash(RegistrationKeys.Rename(service.Definition), topology.Name)))
-                );
+        if (cluster.Acl is not { } acl)
+            yield break;
+        foreach (var policy in acl.Policies)
+            yield return new BundleFile(
+                $"cluster/{acl.Primary}/policies/{policy.Name}.hcl",
+                $"# {GeneratedComment.Text}\n{policy.Rules}"
+            );
+        var policies = acl.Policies.Select(p => (p.Name, (JsonNode?)JsonLines.Map(("description", p.Purpose))));
+        var tokens = acl.Tokens.Select(t => (t.Name, (JsonNode?)Describe(t, cluster.Locate(t))));
+        yield return new BundleFile(
+            $"cluster/{acl.Primary}/acl.json",
+            JsonLines.Write(("policies", JsonLines.Map(policies)), ("tokens", JsonLines.Map(tokens)))
+        );
     }
 
+    private static JsonObject Describe(AclToken token, SecretLocation location)
+    {
+        var description = ClusterDescription.Describe(location)!;
+        description["policies"] = JsonLines.List(token.Policies.Select(name => (JsonNode)name));
+        if (!token.NodeIdentities.IsEmpty)
+            description["node_identities"] = JsonLines.List(
+                token.NodeIdentities.Select(n => JsonLines.Map(("NodeName", n.NodeName), ("Datacenter", n.Datacenter)))
+            );
+        return description;
+    }
+
+    private static IEnumerable<BundleFile> EmitEntries(Topology topology) =>
+        from datacenter in topology.ConfigEntries.IsEmpty ? [] : PrimaryDatacenter.FindAuthoritative(topology)
+        from file in topology.ConfigEntries.GroupBy(FileOf, StringComparer.OrdinalIgnoreCase)
+        select new BundleFile(
+            $"cluster/{datacenter.Name}/config/{file.Key}.json",
+            new Content(JsonWriter.Write(BodyOf(file.First())))
+        );
+
+    private static IEnumerable<BundleFile> EmitServices(Topology topology) =>
+        from datacenter in topology.Datacenters
+        from external in datacenter.External.DistinctBy(s => (s.Agent.Name, s.Service.Id.ToLowerInvariant()))
+        select new BundleFile(
+            $"cluster/{datacenter.Name}/services/{external.Agent.Name}/{external.Service.Id}.json",
+            new Content(JsonWriter.Write(RegistrationKeys.Rename(external.Service.Definition)))
+        );
+
+    /// <summary>The names sort in the order in which Consul accepts the entries.</summary>
     private static string FileOf(ConfigEntry entry)
     {
         var name = entry.Name.Length == 0 ? entry.Kind : $"{entry.Kind}-{entry.Name}";
@@ -42,23 +63,12 @@ internal sealed class ClusterEmitter : ITopologyEmitter
         );
     }
 
-    /// <summary>The playbook needs these keys in one spelling.</summary>
-    private static MapValue WithHash(ConfigEntry entry, ConsulVersion version, string bundle)
+    /// <summary>The playbook needs <c>Kind</c> and <c>Name</c> in one spelling.</summary>
+    private static MapValue BodyOf(ConfigEntry entry)
     {
-        var body = MapValue.Sorted(
-            entry.Body.Entries.Select(e => e with { Key = SpellingOf(e.Key) }),
-            entry.Body.Origin
-        );
-        var meta = EntryKeys.Instance.GetChildren(entry.Kind + ".").FirstOrDefault(k => k.Name == "meta");
-        return meta is not null && meta.Since.Include(version) ? WithHash(body, bundle) : body;
+        return MapValue.Sorted(entry.Body.Entries.Select(e => e with { Key = SpellingOf(e.Key) }), entry.Body.Origin);
 
         static string SpellingOf(string key) =>
-            ((string[])["Kind", "Name", "Meta"]).FirstOrDefault(k => EntryKeys.IsSpelling(key, k)) ?? key;
-    }
-
-    private static MapValue WithHash(MapValue body, string bundle)
-    {
-        var mark = $"{bundle} {ShortHash.Compute(JsonWriter.Write(body))}";
-        return Merge.Maps(body, MapValue.Derived(("Meta", MapValue.Derived((Mark, ScalarValue.From(mark))))));
+            ((string[])["Kind", "Name"]).FirstOrDefault(k => EntryKeys.IsSpelling(key, k)) ?? key;
     }
 }

@@ -38,7 +38,7 @@ internal sealed class FirewallEmitter : IHostEmitter
         yield return Render(unit.UnitFile, tool.ToString().ToLowerInvariant() + ".service");
         if (tool == FirewallTool.Nftables)
             yield return Render($"{unit.UnitDir}/nftables.service.d/{unit.Unit}.conf", "nftables-drop-in.conf");
-        if (host is Agent { Install.Supervisor: false })
+        if (host is Agent { Install.Systemd: true })
             yield return Render($"{unit.UnitDir}/{unit.Unit}.service.d/consulgen-firewall.conf", "firewall-check.conf");
 
         HostFile Render(string path, string name) =>

@@ -22,21 +22,20 @@ internal sealed class InstallEmitter : ITopologyEmitter
 internal static class InstallConf
 {
     /// <param name="hidden">The part of the configuration that <see cref="SecretsTemplate"/> writes.</param>
-    public static StringBuilder Create(
-        Agent agent,
-        MapValue hidden,
-        IReadOnlyList<SecretCopy> copies,
-        IReadOnlyList<HostFile> files
-    )
+    public static StringBuilder Create(Agent agent, Topology topology, MapValue hidden, IReadOnlyList<HostFile> files)
     {
-        var install = agent.Install;
-        var text = Head(agent, agent.Role.Name, install.Supervisor ? "supervisor" : "systemd", install.Unit);
+        var (install, copies) = (agent.Install, topology.RequiredSecrets.For(agent));
+        var text = Head(agent, topology, agent.Role.Name, install.ServiceManager, install.Unit);
         Set(text, "binary", install.Binary);
         Set(text, "version", install.Version.ToString());
+        Set(text, "install", install.Method);
+        foreach (var checksum in install.Source.Map("sha256").Entries)
+            Set(text, "sha256", $"{checksum.Key} {checksum.Value}");
         Set(text, "config_dir", install.ConfigDir);
+        Set(text, "data_dir", agent.DataDirectory?.TrimEnd('/'));
         Set(text, "user", install.User);
         Set(text, "group", install.Group);
-        if (HttpApi.FromAgent(agent) is { IsGuessed: false } api)
+        if (HttpApi.FromAgent(agent) is { } api)
         {
             Set(text, "api", api.Address);
             Set(text, "ca", api.Ca);
@@ -44,7 +43,13 @@ internal static class InstallConf
             Set(text, "key", api.Client?.Key);
         }
 
+        // The API starts last.
+        var port = HttpApi.FromAgent(agent) is { Socket: null } tcp ? tcp.Address.Split(':')[^1] : null;
+        Set(text, "listens", port ?? $"{agent.Ports.SerfLan.Number}");
         Set(text, "restart_hash", RestartHash(agent));
+        Set(text, "backup", files.FirstOrDefault(f => f.Path == $"/usr/local/sbin/{install.Unit}-backup")?.Path);
+        Set(text, "backup_dir", agent.ActiveBackup?.Dir);
+        SetSecurity(text, agent, topology);
         foreach (var directory in AgentPaths.Directories(agent))
             if (directory.Mode.Length > 0)
                 Set(text, "directory", $"{directory.Mode} {directory.Owner} {directory.Group} {directory.Path}");
@@ -68,19 +73,33 @@ internal static class InstallConf
             );
         foreach (var secret in secrets)
             Set(text, "secret", secret.Source == SecretSource.File ? $"{secret.Name} {secret.Text}" : secret.Name);
-        foreach (var name in SecretValue.NamesIn(RestartSettings.Select(agent, hidden)))
+        foreach (var name in SecretValue.NamesIn(RestartSettings.Select(agent, hidden.Without("encrypt"))))
             Set(text, "restart_secret", name);
         Sources(text, copies);
         return text;
     }
 
-    public static StringBuilder Create(
-        LoadBalancer balancer,
-        IReadOnlyList<SecretCopy> copies,
-        IReadOnlyList<HostFile> files
-    )
+    private static void SetSecurity(StringBuilder text, Agent agent, Topology topology)
     {
-        var text = Head(balancer, "load_balancer", balancer.Software, new FirewallUnit(balancer).Unit);
+        Set(text, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);
+        Set(text, "gossip_key", agent.Config.Text("encrypt") is { Length: > 0 } key ? key : null);
+        Set(text, "ca_file", TlsFiles.UsedBy(agent).Cas.FirstOrDefault());
+        if ((agent.Acl.TokenFor("agent") ?? agent.Acl.DefaultToken) is SecretValue token)
+            Set(text, "agent_token", topology.RequiredSecrets.Locate(agent, token)?.Reference);
+        var createsToken = agent is { IsServer: true, Acl: { IsOn: true, IsInPrimary: true, FirstToken: null } };
+        if (createsToken && topology.RequiredSecrets.ClusterOf(agent).Acl is not null)
+        {
+            var spelling = KeySpellings.For("acl.tokens.initial_management", agent.Version);
+            Set(text, "initial_token_key", spelling?.Path.Split('.')[^1] ?? "master");
+        }
+    }
+
+    public static StringBuilder Create(LoadBalancer balancer, Topology topology, IReadOnlyList<HostFile> files)
+    {
+        var copies = topology.RequiredSecrets.For(balancer);
+        var text = Head(balancer, topology, "load_balancer", balancer.Software, new FirewallUnit(balancer).Unit);
+        foreach (var port in balancer.Listeners.Select(l => $"{l.Port}").Distinct())
+            Set(text, "listens", port);
         Files(text, balancer, files);
         foreach (var copy in copies)
             Set(text, "secret_file", $"0600 root root {copy.Path}");
@@ -95,9 +114,11 @@ internal static class InstallConf
             Set(text, "source", path is null ? $"{reference} secrets/{name}" : $"{reference} rootfs{path}");
     }
 
-    private static StringBuilder Head(Host host, string role, string manager, string unit)
+    private static StringBuilder Head(Host host, Topology topology, string role, string manager, string unit)
     {
         var text = new StringBuilder().Line("# Generated by consulgen. Edit the inventory, not this file.");
+        Set(text, "cluster", topology.Name);
+        Set(text, "datacenter", host.Datacenter);
         Set(text, "node", host.Name);
         Set(text, "address", host.Address);
         Set(text, "role", role);
@@ -113,6 +134,17 @@ internal static class InstallConf
         foreach (var file in files)
             if (HelperOf(file.Path, host) is { } helper)
                 Set(text, "helper", $"{helper} {file.Path}");
+        if (host.Firewall is not { Tool: var tool })
+            return;
+        var policy = files.FirstOrDefault(f => f.Path.StartsWith("/etc/firewalld/policies/", StringComparison.Ordinal));
+        var name = tool switch
+        {
+            FirewallTool.Firewalld => Path.GetFileNameWithoutExtension(policy?.Path),
+            FirewallTool.Ufw => new FirewallUnit(host).UfwMark,
+            _ => new FirewallUnit(host).Name,
+        };
+        Set(text, "firewall", tool.ToString().ToLowerInvariant());
+        Set(text, "firewall_name", name);
     }
 
     /// <summary>The unit beside Consul or the proxy that must restart when the file changes.</summary>
@@ -146,14 +178,16 @@ internal static class InstallConf
     }
 
     /// <summary>
-    /// Stays the same as long as a reload is enough. Turning TLS on or off needs a restart, whatever its keys are.
+    /// Stays the same as long as a reload is enough. Turning TLS or gossip encryption on or off needs a restart,
+    /// whatever its keys are. Another gossip key needs none, because the keyring is rotated.
     /// </summary>
     private static string RestartHash(Agent agent)
     {
+        var config = agent.Config.Without("encrypt");
         var text = JsonWriter.Write(
-            (MapValue)SecretsTemplate.ReplaceSecretsWithNames(RestartSettings.Select(agent, agent.Config))
+            (MapValue)SecretsTemplate.ReplaceSecretsWithNames(RestartSettings.Select(agent, config))
         );
-        return new Content(text + (agent.Tls.IsOn ? "TLS\n" : "no TLS\n")).Hash;
+        return new Content($"{text}TLS: {agent.Tls.IsOn}, gossip key: {agent.Gossip.HasKey}").Hash;
     }
 }
 

@@ -1,576 +1,188 @@
 namespace ConsulGen.Core;
 
 /// <summary>
-/// Writes the bundle's <c>README.md</c>: members, diagram, secrets, and how to deploy, verify and roll back. It has
-/// only the sections that the inventory needs. ConsulGen's own documentation has the rest, in <c>docs/operate.md</c>.
+/// Writes the bundle's <c>README.md</c> and its diagram. It has only what depends on the inventory: ConsulGen's own
+/// documentation has the rest, in <c>docs/operate.md</c>.
 /// </summary>
 internal sealed class ReadmeEmitter : ITopologyEmitter
 {
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
-        var text = new Page(topology).Write();
-        yield return new BundleFile("README.md", text.TrimEnd('\n') + "\n");
+        yield return new("README.md", topology.Templates.Render("README.md", Escapes.Markdown, new ReadmeModel(topology)));
+        if (topology.Hosts.Any())
+            yield return new("topology.svg", SvgDiagram.Write(TopologyDiagram.FromTopology(topology)));
     }
+}
 
-    /// <summary>A command for a host, whose input is an archive of install.sh and the host's directory.</summary>
-    private const string UnpackAndInstall =
-        """d=$(mktemp -d) && tar -x --no-same-owner -C "$d" && bash "$d/install.sh"; s=$?; rm -rf "$d"; exit $s""";
+/// <summary>The variables of <c>README.md.liquid</c>.</summary>
+internal sealed class ReadmeModel(Topology topology)
+{
+    private readonly Topology _managed = topology.Managed;
+    private readonly RequiredSecrets _secrets = topology.RequiredSecrets;
 
-    private sealed class Page(Topology whole)
+    public sealed record Package(string Name, string Hosts);
+
+    public sealed record HostAddress(string Name, string Address);
+
+    public sealed record HostCommand(string Host, string Command);
+
+    public sealed record Variable(string Name, string Value);
+
+    /// <param name="Voters">Such as "3 voters". Null without servers.</param>
+    /// <param name="TokenFile">Null without ACLs. It goes through a pipe, so no list of processes shows it.</param>
+    public sealed record Check(
+        string Address,
+        string ListMembers,
+        string Members,
+        string ListPeers,
+        string? Voters,
+        string? TokenFile
+    );
+
+    public string Name => topology.Name;
+
+    public int HostCount => topology.Hosts.Count();
+
+    public string Hosts => Quantity.Format(HostCount, "host", "hosts");
+
+    public IEnumerable<string> Versions => _managed.Agents.Select(a => a.Version).Distinct().Order().Select(v => $"{v}");
+
+    public bool HasDatacenters => topology.Datacenters.Length > 1;
+
+    public bool HasZones => topology.Agents.Any(a => a.Zone is not null);
+
+    public IEnumerable<MemberRow> Members => topology.Datacenters.SelectMany(MemberRow.ForDatacenter);
+
+    public IEnumerable<string> Tolerances => topology.Datacenters.Select(FailureTolerance.Describe).OfType<string>();
+
+    /// <summary>An example for a deployment by hand. Null if the bundle has no host.</summary>
+    public HostAddress? FirstHost =>
+        PrimaryDatacenter.First(_managed).SelectMany(d => d.Hosts).FirstOrDefault() is { } host
+            ? new HostAddress($"{host.Datacenter}/{host.Name}", host.SshHost ?? host.Address)
+            : null;
+
+    public IEnumerable<Package> Packages =>
+        from host in _managed.Hosts
+        from package in PackagesOf(host)
+        group host.Name by package into hosts
+        select new Package(hosts.Key, HostNames.Short(hosts.Distinct()));
+
+    /// <summary>Whether something else manages the servers, so that their cluster and its secrets exist.</summary>
+    public bool ServersExist => !_managed.Agents.Any(a => a.IsServer) || topology.Agents.Any(a => a.IsServer && !a.IsManaged);
+
+    public bool HasSecrets => !_secrets.IsEmpty;
+
+    /// <summary>The usual directory of secrets.</summary>
+    public string Secrets => $"secrets/{Name}";
+
+    /// <summary>The usual directory of the playbook.</summary>
+    public string Deploy => $"output/{Name}/deploy";
+
+    public bool HasCertificates => _secrets.Clusters.Any(c => c.Certificates.Count > 0);
+
+    /// <summary>The environment variables with secrets that only the user knows.</summary>
+    public IEnumerable<string> Variables =>
+        _secrets
+            .Clusters.SelectMany(c => c.Values)
+            .Where(v => v is { Kind: SecretKind.Given, Definition.Source: SecretSource.Environment })
+            .Select(v => v.Definition!.Text)
+            .Distinct();
+
+    public IEnumerable<string> Programs =>
+        _managed
+            .Agents.Where(a => a.Install is { HasService: true, Method: not ConsulInstall.External })
+            .Select(a => $"{a.Install.Binary}-{a.Version}")
+            .Distinct();
+
+    public bool HasClusterFiles =>
+        !_secrets.Acl.IsEmpty || !topology.ConfigEntries.IsEmpty || topology.ExternalServices.Any();
+
+    /// <summary>An example for sidecars, and one for each kind of gateway.</summary>
+    public IEnumerable<HostCommand> Envoys =>
+        from proxy in FindProxies()
+        let options = proxy.Options.Concat(GrpcPorts.EnvoyOptions(proxy.Agent))
+        let command = ConsulCommand.Create(proxy.Agent, ["connect", "envoy", .. options])
+        where command is not null
+        select new HostCommand(proxy.Agent.Name, command);
+
+    /// <summary>The newest Envoy that the first agent with a proxy supports.</summary>
+    public string? EnvoyVersion =>
+        FindProxies().Select(p => EnvoyVersions.For(p.Agent.Version)).FirstOrDefault() is { } envoy
+            ? $"1.{envoy.Newest}"
+            : null;
+
+    public string? ApiHost => FindEncryptedApi().Agent?.Name;
+
+    /// <summary>What the <c>consul</c> command needs on <see cref="ApiHost"/>.</summary>
+    public IEnumerable<Variable> ApiVariables =>
+        FindEncryptedApi().Api?.Environment().Select(v => new Variable(v.Name, v.Value)) ?? [];
+
+    public bool HasPrometheus => topology.Monitoring is not null;
+
+    public IEnumerable<string> PrometheusFiles =>
+        _secrets.Clusters.SelectMany(c => c.Prometheus).Select(f => f.Path!).Distinct();
+
+    /// <summary>Prometheus's CA file, if it also needs the roots of the mesh.</summary>
+    public string? MeshRootsFile =>
+        topology.Monitoring is { } monitoring && ScrapeTls.NeedsRoots(topology.Agents)
+            ? ScrapeTls.Ca(monitoring, topology.Agents)
+            : null;
+
+    public IEnumerable<Check> Checks =>
+        from datacenter in _managed.Datacenters
+        let agent = ConsulCommand.FirstWithApi(datacenter.Agents)
+        where agent is not null
+        let voters = Voters.QuorumOf(datacenter.Whole).Voters
+        let cluster = _secrets.ClusterOf(agent)
+        select new Check(
+            agent.SshHost ?? agent.Address,
+            ConsulCommand.Create(agent, "members")!,
+            Quantity.Format(Tenancy.CountMembers(agent, datacenter.Whole.Agents), "member", "members"),
+            ConsulCommand.Create(agent, "operator", "raft", "list-peers")!,
+            voters > 0 ? Quantity.Format(voters, "voter", "voters") : null,
+            cluster.ManagementToken?.Reference is { } file ? $"{Secrets}/{cluster.PathOf(file)}" : null
+        );
+
+    private static IEnumerable<string> PackagesOf(Host host)
     {
-        private readonly StringBuilder _text = new();
-        private readonly Topology _managed = whole.Managed;
-        private readonly RequiredSecrets _secrets = whole.RequiredSecrets;
-
-        private string SecretsDirectory => $"~/{whole.Name}-secrets";
-
-        public string Write()
-        {
-            _text.Line($"# {whole.Name}").Line();
-            if (!whole.Hosts.Any())
-            {
-                _text.Line("This inventory has no hosts. Generated by consulgen.");
-                return _text.ToString();
-            }
-
-            var versions = _managed.Agents.Select(a => a.Version).Distinct().Order().Select(v => v.ToString());
-            var consul = _managed.Agents.IsEmpty ? "Load balancers" : "Consul " + string.Join(" and ", versions);
-            _text
-                .Append($"{consul} on {Quantity.Format(whole.Hosts.Count(), "host", "hosts")}. ")
-                .Line("Generated by consulgen: edit the inventory, not these files.")
-                .Line();
-            WriteMembers();
-            if (_managed.Hosts.Any())
-            {
-                WriteSecrets();
-                WritePreparation();
-                WriteAnsible();
-                WriteByHand();
-                WriteSidecars();
-                WriteGateways();
-                WriteApi();
-                WritePrometheus();
-            }
-
-            WriteVerify();
-            if (_managed.Hosts.Any())
-                _text.Line(
-                    $"""
-                    ## Roll back
-
-                    Revert the commit that changed this bundle, and deploy again. To undo a Consul upgrade or a change
-                    of servers, run `consulgen plan NEW OLD` first.
-                    """
-                );
-            return _text.ToString();
-        }
-
-        private void WriteMembers()
-        {
-            _text.Line("## Members").Line();
-            MemberTable.Write(_text, whole);
-            var survivals = whole.Datacenters.Select(MemberTable.Survival).OfType<string>().ToList();
-            if (survivals.Count > 0)
-                _text.Line().Line(string.Join(' ', survivals));
-            if (MermaidDiagram.ForMarkdown(TopologyDiagram.FromTopology(whole)) is { } diagram)
-                _text.Line().Line("```mermaid").Append(diagram).Line("```");
-            _text.Line();
-        }
-
-        private void WriteSecrets()
-        {
-            if (_secrets.IsEmpty)
-                return;
-            _text.Line(
-                $"""
-                ## Secrets
-
-                This bundle contains no secrets. Create them once from your inventory, here `inventory.yml`. Keep the
-                directory out of Git:
-
-                ```sh
-                consulgen secrets inventory.yml -o {SecretsDirectory} --new-cluster
-                ```
-
-                """
-            );
-            if (_secrets.Clusters.Any(c => c.Certificates.Count > 0))
-                _text.Line(
-                    """
-                    Certificates are valid for a year. Each month, run it again without `--new-cluster` to renew them,
-                    and deploy.
-                    """
-                );
-            _text.Line("You can encrypt the files with Ansible Vault.");
-            var given = _secrets
-                .Clusters.SelectMany(c => c.Values)
-                .Where(v => v is { Kind: SecretKind.Given, Definition.Source: SecretSource.Environment })
-                .Select(v => Markdown.Code(v.Definition!.Text))
-                .Distinct(StringComparer.Ordinal)
-                .ToList();
-            if (given.Count > 0)
-                _text.Line($"It reads these secrets from environment variables: {string.Join(", ", given)}.");
-            if (whole.Hosts.Any(h => !h.IsManaged))
-                _text.Line($"Give the people who manage the other hosts their part of `{SecretsDirectory}/hosts`.");
-            _text.Line();
-        }
-
-        /// <summary>What the hosts and your machine must have before the first deployment.</summary>
-        private void WritePreparation()
-        {
-            var programs = _managed.Agents.Select(a => a.Version).Distinct().Order().ToList();
-            var packages = _managed
-                .Hosts.SelectMany(h => PackagesFor(h).Select(p => (Package: p, h.Name)))
-                .GroupBy(p => p.Package, p => p.Name, StringComparer.Ordinal)
-                .Select(g => $"- {g.Key} on {MemberTable.Plain(HostNames.Short(g.Distinct(StringComparer.Ordinal)))}")
-                .ToList();
-            if (packages.Count > 0)
-            {
-                _text.Line("## Prepare the hosts").Line().Line("Install these packages:").Line();
-                foreach (var package in packages)
-                    _text.Line(package);
-                _text.Line();
-                if (_managed.Agents.Any(a => a.Resolver is "dnsmasq" or "unbound"))
-                    _text
-                        .Append("If `/etc/resolv.conf` on a host names 127.0.0.53, ")
-                        .Line("it needs `dns_forward: systemd-resolved` instead.")
-                        .Line();
-            }
-
-            _text.Line("## Deploy with Ansible").Line();
-            if (programs.Count > 0)
-                _text
-                    .Append("Put the Consul program on your machine as ")
-                    .Append(string.Join(" and ", programs.Select(v => $"`~/consul/{v}/consul`")))
-                    .Line(". The playbook copies it to the hosts. In this directory:");
-            else
-                _text.Line("In this directory:");
-            _text.Line();
-        }
-
-        private static IEnumerable<string> PackagesFor(Host host)
-        {
-            if (host is LoadBalancer { IsHaproxy: true })
-                yield return "haproxy";
-            if (host is LoadBalancer { IsHaproxy: false })
-                yield return "nginx and its stream module (Debian: `libnginx-mod-stream`)";
-            if (host is LoadBalancer { Vip: not null })
-                yield return "keepalived";
-            if (host is Agent { Install.Supervisor: true })
-                yield return "supervisor";
-            if (host.Firewall is { Tool: var tool })
-                yield return tool.ToString().ToLowerInvariant();
-            if (host is Agent { Resolver: { } resolver })
-                yield return resolver == "systemd-resolved" ? "systemd-resolved 247 or later" : resolver;
-        }
-
-        private void WriteAnsible()
-        {
-            var secrets = _secrets.IsEmpty ? "" : $" -e secrets=\"$HOME/{whole.Name}-secrets\"";
-            var preview = $"ansible-playbook deploy/site.yml{secrets} --check --diff";
-            var run = $"ansible-playbook deploy/site.yml{secrets}";
-            _text.Line(
-                $"""
-                ```sh
-                {preview}  # preview
-                {run.PadRight(preview.Length)}  # first start and every change
-                ```
-
-                Servers restart one at a time. The playbook stops at the first host that fails; run it again after you
-                fix the cause. Before you remove or rename servers, run `consulgen plan old.yml new.yml`.
-
-                """
-            );
-        }
-
-        private void WriteByHand()
-        {
-            var withSecrets = whole.Hosts.Where(h => _secrets.For(h).Count > 0).Select(h => h.BundlePath).ToHashSet();
-            var first = PrimaryDatacenter.First(_managed).SelectMany(d => d.Agents).FirstOrDefault()
-                ?? _managed.Hosts.First();
-            var programs = _managed
-                .Agents.Select(a => $"Consul {a.Version} to {Markdown.Code($"{a.Install.Binary}-{a.Version}")}")
-                .Distinct(StringComparer.Ordinal)
-                .ToList();
-            _text.Line("## Deploy by hand").Line();
-            if (programs.Count > 0)
-                _text.Append($"Copy {string.Join(" and ", programs)} on each host. ");
-            var hasSecrets = withSecrets.Contains(first.BundlePath);
-            var secrets = hasSecrets ? $" -C {SecretsDirectory}/{Shell.Word(first.BundlePath)} ." : "";
-            _text.Line(
-                $$"""
-                For each host, servers first:
-
-                ```sh
-                tar -c install.sh -C {{Shell.Word(first.BundlePath)}} .{{secrets}} |
-                  ssh root@{{Shell.Word(first.Address)}} '{{UnpackAndInstall}}'
-                ```
-
-                If a server needs a restart, the last line says so. Then add `--restart` after `install.sh"`, for one
-                server at a time.
-
-                """
-            );
-            var others = _managed
-                .Hosts.Where(h => withSecrets.Contains(h.BundlePath) != hasSecrets)
-                .Select(h => h.Name)
-                .ToList();
-            if (others.Count > 0)
-                _text
-                    .Append($"These hosts have {(hasSecrets ? "no " : "")}secrets: ")
-                    .Append(MemberTable.Plain(HostNames.Short(others)))
-                    .Line($". For them, {(hasSecrets ? "leave out" : "add")}")
-                    .Line(
-                        $"`-C {SecretsDirectory}/hosts/DATACENTER/HOST .`" + (hasSecrets ? "" : " before the `|`") + "."
-                    )
-                    .Line();
-            foreach (var acl in _secrets.Acl.Where(a => !a.Tokens.IsEmpty))
-                WriteAcl(acl);
-        }
-
-        private void WriteAcl(AclObjects acl)
-        {
-            var server = _managed.Agents.FirstOrDefault(a =>
-                a.IsServer && a.Acl.IsOn && PrimaryDatacenter.IsPrimary(a.Datacenter, acl.Primary)
-            );
-            if (server is null || HttpApi.FromAgent(server) is not { } api)
-                return;
-            var create = ConsulCommand.Create(server, "acl", "policy", "create", "-token-file=management.token");
-            var put = Shell.Line(["curl", "-fsS", "-o", "/dev/null", "-H", "@header", .. api.Curl("/v1/acl/token")]);
-            var (primary, initial) = (Shell.Word(acl.Primary), $"{server.Install.ConfigDir}/initial-management.json");
-            _text.Line(
-                $$"""
-                When the servers of {{MemberTable.Plain(server.Datacenter)}} run, create the ACL policies and tokens:
-
-                ```sh
-                tar -c -C acl/{{primary}} policies -C {{SecretsDirectory}}/acl/{{primary}} . |
-                  ssh root@{{Shell.Word(server.Address)}} 'd=$(mktemp -d) && cd "$d" && tar -x --no-same-owner &&
-                  for p in policies/*.hcl; do
-                    {{create}} -name "$(basename "$p" .hcl)" -rules "@$p"
-                  done
-                  for t in tokens/*.json; do {{put}} -T "$t"; done
-                  rm -rf "$d"'
-                ```
-
-                Then delete `{{initial}}` on the servers and in `{{SecretsDirectory}}`.
-
-                """
-            );
-        }
-
-        private void WriteSidecars()
-        {
-            var (agent, id) = _managed
-                .Definitions.Where(d => d.Agent.Version.Has(Feature.EnvoyConfiguration))
-                .SelectMany(d => d.Services.Where(HasSidecar).Select(s => (d.Agent, DefinitionKeys.IdOf(s)?.Text)))
-                .FirstOrDefault(s => s.Text is not null);
-            if (id is null)
-                return;
-            if (StartEnvoy(agent, "-sidecar-for", id) is not { } command)
-                return;
-            _text.Line(
-                $"""
-                ## Start sidecars
-
-                ConsulGen registers sidecars, but doesn't run them. Install Envoy, and start it for each service in the
-                mesh. For example, on {MemberTable.Plain(agent.Name)}:
-
-                ```sh
-                {command}
-                ```
-
-                The command writes the configuration that Envoy needs for this Consul release.
-                """
-            );
-            WriteEnvoyVersion(agent);
-            if (_managed.Definitions.Any(d => d.Services.Count(DefinitionKeys.HasProxy) > 1))
-                _text.Line(
-                    "If a host runs several Envoys, give each its own `-admin-bind`, such as `localhost:19001`."
-                );
-            if (!agent.Mesh.AllowsCallsByDefault)
-                _text.Line("Services can call each other only if an intention allows it.");
-            if (agent.Acl.IsOn)
-                _text.Line("With ACLs, add `-token-file` with a token that has `service:write` for the service.");
-            if (agent.Acl.IsOn && whole.Datacenters.Length > 1 && !whole.AreSeparate)
-                _text.Line("For upstreams in other datacenters, that token must be global. A local one finds none.");
-            _text.Line();
-        }
-
-        private void WriteGateways()
-        {
-            var commands = _managed
-                .Definitions.SelectMany(d =>
-                    d.Services.Where(DefinitionKeys.IsGateway).Select(s => (d.Agent, Kind: s.Text("kind")!))
-                )
-                .DistinctBy(g => g.Kind)
-                .Select(g => (g.Agent, Command: StartGateway(g.Agent, g.Kind)))
-                .Where(g => g.Command is not null)
-                .ToList();
-            if (commands.Count == 0)
-                return;
-            _text
-                .Line("## Start gateways")
-                .Line()
-                .Line("ConsulGen registers gateways, but doesn't run them. Install Envoy on their hosts, and start it:")
-                .Line()
-                .Line("```sh");
-            var width = commands.Max(c => c.Command!.Length);
-            foreach (var (agent, command) in commands)
-                _text.Line($"{command!.PadRight(width)}  # on {agent.Name}");
-            _text
-                .Line("```")
-                .Line()
-                .Line(
-                    """
-                    Except for mesh gateways, each needs a configuration entry of its `kind` and `name`, which lists its
-                    services. Until then, it forwards nothing.
-                    """
-                );
-            WriteEnvoyVersion(commands[0].Agent);
-            WriteIngressHost();
-            WriteGatewayCertificates();
-            _text.Line();
-        }
-
-        /// <remarks>generateUpstreamIngressDomains in agent/xds/routes.go.</remarks>
-        private void WriteIngressHost()
-        {
-            var service = Listeners("ingress-gateway")
-                .Where(l => l.Text("protocol") is not ("" or "tcp"))
-                .SelectMany(l => l.Items("services"))
-                .Where(s => !s.Has("hosts"))
-                .Select(s => s.Text("name") is "*" ? "SERVICE" : s.Text("name"))
-                .FirstOrDefault();
-            if (service is not null)
-                _text.Line(
-                    $"""
-                    Ingress gateways choose the service by the Host header, and answer 404 to other requests. Send
-                    {Markdown.Code($"Host: {service}.ingress.consul")}, or list your own names in the service's `hosts`.
-                    """
-                );
-        }
-
-        /// <remarks>checkCertificates in agent/consul/gateways/controller_gateways.go. Tried with 1.21.4.</remarks>
-        private void WriteGatewayCertificates()
-        {
-            var missing = Listeners("api-gateway")
-                .SelectMany(l => l.In("tls").Items("certificates"))
-                .Select(c => c.Text("name"))
-                .Except(
-                    whole
-                        .AllConfigEntries.Where(e => e.Kind is "inline-certificate" or "file-system-certificate")
-                        .Select(e => e.Name)
-                )
-                .Select(Markdown.Code)
-                .ToList();
-            if (missing.Count > 0)
-                _text
-                    .Line($"Write these certificate entries with `consul config write`: {string.Join(", ", missing)}.")
-                    .Line("While one is missing, its API gateway uses no route on any listener.");
-        }
-
-        private IEnumerable<EntryFields> Listeners(string kind) =>
-            whole
-                .AllConfigEntries.Where(e => e.Kind == kind)
-                .SelectMany(e => new EntryFields(e.Body).Items("listeners"));
-
-        private void WriteEnvoyVersion(Agent agent)
-        {
-            if (EnvoyVersions.For(agent.Version) is { } envoy)
-                _text.Line($"Use Envoy 1.{envoy.Newest} with Consul {agent.Version}. This release supports {envoy}.");
-        }
-
-        private static string? StartGateway(Agent agent, string kind) =>
-            agent.Version.Has(Feature.IngressAndTerminatingGateways)
-                ? StartEnvoy(agent, "-gateway", kind[..kind.IndexOf('-', StringComparison.Ordinal)])
-                : StartEnvoy(agent, "-mesh-gateway");
-
-        private static string? StartEnvoy(Agent agent, params string[] options) =>
-            ConsulCommand.Create(agent, ["connect", "envoy", .. options, .. GrpcPorts.EnvoyOptions(agent)]);
-
-        /// <summary>What programs that use Consul can't guess, and what their error messages don't say.</summary>
-        private void WriteApi()
-        {
-            var parts = new[] { ApiEnvironment(), MeshCa(), OwnAgent(), DockerDns(), ProgramToken() }
-                .OfType<string>()
-                .ToList();
-            if (parts.Count == 0)
-                return;
-            _text.Line("## Connect programs").Line();
-            foreach (var part in parts)
-                _text.Line(part).Line();
-        }
-
-        private string? ApiEnvironment()
-        {
-            var (agent, api) = _managed
-                .Agents.OrderBy(a => a.IsServer)
-                .Select(a => (Agent: a, Api: HttpApi.FromAgent(a)))
-                .FirstOrDefault(a => a.Api is { Socket: null, Client: not null } or { Socket: null, Ca: not null });
-            return api is null
-                ? null
-                : $"""
-                    On {MemberTable.Plain(agent.Name)}, the API requires TLS. The `consul` command needs:
-
-                    ```sh
-                    {string.Join('\n', api.Environment().Select(v => $"{v.Name}={Shell.Word(v.Value)}"))}
-                    ```
-
-                    These variables aren't enough for Vault and Nomad. Set the address and the files in their own
-                    configuration. Each program's user must be able to read the files.
-                    """;
-        }
-
-        /// <remarks>github.com/hashicorp/consul issue 8636.</remarks>
-        private string? MeshCa() =>
-            _managed.Agents.Any(a =>
-                !a.IsServer && a.Ports.Https.IsOpen && a.Tls.GetsCertificate && !a.Tls.HasCertificate(TlsSettings.Https)
-            )
-                ? """
-                    The service mesh CA signs the HTTPS certificates of clients, so `ca_file` doesn't verify them.
-                    Programs that use HTTPS there need the roots from `/v1/connect/ca/roots` in their CA file.
-                    """
-                : null;
-
-        /// <summary>Agents keep the services that were registered with them, and expect their health.</summary>
-        private string? OwnAgent()
-        {
-            const string Rule =
-                "Programs that register services or report their health must use the agent of their own host.\n";
-            if (
-                _managed
-                    .Hosts.OfType<LoadBalancer>()
-                    .FirstOrDefault(b => b.Listeners.Any(l => l.Name.Name is "http" or "https")) is
-                { } balancer
-            )
-                return $"{Rule}{MemberTable.Plain(balancer.Name)} sends each connection to another agent.";
-            return
-                _managed.Agents.FirstOrDefault(a => a.Resolver is not null) is { } resolving
-                && _managed.Agents.Any(a => a.IsServer && (Listening.IsOpen(a, "http") || Listening.IsOpen(a, "https")))
-                ? $"{Rule}`consul.service.{DnsService.DomainOf(resolving)}` leads to any server."
-                : null;
-        }
-
-        /// <remarks>
-        /// Run with systemd 252, unbound 1.17 and dnsmasq 2.90. At boot, the resolver starts before the bridge exists.
-        /// </remarks>
-        private string? DockerDns()
-        {
-            const string Docker =
-                "To resolve Consul's names in Docker containers, set `\"dns\": [\"172.17.0.1\"]` in Docker's "
-                + "`daemon.json`.";
-            return _managed.Agents.FirstOrDefault(a => a.Resolver is not null)?.Resolver switch
-            {
-                null => null,
-                HostTools.Resolved => $"""
-                    {Docker}
-                    Add this to `/etc/systemd/resolved.conf`, and restart systemd-resolved and Docker:
-
-                    ```text
-                    [Resolve]
-                    DNSStubListenerExtra=172.17.0.1
-                    ```
-                    """,
-                "unbound" => $"""
-                    {Docker}
-                    Add this to `/etc/unbound/unbound.conf`, and restart unbound and Docker:
-
-                    ```text
-                    server:
-                        interface: 127.0.0.1
-                        interface: 172.17.0.1
-                        ip-freebind: yes
-                        access-control: 172.17.0.0/16 allow
-                    ```
-                    """,
-                _ => $"""
-                    {Docker}
-                    Restart Docker, and then dnsmasq. Don't name Docker's bridge in `listen-address` or `interface`,
-                    because dnsmasq then fails if it starts before Docker.
-                    """,
-            };
-        }
-
-        /// <summary>The bundle has tokens only for agents.</summary>
-        private string? ProgramToken() =>
-            _managed.Agents.Any(a => a.Acl.DeniesByDefault)
-                ? "Give each program an ACL token of its own, with only the rights that it needs."
-                : null;
-
-        private static bool HasSidecar(MapValue service) =>
-            service.At("connect", "sidecar_service") is MapValue or ListValue;
-
-        private void WritePrometheus()
-        {
-            if (whole.Monitoring is null)
-                return;
-            const string Root = "prometheus/rootfs";
-            _text.Line("## Prometheus").Line();
-            _text.Line(
-                """
-                `prometheus/prometheus.yml` is a complete configuration. To add it to one that you have, use
-                `prometheus/consul.scrape.yml`.
-                """
-            );
-            var files = _secrets.Clusters.SelectMany(c => c.Prometheus).Select(f => f.Path!).Distinct().ToList();
-            // Without directories: tar would give / and /etc the modes that they have in the directory of secrets.
-            var archived = files.Select(f => Shell.Word(f[1..]));
-            if (files.Count > 0)
-                _text.Line(
-                    $"""
-                    Copy its secrets to its machine, here `prometheus`:
-
-                    ```sh
-                    tar -c -C {SecretsDirectory}/{Root} {string.Join(' ', archived)} |
-                      ssh root@prometheus 'tar -x --no-same-owner -C /
-                      for f in {string.Join(' ', files.Select(Shell.Word))}; do
-                        chgrp prometheus "$f" && chmod 640 "$f"
-                      done'
-                    ```
-                    """
-                );
-            if (ScrapeTls.NeedsRoots(whole.Agents) && ScrapeTls.Ca(whole.Monitoring, whole.Agents) is { } ca)
-                _text.Line(
-                    $"""
-
-                    The service mesh CA signs the certificates of your clients. Append its roots to {Markdown.Code(ca)},
-                    and again when that CA changes: `/v1/connect/ca/roots` has them.
-                    """
-                );
-            _text.Line();
-        }
-
-        /// <summary>The token goes through a pipe, so no list of processes shows it.</summary>
-        private void WriteVerify()
-        {
-            var asked = _managed.Datacenters.Select(d => ConsulCommand.FirstWithApi(d.Agents)).OfType<Agent>().ToList();
-            if (asked.Count == 0)
-                return;
-            _text.Line("## Verify").Line().Line("```sh");
-            foreach (var agent in asked)
-            {
-                var datacenter = _managed.Datacenters.First(d => d.Name == agent.Datacenter).Whole;
-                var members = ConsulCommand.Create(agent, "members")!;
-                var peers = ConsulCommand.Create(agent, "operator", "raft", "list-peers")!;
-                var voters = Voters.QuorumOf(datacenter).Voters;
-                var count = Tenancy.CountMembers(agent, datacenter.Agents);
-                var isSecured = agent.Acl.IsOn && _secrets.Acl.Any(a => a.Primary == agent.Acl.Primary);
-                var token = isSecured ? "read -r CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN" : "";
-                _text.Line($"ssh root@{Shell.Word(agent.Address)} '{token}");
-                var expected = Quantity.Format(count, "member", "members");
-                _text.Line($"  {members.PadRight(peers.Length)}  # {expected}, all alive");
-                if (voters > 0)
-                    _text.Line($"  {peers}  # {Quantity.Format(voters, "voter", "voters")}, one is the leader");
-                var file = $"{SecretsDirectory}/{_secrets.ClusterOf(agent).PathOf(SecretFiles.ManagementToken)}";
-                _text.Line(isSecured ? $"' <{file}" : "'");
-            }
-
-            _text.Line("```").Line();
-            if (_managed.Agents.Skip(1).Any() && _managed.Agents.All(a => a.Firewall is null))
-                _text
-                    .Line("If members are missing, check the hosts' firewalls. Red Hat runs firewalld by default.")
-                    .Line("With `firewall: firewalld` in the inventory, the bundle opens Consul's ports.")
-                    .Line();
-        }
+        if (host is LoadBalancer balancer)
+            yield return balancer.IsHaproxy ? "haproxy" : "nginx and its stream module (Debian: libnginx-mod-stream)";
+        if (host is LoadBalancer { Vip: not null })
+            yield return "keepalived";
+        if (host is Agent { IsServer: true })
+            yield return "Python 3";
+        if (host is Agent { Install.Supervisor: true })
+            yield return "supervisor";
+        if (host.Firewall is { Tool: var tool })
+            yield return tool.ToString().ToLowerInvariant();
+        if (host is Agent { Resolver: { } resolver })
+            yield return resolver == HostTools.Resolved ? "systemd-resolved 247 or later" : resolver;
     }
+
+    private IEnumerable<(Agent Agent, string[] Options)> FindProxies() =>
+        (
+            from defined in _managed.Definitions
+            where defined.Agent.Version.Has(Feature.EnvoyConfiguration)
+            from service in defined.Services
+            let options = EnvoyOptionsOf(defined.Agent, service)
+            where options is not null
+            select (defined.Agent, Options: options)
+        ).DistinctBy(proxy => proxy.Options is ["-gateway", var kind] ? kind : proxy.Options[0]);
+
+    private static string[]? EnvoyOptionsOf(Agent agent, MapValue service)
+    {
+        if (DefinitionKeys.IsGateway(service))
+            return agent.Version.Has(Feature.IngressAndTerminatingGateways)
+                ? ["-gateway", service.Text("kind")!.Split('-')[0]]
+                : ["-mesh-gateway"];
+        return service.At("connect", "sidecar_service") is MapValue or ListValue && DefinitionKeys.IdOf(service) is { } id
+            ? ["-sidecar-for", id.Text]
+            : null;
+    }
+
+    private (Agent? Agent, HttpApi? Api) FindEncryptedApi() =>
+        _managed
+            .DistinctConfigs.OrderBy(a => a.IsServer)
+            .Select(a => (Agent: (Agent?)a, Api: HttpApi.FromAgent(a)))
+            .FirstOrDefault(a => a.Api is { Socket: null, Client: not null } or { Socket: null, Ca: not null });
 }

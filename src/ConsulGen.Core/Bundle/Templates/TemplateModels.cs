@@ -19,6 +19,7 @@ namespace ConsulGen.Core;
 [JsonSerializable(typeof(HaproxyModel))]
 [JsonSerializable(typeof(KeepalivedModel))]
 [JsonSerializable(typeof(NginxModel))]
+[JsonSerializable(typeof(ReadmeModel))]
 [JsonSerializable(typeof(RecoveryModel))]
 [JsonSerializable(typeof(RunbookModel))]
 [JsonSerializable(typeof(SupervisorModel))]

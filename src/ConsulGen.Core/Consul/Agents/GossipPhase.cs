@@ -18,7 +18,7 @@ public readonly record struct GossipPhase(bool HasKey, bool VerifiesIncoming, bo
         Step is { } step ? Names[step] : "`encrypt_verify_incoming` without `encrypt_verify_outgoing`";
 
     /// <summary>The phase in the order in which encryption is introduced. Null if it isn't one of them.</summary>
-    private int? Step =>
+    public int? Step =>
         (HasKey, VerifiesOutgoing, VerifiesIncoming) switch
         {
             (false, _, _) => 0,

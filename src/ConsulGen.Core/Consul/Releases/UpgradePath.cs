@@ -44,6 +44,14 @@ public static class UpgradePath
             older >= d.From && older <= d.To && newer.Major == d.Stop.Major && newer.Minor == d.Stop.Minor
         );
 
+    /// <summary>The oldest release that can be upgraded to this one in one step.</summary>
+    public static ConsulVersion OldestSource(ConsulVersion release) =>
+        Lines
+            .Concat(Dedicated.Select(d => d.From))
+            .Where(source => !AreTooFarApart(source with { Edition = release.Edition }, release))
+            .DefaultIfEmpty(release)
+            .Min();
+
     /// <summary>The steps from one release to a newer one.</summary>
     public static ImmutableArray<UpgradeHop> FindHops(ConsulVersion from, ConsulVersion to)
     {

@@ -29,7 +29,9 @@ internal sealed class InstallReader(FindingBag findings)
             Json = consul.Text("config_format") == "json",
             User = user,
             Group = Word(consul, "group", user, NamePatterns.IsUser, NamePatterns.UserHelp),
-            Supervisor = consul.Text("service_manager") == "supervisor",
+            ServiceManager = consul.Text("service_manager") is "supervisor" or "none"
+                ? consul.Text("service_manager")!
+                : "systemd",
             Unit = Unit(consul),
             UnitDir = Path(consul, "unit_dir", "/etc/systemd/system"),
             Source = consul,

@@ -91,13 +91,36 @@ public sealed class TopologyResolver
         ];
         foreach (var resolver in resolvers)
             _findings.Add(resolver.Findings);
+        foreach (var settings in datacenters.SelectMany(d => d.Hosts).Select(h => h.Settings))
+        {
+            CheckConnectionName(settings["ansible_name"]);
+            CheckConnectionName(settings.At("ssh", "host"));
+            CheckConnectionName(settings.At("ssh", "user"));
+        }
+
         return new Topology(_inventory.Name, datacenters)
         {
             Federation = _inventory.Federation,
             Secrets = _inventory.Secrets,
             Monitoring = monitoring,
+            AcceptedRisks = _inventory.Risks,
             ConfigEntries = reported.Entries(_inventory),
         };
+    }
+
+    /// <summary>Ansible would read other characters as a template or a pattern, and ssh as an option.</summary>
+    private void CheckConnectionName(Value? value)
+    {
+        if (value is not ScalarValue { Kind: not ScalarKind.Null, Text: var name })
+            return;
+        var hasOthers = name.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('_' or '.' or ':' or '@' or '-'));
+        if (hasOthers || name is [] or ['-' or '.' or '@', ..])
+            _findings.Add(
+                "invalid-name",
+                value.Span,
+                $"`{TruncatedText.Truncate(name)}` can't be the name of a host or user for Ansible.",
+                "Start with a letter or digit. After that, use only letters, digits and `_ . : @ -`."
+            );
     }
 
     /// <summary>

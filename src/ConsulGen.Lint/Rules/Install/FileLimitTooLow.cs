@@ -7,7 +7,7 @@ internal sealed class FileLimitTooLow()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs.Where(a => !a.Install.Supervisor))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Install.Systemd))
             if (
                 RequiredFileLimit.ForAgent(agent) is > 0 and var needed
                 && agent.Systemd.Map("Service")[Key] is ScalarValue { Kind: not ScalarKind.Null } set

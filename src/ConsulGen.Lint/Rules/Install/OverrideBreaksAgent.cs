@@ -17,7 +17,7 @@ internal sealed class OverrideBreaksAgent()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs.Where(a => !a.Install.Supervisor))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Install.Systemd))
             foreach (var entry in agent.Systemd.Map("Service").Entries)
                 if (entry.Value is ScalarValue value && FindEffect(agent, entry.Key, value.Text) is { } effect)
                     report(agent.SpanOf(value), effect, $"Remove `{entry.Key}` from `systemd.Service`.");

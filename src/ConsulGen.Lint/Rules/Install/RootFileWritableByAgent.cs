@@ -27,7 +27,7 @@ internal sealed class RootFileWritableByAgent()
     {
         const string Obeyed = "can become root";
         const string Written = "can overwrite any file on the machine";
-        if (!agent.Install.Supervisor)
+        if (agent.Install.Systemd)
         {
             yield return ("The systemd unit", agent.Install.UnitDir, agent.Install.Source["unit_dir"], Obeyed);
             // systemd opens these files as root.

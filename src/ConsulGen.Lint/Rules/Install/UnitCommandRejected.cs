@@ -11,7 +11,7 @@ internal sealed class UnitCommandRejected()
             var service = agent.Systemd.Map("Service");
             if (
                 service.IsEmpty
-                || agent.Install.Supervisor
+                || !agent.Install.Systemd
                 || !(agent.Acl.DeniesByDefault || agent.Ports.Http.IsOff)
                 // They can contain the token and the address.
                 || service["Environment"] is not null

@@ -1,5 +1,5 @@
 # What is in default is known to ACLs and the runbook; the rest is told to Consul only.
-# snapshot: acl/* cluster/* */c?/*.hcl */c?/secrets.json
+# snapshot: cluster/* */c?/*.hcl */c?/secrets.json
 consul: { version: 1.18.2+ent }
 agent: { data_dir: /opt/consul, license_path: /etc/consul.d/license.hclic }
 acl: { default_policy: deny }

@@ -1,4 +1,4 @@
-# snapshot: acl/* cluster/*
+# snapshot: cluster/*
 lint: { ignore: { single-server: one host keeps the snapshot short } }
 consul: { version: 1.21.4 }
 acl: {}

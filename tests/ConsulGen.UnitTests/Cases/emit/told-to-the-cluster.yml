@@ -1,5 +1,5 @@
 # What no agent's files have, with ACLs and two datacenters of which one decides.
-# snapshot: acl/* cluster/*
+# snapshot: cluster/*
 consul: { version: 1.12.9 }
 vars: { protocol: http, nfs: { port: 2049 } }
 agent: { data_dir: /opt/consul, primary_datacenter: dc1, connect: { enabled: true } }

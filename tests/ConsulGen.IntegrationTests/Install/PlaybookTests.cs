@@ -1,0 +1,53 @@
+namespace ConsulGen.Tests.Install;
+
+/// <summary>The playbook without a cluster. <c>LiveDeployTests</c> runs it on one.</summary>
+public sealed class PlaybookTests : IDisposable
+{
+    private static readonly string Inventory = Repository.PathOf("tests/lab/scenarios/prod.yml");
+
+    private readonly ScratchDirectory _directory = new();
+
+    public PlaybookTests() => Assert.Equal(0, Tool.Run("build", Inventory, "-o", _directory.Path).ExitCode);
+
+    public void Dispose() => _directory.Dispose();
+
+    [ConsumerFact("python3")]
+    public void its_python_passes_its_unit_tests()
+    {
+        Assert.Equal(0, Tool.Run("secrets", Inventory, "-o", _directory["secrets"], "--new-cluster").ExitCode);
+
+        var ran = Run.Program(
+            "python3",
+            [Repository.PathOf("tests/deploy/test_playbook.py")],
+            environment: [("BUNDLE", _directory["prod"]), ("SECRETS", _directory["secrets"])]
+        );
+
+        Assert.True(ran.ExitCode == 0, ran.Error);
+    }
+
+    [ConsumerFact("ansible-lint", "bash")]
+    public void it_passes_the_strictest_profile_of_ansible_lint()
+    {
+        var ran = Run.Program(
+            "ansible-lint",
+            ["--offline", "--nocolor", "--strict", "--profile", "production", "deploy/site.yml"],
+            directory: _directory["prod"],
+            minutes: 10,
+            environment: [("HOME", _directory.Path), ("LC_ALL", "C.UTF-8")]
+        );
+
+        Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
+    }
+
+    /// <summary>Python writes its cache beside the plugins.</summary>
+    [Fact]
+    public void a_run_leaves_the_bundle_up_to_date()
+    {
+        _directory.Write("prod/deploy/action_plugins/__pycache__/consulgen.pyc", "");
+
+        var ran = Tool.Run("build", Inventory, "-o", _directory.Path, "--check");
+
+        Assert.Equal(0, ran.ExitCode);
+        Assert.DoesNotContain("pycache", ran.Out + ran.Error, StringComparison.Ordinal);
+    }
+}

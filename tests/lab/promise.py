@@ -1,0 +1,222 @@
+"""Checks the playbook's promise in the lab: promise.py BUNDLE SECRETS
+
+It shares no code with the playbook, and doesn't read deploy/. It looks at the machines' disks and processes, and asks
+Consul with curl. It prints what is wrong, and exits with 1 then.
+"""
+
+import glob
+import json
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+BUNDLE, SECRETS, RUN = Path(sys.argv[1]), Path(sys.argv[2]), Path(os.environ["LAB"], "run")
+problems = []
+
+
+def expect(what, found, wanted=True):
+    if found != wanted:
+        problems.append(what if wanted is True else f"{what}: found {found}, expected {wanted}")
+
+
+def on(machine, command, text=None):
+    pid = (RUN / f"{machine}.pid").read_text().strip()
+    enter = ["nsenter", "-t", pid, "-m", "-p", "-n", "-u", "-r", "-w", "env", "-i", "PATH=/usr/sbin:/usr/bin"]
+    return subprocess.run(
+        [*enter, "bash", "-c", command], input=text or "", capture_output=True, text=True
+    ).stdout.strip()
+
+
+def root_of(machine):
+    return f"/proc/{(RUN / f'{machine}.pid').read_text().strip()}/root"
+
+
+def secret(directory, reference):
+    file, _, key = reference.partition("#")
+    text = (directory / file).read_text()
+    if text.startswith("$ANSIBLE_VAULT"):
+        text = subprocess.run(
+            ["ansible-vault", "view", directory / file], capture_output=True, text=True, check=True
+        ).stdout
+    return json.loads(text)[key] if key else text.strip()
+
+
+class Host:
+    def __init__(self, directory):
+        self.path = directory
+        self.lines = [line.split("=", 1) for line in (directory / "install.conf").read_text().splitlines()[1:]]
+        self.__dict__.update(self.lines)
+        self.machine = next(path.stem for path in RUN.glob("*.address") if path.read_text().strip() == self.address)
+        self.secrets = SECRETS / self.datacenter if (SECRETS / self.datacenter).is_dir() else SECRETS
+        self.config = "\n".join(p.read_text() for p in directory.glob(f"rootfs{self.get('config_dir')}/consul.*"))
+
+    def get(self, name):
+        return getattr(self, name, "")
+
+    def all(self, name):
+        return [value for key, value in self.lines if key == name]
+
+    def setting(self, key):
+        return next(iter(re.findall(rf'^ *"?{key}"? *[=:] *"([^"]*)"', self.config, re.MULTILINE)), None)
+
+    def ask(self, path, token=None):
+        if token is None and (self.secrets / "management.token").exists():
+            token = secret(self.secrets, "management.token")
+        options = {"--cacert": "ca", "--cert": "cert", "--key": "key"}
+        options = " ".join(f"{option} {self.get(name)}" for option, name in options.items() if self.get(name))
+        text = on(
+            self.machine, f"curl -sf -m 30 -H @- {options} '{self.api}/v1/{path}'", f"X-Consul-Token: {token or ''}"
+        )
+        return json.loads(text or "null")
+
+
+def check_files(host):
+    root, sources = root_of(host.machine), dict(reversed(line.split(" ")) for line in host.all("source"))
+    for line in host.all("file") + host.all("secret_file") + host.all("directory"):
+        mode, owner, group, path = line.split(" ", 3)
+        expect(f"{host.node}: {path}", on(host.machine, f"stat -c '%04a %U %G' {path}"), f"{mode} {owner} {group}")
+        file, installed = host.path / f"rootfs{path}", Path(root + path)
+        if "rootfs" + path in sources or file.is_file():
+            wanted = file.read_text() if file.is_file() else secret(host.secrets, sources["rootfs" + path]) + "\n"
+            expect(f"{host.node}: {path} has other content", installed.exists() and installed.read_text() == wanted)
+    if host.role == "load_balancer":
+        return
+    if (host.path / "secrets.json").exists():
+        wanted = (host.path / "secrets.json").read_text()
+        for line in host.all("secret"):
+            name, _, path = line.partition(" ")
+            wanted = wanted.replace(
+                f"@{name}@", secret(host.secrets, sources[f"rootfs{path}" if path else f"secrets/{name}"])
+            )
+        expect(f"{host.node} has other secrets", Path(f"{root}{host.config_dir}/secrets.json").read_text() == wanted)
+    found = {os.path.basename(path) for path in glob.glob(f"{root}{host.config_dir}/*.*") if "foreign" not in path}
+    known = [line.split(" ", 3)[3] for line in host.all("file") + host.all("secret_file")]
+    expect(f"{host.node}: old files", found - {os.path.basename(path) for path in known} - {"secrets.json"}, set())
+
+
+def check_units(host):
+    service = host.service_manager if host.role == "load_balancer" else host.unit
+    units = [line.split(" ")[0] for line in host.all("helper") if "sysctl" not in line]
+    units = [unit for unit in units if "firewall" not in unit or host.firewall == "nftables"]
+    if host.service_manager == "supervisor":
+        pid = on(host.machine, f"supervisorctl pid {service}")
+    else:
+        units.append(service)
+        pid = on(host.machine, f"systemctl show -p MainPID --value {service}")
+    for unit in units:
+        state = on(host.machine, f"systemctl is-enabled {unit}; systemctl is-active {unit}").split()
+        expect(f"{host.node}: {unit}", state, ["enabled", "active"])
+    if host.get("firewall") == "nftables":
+        # An empty network namespace shows what the file loads.
+        table = f"nft -s list table inet {host.firewall_name}"
+        wanted = on(host.machine, f"unshare -n sh -c 'nft -f /etc/nftables.d/{host.unit}.nft && {table}'")
+        expect(f"{host.node} has loaded other firewall rules", bool(wanted) and on(host.machine, table) == wanted)
+    if host.role != "load_balancer":
+        expect(
+            f"{host.node} runs", on(host.machine, f"/proc/{pid}/exe version").split("\n")[0], f"Consul v{host.version}"
+        )
+
+
+def check_agent(host):
+    """A reload changes the log level and the metadata of the node. The other keys need a restart."""
+    agent = host.ask("agent/self")
+    if not agent:
+        return expect(f"{host.node} doesn't answer", False)
+    config = agent["DebugConfig"]
+    expect(f"{host.node}: data_dir", config["DataDir"], host.setting("data_dir"))
+    expect(f"{host.node}: domain", config["DNSDomain"].strip("."), host.setting("domain") or "consul")
+    expect(f"{host.node}: node_meta", agent["Meta"].get("rack"), host.setting("rack"))
+    wanted = re.search(r'disable_coordinates"? *[=:] *true', host.config) is not None
+    expect(f"{host.node}: disable_coordinates", config["DisableCoordinates"] == wanted)
+    names = {path.stem[len("service-") :] for path in host.path.glob(f"rootfs{host.config_dir}/service-*")}
+    external = {
+        json.loads(p.read_text())["ID"] for p in BUNDLE.glob(f"cluster/{host.datacenter}/services/{host.node}/*")
+    }
+    node = host.ask(f"catalog/node/{host.setting('node_name')}") or {}
+    expect(f"{host.node}: services", set(node.get("Services") or {}) - {"consul"}, names | external)
+
+
+def check_datacenter(agents, all_agents):
+    servers = [host for host in agents if host.role == "server"]
+    first = (servers or agents)[0]
+    members = {(m["Name"], m["Addr"], m["Status"]) for m in first.ask("agent/members") if m["Status"] != 3}
+    wanted = {(host.setting("node_name"), host.address, 1) for host in agents}
+    expect(f"{first.datacenter}: members", {member for member in members if "foreign" not in member[0]}, wanted)
+    nodes = {node["Node"] for node in first.ask("catalog/nodes") if "foreign" not in node["Node"]}
+    expect(f"{first.datacenter}: nodes", nodes, {name for name, _, _ in wanted})
+    peers = {(peer["Node"], peer["Voter"]) for peer in first.ask("operator/raft/configuration")["Servers"]}
+    expect(f"{first.datacenter}: voters", peers, {(host.setting("node_name"), True) for host in servers})
+    federated = {host.datacenter for host in all_agents if host.secrets == first.secrets}
+    expect(f"{first.datacenter}: datacenters", set(first.ask("catalog/datacenters")), federated)
+    if (first.secrets / "gossip.key").exists():
+        keys = {key for pool in first.ask("operator/keyring") for key in pool["Keys"]}
+        expect(f"{first.datacenter} has other gossip keys", keys == {secret(first.secrets, "gossip.key")})
+    if first.get("backup"):
+        directory = re.search(r"^dir=(.*)", (first.path / f"rootfs{first.backup}").read_text(), re.MULTILINE)[1]
+        saved = [
+            path for host in servers for path in glob.glob(root_of(host.machine) + directory.strip("'") + "/*.snap")
+        ]
+        expect(f"{first.datacenter} has no backup", bool(saved))
+    check_acl(first)
+    if (BUNDLE / "cluster" / first.datacenter / "config").is_dir() or len(federated) == 1:
+        entries = [json.loads(path.read_text()) for path in BUNDLE.glob(f"cluster/{first.datacenter}/config/*")]
+        found = {(e["Name"], e.get("Protocol")) for e in first.ask("config/service-defaults") or []}
+        wanted = {(e["Name"], e.get("protocol")) for e in entries if e["Kind"] == "service-defaults"}
+        expect(f"{first.datacenter}: entries", {entry for entry in found if "foreign" not in entry[0]}, wanted)
+
+
+def check_acl(server):
+    directory = BUNDLE / "cluster" / server.datacenter
+    if not (directory / "acl.json").exists():
+        return
+    wanted = json.loads((directory / "acl.json").read_text())
+    policies = {p["Name"]: p["ID"] for p in server.ask("acl/policies") if not p["ID"].startswith("00000000-")}
+    expect("policies", {name for name in policies if "foreign" not in name}, set(wanted["policies"]))
+    for name in set(policies) & set(wanted["policies"]):
+        rules = (directory / "policies" / f"{name}.hcl").read_text()
+        expect(f"the policy {name} has other rules", server.ask(f"acl/policy/{policies[name]}")["Rules"] == rules)
+    known = {server.ask("acl/token/self")["AccessorID"], "00000000-0000-0000-0000-000000000002"}
+    for name, token in wanted["tokens"].items():
+        found = server.ask("acl/token/self", secret(server.secrets, token["secret"])) or {}
+        expect(f"the token {name} doesn't work", bool(found))
+        expect(f"token {name}", {p["Name"] for p in found.get("Policies") or []}, set(token["policies"]))
+        expect(f"token {name}", found.get("NodeIdentities") or None, token.get("node_identities"))
+        known.add(found.get("AccessorID"))
+    if (server.secrets / "previous.json").exists():
+        previous = json.loads(secret(server.secrets, "previous.json"))
+        known.update(
+            (server.ask("acl/token/self", v) or {}).get("AccessorID") for k, v in previous.items() if "token" in k
+        )
+    others = [t["Description"] for t in server.ask("acl/tokens") if t["AccessorID"] not in known]
+    expect("old tokens", [text for text in others if "foreign" not in text], [])
+
+
+def check_unused(machine):
+    search = "find /etc/consul.d /etc/nftables.d /etc/systemd/system /var/lib/consulgen /opt/consul* -type f"
+    left = [path for path in on(machine, search).split() if "/consul" in path and ".removed-" not in path]
+    expect(f"{machine}: files of a removed host", left, [])
+    expect(f"{machine}: secrets of a removed host", on(machine, "find /opt -name '*.keyring' -o -name '*tokens*'"), "")
+    expect(f"{machine}: Consul of a removed host", on(machine, "pgrep -a consul; nft list tables | grep consul"), "")
+
+
+def check():
+    hosts = [Host(path.parent) for path in sorted(BUNDLE.glob("hosts/*/*/install.conf"))]
+    agents = [host for host in hosts if host.role != "load_balancer"]
+    for host in hosts:
+        check_files(host)
+        check_units(host)
+    for host in agents:
+        check_agent(host)
+    for datacenter in sorted({host.datacenter for host in agents}):
+        check_datacenter([host for host in agents if host.datacenter == datacenter], agents)
+    # A scenario lists machines that the playbook couldn't reach, or that aren't ours.
+    ignored = os.environ.get("LEFT_ALONE", "").split() + [host.machine for host in hosts]
+    for path in RUN.glob("*.pid"):
+        if path.stem not in ignored:
+            check_unused(path.stem)
+
+
+check()
+sys.exit("The promise is broken:\n  " + "\n  ".join(problems) if problems else 0)

@@ -1,0 +1,45 @@
+# shellcheck shell=bash
+# What the scenarios share. Each one starts with prod.yml: tests/lab/lab.sh tests/lab/scenarios/prod.yml SCENARIO
+set -eEo pipefail
+output=$HOME/output
+trap 'tail -n 60 "$output"; echo "line $LINENO failed: $BASH_COMMAND"' ERR
+
+title() { echo "== $1 ($SECONDS s)"; }
+
+succeeds() { # COMMAND...: and doesn't call a wait "FAILED"
+    "$@" &>"$output" && ! grep -e FAILED -e 'DEPRECATION WARNING' -e Traceback "$output"
+}
+
+fails() { # TEXT COMMAND...
+    ! "${@:2}" &>"$output" && says "$1"
+}
+
+says() { for text; do grep -qF -- "$text" "$output" || { echo "expected: $text" && return 1; }; done; }
+
+never_says() { ! grep -E -- "$1" "$output"; }
+
+change() { # TITLE [SED EXPRESSION...] [-- OPTION OF THE PLAYBOOK...]
+    title "$1"
+    while shift && [[ $# != 0 && $1 != -- ]]; do edit "$1"; done
+    succeeds deploy "${@:2}"
+}
+
+rotate() { consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet "$@" >/dev/null; }
+
+processes() { for host; do on "$host" 'pgrep -x consul'; done; }
+
+start_writer() { # HOST: writes all the time, and notes what Consul has acknowledged
+    local i
+    for ((i = 0; i < 100000; i++)); do
+        [[ $(api "$1" "kv/writes/$i" -X PUT -d x 2>/dev/null) != true ]] || echo "writes/$i" >>"$HOME/written"
+        sleep 0.5
+    done &
+    writer=$!
+}
+
+check_writes() { # HOST
+    kill "$writer"
+    api "$1" 'kv/writes/?keys&consistent' | grep -o 'writes/[0-9]*' | sort >"$HOME/stored"
+    [[ -s $HOME/written && ! $(sort "$HOME/written" | comm -23 - "$HOME/stored") ]]
+    echo "$(wc -l <"$HOME/written") acknowledged writes, none lost"
+}

@@ -1,0 +1,32 @@
+# shellcheck shell=bash source=common.sh
+# A first start with TLS, ACLs and a firewall, and the most common changes. CI runs it.
+. "${BASH_SOURCE[0]%/*}/common.sh"
+
+serve_downloads
+title 'preview of the first start'
+succeeds deploy --check --diff
+says 'web1: 8 files would be changed, consul would be started' 'Nothing was changed'
+[[ ! $(on server1 'ls /etc/consul.d /var/lib/consulgen 2>/dev/null || true') ]]
+
+change 'first start'
+[[ $(grep -c 'GET .*zip' "$LAB/run/mirror.log") == 1 ]]
+start_writer web1
+
+change 'second run'
+says 'prod: nothing to do' && never_says 'changed=[1-9]'
+
+change 'rolling restart' 's/^agent:/&\n  disable_coordinates: true/'
+says '5 hosts changed' 'saved a snapshot' && never_says 'reloaded'
+
+title 'new gossip key'
+before=$(processes server1 server2 server3 web1 web2)
+rotate --rotate gossip.key
+succeeds deploy
+[[ $(processes server1 server2 server3 web1 web2) == "$before" ]]
+
+title 'a server and a client are replaced'
+edit 's/server1: { address: 10.0.0.1/server4: { address: 10.0.0.4/' 's/web2: { address: 10.0.1.2/web3: { address: 10.0.1.3/'
+succeeds deploy -e consulgen_prune=server1,web2
+says 'server1: removed' 'web2: removed' 'deleted token dc1.'
+
+check_writes web1

@@ -1,0 +1,50 @@
+# shellcheck shell=bash source=common.sh
+# The playbook inside a team's own: their names, Ansible Vault, a sudo password, import_playbook, --tags and --limit.
+. "${BASH_SOURCE[0]%/*}/common.sh"
+
+edit '/server[23]:/d' 's/web2: { /&ansible_name: shop, /' 's/^consul: { /&install: local, /'
+mkdir "$HOME/mirror" # The playbook must copy Consul.
+prepare && cd "$HOME"
+sed -i 's/^server1 /server1.example.org /; s/^web2 /shop /; /^server[23] /d' hosts.ini
+cat secrets/{gossip.key,management.token} >values
+grep -ohE '[0-9a-f-]{36}' secrets/tokens.json >>values
+grep -hv -e - secrets/hosts/dc1/*-key.pem >>values
+echo 'vault password' >password
+ansible-vault encrypt --vault-password-file password secrets/{*.key,*.token,tokens.json,hosts/*/*-key.pem} &>/dev/null
+on web1 'echo deploy:secret | chpasswd && sed -i s/NOPASSWD:// /etc/sudoers.d/deploy'
+on web2 'echo "Defaults requiretty" >>/etc/sudoers.d/deploy'
+cat >site.yml <<'YAML'
+- name: Something else
+  hosts: web1
+  gather_facts: false
+  tasks: [{ name: Greet, ansible.builtin.debug: { msg: hello } }]
+- name: Consul
+  ansible.builtin.import_playbook: bundles/prod/deploy/site.yml
+  tags: consul
+  vars: { consulgen_secrets: secrets, consulgen_binaries: ~/consul, consulgen_timeout: "300" }
+YAML
+run() { ansible-playbook -i hosts.ini site.yml -e ansible_become_password=secret "$@" </dev/null; }
+
+title 'no Vault password'
+fails "Can't decrypt" run
+export ANSIBLE_VAULT_PASSWORD_FILE=$HOME/password
+
+title 'first start'
+succeeds run -e consulgen_new_cluster=true --tags consul --diff -vvvv
+never_says hello
+for host in server1 web1 web2; do on $host 'journalctl --no-pager' >>"$output"; done
+[[ $(wc -l <values) -gt 8 && $(grep -acFf values "$output") == 0 ]] || false
+(cd bundles/prod && LEFT_ALONE='server2 server3' check_promise)
+
+title 'other tags'
+succeeds run --skip-tags consul
+says hello && never_says 'TASK .*(Compare|Decide)'
+
+title 'a limit changes only its hosts, and removes nothing'
+edit 's/rack: a/rack: b/' '/web1:/d'
+consulgen build "$INVENTORY" -o bundles --quiet
+succeeds run --limit shop -e consulgen_prune=true
+says 'web2: 2 files changed' 'The host dc1/web1 is left over, because of --limit' && never_says 'server1: '
+
+title 'the bundle has no new files'
+consulgen build "$INVENTORY" -o bundles --check
