@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Fluid;
 using Fluid.Ast;
 using Fluid.Filters;
@@ -19,6 +20,8 @@ internal sealed partial class Template(string text, IFluidTemplate template)
 
     /// <summary>The template or its syntax error.</summary>
     /// <param name="dropsTagLines">Whether a line with only one tag prints nothing, not even its line feed.</param>
+    /// <remarks>Fluid's parser library reads a property of its own by reflection, which trimming must keep.</remarks>
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicProperties, typeof(Parlot.Fluent.SkipWhiteSpace<>))]
     public static (Template? Template, TemplateProblem? Problem) Parse(string text, bool dropsTagLines)
     {
         try
