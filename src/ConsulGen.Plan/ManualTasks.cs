@@ -24,6 +24,7 @@ internal static class ManualTasks
             .. ForManagementToken(change).Select(text => (Timing.Before, text)),
             .. ForGossipKey(change).Select(text => (Timing.Before, text)),
             .. ForUnmanagedHosts(change),
+            .. ForAgentsWithoutService(change),
             .. ForDatacenters(change).Select(text => (Timing.After, text)),
             .. (canBuild ? ForPrometheus(change) : []).Select(text => (Timing.After, text)),
         ];
@@ -65,6 +66,25 @@ internal static class ManualTasks
                 + (hosts.Key.IsServer && hosts.Count() > 1 ? ", one at a time" : "")
                 + ". ConsulGen doesn't manage "
                 + (hosts.Count() > 1 ? "them." : "it.")
+        );
+
+    /// <summary>With <c>service_manager: none</c>, the playbook only installs and removes files.</summary>
+    private static IEnumerable<(Timing, string)> ForAgentsWithoutService(TopologyChange change) =>
+        from agent in change.Agents
+        where agent is { Update: > HostUpdate.Files, Agent: { IsManaged: true, Install.HasService: false } }
+        from task in agent.Update switch
+        {
+            HostUpdate.Add => ["Start"],
+            HostUpdate.Remove => ["Stop"],
+            HostUpdate.Replace => ["Stop", "Start"],
+            _ => (string[])["Restart"],
+        }
+        group agent.Name by (Task: task, agent.Agent.IsServer) into agents
+        select (
+            agents.Key.Task == "Stop" ? Timing.Before : Timing.After,
+            $"{agents.Key.Task} Consul on {HostNames.Short(agents)}"
+                + (agents.Key is { IsServer: true, Task: not "Start" } && agents.Count() > 1 ? ", one at a time" : "")
+                + " (`service_manager: none`)."
         );
 
     private static IEnumerable<string> ForDatacenters(TopologyChange change)

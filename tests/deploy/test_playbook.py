@@ -127,6 +127,12 @@ class Scheduling(Case):
         titles = self.titles(prune="old")
         self.assertLess(titles.index("Add server3"), titles.index("Remove old"))
 
+    def test_the_firewall_of_an_old_server_first_admits_new_hosts(self):
+        self.add_old_server()
+        self.make_new("web2")
+        step = self.schedule().list_server_steps()[0]
+        self.assertEqual((step["machine"], step["addresses"]), ("old", "10.0.0.1,10.0.0.2,10.0.0.3,10.0.1.2"))
+
     def test_a_dead_server_goes_first(self):
         self.add_old_server("failed")
         self.make_new("server3")

@@ -65,8 +65,7 @@ public sealed class ClusterSecrets
     /// <summary>A file's path in the directory of secrets of all clusters.</summary>
     public string PathOf(string file) => Directory.Length > 0 ? $"{Directory}/{file}" : file;
 
-    /// <param name="token">One of <see cref="Acl"/>.</param>
-    public SecretLocation Locate(AclToken token) =>
+    public static SecretLocation Locate(AclToken token) =>
         DefinitionOf(token) is { Source: SecretSource.Literal } literal
             ? new SecretLocation(null, literal.Text)
             : new SecretLocation($"{SecretFiles.Tokens}#{token.Name}", null);

@@ -54,6 +54,7 @@ public static class RiskCatalog
         new ServerAddressChanged(),
         new ServerCountWithoutGain(),
         new ServerPortChanged(),
+        new ServerWithoutApi(),
         new ServersLeaveWhenStopped(),
         new ServiceRemoved(),
         new ServiceUnreachable(),

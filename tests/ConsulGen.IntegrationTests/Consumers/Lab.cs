@@ -35,6 +35,15 @@ internal static class Lab
         return ran.Out;
     }
 
+    /// <summary>Runs a script of <c>tests/lab/scenarios</c>.</summary>
+    /// <param name="variables">Such as <c>NEXT=1.21.4</c>.</param>
+    public static string RunScenario(string scenario, string version, string variables = "")
+    {
+        var directory = Repository.PathOf("tests/lab/scenarios");
+        var inventory = File.ReadAllText($"{directory}/prod.yml").Replace("1.21.4", version, StringComparison.Ordinal);
+        return Run("prod", inventory, $"{variables} bash {Shell.Word($"{directory}/{scenario}.sh")}");
+    }
+
     /// <summary>An example for another release of Consul.</summary>
     public static string Example(string name, string version)
     {

@@ -42,10 +42,6 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
             )
         );
 
-    private void Run(string scenario, string version, string variables = "")
-    {
-        var directory = Repository.PathOf("tests/lab/scenarios");
-        var inventory = File.ReadAllText($"{directory}/prod.yml").Replace("1.21.4", version, StringComparison.Ordinal);
-        log.WriteLine(Lab.Run("prod", inventory, $"{variables} bash {Shell.Word($"{directory}/{scenario}.sh")}"));
-    }
+    private void Run(string scenario, string version, string variables = "") =>
+        log.WriteLine(Lab.RunScenario(scenario, version, variables));
 }

@@ -24,6 +24,14 @@ change() { # TITLE [SED EXPRESSION...] [-- OPTION OF THE PLAYBOOK...]
     succeeds deploy "${@:2}"
 }
 
+follow_plan() { # deploys the inventory with the consent that its plan prints, and compares what happens with the plan
+    local order=${BASH_SOURCE[0]%/*}/../order.py plan=$HOME/plan.json
+    consulgen plan "$HOME/deployed.yml" "$INVENTORY" --format json >"$plan" || grep -q '"stages": \[$' "$plan"
+    succeeds deploy -e consulgen_prune="$(python3 "$order" "$plan")"
+    python3 "$order" "$plan" "$output"
+    cp "$INVENTORY" "$HOME/deployed.yml"
+}
+
 rotate() { consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet "$@" >/dev/null; }
 
 processes() { for host; do on "$host" 'pgrep -x consul'; done; }

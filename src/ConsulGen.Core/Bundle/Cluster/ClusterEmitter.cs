@@ -19,7 +19,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
                 $"# {GeneratedComment.Text}\n{policy.Rules}"
             );
         var policies = acl.Policies.Select(p => (p.Name, (JsonNode?)JsonLines.Map(("description", p.Purpose))));
-        var tokens = acl.Tokens.Select(t => (t.Name, (JsonNode?)Describe(t, cluster.Locate(t))));
+        var tokens = acl.Tokens.Select(t => (t.Name, (JsonNode?)Describe(t, ClusterSecrets.Locate(t))));
         yield return new BundleFile(
             $"cluster/{acl.Primary}/acl.json",
             JsonLines.Write(("policies", JsonLines.Map(policies)), ("tokens", JsonLines.Map(tokens)))

@@ -1,0 +1,29 @@
+namespace ConsulGen.Plan;
+
+/// <summary>The playbook asks each server whether it is healthy before it changes the next one.</summary>
+internal sealed class ServerWithoutApi()
+    : RiskRule("server-without-api", Severity.Error, "A server has no HTTP API, which the playbook needs")
+{
+    public override bool CanBeAccepted => false;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        if (change.Hosts.All(h => h.Update < HostUpdate.Files))
+            return;
+        foreach (var datacenter in change.Datacenters)
+        {
+            var servers = datacenter
+                .Agents.Where(a => a.New is { IsServer: true, IsManaged: true } s && HttpApi.FromAgent(s) is null)
+                .ToList();
+            if (servers is [var first, ..])
+                report(
+                    Severity.Error,
+                    first.SpanOf("ports.http"),
+                    $"The HTTP API of {AgentCount.Describe(servers, "servers")} in {datacenter.Name} is closed. The "
+                        + "playbook can't check the cluster's health without it, so it refuses to run.",
+                    "Open `ports.http` or `ports.https`. It is enough to listen on 127.0.0.1.",
+                    servers.Select(a => a.Name)
+                );
+        }
+    }
+}

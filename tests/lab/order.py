@@ -1,0 +1,42 @@
+"""Compares the stages of a plan with what the playbook printed.
+
+Usage: order.py PLAN.json OUTPUT. With only the plan, it prints the value of consulgen_prune.
+"""
+
+import json
+import re
+import sys
+
+# What the playbook prints for each host of a stage. Firewall rules and other files aren't compared.
+VERBS = {
+    "bootstrap": ["started"],
+    "add": ["started"],
+    "replace": ["removed", "started"],
+    "reload": ["reloaded"],
+    "restart": ["restarted"],
+    "remove": ["removed"],
+}
+
+
+def compare(plan, output):
+    done = re.findall(r"^([\w.-]+): (?:\d+ files? changed, \S+ )?(started|restarted|reloaded|removed)\b", output, re.M)
+    print("playbook:", ", ".join(" ".join(event) for event in done))
+    for stage in plan["stages"]:
+        planned = [(host.split("/")[1], verb) for host in stage["hosts"] for verb in VERBS.get(stage["action"], [])]
+        # Within a stage, the order depends on the leader.
+        if sorted(planned) != sorted(done[: len(planned)]):
+            return f"The plan has {planned}, but the playbook went on with {done}."
+        del done[: len(planned)]
+    if done:
+        return f"The plan lacks {done}."
+    if any(stage["action"] == "snapshot" for stage in plan["stages"]) != ("saved a snapshot" in output):
+        return "The plan and the playbook disagree about the snapshot."
+    return None
+
+
+if __name__ == "__main__":
+    with open(sys.argv[1]) as plan_file:
+        if len(sys.argv) == 2:
+            sys.exit(print(",".join(json.load(plan_file)["prune"])))
+        with open(sys.argv[2]) as output_file:
+            sys.exit(compare(json.load(plan_file), output_file.read()))
