@@ -59,7 +59,7 @@ edit() { for expression; do sed -i -e "$expression" "$INVENTORY"; done; }
 
 api() { # HOST PATH [OPTIONS OF curl]
     local header
-    header="X-Consul-Token: $(cat "$HOME/secrets/management.token" 2>/dev/null)"
+    header="X-Consul-Token: $(cat "$HOME/secrets/management.token" 2>/dev/null || :)"
     on "$1" "curl -fsS -m 20 -H @- $(printf '%q ' "127.0.0.1:8500/v1/$2" "${@:3}")" <<<"$header"
 }
 
