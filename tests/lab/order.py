@@ -19,7 +19,7 @@ VERBS = {
 
 
 def compare(plan, output):
-    done = re.findall(r"^([\w.-]+): (?:\d+ files? changed, \S+ )?(started|restarted|reloaded|removed)\b", output, re.M)
+    done = re.findall(r"^([\w.-]+): (?:\d+ files? changed, \S+ )?(started|restarted|reloaded|removed$)", output, re.M)
     print("playbook:", ", ".join(" ".join(event) for event in done))
     for stage in plan["stages"]:
         planned = [(host.split("/")[1], verb) for host in stage["hosts"] for verb in VERBS.get(stage["action"], [])]
