@@ -54,10 +54,11 @@ public sealed class LivePlanTests(ITestOutputHelper log)
             [[ ! $(processes 1 2 3 | paste - <(echo "$before") | awk '$1 == $2') ]]
 
             before=$(processes 2 3)
-            edit 's/1:3/1:4/g' && build && (cd output/prod && start_hosts && copy_programs)
+            edit 's/1:3/1:4/g' '$a lint: { ignore: { even-server-count: a server is replaced } }' && build
+            (cd output/prod && start_hosts && copy_programs)
             {{add}}
             {{remove}}
-            edit 's/1:4/2:4/g' && build
+            edit 's/1:4/2:4/g' '/^lint:/d' && build
             {{join}}
             {{key}}
             [[ $(processes 2 3) == "$before" ]]
