@@ -73,6 +73,7 @@ public sealed class Compilation
         topology = CustomFiles
             .RenderAll(topology, templates, findings)
             .With(TemplateSet.Read(inventory.Templates, templates, findings));
+        topology = AclDefinitionReader.AddTo(topology, inventory.AclObjects, templates, findings);
         if (lint)
             Linter.Run(topology, findings);
         var all = Linter.Finish(findings, settings, suppressions);

@@ -8,6 +8,8 @@ public static class RuleCatalog
     [
         new AclNotEnabled(),
         new AclOff(),
+        new AclRuleMatchesNothing(),
+        new AclRuleNarrows(),
         new AddressForClosedPort(),
         new AddressNotUsable(),
         new AddressOfAnotherHost(),
@@ -21,6 +23,8 @@ public static class RuleCatalog
         new AlertWithoutMetric(),
         new AltDomainConflict(),
         new ApiUnencrypted(),
+        new AppCannotConnect(),
+        new AppSettingOverridden(),
         new AutoConfigIncomplete(),
         new AutoEncryptAddress(),
         new AutoEncryptRefused(),
@@ -205,6 +209,7 @@ public static class RuleCatalog
     [
         InventoryRule("duplicate-key", "A key is defined twice"),
         InventoryRule("forbidden-character", "A character can break configuration files"),
+        InventoryRule(AclRuleReader.Rule, "Consul would reject or ignore an ACL rule"),
         InventoryRule("invalid-address", "An address is neither an IP address nor a DNS name"),
         InventoryRule("invalid-custom-file", "A custom file can't be written"),
         InventoryRule("invalid-name", "A name contains characters that don't work in paths or configuration files"),
@@ -221,6 +226,7 @@ public static class RuleCatalog
         InventoryRule("range-mismatch", "A range in a value and the range of its hosts have different lengths"),
         InventoryRule("range-too-large", "A host range is too large"),
         InventoryRule("trait-cycle", "Traits include each other"),
+        InventoryRule(AclDefinitionReader.UndefinedRule, "An ACL policy or role is not defined"),
         InventoryRule("undefined-agent", "An external service refers to an agent that doesn't exist"),
         InventoryRule("undefined-placeholder", "A placeholder has no value"),
         InventoryRule("undefined-port-set", "A port set is not defined"),

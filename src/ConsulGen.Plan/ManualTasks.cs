@@ -26,6 +26,7 @@ internal static class ManualTasks
             .. ForUnmanagedHosts(change),
             .. ForAgentsWithoutService(change),
             .. ForDatacenters(change).Select(text => (Timing.After, text)),
+            .. (canBuild ? ForApps(change) : []).Select(text => (Timing.After, text)),
             .. (canBuild ? ForPrometheus(change) : []).Select(text => (Timing.After, text)),
         ];
 
@@ -102,6 +103,17 @@ internal static class ManualTasks
         static bool HasGateways(Datacenter? datacenter) =>
             datacenter?.Servers.Any(s => s.Mesh.FederatesThroughGateways) is true;
     }
+
+    /// <summary>The playbook never restarts an app. A restart also does what a reload would.</summary>
+    private static IEnumerable<string> ForApps(TopologyChange change) =>
+        from agent in change.Agents
+        where agent is { Old: not null, New: { IsManaged: true, Apps.IsEmpty: false } }
+        from files in AppFile.FindChanged(agent.Old!, change.Old, agent.Agent, change.New).GroupBy(f => f.App.Name)
+        let action = files.Any(f => f.Action == "restart") ? "Restart" : "Reload"
+        group agent.Name by (action, App: files.Key, Directory: files.First().App.DirectoryOn(agent.Agent)) into hosts
+        select $"{hosts.Key.action} {hosts.Key.App} on {HostNames.Short(hosts)}"
+            + (hosts.Count() > 1 ? ", one at a time" : "")
+            + $". Its files in `{hosts.Key.Directory}` change.";
 
     private static IEnumerable<string> ForPrometheus(TopologyChange change) =>
         PrometheusFiles(change.Old).SequenceEqual(PrometheusFiles(change.New)) ? []

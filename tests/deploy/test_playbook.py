@@ -257,9 +257,22 @@ class Tokens(Case):
     def test_a_foreign_policy_with_our_name_is_an_error(self):
         listed = [{"ID": "1", "Name": "DNS", "Description": "theirs"}]
         with self.refuses("policy dns that ConsulGen didn't create"):
-            objects.compare_policies(
-                mock.Mock(require=list), {"dns": {"description": "", "rules": ""}}, listed, "!", ""
-            )
+            objects.compare_policies({"dns": {"description": "", "rules": ""}}, listed, "!")
+
+    def test_the_anonymous_token_is_ours_only_if_we_gave_it_its_rights(self):
+        theirs = {"AccessorID": objects.ANONYMOUS_ID, "Description": "Anonymous Token", "Policies": [{"Name": "a"}]}
+        ours = {**theirs, "Description": "anonymous!"}
+        self.assertEqual(objects.compare_anonymous(None, [theirs], "!"), [])
+        self.assertEqual(objects.compare_anonymous({"policies": ["a"]}, [ours], "!"), [])
+        self.assertEqual([change.action for change in objects.compare_anonymous(None, [ours], "!")], ["delete"])
+        with self.refuses("rights that ConsulGen didn't give it"):
+            objects.compare_anonymous({"policies": ["a"]}, [theirs], "!")
+
+    def test_a_duplicate_of_our_binding_rule_goes_and_a_foreign_rule_stays(self):
+        rule = {"AuthMethod": "ci", "Description": "all!", "BindType": "role", "BindName": "a"}
+        listed = [{**rule, "ID": "1"}, {**rule, "ID": "2"}, {**rule, "ID": "3", "Description": "theirs"}]
+        requests = objects.compare_binding_rules("ci", {"all": {"bind_type": "role", "bind_name": "a"}}, listed, "!")
+        self.assertEqual(requests, [machine.call("DELETE", "acl/binding-rule/2")])
 
 
 class Locking(Case):

@@ -80,9 +80,15 @@ def check_files(host):
         file, installed = host.path / f"rootfs{path}", Path(root + path)
         if "rootfs" + path in sources or file.is_file():
             wanted = file.read_text() if file.is_file() else secret(host.secrets, sources["rootfs" + path]) + "\n"
+            for app in (line.split(" ")[0] for line in host.all("app_file") if line.endswith(" " + path)):
+                if "@token@" in wanted:
+                    wanted = wanted.replace("@token@", secret(host.secrets, sources[f"secrets/app:{app}"]))
             expect(f"{host.node}: {path} has other content", installed.exists() and installed.read_text() == wanted)
     if host.role == "load_balancer":
         return
+    known = {line.split(" ", 3)[3] for line in host.all("file") + host.all("secret_file")}
+    found = {path[len(root) :] for path in glob.glob(f"{root}/etc/{host.unit}-apps/*/*")}
+    expect(f"{host.node}: files of old apps", found - known, set())
     if (host.path / "secrets.json").exists():
         wanted = (host.path / "secrets.json").read_text()
         for line in host.all("secret"):
@@ -160,6 +166,7 @@ def check_datacenter(agents, all_agents):
         ]
         expect(f"{first.datacenter} has no backup", bool(saved))
     check_acl(first)
+    check_auth_methods(first)
     if (BUNDLE / "cluster" / first.datacenter / "config").is_dir() or len(federated) == 1:
         entries = [json.loads(path.read_text()) for path in BUNDLE.glob(f"cluster/{first.datacenter}/config/*")]
         found = {(e["Name"], e.get("Protocol")) for e in first.ask("config/service-defaults") or []}
@@ -177,11 +184,16 @@ def check_acl(server):
     for name in set(policies) & set(wanted["policies"]):
         rules = (directory / "policies" / f"{name}.hcl").read_text()
         expect(f"the policy {name} has other rules", server.ask(f"acl/policy/{policies[name]}")["Rules"] == rules)
+    roles = {role["Name"]: role for role in server.ask("acl/roles") or [] if "foreign" not in role["Name"]}
+    expect("roles", set(roles), set(wanted.get("roles", {})))
+    for name, role in wanted.get("roles", {}).items():
+        check_links(f"role {name}", roles.get(name, {}), role)
+    check_links("anonymous token", server.ask("acl/token/self", "anonymous"), wanted.get("anonymous", {}))
     known = {server.ask("acl/token/self")["AccessorID"], "00000000-0000-0000-0000-000000000002"}
     for name, token in wanted["tokens"].items():
         found = server.ask("acl/token/self", secret(server.secrets, token["secret"])) or {}
         expect(f"the token {name} doesn't work", bool(found))
-        expect(f"token {name}", {p["Name"] for p in found.get("Policies") or []}, set(token["policies"]))
+        check_links(f"token {name}", found, token)
         expect(f"token {name}", found.get("NodeIdentities") or None, token.get("node_identities"))
         known.add(found.get("AccessorID"))
     if (server.secrets / "previous.json").exists():
@@ -189,12 +201,36 @@ def check_acl(server):
         known.update(
             (server.ask("acl/token/self", v) or {}).get("AccessorID") for k, v in previous.items() if "token" in k
         )
-    others = [t["Description"] for t in server.ask("acl/tokens") if t["AccessorID"] not in known]
+    others = [
+        t["Description"] for t in server.ask("acl/tokens") if t["AccessorID"] not in known and not t.get("AuthMethod")
+    ]
     expect("old tokens", [text for text in others if "foreign" not in text], [])
 
 
+def check_links(what, found, wanted):
+    for key in ("Policies", "Roles"):
+        expect(f"{what}: {key}", {link["Name"] for link in found.get(key) or []}, set(wanted.get(key.lower(), [])))
+
+
+def check_auth_methods(server):
+    """A scenario lists the methods that are pending."""
+    paths = BUNDLE.glob(f"cluster/{server.datacenter}/auth-methods/*.json")
+    wanted = {p.stem: json.loads(p.read_text()) for p in paths if p.stem not in os.environ.get("PENDING", "").split()}
+    found = {method["Name"] for method in server.ask("acl/auth-methods") or [] if "foreign" not in method["Name"]}
+    expect(f"{server.datacenter}: auth methods", found, set(wanted))
+    for name in found & set(wanted):
+        expect(f"auth method {name}", server.ask(f"acl/auth-method/{name}")["Config"], wanted[name]["config"])
+        rules = server.ask(f"acl/binding-rules?authmethod={name}") or []
+        written = wanted[name].get("binding_rules", {}).values()
+        expect(
+            f"binding rules of {name}",
+            sorted((rule.get("Selector", ""), rule["BindType"], rule["BindName"]) for rule in rules),
+            sorted((rule.get("selector", ""), rule["bind_type"], rule["bind_name"]) for rule in written),
+        )
+
+
 def check_unused(machine):
-    search = "find /etc/consul.d /etc/nftables.d /etc/systemd/system /var/lib/consulgen /opt/consul* -type f"
+    search = "find /etc/consul* /etc/nftables.d /etc/systemd/system /var/lib/consulgen /opt/consul* -type f"
     left = [path for path in on(machine, search).split() if "/consul" in path and ".removed-" not in path]
     expect(f"{machine}: files of a removed host", left, [])
     expect(f"{machine}: secrets of a removed host", on(machine, "find /opt -name '*.keyring' -o -name '*tokens*'"), "")

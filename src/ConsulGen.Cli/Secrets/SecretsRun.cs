@@ -142,10 +142,7 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
         var found = (
             from cluster in Clusters
             from secret in cluster.Rotatable
-            where
-                new[] { secret.Name, secret.Reference, SecretStore.FileOf(secret.Reference) }.Any(n =>
-                    n == name || cluster.Qualify(n) == name
-                )
+            where NamesOf(secret.Reference, secret.Name).Any(n => n == name || cluster.Qualify(n) == name)
             select (Cluster: cluster, secret.Reference)
         ).ToList();
         if (found.Count == 0)
@@ -164,6 +161,12 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
             );
         selection(found[0].Cluster).UnionWith(found.Select(f => f.Reference));
     }
+
+    /// <summary><c>app-vault</c> stands for that app's tokens on all hosts.</summary>
+    private static IEnumerable<string> NamesOf(string reference, string name) =>
+        name.Split('.') is [_, _, .., ['a', 'p', 'p', '-', ..] app]
+            ? [name, reference, SecretStore.FileOf(reference), app]
+            : [name, reference, SecretStore.FileOf(reference)];
 
     private void WarnAboutGit()
     {

@@ -17,6 +17,7 @@ internal static class EmitterCatalog
     [
         new FirewallEmitter(),
         new KeepalivedEmitter(),
+        new AppEmitter(),
         new CustomFileEmitter(),
     ];
 

@@ -27,6 +27,9 @@ public sealed record Inventory(string Name)
     /// <summary>The files that replace built-in templates, by the names of these.</summary>
     public MapValue Templates { get; init; } = MapValue.Empty;
 
+    /// <summary>The <see cref="AclDefinitions.Keys"/> of the top-level <c>acl</c>.</summary>
+    public MapValue AclObjects { get; init; } = MapValue.Empty;
+
     public MapValue Lint { get; init; } = MapValue.Empty;
 
     /// <summary>Configuration entries for the running cluster, in the order of the file.</summary>

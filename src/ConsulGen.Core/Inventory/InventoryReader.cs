@@ -24,7 +24,7 @@ public sealed class InventoryReader
 
     private Inventory Read(YamlMapping root, string defaultName)
     {
-        var level = ReadLevel(root, "inventory", null);
+        var level = ReadLevel(root, "inventory", null, isRoot: true);
         _traits = new Traits(root, (map, label) => ReadLevel(map, label, null), _findings);
         var inventory = new Inventory(ReadName(root, defaultName))
         {
@@ -39,6 +39,9 @@ public sealed class InventoryReader
                     ? _values.Map(root, "prometheus", "inventory", ValueRules.Plain)
                     : null,
             Templates = _values.Map(root, "templates", "inventory", ValueRules.Plain),
+            AclObjects = root["acl"] is YamlMapping acl
+                ? _values.ReadMap(new(acl.Span, [.. acl.Entries.Where(IsAclObject)]), "inventory", ValueRules.Lines)
+                : MapValue.Empty,
             Lint = _values.Map(root, "lint", "inventory", ValueRules.Plain),
             ConfigEntries = root["config_entries"] is YamlSequence entries
                 ?
@@ -80,12 +83,26 @@ public sealed class InventoryReader
         return defaultName;
     }
 
-    private Level ReadLevel(YamlMapping map, string label, Level? parent) =>
-        new(
-            label,
-            parent,
-            MapValue.Sorted(LevelKey.All.Select(key => _values.Setting(map, key, label)).OfType<Entry>())
-        );
+    private Level ReadLevel(YamlMapping map, string label, Level? parent, bool isRoot = false)
+    {
+        if (map["acl"] is YamlMapping acl && acl.Entries.Any(IsAclObject))
+        {
+            foreach (var (key, _) in acl.Entries.Where(e => !isRoot && IsAclObject(e)))
+                _findings.Add(
+                    "unknown-key",
+                    key.Span,
+                    $"`acl.{key.Text}` is for the whole cluster, not for some hosts.",
+                    "Move it to `acl` at the top of the inventory."
+                );
+            var settings = new YamlMapping(acl.Span, acl.Entries.RemoveAll(IsAclObject));
+            map = new(map.Span, [.. map.Entries.Select(e => e.Key.Text == "acl" ? e with { Value = settings } : e)]);
+        }
+
+        var values = LevelKey.All.Select(key => _values.Setting(map, key, label)).OfType<Entry>();
+        return new Level(label, parent, MapValue.Sorted(values));
+    }
+
+    private static bool IsAclObject(YamlEntry entry) => AclDefinitions.Keys.Contains(entry.Key.Text);
 
     private IEnumerable<DatacenterEntry> ReadDatacenters(YamlMapping root, Level parent)
     {

@@ -28,6 +28,7 @@ public sealed record LevelKey(
     [
         new("acl", Rules: ValueRules.Secrets, IsPreset: true),
         new("agent", Rules: ValueRules.Lines | ValueRules.Secrets),
+        new("apps", UsedBy: HostKinds.Agents),
         new("backup"),
         new("consul"),
         new("dns_forward", IsMap: false, UsedBy: HostKinds.Agents),

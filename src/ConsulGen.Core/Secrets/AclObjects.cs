@@ -6,6 +6,9 @@ namespace ConsulGen.Core;
 /// <param name="Tokens">In the order of agents.</param>
 public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Policies, ImmutableArray<AclToken> Tokens)
 {
+    /// <summary>The inventory's roles, anonymous token and auth methods. Its other objects are in the lists.</summary>
+    public AclDefinitions Definitions { get; init; } = AclDefinitions.None;
+
     /// <summary>
     /// For each primary datacenter with ACLs, unless one of its agents runs a Consul release that can't create tokens
     /// with a chosen secret.
@@ -34,13 +37,34 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             foreach (var needed in AgentToken.FromAgent(agent, management))
                 if (needed.Secret is { } secret)
                     AddToken(agent, needed, secret);
+            foreach (var app in agent.Apps)
+                AddApp(agent, app);
         }
 
         if (topology.Monitoring is { TokenFile: not null } monitoring)
             AddShared(AclPolicies.ForPrometheus(monitoring));
         if (domain.Agents.Any(a => a.ActiveBackup?.TokenFile is not null))
             AddShared(AclPolicies.ForSnapshots());
-        return new AclObjects(domain.Primary, [.. policies.Values], [.. tokens.Values]);
+        var definitions = topology.AclDefinitions;
+        foreach (var policy in definitions.Policies)
+            policies.TryAdd(policy.Name, policy);
+        foreach (var token in definitions.ApiTokens)
+            tokens.TryAdd(token.Name, AclToken.FromGrant(token.Name, token));
+        var datacenters = domain.Agents.Select(a => a.Datacenter).ToHashSet(StringComparer.Ordinal);
+        var methods = definitions.AuthMethods.RemoveAll(m => !datacenters.Contains(m.Datacenter));
+        return new AclObjects(domain.Primary, [.. policies.Values], [.. tokens.Values])
+        {
+            Definitions = definitions with { AuthMethods = methods },
+        };
+
+        void AddApp(Agent agent, App app)
+        {
+            var name = $"{agent.Datacenter}.{agent.Name}.app-{app.Name}";
+            var token = AclToken.FromGrant(name, app.Grant) with { Users = [(agent, app.SecretName)], App = app };
+            if (app.RenderPolicy(agent) is [_, ..] rules)
+                token = token with { Policies = token.Policies.Add(Add(AclPolicies.ForApp(agent, app, name, rules))) };
+            tokens[name] = token;
+        }
 
         void AddToken(Agent agent, AgentToken needed, string secret)
         {
@@ -108,7 +132,14 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
 /// <summary>An ACL policy that the cluster needs.</summary>
 /// <param name="Purpose">One short sentence without a full stop.</param>
 /// <param name="Rules">HCL, with a line feed at the end.</param>
-public sealed record AclPolicy(string Name, string Purpose, string Rules);
+public sealed record AclPolicy(string Name, string Purpose, string Rules)
+{
+    /// <summary>Its name in the inventory. None if ConsulGen derives it.</summary>
+    public SourceSpan Span { get; init; }
+
+    /// <summary>The rules with their positions. Empty if ConsulGen derives it.</summary>
+    public ImmutableArray<AclRule> Written { get; init; } = [];
+}
 
 /// <summary>
 /// The policies of the tokens that <c>consulgen secrets</c> creates. Each allows only what one job needs. See
@@ -131,6 +162,10 @@ internal static class AclPolicies
             "Register a node and its checks",
             Rule("node", nodeName, "write") + Rule("service_prefix", "", "read")
         );
+
+    /// <remarks>The playbook reads the token's name from the purpose, to remove the policy with its host.</remarks>
+    public static AclPolicy ForApp(Agent agent, App app, string token, string rules) =>
+        new($"app-{app.Name}-" + NameFrom($"{agent.Name}_{agent.Datacenter}"), "For the token " + token, rules);
 
     public static AclPolicy ForService(string service) =>
         new("service-" + NameFrom(service), "Register a service", Rule("service", service, "write"));
@@ -198,7 +233,20 @@ public sealed record AclToken(string Name)
     public ImmutableSortedSet<string> Policies { get; init; } =
         ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
+    /// <summary>Names of roles.</summary>
+    public ImmutableSortedSet<string> Roles { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+
     public ImmutableList<NodeIdentity> NodeIdentities { get; init; } = [];
+
+    /// <summary>Null unless it is the token of an app.</summary>
+    public App? App { get; init; }
+
+    public static AclToken FromGrant(string name, AclGrant grant) =>
+        new(name)
+        {
+            Policies = grant.Policies.Select(p => p.Text).ToImmutableSortedSet(StringComparer.Ordinal),
+            Roles = grant.Roles.Select(r => r.Text).ToImmutableSortedSet(StringComparer.Ordinal),
+        };
 
     /// <param name="Datacenter">In lower case, as Consul stores it.</param>
     public readonly record struct NodeIdentity(string NodeName, string Datacenter);

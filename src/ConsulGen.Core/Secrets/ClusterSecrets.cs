@@ -99,6 +99,8 @@ public sealed class ClusterSecrets
             _values[reference] = new RequiredValue(SecretKind.Token, reference, DefinitionOf(token));
             foreach (var (agent, secret) in token.Users)
                 _tokenReferences[(agent.BundlePath, secret)] = reference;
+            if (token is { App: { } app, Users: [var (host, _)] })
+                AddCopy(host, new SecretCopy(reference, null, app.SecretName));
             if (token.Name == AclPolicies.Prometheus && _topology.Monitoring is { } monitoring)
                 _prometheus.Add(new SecretCopy(reference, ScrapeToken.FileOf(monitoring, acl.Primary)));
             if (token.Name != AclPolicies.Snapshots)
@@ -117,6 +119,8 @@ public sealed class ClusterSecrets
             var files = TlsFiles.UsedBy(agent);
             NeedsCa |= files.All.Any();
             foreach (var path in files.Cas)
+                AddCopy(agent, new SecretCopy(SecretFiles.Ca, path));
+            foreach (var path in agent.Apps.Select(app => app.CaCopyOn(agent)).OfType<string>())
                 AddCopy(agent, new SecretCopy(SecretFiles.Ca, path));
             if (files.Certificates.IsEmpty)
                 continue;

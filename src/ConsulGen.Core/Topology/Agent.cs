@@ -26,6 +26,9 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
 
     public ImmutableArray<Service> Services { get; init; } = [];
 
+    /// <summary>In ordinal order of names.</summary>
+    public ImmutableArray<App> Apps { get; init; } = [];
+
     /// <summary>The inventory's secrets, with the paths of this host.</summary>
     public ImmutableSortedDictionary<string, SecretDefinition> Secrets { get; init; } =
         ImmutableSortedDictionary<string, SecretDefinition>.Empty;

@@ -107,6 +107,8 @@ public sealed class Topology
     public Topology AsRegistered() =>
         !ExternalServices.Any() ? this : Copy([.. Datacenters.Select(d => d.AsRegistered())]);
 
+    public AclDefinitions AclDefinitions { get; private init; } = AclDefinitions.None;
+
     public TemplateSet Templates { get; private init; } = TemplateSet.BuiltIn;
 
     /// <summary>By <see cref="Host.BundlePath"/>.</summary>
@@ -156,6 +158,8 @@ public sealed class Topology
     /// <summary>Adds the expanded custom files.</summary>
     /// <param name="files">By <see cref="Host.BundlePath"/>.</param>
     public Topology With(IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>> files) => Copy(Datacenters, files);
+
+    public Topology With(AclDefinitions acl) => Copy(Datacenters, acl: acl);
 
     public Topology With(TemplateSet templates) =>
         templates == Templates ? this : Copy(Datacenters, templates: templates);
@@ -225,7 +229,8 @@ public sealed class Topology
         ImmutableArray<Datacenter> datacenters,
         IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>>? files = null,
         TemplateSet? templates = null,
-        string? name = null
+        string? name = null,
+        AclDefinitions? acl = null
     ) =>
         new(name ?? Name, datacenters)
         {
@@ -236,6 +241,7 @@ public sealed class Topology
             ConfigEntries = ConfigEntries,
             CustomFiles = files ?? CustomFiles,
             Templates = templates ?? Templates,
+            AclDefinitions = acl ?? AclDefinitions,
         };
 
     private static ImmutableArray<T> OnlyManaged<T>(ImmutableArray<T> hosts)

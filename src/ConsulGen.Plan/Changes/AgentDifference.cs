@@ -47,6 +47,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         Collect("", ScalarHostKeys(old), ScalarHostKeys(next), pairs);
         foreach (var (key, before, after) in HostServiceFiles.Compare(old, oldTopology, next, newTopology))
             pairs.Add((key, ValueOf(before), ValueOf(after)));
+        if (!old.Apps.IsEmpty || !next.Apps.IsEmpty)
+            CollectApps(old, next, pairs);
         // Load balancers add their names to the certificate. Other names follow from keys that are already listed.
         if (
             (old.Address, old.NodeName, old.IsServer) == (next.Address, next.NodeName, next.IsServer)
@@ -75,7 +77,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
         // If the value is equal, other hosts cause the change.
         KeyChange Judge(string path, Value? before, Value? after) =>
-            path is not ("backup" or "dns_forward") && MeanTheSame(before, after)
+            path.Split('.')[0] is not ("apps" or "backup" or "dns_forward") && MeanTheSame(before, after)
                 ? new KeyChange(path, before, after, ChangeClass.NoEffect)
                 {
                     KeepsValue = true,
@@ -92,6 +94,18 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
     private static bool IsUnitSetting(string path) =>
         path.StartsWith("systemd.", StringComparison.Ordinal)
         || path.StartsWith("supervisor.", StringComparison.Ordinal);
+
+    private void CollectApps(Agent old, Agent next, List<(string, Value?, Value?)> pairs)
+    {
+        Collect("apps.", Describe(old), Describe(next), pairs);
+        if (withFiles && pairs.Count == 0)
+            foreach (var (app, file, _) in AppFile.FindChanged(old, oldTopology, next, newTopology))
+                pairs.Add(($"apps.{app.Name}", ValueOf(file.Path), ValueOf(file.Path)));
+
+        // Policies and roles change only the app's token, and no file.
+        static MapValue Describe(Agent agent) =>
+            MapValue.Derived(agent.Apps.Select(app => (app.Name, (Value)app.Settings.Without("policies", "roles"))));
+    }
 
     private void CollectServices(Agent old, Agent next, List<(string, Value?, Value?)> pairs)
     {

@@ -1,7 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Something that lives in Consul and not in a host's files.</summary>
-/// <param name="Type">token, policy, entry or external service.</param>
+/// <param name="Type">One of the constants of <see cref="ClusterObjects"/>.</param>
 /// <param name="Name">Unique for its type in its scope.</param>
 /// <param name="PruneName">Its name in <c>consulgen_prune</c>.</param>
 internal sealed record ClusterObject(string Type, string Scope, string Name, string PruneName)
@@ -9,10 +9,13 @@ internal sealed record ClusterObject(string Type, string Scope, string Name, str
     /// <summary>The agent whose removal also removes it. Null if there is none.</summary>
     public Agent? Owner { get; init; }
 
-    /// <summary>What a token allows, such as <c>service "web": write</c>.</summary>
+    /// <summary>Whether it is a policy that the inventory doesn't define.</summary>
+    public bool IsDerived { get; init; }
+
+    /// <summary>What an ACL object allows, such as <c>service "web": write</c>.</summary>
     public ImmutableArray<string> Rights { get; init; } = [];
 
-    /// <summary>The definition of an entry or service.</summary>
+    /// <summary>The definition of an entry, service or auth method.</summary>
     public MapValue Body { get; init; } = MapValue.Empty;
 }
 
@@ -21,8 +24,12 @@ internal sealed partial class ClusterObjects(TopologyChange change)
 {
     public const string Token = "token";
     public const string Policy = "policy";
+    public const string Role = "role";
+    public const string AuthMethod = "auth method";
     public const string Entry = "entry";
     public const string ExternalService = "external service";
+
+    public static readonly ImmutableArray<string> AclTypes = [Token, Policy, Role, AuthMethod];
 
     /// <summary>At least one of the two exists.</summary>
     public ImmutableArray<(ClusterObject? Old, ClusterObject? New)> Changes { get; } = Compare(change);
@@ -34,7 +41,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     {
         // Without ACLs, or with the whole cluster gone, nothing is left that could be deleted.
         var remaining = change.New.RequiredSecrets.Acl.Select(a => a.Primary).ToHashSet();
-        var old = List(change.Old).Where(o => o.Type is not (Token or Policy) || remaining.Contains(o.Scope));
+        var old = List(change.Old).Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
         var (before, after) = (ById(old), ById(List(change.New)));
         return
         [
@@ -79,40 +86,78 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     private static IEnumerable<ClusterObject> List(AclObjects acl)
     {
         var rules = acl.Policies.ToDictionary(p => p.Name, p => Rule().Matches(p.Rules).Select(Describe).ToList());
+        rules[AclDefinitions.GlobalManagement] = ["everything: write"];
+        var definitions = acl.Definitions;
+        var roles = definitions.Roles.Select(r => AclToken.FromGrant(r.Name, r)).ToDictionary(r => r.Name);
+        AclToken[] anonymous = definitions.Anonymous is { } grant ? [AclToken.FromGrant(grant.Name, grant)] : [];
         var owners = new Dictionary<string, Agent?>(StringComparer.Ordinal);
-        foreach (var token in acl.Tokens)
+        foreach (var token in acl.Tokens.Concat(anonymous))
         {
             var owner =
                 token.Users is [var (agent, _)] && token.Name.Contains(agent.Name, StringComparison.Ordinal)
                     ? agent
                     : null;
             var nodes = token.NodeIdentities.Select(n => $"node \"{n.NodeName}\": write");
-            var rights = nodes.Concat(token.Policies.SelectMany(p => rules[p])).Distinct();
-            foreach (var policy in token.Policies.Where(p => p.StartsWith("agent-", StringComparison.Ordinal)))
+            var rights = nodes.Concat(RightsOf(token)).Distinct();
+            foreach (var policy in token.Policies.Where(p => IsOwnPolicy(p, token)))
                 owners[policy] = owner;
             yield return new ClusterObject(Token, acl.Primary, token.Name, "token:" + token.Name)
             {
                 Owner = owner,
                 // The same words for every host, so that their tokens share one line.
-                Rights = [.. rights.Select(r => r == $"node \"{owner?.NodeName}\": write" ? "its own node: write" : r)],
+                Rights = [.. rights.Select(r => owner is null ? r : NameOwnNode(r, owner))],
             };
         }
 
         foreach (var policy in acl.Policies)
             yield return new ClusterObject(Policy, acl.Primary, policy.Name, "policy:" + policy.Name)
             {
-                Owner = owners.GetValueOrDefault(policy.Name),
+                IsDerived = !policy.Span.Exists,
+                Owner = policy.Span.Exists ? null : owners.GetValueOrDefault(policy.Name),
+                Rights = [.. rules[policy.Name]],
+                Body = Description(policy.Span.Exists ? policy.Purpose : ""),
             };
+        foreach (var role in definitions.Roles)
+            yield return new ClusterObject(Role, acl.Primary, role.Name, "role:" + role.Name)
+            {
+                Rights = [.. RightsOf(roles[role.Name])],
+                Body = Description(role.Description),
+            };
+        foreach (var (datacenter, name, _, body) in definitions.AuthMethods)
+            yield return new ClusterObject(AuthMethod, acl.Primary, $"{name} in {datacenter}", "auth-method:" + name)
+            {
+                Body = body,
+            };
+
+        // An inventory with errors can name objects that don't exist.
+        IEnumerable<string> RightsOf(AclToken token) =>
+            token
+                .Policies.Concat(token.Roles.SelectMany(r => roles.GetValueOrDefault(r)?.Policies ?? []))
+                .SelectMany(policy => rules.GetValueOrDefault(policy) ?? [])
+                .Distinct();
     }
+
+    private static bool IsOwnPolicy(string policy, AclToken token) =>
+        policy.StartsWith(token.App is { } app ? $"app-{app.Name}-" : "agent-", StringComparison.Ordinal);
+
+    private static string NameOwnNode(string right, Agent owner) =>
+        right.Split($" \"{owner.NodeName}\"") is [("agent" or "node" or "session") and var resource, var access]
+            ? $"its own {resource}{access}"
+            : right;
+
+    private static MapValue Description(string text) =>
+        text.Length == 0 ? MapValue.Empty : MapValue.Derived(("description", ScalarValue.From(text)));
 
     private static string Describe(Match rule)
     {
-        var (resource, name) = (rule.Groups["resource"].Value, rule.Groups["name"].Value);
+        var (resource, name) = (rule.Groups["kind"].Value, rule.Groups["name"].Value);
         var subject =
-            name == "\"\"" ? $"all {resource.Replace("_prefix", "s", StringComparison.Ordinal)}"
+            name == "\"\"" && resource.EndsWith("_prefix", StringComparison.Ordinal)
+                ? $"all {resource.Replace("_prefix", "s", StringComparison.Ordinal)}"
             : name.Length > 0 ? $"{resource} {name}"
             : resource;
-        return $"{subject}: {rule.Groups["level"].Value}";
+        var intentions = rule.Groups["calls"] is { Success: true } access ? $" (intentions: {access.Value})" : "";
+        return $"{subject}: {rule.Groups["level"].Value}{intentions}";
     }
 
     /// <summary>Some kinds have a single entry with a fixed name.</summary>
@@ -122,6 +167,9 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         : "global";
 
     /// <summary><c>acl = "write"</c>, or <c>service "web" { policy = "write"</c>.</summary>
-    [GeneratedRegex("""^(?<resource>\w+)( (?<name>".*") \{\s*policy)?\s*= "(?<level>\w+)""", RegexOptions.Multiline)]
+    [GeneratedRegex(
+        """^(?<kind>\w+)( (?<name>".*?") \{\s*policy)?\s*= "(?<level>\w+)("\s*intentions = "(?<calls>\w+))?""",
+        RegexOptions.Multiline
+    )]
     private static partial Regex Rule();
 }

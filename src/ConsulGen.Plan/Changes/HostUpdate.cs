@@ -71,6 +71,7 @@ internal static class HostUpdates
 
     private static bool IsBesideConsul(string path, Agent agent) =>
         path is "backup" or "dns_forward" or "firewall" or "zone"
+        || path.StartsWith("apps.", StringComparison.Ordinal)
         || (
             path.StartsWith("files.", StringComparison.Ordinal)
             && !path.StartsWith($"files.{agent.Install.ConfigDir}/", StringComparison.Ordinal)

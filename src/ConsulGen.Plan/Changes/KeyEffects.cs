@@ -115,6 +115,7 @@ public static class KeyEffects
             "managed" => new(ChangeClass.NoEffect, "ConsulGen stops managing the host, and deletes nothing there"),
             "backup" when next is null => new(ChangeClass.NoEffect, "backups stop; saved snapshots stay"),
             "dns_forward" when next is null => new(ChangeClass.NoEffect, "the host stops resolving Consul's names"),
+            _ when path.StartsWith("apps.", StringComparison.Ordinal) => new(ChangeClass.NoEffect),
             _ when path.StartsWith("files.", StringComparison.Ordinal) => new(
                 ChangeClass.NoEffect,
                 "your own file, which Consul doesn't read"

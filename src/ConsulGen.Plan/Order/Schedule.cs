@@ -20,7 +20,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
     private ImmutableArray<Stage> Create()
     {
         var kept = PrimaryDatacenter.First(change.New).Select(d => change.Datacenter(d.Name)!).ToList();
-        var writesAcl = objects.Writes(ClusterObjects.Token);
+        var writesAcl = ClusterObjects.AclTypes.Any(objects.Writes);
         var hasAclApi = !change.Old.RequiredSecrets.Acl.IsEmpty;
         var opensFirewalls = OpensFirewalls();
         AddIf(opensFirewalls, StageAction.OpenFirewalls);

@@ -10,6 +10,7 @@ public static class RiskCatalog
         new AclLoosened(),
         new AddressesSwapped(),
         new AllServersReplaced(),
+        new AppInterrupted(),
         new AutoEncryptRemoved(),
         new AutopilotSetOnLiveDatacenter(),
         new BehaviorChanged(),

@@ -118,11 +118,11 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     private static Dictionary<string, int> CountInstances(Datacenter datacenter) =>
         datacenter.Agents.SelectMany(a => a.Services).CountBy(s => s.Name).ToDictionary();
 
-    /// <summary>New and changed policies show as the rights of their tokens.</summary>
+    /// <summary>Derived policies show as the rights of their tokens.</summary>
     private IEnumerable<Change> ForObjects(ClusterObjects objects) =>
         from pair in objects.Changes
         let item = (pair.New ?? pair.Old)!
-        where item.Type != ClusterObjects.Policy || (pair.New is null && item.Owner is null)
+        where !item.IsDerived || (pair.New is null && item.Owner is null)
         let kind = pair.Old is null ? DifferenceKind.Added
         : pair.New is null ? DifferenceKind.Removed
         : DifferenceKind.Changed

@@ -51,3 +51,11 @@ check_writes() { # HOST
     [[ -s $HOME/written && ! $(sort "$HOME/written" | comm -23 - "$HOME/stored") ]]
     echo "$(wc -l <"$HOME/written") acknowledged writes, none lost"
 }
+
+eventually() { # COMMAND...: within 90 seconds
+    local deadline=$((SECONDS + 90))
+    until "$@" &>"$HOME/eventually"; do
+        ((SECONDS < deadline)) || { cat "$HOME/eventually" && return 1; }
+        sleep 1
+    done
+}

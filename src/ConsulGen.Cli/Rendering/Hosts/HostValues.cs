@@ -62,6 +62,8 @@ internal sealed class HostValues
         AddMap("agent", agent.Config);
         foreach (var service in agent.Services)
             AddMap("services." + service.Id, service.Definition);
+        foreach (var app in agent.Apps)
+            AddMap("apps." + app.Name, app.Settings);
     }
 
     private void AddBackup(Backup backup)

@@ -20,16 +20,33 @@ internal sealed class ClusterEmitter : ITopologyEmitter
             );
         var policies = acl.Policies.Select(p => (p.Name, (JsonNode?)JsonLines.Map(("description", p.Purpose))));
         var tokens = acl.Tokens.Select(t => (t.Name, (JsonNode?)Describe(t, ClusterSecrets.Locate(t))));
-        yield return new BundleFile(
-            $"cluster/{acl.Primary}/acl.json",
-            JsonLines.Write(("policies", JsonLines.Map(policies)), ("tokens", JsonLines.Map(tokens)))
+        var definitions = acl.Definitions;
+        List<(string, JsonNode)> parts = [("policies", JsonLines.Map(policies)), ("tokens", JsonLines.Map(tokens))];
+        if (!definitions.Roles.IsEmpty)
+            parts.Add(("roles", JsonLines.Map(definitions.Roles.Select(r => (r.Name, (JsonNode?)Describe(r))))));
+        if (definitions.Anonymous is { } anonymous)
+            parts.Add(("anonymous", Describe(anonymous)));
+        yield return new BundleFile($"cluster/{acl.Primary}/acl.json", JsonLines.Write(parts));
+        foreach (var (datacenter, name, _, body) in definitions.AuthMethods)
+            yield return new BundleFile($"cluster/{datacenter}/auth-methods/{name}.json", JsonWriter.Write(body));
+    }
+
+    private static JsonObject Describe(AclGrant grant)
+    {
+        var links = AclToken.FromGrant(grant.Name, grant);
+        return JsonLines.Map(
+            ("description", grant.Description is "" ? null : grant.Description),
+            ("policies", JsonLines.List(links.Policies)),
+            ("roles", links.Roles.IsEmpty ? null : JsonLines.List(links.Roles))
         );
     }
 
     private static JsonObject Describe(AclToken token, SecretLocation location)
     {
         var description = ClusterDescription.Describe(location)!;
-        description["policies"] = JsonLines.List(token.Policies.Select(name => (JsonNode)name));
+        description["policies"] = JsonLines.List(token.Policies);
+        if (!token.Roles.IsEmpty)
+            description["roles"] = JsonLines.List(token.Roles);
         if (!token.NodeIdentities.IsEmpty)
             description["node_identities"] = JsonLines.List(
                 token.NodeIdentities.Select(n => JsonLines.Map(("NodeName", n.NodeName), ("Datacenter", n.Datacenter)))

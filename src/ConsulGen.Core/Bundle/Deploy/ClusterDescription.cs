@@ -89,6 +89,7 @@ internal static class ClusterDescription
             ("raft", server is null ? null : Peer.AddressOf(server)),
             ("votes", server is null || Voters.AlwaysVotes(server) ? null : false),
             ("security", server is null ? null : DescribePhases(server)),
+            ("groups", agent?.Apps is [_, ..] apps ? JsonLines.List(apps.SelectMany(a => a.Groups)) : null),
             ("services", isListed && services?.Any() is true ? JsonLines.List(services.Select(s => (JsonNode)s)) : null)
         );
     }
@@ -116,6 +117,8 @@ internal static class JsonLines
         new(entries.Where(e => e.Value is not null).Select(e => KeyValuePair.Create(e.Key, e.Value)));
 
     public static JsonArray List(IEnumerable<JsonNode> items) => new([.. items]);
+
+    public static JsonArray List(IEnumerable<string> items) => List(items.Select(item => (JsonNode)item));
 
     public static string Write(params IEnumerable<(string Key, JsonNode Value)> root)
     {

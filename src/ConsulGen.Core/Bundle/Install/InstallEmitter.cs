@@ -54,6 +54,8 @@ internal static class InstallConf
             if (directory.Mode.Length > 0)
                 Set(text, "directory", $"{directory.Mode} {directory.Owner} {directory.Group} {directory.Path}");
         Files(text, agent, files);
+        foreach (var (app, file, action) in AppFile.ListFor(agent, topology))
+            Set(text, "app_file", $"{app.Name} {action} {file.Path}");
 
         var secrets = SecretValue.NamesIn(hidden).Select(name => agent.Secrets[name]).ToList();
         var needed = AgentFiles
@@ -69,6 +71,7 @@ internal static class InstallConf
                 // The token of backups can read every other token, so the agent's user must not read it.
                 path == agent.ActiveBackup?.TokenFile && !secrets.Exists(s => s.Text == path)
                     ? $"0600 root root {path}"
+                    : agent.Apps.Any(app => app.CaCopyOn(agent) == path) ? $"0644 root root {path}"
                     : $"0640 root {install.Group} {path}"
             );
         foreach (var secret in secrets)

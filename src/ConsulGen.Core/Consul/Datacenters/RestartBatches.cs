@@ -1,8 +1,8 @@
 namespace ConsulGen.Core;
 
 /// <summary>
-/// Groups clients that can restart at the same time, so that each service keeps most of its instances. Clients without
-/// services count as one service, so that they don't all reconnect to the servers at once.
+/// Groups clients that can restart at the same time, so that each service and app keeps most of its instances. Clients
+/// without services count as one service, so that they don't all reconnect to the servers at once.
 /// </summary>
 public static class RestartBatches
 {
@@ -49,6 +49,6 @@ public static class RestartBatches
     private static List<string> Services(Agent agent)
     {
         var names = agent.Services.Select(s => s.Name).Distinct(StringComparer.Ordinal).ToList();
-        return names.Count > 0 ? names : [""];
+        return [.. names.DefaultIfEmpty(""), .. agent.Apps.SelectMany(a => a.Groups)];
     }
 }

@@ -11,7 +11,10 @@ internal sealed class EffectiveLevel(MapValue settings)
 
     public MapValue Consul { get; } = settings.Map("consul");
 
-    public MapValue Agent { get; } = settings.Map("agent");
+    /// <summary>With the settings that the presets of apps need.</summary>
+    public MapValue Agent { get; } = AppPreset.AddNeeds(settings.Map("apps"), settings.Map("agent"));
+
+    public MapValue Apps { get; } = settings.Map("apps");
 
     public MapValue Services { get; } = settings.Map("services");
 

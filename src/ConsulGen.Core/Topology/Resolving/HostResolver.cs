@@ -258,6 +258,7 @@ internal sealed class HostResolver
             DeclaredConfig = draft.Declared,
             DeclaredServices = draft.DeclaredServices,
             Services = draft.Services,
+            Apps = new AppReader(Findings).Read(draft.Level.Apps, draft.Placeholders),
             Security = draft.Security,
             IsManaged = draft.Level.IsManaged,
             Firewall = Firewall(draft),

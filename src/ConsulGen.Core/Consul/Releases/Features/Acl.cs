@@ -29,6 +29,10 @@ public sealed partial class Feature
     /// <remarks>CHANGELOG 1.8.1.</remarks>
     public static readonly Feature NodeIdentity = new("1.8.1");
 
+    /// <summary>Auth methods of the type <c>jwt</c>.</summary>
+    /// <remarks>Changelog of 1.8.0, issue 7846 of hashicorp/consul.</remarks>
+    public static readonly Feature JwtAuthMethod = new("1.8.0");
+
     /// <summary>A client with ACLs answers "ACL not found" while its servers have none.</summary>
     /// <remarks>
     /// github.com/hashicorp/consul issue 10593; run with 1.7.3 to 1.10.11; not in 1.12.9, without legacy ACLs.

@@ -1,4 +1,4 @@
-namespace ConsulGen.Import;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Reads JSON with positions. It accepts comments and trailing commas, which people copy from tutorials although Consul

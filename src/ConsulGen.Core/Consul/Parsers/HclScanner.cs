@@ -1,4 +1,4 @@
-namespace ConsulGen.Import;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Splits HCL 1 into tokens like hcl/scanner of github.com/hashicorp/hcl v1, which all Consul releases use. A string

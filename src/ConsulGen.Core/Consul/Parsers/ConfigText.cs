@@ -1,9 +1,9 @@
-namespace ConsulGen.Import;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Reads a Consul configuration file in HCL 1 or JSON, with positions. Reports a finding at the first syntax error.
 /// </summary>
-internal static class ConfigText
+public static class ConfigText
 {
     /// <summary>The rule for syntax errors.</summary>
     public const string SyntaxRule = "config-syntax";
@@ -15,15 +15,18 @@ internal static class ConfigText
     /// Chooses the format by the file's extension, as Consul does. HCL 1 reads a text that starts with a brace as JSON
     /// without comments. This method accepts comments in both.
     /// </summary>
+    /// <param name="reportsRepeats">Whether an attribute that HCL sets twice is a finding.</param>
     /// <returns>Null if the text can't be read.</returns>
-    public static MapValue? Read(SourceText source, FindingBag findings)
+    public static MapValue? Read(SourceText source, FindingBag findings, bool reportsRepeats = false)
     {
         var isJson =
             source.Path.EndsWith(".json", StringComparison.OrdinalIgnoreCase)
             || source.Text.AsSpan().TrimStart() is ['{', ..];
         try
         {
-            return isJson ? new JsonParser(source, findings).Document() : new HclParser(source).Document();
+            return isJson
+                ? new JsonParser(source, findings).Document()
+                : new HclParser(source, reportsRepeats).Document();
         }
         catch (SyntaxException e)
         {
@@ -73,23 +76,22 @@ internal sealed class ObjectBuilder
     }
 
     /// <summary>For HCL: repeated maps become a list of maps, lists are joined, and the last scalar wins.</summary>
-    public void Add(Entry entry)
+    /// <returns>False if it replaced a value.</returns>
+    public bool Add(Entry entry)
     {
         if (
             entry.Value is ScalarValue
             || !_places.TryGetValue(entry.Key, out var at)
             || _entries[at].Value is ScalarValue
         )
-        {
-            Set(entry);
-            return;
-        }
+            return Set(entry);
 
         if (!_joined.TryGetValue(entry.Key, out var items))
             _joined[entry.Key] = items = ImmutableArray.CreateBuilder<Value>();
         if (items.Count == 0)
             AddTo(items, _entries[at].Value);
         AddTo(items, entry.Value);
+        return true;
     }
 
     public MapValue Build(SourceSpan span) =>

@@ -1,4 +1,4 @@
-namespace ConsulGen.Import;
+namespace ConsulGen.Core;
 
 /// <summary>
 /// Reads HCL 1 as Consul does. Attributes and blocks mean the same. Each label of a block becomes a map around it.
@@ -8,13 +8,14 @@ internal sealed class HclParser
 {
     private readonly SourceText _source;
     private readonly HclScanner _scanner;
+    private readonly bool _rejectsRepeats;
     private HclToken _token;
     private int _depth;
     private int _count;
 
-    public HclParser(SourceText source)
+    public HclParser(SourceText source, bool rejectsRepeats)
     {
-        _source = source;
+        (_source, _rejectsRepeats) = (source, rejectsRepeats);
         _scanner = new HclScanner(source.Text);
     }
 
@@ -36,7 +37,9 @@ internal sealed class HclParser
         var map = new ObjectBuilder();
         while (_token.Kind != end)
         {
-            map.Add(Entry(end));
+            var key = _token;
+            if (!map.Add(Entry(end)) && _rejectsRepeats)
+                throw new SyntaxException(key.Start, key.Length, "This attribute is set twice.", "Remove one of them.");
             if (_token.Kind == HclTokenKind.Comma)
                 Take();
         }

@@ -1,0 +1,32 @@
+# yaml-language-server: $schema=../schemas/inventory.schema.json
+# Nomad, Vault and Traefik on top of Consul, and the rights of people and CI. docs/apps.md explains it.
+consulgen: 1
+name: apps
+consul: { version: 1.21.4 }
+agent: { data_dir: /opt/consul }
+gossip: {}
+tls: {}
+acl:
+  policies:
+    settings: { description: Change the settings of jobs, key_prefix: { settings/: write } }
+    find-services: { node_prefix: { "": read }, service_prefix: { "": read } }
+  roles:
+    developers: { policies: [settings, find-services] }
+  api_tokens:
+    ci: { roles: [developers] }
+datacenters:
+  dc1:
+    servers:
+      apps: { nomad-server: {} }
+      hosts:
+        "server[1:3]": { address: "10.0.0.[1:3]" }
+    clients:
+      groups:
+        vault:
+          apps: { vault: {} }
+          hosts:
+            "vault[1:2]": { address: "10.0.1.[1:2]" }
+        workers:
+          apps: { nomad-client: {}, traefik: {} }
+          hosts:
+            "worker[1:2]": { address: "10.0.2.[1:2]" }

@@ -1,0 +1,175 @@
+namespace ConsulGen.Core;
+
+/// <summary>Reads the inventory's ACL objects, and reports what Consul would reject.</summary>
+public sealed partial class AclDefinitionReader
+{
+    public const string UndefinedRule = "undefined-acl-object";
+
+    private readonly TemplateReader? _read;
+    private readonly FindingBag _findings;
+
+    private AclDefinitionReader(TemplateReader? read, FindingBag findings) => (_read, _findings) = (read, findings);
+
+    /// <param name="acl">The <see cref="AclDefinitions.Keys"/> of the top-level <c>acl</c>.</param>
+    /// <param name="read">Without it, policies from files have no rules.</param>
+    public static Topology AddTo(Topology topology, MapValue acl, TemplateReader? read, FindingBag findings)
+    {
+        if (acl.IsEmpty && topology.Agents.All(a => a.Apps.IsEmpty))
+            return topology;
+        var reader = new AclDefinitionReader(read, findings);
+        topology = topology.With(reader.Read(acl, topology));
+        reader.CheckReferences(topology);
+        reader.CheckNames(topology);
+        reader.CheckReleases(acl, topology);
+        return topology;
+    }
+
+    /// <summary>The inventory's objects are merged into those of presets, so it can change them.</summary>
+    private AclDefinitions Read(MapValue own, Topology topology)
+    {
+        var (acl, methods) = (own, new List<AuthMethod>());
+        foreach (var datacenter in topology.Datacenters.Where(d => d.Agents.Any(a => a.Acl.IsOn)))
+        {
+            var local = datacenter
+                .Agents.SelectMany(agent => agent.Apps.Select(app => (Agent: agent, App: app)))
+                .DistinctBy(a => a.App.Preset)
+                .Aggregate(MapValue.Empty, (all, a) => Merge.Maps(all, a.App.RenderAcl(a.Agent)));
+            acl = Merge.Maps(local, acl);
+            foreach (var (name, span, body) in Objects(Merge.Maps(local, own), "auth_methods"))
+                methods.Add(new AuthMethod(datacenter.Name, name, span, body));
+        }
+
+        return new AclDefinitions
+        {
+            Policies = [.. Objects(acl, "policies").Select(ReadPolicy)],
+            Roles = [.. Objects(acl, "roles")],
+            ApiTokens = [.. Objects(acl, "api_tokens")],
+            Anonymous = own["anonymous"] is MapValue anonymous ? new("anonymous", anonymous.Span, anonymous) : null,
+            AuthMethods = [.. methods],
+        };
+    }
+
+    private static IEnumerable<AclGrant> Objects(MapValue acl, string key) =>
+        from entry in Merge.Prune(acl.Map(key)).Entries
+        where entry.Value is MapValue
+        select new AclGrant(entry.Key, entry.KeySpan, (MapValue)entry.Value);
+
+    private AclPolicy ReadPolicy(AclGrant policy)
+    {
+        var rules = AclRuleReader.ReadYaml(policy.Source.Without("description", "file"), _findings);
+        if (policy.Source["file"] is ScalarValue file && _read?.Invoke(file.Text) is { } source)
+        {
+            if (source.Text is null)
+                _findings.Add(
+                    AclRuleReader.Rule,
+                    file.Span,
+                    $"The file `{TruncatedText.Truncate(file.Text)}` can't be read. {source.Problem}",
+                    "Use a file in the directory of the inventory, or below it."
+                );
+            else
+                rules = rules.AddRange(AclRuleReader.ReadFile(source.Text, _findings));
+        }
+
+        foreach (var repeated in rules.GroupBy(r => r.Subject).SelectMany(same => same.Skip(1)))
+            _findings.Add(
+                AclRuleReader.Rule,
+                repeated.Span,
+                $"The policy has two rules for `{TruncatedText.Truncate(repeated.Subject)}`.",
+                "Remove one of them."
+            );
+        return new AclPolicy(policy.Name, policy.Description, string.Concat(rules.Select(r => r.ToHcl())))
+        {
+            Span = policy.Span,
+            Written = rules,
+        };
+    }
+
+    private void CheckReferences(Topology topology)
+    {
+        var definitions = topology.AclDefinitions;
+        var policies = definitions.Policies.Select(p => p.Name).Append(AclDefinitions.GlobalManagement).ToHashSet();
+        var roles = definitions.Roles.Select(r => r.Name).ToHashSet();
+        foreach (var grant in definitions.GrantsIn(topology))
+        {
+            Check(grant.Policies, policies, "policy", "policies");
+            Check(grant.Roles, roles, "role", "roles");
+        }
+
+        // A binding rule with a variable names another role for each login.
+        var bound =
+            from method in definitions.AuthMethods
+            from rule in Objects(method.Body, "binding_rules")
+            where rule.Source.Text("bind_type") == "role"
+            select rule.Source["bind_name"];
+        Check(bound.OfType<ScalarValue>().Where(name => !name.HasPlaceholders), roles, "role", "roles");
+
+        void Check(IEnumerable<ScalarValue> names, HashSet<string> known, string kind, string key)
+        {
+            foreach (var name in names.Where(n => !known.Contains(n.Text)))
+                _findings.Add(
+                    UndefinedRule,
+                    name.Span,
+                    $"The {kind} `{TruncatedText.Truncate(name.Text)}` is not defined.",
+                    Suggestion.For(name.Text, known) is { } close
+                        ? $"Did you mean `{close}`?"
+                        : $"Define it below `acl.{key}` at the top of the inventory."
+                );
+        }
+    }
+
+    private void CheckNames(Topology topology)
+    {
+        var (definitions, clusters) = (topology.AclDefinitions, topology.RequiredSecrets.Acl);
+        var generated = clusters.SelectMany(c => c.Policies).Where(p => !p.Span.Exists).Select(p => p.Name);
+        CheckNames(
+            "policy",
+            definitions.Policies.Select(p => (p.Name, p.Span)),
+            [.. generated, AclDefinitions.GlobalManagement]
+        );
+        CheckNames("role", definitions.Roles.Select(r => (r.Name, r.Span)), []);
+        CheckNames("auth method", definitions.AuthMethods.Select(m => (m.Name, m.Span)).DistinctBy(m => m.Name), []);
+        var shared = clusters.SelectMany(c => c.Tokens).Where(t => !t.Users.IsEmpty).Select(t => t.Name);
+        CheckNames(
+            "token",
+            definitions.ApiTokens.Select(t => (t.Name, t.Span)),
+            [.. shared, "anonymous", "management", AclPolicies.Prometheus, AclPolicies.Snapshots]
+        );
+    }
+
+    /// <summary>Consul compares names without case.</summary>
+    private void CheckNames(string kind, IEnumerable<(string Name, SourceSpan Span)> names, IEnumerable<string> others)
+    {
+        var taken = others.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        foreach (var (name, span) in names)
+        {
+            var problem = $"`{TruncatedText.Truncate(name)}` can't be the name of this {kind}";
+            if (!ValidName().IsMatch(name))
+                _findings.Add("invalid-name", span, problem + ".", "Use up to 128 letters, digits, `-` and `_`.");
+            else if (!taken.Add(name))
+                _findings.Add("invalid-name", span, $"{problem}, because another {kind} has it.", "Use another name.");
+        }
+    }
+
+    private void CheckReleases(MapValue acl, Topology topology)
+    {
+        if (topology.RequiredSecrets.Acl.IsEmpty && acl.Entries is [var first, ..])
+            _findings.Add(
+                "unused-setting",
+                first.KeySpan,
+                $"`acl.{first.Key}` has no effect, because no cluster has ACLs and Consul 1.5.0 or later.",
+                "Turn ACLs on, or remove it."
+            );
+        var old = topology.Agents.FirstOrDefault(a => a.IsServer && !a.Version.Has(Feature.JwtAuthMethod));
+        foreach (var method in old is null ? [] : topology.AclDefinitions.AuthMethods)
+            _findings.Add(
+                "unsupported-version",
+                method.Span,
+                $"The auth method `{TruncatedText.Truncate(method.Name)}` needs Consul 1.8.0 or later, but "
+                    + $"{old!.Name} has {old.Version}.",
+                "Upgrade the servers first."
+            );
+    }
+
+    [GeneratedRegex(@"^[A-Za-z0-9_-]{1,128}\z")]
+    private static partial Regex ValidName();
+}

@@ -1,0 +1,21 @@
+# Tried with Patroni 3.0.2.
+options:
+  user: { default: postgres }
+  scope: { pattern: "[A-Za-z][A-Za-z0-9_.-]*", expected: the name of the Patroni cluster }
+  namespace: { default: service, pattern: "[\\w.-]+(/[\\w.-]+)*", expected: a key prefix without a slash at its ends }
+group_by: scope
+holds_lock: true
+needs:
+  leave_on_terminate:
+    value: false
+    otherwise: the primary loses its lock when this agent restarts, and replicas stop streaming for 10 seconds
+files:
+  # Patroni would lose a token from the environment at its next reload.
+  consul.yml: { template: patroni.yml, action: reload }
+policy: |
+  # Without it, Patroni can't store its state, and doesn't start PostgreSQL.
+  key_prefix "{{ namespace }}/{{ scope }}/" { policy = "write" }
+  # Without it, Patroni gets no session, and no member becomes the primary.
+  session "{{ node_name }}" { policy = "write" }
+  # Without it, the database works, but is missing in the catalog and in DNS. Patroni logs no error.
+  service "{{ scope | downcase | replace: '_', '-' | replace: '.', '-' }}" { policy = "write" }

@@ -1,0 +1,11 @@
+# Tried with Traefik 3.7.1.
+options:
+  user: { default: traefik }
+files:
+  consul.env: { template: traefik.env, action: restart }
+  token: { template: app-token, action: restart }
+policy: |
+  # Without it, Traefik finds no service, and answers 404.
+  service_prefix "" { policy = "read" }
+  # Without it, Traefik finds no instance. It answers 404, and logs nothing.
+  node_prefix "" { policy = "read" }

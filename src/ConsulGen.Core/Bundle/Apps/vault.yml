@@ -1,0 +1,24 @@
+# Tried with Vault 2.0.1.
+options:
+  user: { default: vault }
+  storage: { default: consul, pattern: consul|raft, expected: consul or raft }
+  path: { default: vault/, pattern: "([\\w.-]+/)+", expected: "a key prefix that ends with a slash, such as vault/" }
+  service: { default: vault, pattern: "[a-z0-9][a-z0-9-]*", expected: "lower-case letters, digits and hyphens" }
+group_by: service
+holds_lock: true
+needs:
+  leave_on_terminate:
+    value: false
+    otherwise: with Consul as its storage, Vault has no active node for 15 seconds when this agent restarts
+files:
+  # One file, because a second storage block would replace the first.
+  consul.hcl: { template: vault.hcl, action: restart }
+policy: |
+  {% if storage == "consul" %}
+  # Without it, Vault can't read its storage, and doesn't start.
+  key_prefix "{{ path }}" { policy = "write" }
+  # Without it, Vault can't take the lock, and no node becomes active.
+  session "{{ node_name }}" { policy = "write" }
+  {% endif %}
+  # Without it, Vault works, but is missing in the catalog and in DNS.
+  service "{{ service }}" { policy = "write" }

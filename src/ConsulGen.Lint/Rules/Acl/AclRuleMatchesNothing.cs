@@ -1,0 +1,47 @@
+namespace ConsulGen.Lint;
+
+/// <summary>Consul compares the name in a rule as it is (tried with 1.7.3 and 1.21.4).</summary>
+internal sealed class AclRuleMatchesNothing()
+    : LintRule("acl-rule-matches-nothing", Severity.Warning, "An ACL rule has a name that probably matches nothing")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var rule in topology.AclDefinitions.Policies.SelectMany(p => p.Written))
+            if (rule.Label is { } label && FindMistake(rule, label, topology) is var (reason, help))
+                report(rule.Span, $"`{TruncatedText.Truncate(rule.Subject)}` {reason}.", help);
+    }
+
+    private static (string Reason, string Help)? FindMistake(AclRule rule, string label, Topology topology)
+    {
+        var prefix = $"Use `{rule.Kind}_prefix` with the start of the names. An empty prefix matches all.";
+        return (rule.Resource, label) switch
+        {
+            _ when label.Contains('*', StringComparison.Ordinal) => ("has a `*`, which is not a wildcard", prefix),
+            _ when label.Contains("{{", StringComparison.Ordinal) => (
+                "has a template, which Consul doesn't fill in",
+                "Write the name itself."
+            ),
+            _ when label != label.Trim() => ("has a space at the start or end of its name", "Remove the space."),
+            (_, "") when !rule.IsPrefix => ("matches only the empty name", prefix),
+            ("key", [.., '/']) => ("matches only this key, and none below it", "Use `key_prefix`."),
+            ("key" or "key_prefix", ['/', ..]) => ("starts with `/`, but keys don't", "Remove the first `/`."),
+            _ when FindOtherCase(rule, label, topology) is { } name => (
+                "differs in case from the name that Consul sees",
+                $"Write `{TruncatedText.Truncate(name)}`."
+            ),
+            _ => null,
+        };
+    }
+
+    private static string? FindOtherCase(AclRule rule, string label, Topology topology)
+    {
+        var names = rule.Resource switch
+        {
+            "service" => topology.DistinctAgents.SelectMany(a => a.Services).Select(s => s.Name),
+            "agent" or "node" or "session" => topology.Agents.Select(a => a.NodeName),
+            _ => [],
+        };
+        var similar = names.Where(name => name.Equals(label, StringComparison.OrdinalIgnoreCase)).ToList();
+        return similar.Contains(label) ? null : similar.FirstOrDefault();
+    }
+}

@@ -1,0 +1,56 @@
+namespace ConsulGen.Lint;
+
+/// <summary>The most specific rule wins across all policies of a token (tried with 1.7.3 and 1.21.4).</summary>
+internal sealed class AclRuleNarrows()
+    : LintRule("acl-rule-narrows", Severity.Warning, "A narrow rule takes away what another policy allows")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var definitions = topology.AclDefinitions;
+        var policies = definitions.Policies.ToDictionary(p => p.Name, p => p.Written);
+        policies[AclDefinitions.GlobalManagement] =
+        [
+            .. AclRuleReader.Kinds.Select(kind => new AclRule(kind + "_prefix", "", "write", null, SourceSpan.None)),
+        ];
+        var roles = definitions.Roles.ToLookup(r => r.Name);
+        var apps = topology.Agents.SelectMany(a => a.Apps.Select(app => (Agent: a, App: app)));
+        var presets = apps.DistinctBy(a => a.App.Grant.Key).ToDictionary(a => a.App.Grant.Key);
+        foreach (var grant in definitions.GrantsIn(topology))
+        {
+            var names = grant.Policies.Concat(grant.Roles.SelectMany(r => roles[r.Text]).SelectMany(r => r.Policies));
+            List<(string Policy, AclRule Rule)> rules =
+            [
+                .. from name in names.Select(n => n.Text).Distinct()
+                from rule in policies.GetValueOrDefault(name, [])
+                select ($"`{TruncatedText.Truncate(name)}`", rule),
+            ];
+            if (rules.Count > 0 && presets.TryGetValue(grant.Key, out var app))
+                rules.AddRange(
+                    AclRuleReader
+                        .ReadFile(new SourceText("preset", app.App.RenderPolicy(app.Agent)), new FindingBag())
+                        .Select(rule => ("its preset", rule with { Span = grant.Span }))
+                );
+            Check(grant, rules, report);
+        }
+    }
+
+    private static void Check(AclGrant grant, List<(string Policy, AclRule Rule)> rules, Report report)
+    {
+        var writes = rules.Where(r => r.Rule.Access == "write").ToList();
+        var broad = writes.Where(r => r.Rule.IsPrefix).ToLookup(r => r.Rule.Kind);
+        var written = writes.Select(r => r.Rule.Subject).ToHashSet();
+        // An exception within one policy, or with deny, is what its author wants.
+        foreach (var (policy, rule) in rules.Where(r => r.Rule.Access is "read" or "list"))
+        {
+            var covering = broad[rule.Kind].Where(b => rule.Label!.StartsWith(b.Rule.Label!, StringComparison.Ordinal));
+            if (written.Contains(rule.Subject) || covering.Any(b => b.Policy == policy) || !covering.Any())
+                continue;
+            report(
+                rule.Span,
+                $"`{TruncatedText.Truncate(grant.Name)}` can't write `{TruncatedText.Truncate(rule.Subject)}`, "
+                    + $"although {covering.First().Policy} allows it. This more specific rule of {policy} wins.",
+                "Remove one of the policies there, or change this rule to `write`."
+            );
+        }
+    }
+}

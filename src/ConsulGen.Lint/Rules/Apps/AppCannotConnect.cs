@@ -1,0 +1,32 @@
+namespace ConsulGen.Lint;
+
+internal sealed class AppCannotConnect()
+    : LintRule("app-cannot-connect", Severity.Error, "An app can't use the HTTP API of its agent")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var problems =
+            from agent in topology.Agents
+            from app in agent.Apps
+            let reason = FindReason(agent, app)
+            where reason is not null
+            group agent.Name by (app.Span, app.Name, reason);
+        foreach (var hosts in problems)
+            report(
+                hosts.Key.Span,
+                $"{hosts.Key.Name} can't use the agent of {HostNames.Short(hosts)}, because {hosts.Key.reason}.",
+                "Open `ports.http` on these hosts, with `addresses.http: 127.0.0.1`."
+            );
+    }
+
+    private static string? FindReason(Agent agent, App app) =>
+        HttpApi.FromAgent(agent) switch
+        {
+            null => "it has no HTTP API",
+            { Socket: not null } when app.Preset != AppPreset.Generic => "its API has only a Unix socket",
+            { Client: not null } => "its API requires a client certificate",
+            { Ca: not null } when !agent.IsServer && Tls.IsAutomatic(agent.Security.Tls) =>
+                "its API has only a certificate from auto_encrypt, whose CA isn't in a file",
+            _ => null,
+        };
+}

@@ -1,0 +1,41 @@
+namespace ConsulGen.Plan;
+
+/// <summary>The running agent decides how it stops, and a running app keeps its address.</summary>
+internal sealed class AppInterrupted()
+    : RiskRule("app-interrupted", Severity.Warning, "An app loses its lock or its connection to the agent")
+{
+    public override bool InterruptsServices => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        var affected =
+            from agent in change.Agents
+            where agent is { Old: not null, New: not null, Update: >= HostUpdate.Restart }
+            from app in agent.Agent.Apps
+            from problem in FindProblems(agent, agent.Old!, app)
+            group (agent.Name, app.Span) by (app.Name, problem);
+        foreach (var hosts in affected)
+        {
+            var (app, (effect, help)) = hosts.Key;
+            var names = hosts.Select(h => h.Name);
+            report(Severity.Warning, hosts.First().Span, $"{app} on {HostNames.Short(names)} {effect}.", help, names);
+        }
+    }
+
+    private static IEnumerable<(string Effect, string Help)> FindProblems(AgentChange change, Agent old, App app)
+    {
+        var leaves = old.Config.Flag("leave_on_terminate") ?? !old.IsServer;
+        if (app.Preset.HoldsLock && (leaves || change.Update == HostUpdate.Replace))
+            yield return (
+                "will lose its lock if it runs, because the old agent leaves the cluster when it stops",
+                "Deploy this when a failover is acceptable. After a deployment with `leave_on_terminate: false`, which "
+                    + "the preset sets, restarts keep the lock."
+            );
+        var (before, after) = (HttpApi.FromAgent(old)?.Address, HttpApi.FromAgent(change.Agent)?.Address);
+        if (before != after && before is not null && old.Apps.Any(a => a.Name == app.Name))
+            yield return (
+                "can't reach Consul until it reads its new files, because the address of the agent's API changes",
+                "Deploy one host at a time with `--limit`, and restart the app there before you go on."
+            );
+    }
+}

@@ -1,0 +1,56 @@
+# shellcheck shell=bash source=common.sh
+# The presets, with the real programs. It starts with apps.yml, in which two agents have only HTTPS.
+. "${BASH_SOURCE[0]%/*}/common.sh"
+# shellcheck source=programs.sh
+. "${BASH_SOURCE[0]%/*}/programs.sh"
+
+install_programs server1 10.0.0.1 nomad traefik
+install_programs app1 10.0.1.1 nomad vault
+install_programs app2 10.0.1.2 nomad vault
+PENDING=nomad-workloads change 'first start'
+says 'Pending: Start nomad-server in dc1' 'Pending: Start or restart vault on app1, app2'
+
+title 'the programs start'
+for app in nomad-server vault patroni; do start_app app1 $app; done
+start_app app2 nomad-server && start_app app2 vault && start_app server1 nomad-client && start_app server1 traefik
+eventually get app1:8200/v1/sys/seal-status
+initialize_vault app1 && unseal app1
+eventually get app1:8200/v1/sys/health
+eventually unseal app2
+eventually get app1:8008/primary
+start_app app2 patroni
+eventually get app2:8008/replica
+eventually is_registered vault && eventually is_registered main
+eventually get app1:4646/.well-known/jwks.json
+
+change 'workload identity'
+says 'created auth-method nomad-workloads' && never_says Pending
+succeeds run_job
+eventually is_routed
+api app1 'acl/tokens?authmethod=nomad-workloads' | grep -q '"ServiceName":"web"'
+succeeds stop_job
+eventually eval '! is_registered web'
+
+title 'every agent restarts'
+sql app1 'create table writes (n int)'
+sessions() { api app1 session/list | grep -oP '"ID":"[^"]+' | sort; }
+before=$(sessions)
+ask vault get app1:8200/v1/sys/health
+ask patroni sql app1 'insert into writes values (1)'
+edit 's/^agent: {/& disable_coordinates: true,/'
+during 'every agent restarts' deploy
+grep -q '3 hosts changed' "$LAB/run/event"
+[[ $(sessions) == "$before" ]]
+get app1:8200/v1/sys/health >/dev/null
+sql app1 'insert into writes values (2)'
+eventually eval '[[ $(sql app2 "select max(n) from writes") == 2 ]]'
+
+title "Patroni's token rotates"
+rotate --rotate app-patroni
+succeeds deploy
+says 'Pending: Reload patroni on app1, app2'
+for host in app1 app2; do on $host 'systemctl kill --kill-whom main -s HUP lab-patroni'; done
+rotate --drop-previous app-patroni
+during 'the old token is deleted' eval 'deploy && sleep 45'
+[[ $(sessions) == "$before" ]]
+get app1:8008/primary >/dev/null

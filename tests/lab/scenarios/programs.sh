@@ -1,0 +1,117 @@
+# shellcheck shell=bash
+# Configures the programs of apps.yml, with nothing about Consul but the bundle's files. The PATH must have them.
+
+install_programs() { # HOST ADDRESS PROGRAM...
+    local program
+    for program in "${@:3}"; do
+        on "$1" "install -m 755 /dev/stdin /usr/local/bin/$program" <"$(command -v "$program")"
+        on "$1" "useradd --system $program && install -d -o $program /srv/$program"
+    done
+    on "$1" 'cat >/etc/nomad-server.hcl' <<END
+data_dir = "/srv/nomad"
+bind_addr = "$2"
+disable_update_check = true
+server {
+  enabled = true
+  bootstrap_expect = 2
+}
+END
+    on "$1" 'cat >/etc/nomad-client.hcl' <<END
+data_dir = "/srv/nomad"
+bind_addr = "$2"
+disable_update_check = true
+client {
+  enabled = true
+  cpu_total_compute = 1000
+  network_interface = "eth0"
+  options = { "driver.allowlist" = "raw_exec", "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean" }
+}
+plugin "raw_exec" {
+  config { enabled = true }
+}
+END
+    on "$1" 'cat >/etc/vault.hcl' <<END
+api_addr = "http://$2:8200"
+disable_mlock = true
+listener "tcp" {
+  address = "0.0.0.0:8200"
+  tls_disable = true
+}
+END
+    on "$1" 'install -d -o postgres /srv/patroni /etc/patroni.d; ln -s /etc/consul-apps/patroni/consul.yml /etc/patroni.d'
+    on "$1" 'cat >/etc/patroni.d/patroni.yml' <<END
+name: $1
+restapi: { listen: "$2:8008", connect_address: "$2:8008" }
+bootstrap: { dcs: { loop_wait: 2 }, initdb: [no-sync], pg_hba: [host all all all trust, host replication all all trust] }
+postgresql:
+  listen: $2:5432
+  connect_address: $2:5432
+  data_dir: /srv/patroni/data
+  pgpass: /srv/patroni/pgpass
+  bin_dir: $(echo /usr/lib/postgresql/*/bin)
+  parameters: { unix_socket_directories: /srv/patroni, shared_buffers: 16MB, fsync: false }
+  authentication: { superuser: { username: postgres }, replication: { username: replicator, password: lab } }
+END
+}
+
+start_app() { # HOST APP
+    local command
+    case $2 in
+        nomad-*) command="--uid nomad nomad agent -config /etc/$2.hcl -config /etc/consul-apps/$2/consul.hcl" ;;
+        vault) command='--uid vault vault server -config /etc/vault.hcl -config /etc/consul-apps/vault/consul.hcl' ;;
+        patroni) command='--uid postgres patroni /etc/patroni.d' ;;
+        traefik)
+            command='--uid traefik -p EnvironmentFile=/etc/consul-apps/traefik/consul.env'
+            command+=' -E TRAEFIK_ENTRYPOINTS_WEB_ADDRESS=:8080 -E TRAEFIK_GLOBAL_CHECKNEWVERSION=false'
+            command+=' -E TRAEFIK_PROVIDERS_CONSULCATALOG_REFRESHINTERVAL=1s traefik'
+            ;;
+    esac
+    on "$1" "systemctl stop lab-$2 2>/dev/null; systemd-run --quiet --collect --unit lab-$2 $command"
+}
+
+get() { curl -fsS -m 5 "$@"; }
+
+is_registered() { api app1 "health/service/$1?passing" | grep -q '"Service"'; }
+
+unseal() { get "$1:8200/v1/sys/unseal" -X PUT -d "{\"key\": \"$(<"$HOME/unseal.key")\"}" >/dev/null; }
+
+initialize_vault() { # HOST
+    get "$1:8200/v1/sys/init" -m 60 -X PUT -d '{"secret_shares": 1, "secret_threshold": 1}' |
+        grep -oP '"keys":\["\K[^"]+' >"$HOME/unseal.key"
+}
+
+sql() { psql -h "$1" -U postgres -qAtc "$2"; }
+
+run_job() {
+    nomad job run -address http://10.0.1.1:4646 -detach - <<'END'
+job "web" {
+  group "web" {
+    network {
+      port "http" {}
+    }
+    service {
+      name = "web"
+      port = "http"
+      tags = ["traefik.enable=true", "traefik.http.routers.web.rule=PathPrefix(`/`)"]
+    }
+    task "web" {
+      driver = "raw_exec"
+      consul {}
+      config {
+        command = "/usr/bin/python3"
+        args = ["-m", "http.server", "--directory", "local", "${NOMAD_PORT_http}"]
+      }
+      template {
+        destination = "local/index.html"
+        data = "{{ range service \"consul\" }}Consul is on {{ .Node }}{{ end }}"
+        change_mode = "noop"
+      }
+    }
+  }
+}
+END
+}
+
+stop_job() { nomad job stop -address http://10.0.1.1:4646 -detach -purge web; }
+
+is_routed() { get server1:8080 | grep -q 'Consul is on server1'; }
