@@ -20,6 +20,17 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void the_playbook_keeps_its_promise(string version, string scenario) => Run(scenario, version);
 
     [LabTheory]
+    [ConsulSince("1.7.3")]
+    public void own_acl_objects_are_created_repaired_and_deleted(string version) =>
+        Run("acl", version, inventoryName: "acl");
+
+    [LabTheory("nomad", "vault", "traefik", "patroni", "psql")]
+    [ConsulSince("1.21.4", "apps")]
+    [ConsulSince("1.21.4", "rights")]
+    public void apps_work_with_their_presets(string version, string scenario) =>
+        Run(scenario, version, inventoryName: scenario);
+
+    [LabTheory]
     [ConsulUpgrade]
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
 
@@ -42,6 +53,6 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
             )
         );
 
-    private void Run(string scenario, string version, string variables = "") =>
-        log.WriteLine(Lab.RunScenario(scenario, version, variables));
+    private void Run(string scenario, string version, string variables = "", string inventoryName = "prod") =>
+        log.WriteLine(Lab.RunScenario(scenario, version, variables, inventoryName));
 }

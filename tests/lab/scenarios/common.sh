@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What the scenarios share. Each one starts with prod.yml: tests/lab/lab.sh tests/lab/scenarios/prod.yml SCENARIO
+# What the scenarios share. Most start with prod.yml: tests/lab/lab.sh tests/lab/scenarios/prod.yml SCENARIO
 set -eEo pipefail
 output=$HOME/output
 trap 'tail -n 60 "$output"; echo "line $LINENO failed: $BASH_COMMAND"' ERR

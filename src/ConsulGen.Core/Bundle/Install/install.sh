@@ -541,7 +541,7 @@ list_foreign_files() { # Consul merges them with ours.
 
 show_difference() { # PATH: never the content of secrets, or of files that we didn't write
     local line
-    [[ ${kinds[$1]-} == file ]] || return 0
+    [[ ${kinds[$1]-} == file && $1 != /etc/"$unit"-apps/* ]] || return 0
     if [[ -e $root$1 && $'\n'${installed[path]-}$'\n' != *$'\n'"$1"$'\n'* ]]; then
         report diff "$1 replaces a file that ConsulGen didn't write" "  It replaces a file that ConsulGen didn't write."
         return

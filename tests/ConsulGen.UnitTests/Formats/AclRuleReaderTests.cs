@@ -1,0 +1,41 @@
+namespace ConsulGen.Tests.Formats;
+
+public class AclRuleReaderTests
+{
+    [Theory]
+    [InlineData("service \"web\" { policy = \"write\" } # a comment")]
+    [InlineData("\ufeffservice web {\r\n  policy = \"write\",\r\n}\r\n")]
+    [InlineData("service = { web = { policy = \"write\" } }")]
+    [InlineData("""{ "service": { "web": { "policy": "write" } } }""")]
+    [InlineData("""{ "service": [{ "web": [{ "policy": "write" }] }] }""")]
+    public void each_spelling_gives_the_same_rule(string text)
+    {
+        var findings = new FindingBag();
+        var rule = Assert.Single(AclRuleReader.ReadFile(new SourceText("a.hcl", text), findings));
+        Assert.Equal("service \"web\" {\n  policy = \"write\"\n}\n", rule.ToHcl());
+        Assert.Empty(findings.Findings);
+    }
+
+    [Theory]
+    [InlineData("servce \"web\" { policy = \"write\" }", "unknown resource `servce`")]
+    [InlineData("namespace \"a\" { operator = \"read\" }", "unknown resource `namespace`")]
+    [InlineData("""{ "Name": "a", "Rules": "" }""", "unknown resource `Name`")]
+    [InlineData("key_prefix { policy = \"write\" }", "has no name")]
+    [InlineData("service = \"write\"", "has no name")]
+    [InlineData("service \"a\" { intentions = \"read\" }", "has no `policy`")]
+    [InlineData("service \"a\" \"b\" { policy = \"read\" }", "unknown attribute `b`")]
+    [InlineData("service \"a\" { policy = \"read\" intention = \"read\" }", "unknown attribute `intention`")]
+    [InlineData("service \"a\" { policy = \"list\" }", "not an access level")]
+    [InlineData("operator = \"Write\"", "not an access level")]
+    [InlineData("acl \"\" { policy = \"read\" }", "not an access level")]
+    [InlineData("node \"${node_name}\" { policy = \"read\" }", "placeholders")]
+    [InlineData("acl = \"read\"\nacl = \"write\"", "set twice")]
+    [InlineData("acl = read", "no quotes")]
+    [InlineData("""{ "acl": "read" """, "not valid JSON")]
+    public void a_rule_that_consul_would_ignore_or_reject_is_reported(string text, string message)
+    {
+        var findings = new FindingBag();
+        AclRuleReader.ReadFile(new SourceText("a.hcl", text), findings);
+        Assert.Contains(findings.Findings, f => f.Message.Contains(message, StringComparison.Ordinal));
+    }
+}
