@@ -203,7 +203,8 @@ remove_file() { # PATH
         systemctl disable --quiet --now "${1##*/}" 2>/dev/null || true
     fi
     rm -f "$root$1"
-    [[ $1 != *.service.d/* ]] || rmdir "$root${1%/*}" 2>/dev/null || true
+    [[ $1 != @(*.service.d|/etc/*-apps/*)/* ]] || rmdir "$root${1%/*}" 2>/dev/null || true
+    [[ $1 != /etc/*-apps/*/* ]] || rmdir "$root${1%/*/*}" 2>/dev/null || true
     while read -r name path; do
         [[ $managed && $path == "$1" ]] || continue
         case $name in
@@ -327,6 +328,22 @@ list_secrets() {
     fi
 }
 
+fill_app_files() { # @token@ stands for the app's token, which is in secrets/app:NAME
+    local name path text value
+    while read -r name _ path; do
+        [[ $name && ${attributes[$path]} == 400\ * ]] || continue
+        read_text "$from/secrets/app:$name" value
+        [[ $value ]] || fail "$from lacks the token of $name. 'consulgen secrets' creates it."
+        secrets[app:$name]=${value%$'\n'}
+        read_text "${sources[$path]}" text
+        kinds[$path]=generated sources[$path]=$work/app-$name-${path##*/}
+        printf %s "${text//@token@/"${secrets[app:$name]}"}" >"${sources[$path]}"
+        # Root keeps the token until the app's package has created its user.
+        [[ ${attributes[$path]} != '400 0 0' || ${conf[file]} == *"0400 root root $path"* ]] ||
+            report app_without_user "$name" "$node: the user of $name doesn't exist yet"
+    done <<<"${conf[app_file]-}"
+}
+
 release_of() { # PROGRAM: such as 1.21.4 or 1.21.4+ent. Empty if it isn't Consul.
     timeout 60 "$1" version 2>/dev/null | sed -n '1s/^Consul v\{0,1\}\([0-9.]*\)[^+]*\(+ent\)\{0,1\}.*/\1\2/p' || true
 }
@@ -404,6 +421,7 @@ compare_files() {
 }
 
 is_read_by_service() { # PATH
+    [[ $1 != /etc/"$unit"-apps/* ]] || return
     [[ ${kinds[$1]-} == secret_file || $1 == "${config_dir:-none}"/* || $1 == /etc/@(nginx|haproxy)/* ]] ||
         [[ $1 == */"$unit.service" || $1 == */supervisor*/"$unit".* ]]
 }
@@ -523,7 +541,7 @@ list_foreign_files() { # Consul merges them with ours.
 
 show_difference() { # PATH: never the content of secrets, or of files that we didn't write
     local line
-    [[ ${kinds[$1]-} == file ]] || return 0
+    [[ ${kinds[$1]-} == file && $1 != /etc/"$unit"-apps/* ]] || return 0
     if [[ -e $root$1 && $'\n'${installed[path]-}$'\n' != *$'\n'"$1"$'\n'* ]]; then
         report diff "$1 replaces a file that ConsulGen didn't write" "  It replaces a file that ConsulGen didn't write."
         return
@@ -834,6 +852,7 @@ fi
 [[ $preview ]] || create_user
 list_files
 list_secrets
+fill_app_files
 list_program
 compare_files
 compare_service
@@ -876,6 +895,9 @@ for path in "${changed[@]}"; do
     report change "$path" "${preview:+would }change $path"
     [[ $preview != --check ]] || show_difference "$path"
 done
+while read -r name needs path; do
+    [[ ! $name || " ${changed[*]} " != *" $path "* ]] || report app "$needs $name" "$name needs a $needs for $path"
+done <<<"${conf[app_file]-}"
 for path in "${removed[@]}"; do report remove "$path" "${preview:+would }remove $path"; done
 for problem in "${problems[@]}"; do report problem "$problem" "$problem"; done
 if [[ ! $preview && ($is_different || ! $has_directories) ]]; then

@@ -199,6 +199,12 @@ class Scheduling(Case):
         self.assertEqual([len(batch) for batch in batches], [2] * 6)
         self.assertEqual([sum("rare" in host.services for host in batch) for batch in batches[:2]], [1, 1])
 
+    def test_a_batch_never_has_all_hosts_of_an_app(self):
+        clients = [copy.copy(self.bundle.hosts["dc1/web1"]) for _ in range(10)]
+        clients[0].groups = clients[1].groups = ["app:patroni:main"]
+        batches = schedules.create_batches(clients, clients)
+        self.assertEqual([sum(bool(host.groups) for host in batch) for batch in batches[:2]], [1, 1])
+
 
 class Reading(Case):
     def open_secrets(self, change=lambda directory: None):

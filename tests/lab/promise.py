@@ -141,7 +141,9 @@ def check_agent(host):
         json.loads(p.read_text())["ID"] for p in BUNDLE.glob(f"cluster/{host.datacenter}/services/{host.node}/*")
     }
     node = host.ask(f"catalog/node/{host.setting('node_name')}") or {}
-    expect(f"{host.node}: services", set(node.get("Services") or {}) - {"consul"}, names | external)
+    found = set(node.get("Services") or {}) - {"consul"}
+    # Apps register services of their own.
+    expect(f"{host.node}: services", found & (names | external) if host.get("app_file") else found, names | external)
 
 
 def check_datacenter(agents, all_agents):

@@ -156,7 +156,8 @@ public sealed partial class AclDefinitionReader
             _findings.Add(
                 "unused-setting",
                 first.KeySpan,
-                $"`acl.{first.Key}` has no effect, because no cluster has ACLs and Consul 1.5.0 or later.",
+                $"`acl.{first.Key}` has no effect, because no cluster has ACLs and Consul "
+                    + $"{Feature.ChosenTokenSecrets.Since.General} or later.",
                 "Turn ACLs on, or remove it."
             );
         var old = topology.Agents.FirstOrDefault(a => a.IsServer && !a.Version.Has(Feature.JwtAuthMethod));
@@ -164,8 +165,8 @@ public sealed partial class AclDefinitionReader
             _findings.Add(
                 "unsupported-version",
                 method.Span,
-                $"The auth method `{TruncatedText.Truncate(method.Name)}` needs Consul 1.8.0 or later, but "
-                    + $"{old!.Name} has {old.Version}.",
+                $"The auth method `{TruncatedText.Truncate(method.Name)}` needs Consul "
+                    + $"{Feature.JwtAuthMethod.Since.General} or later, but {old!.Name} has {old.Version}.",
                 "Upgrade the servers first."
             );
     }

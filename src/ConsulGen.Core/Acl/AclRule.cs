@@ -81,7 +81,7 @@ public sealed class AclRuleReader
         {
             if (item is not MapValue map || map.IsEmpty || map["policy"] is ScalarValue)
             {
-                var example = _isYaml ? $"{resource}: {{ NAME: read }}" : $"{resource} \"NAME\" {{ policy = \"read\" }}";
+                var example = resource + (_isYaml ? ": { NAME: read }" : " \"NAME\" { policy = \"read\" }");
                 _findings.Add(Rule, item.Span, $"This `{resource}` rule has no name.", $"Write `{example}`.");
                 continue;
             }

@@ -15,7 +15,7 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     /// <summary>The name of its token among a host's secrets. No secret of the inventory has a colon.</summary>
     public string SecretName => "app:" + Name;
 
-    /// <summary>The sets of hosts that must not restart together: all with this app, and those of its cluster.</summary>
+    /// <summary>Hosts that must not all restart together: those with this app, and those of its cluster.</summary>
     public IEnumerable<string> Groups =>
         Preset.GroupBy is { } key ? [$"app:{Name}", $"app:{Name}:{Settings.Text(key)}"] : [$"app:{Name}"];
 

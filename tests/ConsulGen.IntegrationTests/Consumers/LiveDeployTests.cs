@@ -28,7 +28,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4", "apps")]
     [ConsulSince("1.21.4", "rights")]
     public void apps_work_with_their_presets(string version, string scenario) =>
-        Run(scenario, version, inventoryName: scenario);
+        Run(scenario, version, inventoryName: "apps");
 
     [LabTheory]
     [ConsulUpgrade]

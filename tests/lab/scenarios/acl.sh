@@ -2,7 +2,7 @@
 # The inventory's own ACL objects and an app's token, in two datacenters. It starts with acl.yml.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-token_of() { python3 -c 'import json, sys; print(json.load(sys.stdin)[sys.argv[1]])' "$1" <"$HOME/secrets/tokens.json"; }
+token_of() { grep -oP "\"$1\": *\"\K[^\"]+" "$HOME/secrets/tokens.json"; }
 
 can_write() { # HOST KEY TOKEN
     on "$1" "curl -fsS -H @- -X PUT 127.0.0.1:8500/v1/kv/$2" <<<"X-Consul-Token: $3" &>/dev/null
@@ -14,7 +14,8 @@ if grep -q 'version: 1\.7\.' "$INVENTORY"; then has_jwt=''; else has_jwt=1; fi
 if [[ $has_jwt ]]; then
     key=$(openssl ecparam -name prime256v1 -genkey | openssl pkey -pubout | sed 's/$/\\\\n/' | tr -d '\n')
     rules='binding_rules: { all: { bind_type: role, bind_name: operators } }'
-    edit "s|^acl:|&\n  auth_methods: { sso: { max_token_ttl: 1h, config: { JWTValidationPubKeys: [\"$key\"] }, $rules } }|"
+    config="config: { JWTValidationPubKeys: [\"$key\"] }"
+    edit "s|^acl:|&\n  auth_methods: { sso: { max_token_ttl: 1h, $config, $rules } }|"
 fi
 
 change 'first start'
@@ -29,7 +30,8 @@ says 'prod: nothing to do'
 
 title 'changes by hand are repaired'
 api server1 "acl/policy/$(id_of policy billing)" -X DELETE >/dev/null
-api server1 "acl/policy/$(id_of policy find)" -X PUT -d '{"Name": "find", "Description": " (consulgen prod)"}' >/dev/null
+api server1 "acl/policy/$(id_of policy find)" -X PUT >/dev/null \
+    -d '{"Name": "find", "Description": " (consulgen prod)"}'
 [[ ! $has_jwt ]] || api server2 acl/auth-method/sso -X DELETE >/dev/null
 succeeds deploy
 says 'created policy billing' 'updated policy find' 'updated role operators' 'updated token dc2.server2.app-billing'
@@ -61,7 +63,10 @@ can_write server1 other/a "$old" && false
 on server2 '[[ ! -e /etc/consul-apps ]]'
 
 title '1,000 tokens'
-time_run() { local start=$EPOCHREALTIME && succeeds playbook && says 'nothing to do' && echo "$EPOCHREALTIME - $start"; }
+time_run() {
+    local start=$EPOCHREALTIME
+    succeeds playbook && says 'nothing to do' && echo "$EPOCHREALTIME - $start"
+}
 few=$(time_run)
 edit "s/^acl:/&\n  api_tokens:$(printf '\\n    t%s: { policies: [find] }' {1..1000})/"
 prepare && succeeds playbook

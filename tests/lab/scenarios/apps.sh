@@ -33,7 +33,9 @@ eventually eval '! is_registered web'
 
 title 'every agent restarts'
 sql app1 'create table writes (n int)'
-sessions() { api app1 session/list | grep -oP '"ID":"[^"]+' | sort; }
+sessions() {
+    for key in vault/core/lock service/main/leader; do api app1 "kv/$key" | grep -oP '"Session":"[^"]+'; done
+}
 before=$(sessions)
 ask vault get app1:8200/v1/sys/health
 ask patroni sql app1 'insert into writes values (1)'
@@ -43,7 +45,8 @@ grep -q '3 hosts changed' "$LAB/run/event"
 [[ $(sessions) == "$before" ]]
 get app1:8200/v1/sys/health >/dev/null
 sql app1 'insert into writes values (2)'
-eventually eval '[[ $(sql app2 "select max(n) from writes") == 2 ]]'
+is_replicated() { [[ $(sql app2 'select max(n) from writes') == 2 ]]; }
+eventually is_replicated
 
 title "Patroni's token rotates"
 rotate --rotate app-patroni

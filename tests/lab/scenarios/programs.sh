@@ -22,6 +22,7 @@ bind_addr = "$2"
 disable_update_check = true
 client {
   enabled = true
+  alloc_mounts_dir = "/srv/nomad/mounts"
   cpu_total_compute = 1000
   network_interface = "eth0"
   options = { "driver.allowlist" = "raw_exec", "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean" }
@@ -38,11 +39,15 @@ listener "tcp" {
   tls_disable = true
 }
 END
-    on "$1" 'install -d -o postgres /srv/patroni /etc/patroni.d; ln -s /etc/consul-apps/patroni/consul.yml /etc/patroni.d'
+    on "$1" 'install -d -o postgres /srv/patroni /etc/patroni.d'
+    on "$1" 'ln -s /etc/consul-apps/patroni/consul.yml /etc/patroni.d'
     on "$1" 'cat >/etc/patroni.d/patroni.yml' <<END
 name: $1
 restapi: { listen: "$2:8008", connect_address: "$2:8008" }
-bootstrap: { dcs: { loop_wait: 2 }, initdb: [no-sync], pg_hba: [host all all all trust, host replication all all trust] }
+bootstrap:
+  dcs: { loop_wait: 2 }
+  initdb: [no-sync]
+  pg_hba: [host all all all trust, host replication all all trust]
 postgresql:
   listen: $2:5432
   connect_address: $2:5432
@@ -80,7 +85,7 @@ initialize_vault() { # HOST
         grep -oP '"keys":\["\K[^"]+' >"$HOME/unseal.key"
 }
 
-sql() { psql -h "$1" -U postgres -qAtc "$2"; }
+sql() { env -C / psql -h "$1" -U postgres -qAtc "$2"; }
 
 run_job() {
     nomad job run -address http://10.0.1.1:4646 -detach - <<'END'

@@ -100,7 +100,7 @@ class Steps:
             groups.setdefault((change.kind, "delete" if change.is_removal else change.action), []).append(change.name)
             self.run.log("object", f"{self.datacenter} {change.action} {change.kind} {change.name}")
         for (kind, action), names in groups.items():
-            self.task.show(f"{self.datacenter}: {action}d {kind} {list_names(names)}")
+            self.task.show(f"{self.datacenter}: {action}d {kind} {list_names(dict.fromkeys(names))}")
         return made, problems
 
     def _select(self, changes, prunes):
@@ -146,6 +146,21 @@ class Steps:
         changes = objects.compare_acl(self.api, self.bundle, self.cluster, self.secrets)
         return self._apply(self._select(changes, prunes))[1]
 
+    def _update_auth_methods(self, prunes):
+        """Consul fetches a method's keys when we write it. If they come from an app, that may not run yet."""
+        if not self.bundle.read_acl(self.cluster):
+            return []
+        methods, waiting, problems = self.bundle.read_auth_methods(self.datacenter), {}, []
+        changes = self._select(objects.compare_auth_methods(self.api, self.bundle, self.datacenter), prunes)
+        for name in dict.fromkeys(change.name for change in changes):
+            rejected = self._apply([change for change in changes if change.name == name])[1]
+            if rejected and "fetching keys" in rejected[0] and "waits_for" in methods[name]:
+                waiting[name] = methods[name]
+            else:
+                problems += rejected
+        self.run.save(f"waiting {self.datacenter}", waiting)
+        return problems
+
     def _use_gossip_key(self):
         """Returns the other keys. Members accept all keys of their keyring, so nobody is disconnected."""
         key = self.secrets.resolve(self.cluster.gossip_key)
@@ -176,6 +191,7 @@ class Steps:
             self._ask_datacenter()
 
         self._await_token()
+        self.task.wait_until(f"{self.datacenter} has its auth methods", lambda: self._update_auth_methods(prunes=False))
         self.task.wait_until(f"{self.datacenter} answers", update)
 
     def prune_datacenter(self):
@@ -186,7 +202,7 @@ class Steps:
             for key in self._use_gossip_key():
                 self.api.require(call("DELETE", "operator/keyring", body={"Key": key}))
                 self._report("removed an old gossip key")
-            return self._update_acl(prunes=True)
+            return self._update_auth_methods(prunes=True) or self._update_acl(prunes=True)
 
         self.task.wait_until("old objects are deleted", prune)
 

@@ -130,6 +130,8 @@ def ask_datacenter(run, api, contact, secrets, has_acl):
         changes += [(host.key, change) for change in objects.compare_services(api, bundle, host, stored)]
     if datacenter == cluster.home and has_acl and bundle.read_acl(cluster):
         changes += [("", change) for change in objects.compare_acl(api, bundle, cluster, secrets)]
+    if has_acl and bundle.read_acl(cluster):
+        changes += [("", change) for change in objects.compare_auth_methods(api, bundle, datacenter)]
     key = secrets.resolve(cluster.gossip_key) if datacenter == cluster.home else None
     return DatacenterStatus(
         contact=contact.key,
@@ -241,7 +243,9 @@ def find_differences(run, survey, datacenter, hosts):
         return [f"{datacenter} has no leader"]
     agents = [host for host in hosts if host.datacenter == datacenter and host.role != "load_balancer"]
     differences = [text for host in agents for text in find_agent_differences(host, status)]
-    differences += [f"The {change}" for _, change in status.changes if not change.is_removal]
+    waiting = {(objects.AUTH_METHOD, name) for name in run.load(f"waiting {datacenter}", {})}
+    changes = (change for _, change in status.changes if (change.kind, change.name) not in waiting)
+    differences += dict.fromkeys(f"The {change}" for change in changes if not change.is_removal)
     home = survey.datacenters.get(cluster.home)
     if cluster.federated and home and bundle.hosts[home.contact].role == "server":
         for host in agents:

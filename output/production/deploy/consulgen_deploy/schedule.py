@@ -11,13 +11,14 @@ RESTART_SHARE = 20  # percent of a service's instances that restart at once
 
 
 def create_batches(clients, restarting):
-    """Groups clients so that each service keeps most instances. Clients without services count as one service."""
+    """Groups clients so that each service and app keeps most instances. Clients without services count as one."""
     instances, batches = {}, []
     for host in clients:
-        for name in host.services or [""]:
+        for name in (host.services or [""]) + host.groups:
             instances[name] = instances.get(name, 0) + 1
     for host in restarting:
-        limits = {name: max(1, instances[name] * RESTART_SHARE // 100) for name in host.services or [""]}
+        names = (host.services or [""]) + host.groups
+        limits = {name: max(1, instances[name] * RESTART_SHARE // 100) for name in names}
         has_room = (batch for batch in batches if all(batch[1].get(name, 0) < limit for name, limit in limits.items()))
         batch = next(has_room, None)
         if batch is None:
@@ -115,14 +116,14 @@ class Schedule:
         return not self.settings["is_limited"] and bool(names & self.settings["prune"])
 
     def may_delete(self, change):
-        """The name of a host also stands for its tokens and its policy."""
+        """The name of a host also stands for its tokens and its policies."""
         consent = self.settings["prune"]
         if self.settings["is_limited"]:
             return False
         if change.action == "expire" or {"true", f"{change.kind}:{change.name}"} & consent:
             return True
-        if change.kind == "token":
-            datacenter, _, host = change.name.rpartition(".")[0].partition(".")
+        if change.kind == "token" or change.token:
+            datacenter, _, host = (change.token or change.name).rpartition(".")[0].partition(".")
             return bool({host, f"{datacenter}/{host}", f"datacenter:{datacenter}"} & consent)
         nodes = {name.split("/")[-1] for name in consent} | {
             r.member.node for r in self.old_hosts if self.may_remove(r)

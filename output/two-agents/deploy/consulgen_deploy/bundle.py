@@ -43,6 +43,7 @@ class Host:
     listed: bool = True  # false in segments and partitions, which a server's list of members leaves out
     security: dict = field(default_factory=dict)  # of servers: the phase of gossip, tls and acl, from 0
     services: list = field(default_factory=list)
+    groups: list = field(default_factory=list)  # of its apps. Most hosts of a group must stay up.
     directory: Path = None
 
     @property
@@ -139,6 +140,10 @@ class Bundle:
         for name, policy in acl["policies"].items():
             policy["rules"] = (directory / "policies" / f"{name}.hcl").read_text("utf-8")
         return acl
+
+    def read_auth_methods(self, datacenter):
+        paths = sorted((self.root / "cluster" / datacenter / "auth-methods").glob("*.json"))
+        return {path.stem: json.loads(path.read_text("utf-8")) for path in paths}
 
     def read_entries(self, datacenter):
         """Configuration entries by KIND/NAME, in the order in which Consul accepts them."""

@@ -155,6 +155,8 @@ class Task:
         for text in schedule.find_missing_consent():
             run.log("note", text) if run.settings["is_check"] else run.stop(text)
         for host in schedule.hosts:
+            for app in reports[host.key].get("app_without_user", []):
+                run.log("app", f"user {app} {host.name}")
             for path in reports[host.key].get("foreign", []):
                 run.log("foreign file", f"{host.name} {path}")
         differences = schedule.find_cluster_differences() + [text for text, _, _ in schedule.find_leftovers()]
@@ -224,6 +226,8 @@ class Task:
         report = run_installer(self.connection, self.pack(host, with_initial_token), options)
         if "has_backup" in report:
             self.run.log("backup", host.datacenter)
+        for line in report.get("app", []):
+            self.run.log("app", f"{line} {host.name}")
         if "--firewall-only" in options:
             report = {"action": ["files"], "summary": ["firewall rules loaded"]}
         if "action" not in report:
@@ -269,6 +273,7 @@ class Task:
             waiting = [name for name in schedule.datacenters if schedule.waits_for_operator(name)]
             for name in waiting:
                 run.log("pending", f"Start the servers of {name}, and run the playbook again.")
+            self.log_pending_apps()
         differences = run.load("differences")
         if differences and run.settings["fail_on_drift"]:
             errors.append(f"The cluster has {count(differences, 'difference')} from the bundle.")
@@ -285,6 +290,27 @@ class Task:
             ending = ", except for what is pending" if run.logged("pending") else ""
             result = f"{', '.join(counts) if run.load('has work') else 'nothing to do'}. {subject} the bundle{ending}."
         return lines + [f"{self.bundle.name}: {result}"], errors
+
+    def log_pending_apps(self):
+        """We never start or stop an app. A restart also does what a reload would."""
+        lines, hosts = set(self.run.logged("app")), {}
+        for need, app, name in (line.split(" ") for line in sorted(lines)):
+            if need != "reload" or f"restart {app} {name}" not in lines:
+                hosts.setdefault((need, app), []).append(name)
+        texts = {
+            "reload": "Reload {} on {}, because its files have changed.",
+            "restart": "Start or restart {} on {}, because its files have changed.",
+            "user": "Create the user of {} on {}, and run the playbook again. Until then, only root has its token.",
+        }
+        for (need, app), names in hosts.items():
+            self.run.log("pending", texts[need].format(app, list_names(names)))
+        for datacenter in self.schedule.datacenters:
+            for name, method in self.run.load(f"waiting {datacenter}", {}).items():
+                self.run.log(
+                    "pending",
+                    f"Start {method['waits_for']} in {datacenter}, and run the playbook again. For the auth method "
+                    f"{name}, Consul's servers must be able to fetch {method['config'].get('JWKSURL')}.",
+                )
 
     def list_foreign(self):
         notes, files = [], {}

@@ -18,7 +18,8 @@ public sealed record AppFile(App App, HostFile File, string Action)
     {
         foreach (var app in agent.Apps)
         {
-            var variables = app.Variables(agent, topology.RequiredSecrets.For(agent).Any(c => c.Name == app.SecretName));
+            var hasToken = topology.RequiredSecrets.For(agent).Any(c => c.Name == app.SecretName);
+            var variables = app.Variables(agent, hasToken);
             foreach (var (name, _, value) in app.Preset.Files.Entries)
             {
                 var (file, path) = ((MapValue)value, $"{app.DirectoryOn(agent)}/{name}");

@@ -36,10 +36,10 @@ public sealed class AppPreset
     /// <summary>The agent settings that it needs, by path. Each has a <c>value</c> and an <c>otherwise</c>.</summary>
     public MapValue Needs => _data.Map("needs");
 
-    /// <summary>By name. Each has a <c>pattern</c>, <c>expected</c>, and a <c>default</c> unless it is required.</summary>
+    /// <summary>By name. Each has a <c>pattern</c>, <c>expected</c>, and maybe a <c>default</c>.</summary>
     internal MapValue Options => _data.Map("options");
 
-    /// <summary>By name. Each has a <c>template</c>, and the <c>action</c> after which the program has read it.</summary>
+    /// <summary>By name. Each has a <c>template</c>, and the <c>action</c> that loads it.</summary>
     internal MapValue Files => _data.Map("files");
 
     /// <summary>The option that tells the program's clusters apart. Null if there is none.</summary>

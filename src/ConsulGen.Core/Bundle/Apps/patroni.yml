@@ -13,7 +13,7 @@ files:
   # Patroni would lose a token from the environment at its next reload.
   consul.yml: { template: patroni.yml, action: reload }
 policy: |
-  # Without it, Patroni can't store its state, and doesn't start PostgreSQL.
+  # Without it, Patroni can't store its state, and no member becomes the primary.
   key_prefix "{{ namespace }}/{{ scope }}/" { policy = "write" }
   # Without it, Patroni gets no session, and no member becomes the primary.
   session "{{ node_name }}" { policy = "write" }

@@ -15,7 +15,7 @@ files:
   consul.hcl: { template: vault.hcl, action: restart }
 policy: |
   {% if storage == "consul" %}
-  # Without it, Vault can't read its storage, and doesn't start.
+  # Without it, Vault can't store anything.
   key_prefix "{{ path }}" { policy = "write" }
   # Without it, Vault can't take the lock, and no node becomes active.
   session "{{ node_name }}" { policy = "write" }

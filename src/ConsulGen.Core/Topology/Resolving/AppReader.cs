@@ -68,7 +68,12 @@ internal sealed class AppReader(FindingBag findings)
 
         var items = fallback is ListValue ? (value as ListValue)?.Items : [value];
         if (items?.All(item => item is ScalarValue scalar && Matches(scalar.Spelling)) is not true)
-            findings.Add("value-not-allowed", value.Span, $"`{option.Key}` has a wrong value.", $"Set it to {expected}.");
+            findings.Add(
+                "value-not-allowed",
+                value.Span,
+                $"This value is not allowed for `{option.Key}`.",
+                $"Set it to {expected}."
+            );
         return value;
 
         bool Matches(string text) =>

@@ -11,7 +11,7 @@ datacenters:
   dc1:
     servers:
       hosts:
-        server1: { address: 10.0.0.1 }
+        "server[1:3]": { address: "10.0.0.[1:3]" }
     clients:
       agent: { ports: { http: -1 } }
       apps:
