@@ -37,10 +37,11 @@ internal static class Lab
 
     /// <summary>Runs a script of <c>tests/lab/scenarios</c>.</summary>
     /// <param name="variables">Such as <c>NEXT=1.21.4</c>.</param>
-    public static string RunScenario(string scenario, string version, string variables = "")
+    public static string RunScenario(string scenario, string version, string variables = "", string name = "prod")
     {
         var directory = Repository.PathOf("tests/lab/scenarios");
-        var inventory = File.ReadAllText($"{directory}/prod.yml").Replace("1.21.4", version, StringComparison.Ordinal);
+        var inventory = File.ReadAllText($"{directory}/{name}.yml")
+            .Replace("1.21.4", version, StringComparison.Ordinal);
         return Run("prod", inventory, $"{variables} bash {Shell.Word($"{directory}/{scenario}.sh")}");
     }
 
