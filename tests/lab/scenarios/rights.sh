@@ -17,7 +17,7 @@ reset() { # HOST APP DIRECTORY: starts the app without data
 
 forget() { # HOST NAME: removes the services that a program has left behind
     local id
-    for id in $(api "$1" agent/services | grep -oP "\"ID\":\"\K_?$2[^\"]*"); do
+    for id in $(api "$1" agent/services | grep -oP "\"ID\":\"\K_?$2[^\"]*" || true); do
         api "$1" "agent/service/deregister/$id" -X PUT
     done
 }
@@ -57,7 +57,7 @@ try_nomad-client() {
     local old
     stop_job &>/dev/null || true
     on server1 'systemctl stop lab-nomad-client 2>/dev/null || true'
-    for old in $(get app1:4646/v1/nodes | grep -oP '"ID":"\K[^"]+'); do
+    for old in $(get app1:4646/v1/nodes | grep -oP '"ID":"\K[^"]+' || true); do
         get "app1:4646/v1/node/$old/purge" -X PUT >/dev/null
     done
     reset server1 nomad-client /srv/nomad

@@ -29,6 +29,12 @@ def create_batches(clients, restarting):
     return [hosts for hosts, _ in batches]
 
 
+def list_addresses(hosts):
+    """The IP addresses of hosts or records, for `install.sh --admit`."""
+    addresses = sorted({address for host in hosts for address in (host.member.address, host.wan_address) if address})
+    return ",".join(address for address in addresses if re.fullmatch(r"[\d.]+|[\da-f]*:[\da-f:.]+", address))
+
+
 class Schedule:
     def __init__(self, run, survey, reports):
         """reports: what `install.sh --check` printed on each host that it could reach, by the host's key."""
@@ -90,9 +96,8 @@ class Schedule:
 
     def admit_options(self, host, records):
         records = [r for r in records if r.datacenter == host.datacenter or r.member.role == "server"]
-        addresses = sorted({address for r in records for address in (r.member.address, r.wan_address) if address})
-        addresses = [address for address in addresses if re.fullmatch(r"[\d.]+|[\da-f]*:[\da-f:.]+", address)]
-        return ["--admit", ",".join(addresses)] if addresses and host.firewall_rules else []
+        addresses = list_addresses(records)
+        return ["--admit", addresses] if addresses and host.firewall_rules else []
 
     def needs_initial_token(self, host):
         cluster = self.bundle.cluster_of(host.datacenter)
@@ -296,8 +301,24 @@ class Schedule:
             ),
         )
 
-    def list_server_steps(self):
+    def list_admit_steps(self):
+        """The bundle has no rules for the firewall of an old server. It may lead, so new hosts must reach it."""
         steps = []
+        for record in self.old_hosts if not self.settings["is_limited"] else []:
+            status = self.survey.datacenters.get(record.datacenter)
+            member = status.members.get(record.member.node.lower(), {}) if status else {}
+            # Servers too that an earlier run has started.
+            hosts = [host for host in self.hosts if host.role == "server" or self.is_new(host)]
+            addresses = list_addresses(host for host in hosts if host.firewall_rules)
+            machine = record.member.role == "server" and member.get("status") == "alive" and self.find_machine(record)
+            if machine and addresses:
+                title, contact = f"Let new hosts reach {record.name}", self.contact_of(record.datacenter)
+                step = self.step("admit", title, contact, record=record.path, addresses=addresses)
+                steps.append({**step, "machine": machine})
+        return steps
+
+    def list_server_steps(self):
+        steps = self.list_admit_steps()
         for datacenter in self.datacenters:
             is_home = datacenter == self.bundle.cluster_of(datacenter).home
             changes, contact = self.list_steps_of(datacenter), self.contact_of(datacenter)

@@ -374,6 +374,14 @@ class Steps:
 
     # --- Removal ---
 
+    def admit(self, record, addresses):
+        """Runs on the machine of the old host."""
+        package = archive.pack_removal(self.bundle, self.task.survey.old_hosts[record])
+        try:
+            run_installer(self.task.connection, package, ["--remove", "--firewall-only", "--admit", addresses])
+        except Unreachable:
+            pass  # It may not matter. If it does, the wait for the new host says so.
+
     def uninstall(self, record):
         """Runs on the machine of the old host."""
         record = self.task.survey.old_hosts[record]
