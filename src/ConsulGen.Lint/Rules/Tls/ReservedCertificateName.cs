@@ -9,6 +9,15 @@ internal sealed class ReservedCertificateName()
 {
     public override void Check(Topology topology, Report report)
     {
+        // Finding all secrets would take a third of a large lint, so first look for such a name.
+        List<LoadBalancer> balancers = [.. topology.LoadBalancers];
+        if (
+            !topology.Agents.Any(agent =>
+                !TlsFiles.UsedBy(agent).Certificates.IsEmpty
+                && CertificateNames.ForAgent(agent, balancers).Any(name => CertificateNames.IsReserved(name, agent))
+            )
+        )
+            return;
         foreach (var certificate in topology.RequiredSecrets.Clusters.SelectMany(c => c.Certificates))
             if (
                 certificate.Agent is { } agent
