@@ -15,7 +15,7 @@ start_writer web1
 accepts_old_certificate
 [[ $(status_for "$(<"$old/management.token")") == 200 ]]
 
-unplug web2
+crash web2
 change 'remove the host' '/web2:/d' -- -e consulgen_prune=web2
 
 for step in --rotate --drop-previous; do
