@@ -199,7 +199,7 @@ internal sealed partial class Template(string text, IFluidTemplate template)
     }
 }
 
-/// <summary>Limits for users' templates. They count steps, not time, so that every machine has the same result.</summary>
+/// <summary>Limits for users' templates. They count steps, not time, so that all machines agree.</summary>
 internal sealed record TemplateLimits(int Steps, int Characters)
 {
     /// <summary>They take a few seconds.</summary>
