@@ -157,7 +157,8 @@ public sealed class SecretFinder
 
     private void Walk(YamlEntry entry, string parent)
     {
-        if (IsReference(entry.Value))
+        // Their names are the author's choice, such as deploy-token, and they contain only names and rules.
+        if (IsReference(entry.Value) || (parent == "acl" && entry.Key.Text is "api_tokens" or "policies" or "roles"))
             return;
         if (IsGossipBlock(entry))
             AddKey((YamlMapping)entry.Value);

@@ -107,7 +107,8 @@ api server1 agent/service/register -X PUT \
 (deadline=$((SECONDS + 180)) && [[ ! $(try_nomad-server) ]])
 change 'workload identity'
 (check_rights traefik && on server1 'systemctl stop lab-traefik' && check_rights vault && check_rights patroni) &
+others=$!
 check_rights nomad-client
 on server1 'systemctl stop lab-nomad-client'
 check_rights nomad-server
-wait $!
+wait "$others"
