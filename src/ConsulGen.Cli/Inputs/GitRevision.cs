@@ -66,7 +66,7 @@ internal sealed class GitRevision(string revision)
             : new SourceText($"{revision}:{path}", InputFile.Decode($"{revision}:{path}", bytes));
 
     /// <summary>The names in a directory. Empty if it isn't one.</summary>
-    private IEnumerable<string> List(string path) =>
+    private string[] List(string path) =>
         Find(path).Header is [var id, "tree", _]
             ? Git(path, "", "ls-tree", "-z", "--full-tree", "--name-only", id).Output.Split('\0')[..^1]
             : [];
