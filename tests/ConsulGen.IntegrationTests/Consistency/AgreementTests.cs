@@ -139,7 +139,7 @@ public class AgreementTests
             Assert.Contains($"{datacenter.Name} {failures}", files["README.md"], StringComparison.Ordinal);
         Assert.Contains(Invariant($"# {inventory.Voters} voter"), files["README.md"], StringComparison.Ordinal);
         if (inventory.IsFederated)
-            AssertBefore("files: dc2/", "files: dc1/", files["deploy/inventory.yml"]);
+            AssertBefore("\"dc2\"", "\"dc1\"", files["deploy/cluster.json"]);
     }
 
     /// <summary>

@@ -31,12 +31,15 @@ public class ImportedBundleTests
             """,
     };
 
+    /// <summary>Import reads the files of agents, not those of apps.</summary>
+    public static TheoryData<string> ExamplesWithoutApps => [.. Repository.Inventories.Except(["apps"])];
+
     [Theory]
-    [MemberData(nameof(Examples))]
+    [MemberData(nameof(ExamplesWithoutApps))]
     public void a_bundle_of_the_imported_bundle_has_the_same_files_for_every_agent(string name)
     {
         using var scratch = new ScratchDirectory();
-        scratch.Write("all/more.yml", Unknown.GetValueOrDefault(name, "consulgen: 1"));
+        scratch.Write("all/more.yml", $"name: {name}\n{Unknown.GetValueOrDefault(name)}");
         var import = Tool.Run("import", Repository.PathOf("output/" + name), "-o", scratch["all/imported.yml"]);
         Assert.Equal((0, ""), (import.ExitCode, import.Out));
         var build = Tool.Run("build", scratch["all"], "-o", scratch["output"], "--quiet");
@@ -44,7 +47,7 @@ public class ImportedBundleTests
 
         var first = AgentFiles(Repository.PathOf("output/" + name));
         Assert.NotEmpty(first);
-        Assert.Equal(first, AgentFiles(scratch["output/all"]));
+        Assert.Equal(first, AgentFiles(scratch["output/" + name]));
     }
 
     /// <summary>The paths and texts below <c>hosts</c>, without load balancers.</summary>

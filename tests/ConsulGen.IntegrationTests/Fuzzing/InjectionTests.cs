@@ -77,7 +77,7 @@ public sealed partial class InjectionTests
         {
             ".json" => OfJson(JsonDocument.Parse(file.Text).RootElement).Where(v => !OwnerMark().IsMatch(v)),
             ".hcl" => OfValue(
-                file.Path.StartsWith("acl/", StringComparison.Ordinal) ? Policy(file) : HclReader.Read(file.Text)
+                file.Path.StartsWith("cluster/", StringComparison.Ordinal) ? Policy(file) : HclReader.Read(file.Text)
             ),
             ".yml" or ".yaml" => OfYaml(file.Text),
             _ => null,

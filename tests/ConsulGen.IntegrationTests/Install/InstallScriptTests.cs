@@ -132,14 +132,14 @@ public sealed class InstallScriptTests : IDisposable
             _host.Write($"/usr/local/bin/consul-{version}", "");
             File.SetUnixFileMode(
                 $"{_host.Root}/usr/local/bin/consul-{version}",
-                UnixFileMode.UserRead | UnixFileMode.UserExecute
+                UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
             );
             _host.Build(ImageHost.Inventory.Replace("1.21.4", version, StringComparison.Ordinal));
             Assert.Equal(0, _host.Install().ExitCode);
             Assert.Equal($"consul-{version}", new FileInfo(_host.Root + "/usr/local/bin/consul").LinkTarget);
         }
 
-
+        _host.Build(ImageHost.Inventory.Replace("1.21.4", "1.21.4, install: external", StringComparison.Ordinal));
         File.Delete(_host.Root + "/usr/local/bin/consul");
         _host.Write("/usr/local/bin/consul", "of a package");
         _host.Write("/usr/local/bin/consul-1.21.4", "");

@@ -141,12 +141,12 @@ public sealed class RestartSettingsTests
     public void lists_only_keys_that_exist() =>
         Assert.All(RestartSettings.OnlyAtFirstStart, k => Assert.NotNull(AgentKeys.Instance.Find(k)));
 
-    /// <summary>A new gossip key needs a restart, and a new token doesn't.</summary>
+    /// <summary>A reload applies a new token, and the playbook puts a new gossip key into the keyring.</summary>
     [Theory]
-    [InlineData("agent: { encrypt: { secret: k } }", true)]
+    [InlineData("agent: { telemetry: { circonus_api_token: { secret: k } } }", true)]
+    [InlineData("agent: { encrypt: { secret: k } }", false)]
     [InlineData("agent: { acl: { enabled: true, tokens: { default: { secret: k } } } }", false)]
     [InlineData("services: { web: { port: 80, token: { secret: k } } }", false)]
-    [InlineData("agent: { encrypt: { secret: k }, acl: { enabled: true, tokens: { default: { secret: k } } } }", true)]
     public void names_the_secrets_that_need_a_restart(string keys, bool needsRestart)
     {
         var conf = Conf($"secrets: {{ k: {{ env: CG_K }} }}\n{keys}");
