@@ -38,7 +38,7 @@ internal static class FallbackInventory
         user = topology.Hosts.Any(h => h.SshUser is null) ? "" : user;
         var all = MapValue.InOrder([
             .. user.Length > 0 ? [("vars", Variables(("ansible_user", user)))] : Array.Empty<(string, Value)>(),
-            ("hosts", MapValue.InOrder(machines.Select(machine => (NameOf(machine), VariablesOf(machine))))),
+            ("hosts", MapValue.InOrder(machines.Select(machine => (NameOf(machine), (Value)VariablesOf(machine))))),
         ]);
         return YamlWriter.Write(MapValue.InOrder(("all", all)), GeneratedComment.Text).ToString();
 
@@ -50,7 +50,7 @@ internal static class FallbackInventory
                 ?? (isTaken ? $"{host.Name}.{host.Datacenter}" : host.Name);
         }
 
-        Value VariablesOf(IEnumerable<Host> machine)
+        MapValue VariablesOf(IEnumerable<Host> machine)
         {
             var host = machine.First();
             return Variables(
@@ -60,6 +60,8 @@ internal static class FallbackInventory
         }
     }
 
-    private static Value Variables(params IEnumerable<(string Name, string? Text)> variables) =>
-        MapValue.InOrder(variables.Where(v => v.Text is not null).Select(v => (v.Name, (Value)ScalarValue.From(v.Text!))));
+    private static MapValue Variables(params IEnumerable<(string Name, string? Text)> variables) =>
+        MapValue.InOrder(
+            variables.Where(v => v.Text is not null).Select(v => (v.Name, (Value)ScalarValue.From(v.Text!)))
+        );
 }
