@@ -139,10 +139,10 @@ public sealed class InstallScriptTests : IDisposable
             Assert.Equal($"consul-{version}", new FileInfo(_host.Root + "/usr/local/bin/consul").LinkTarget);
         }
 
-        _host.Build(ImageHost.Inventory.Replace("1.21.4", "1.21.4, install: external", StringComparison.Ordinal));
+        // Without the program of that release, a regular file stays.
         File.Delete(_host.Root + "/usr/local/bin/consul");
         _host.Write("/usr/local/bin/consul", "of a package");
-        _host.Write("/usr/local/bin/consul-1.21.4", "");
+        File.Delete(_host.Root + "/usr/local/bin/consul-1.21.4");
         Assert.Equal(0, _host.Install().ExitCode);
         Assert.Equal("of a package", _host.Read("/usr/local/bin/consul"));
     }
