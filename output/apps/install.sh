@@ -230,6 +230,7 @@ check_identity() {
     done
     read_settings "$old_record" installed
     if [[ ! $force && ${installed[cluster]-${conf[cluster]}} != "${conf[cluster]}" ]]; then
+        [[ ! $remove ]] || { installed=() && return; } # Another cluster has the machine now.
         fail "this host belongs to the cluster ${installed[cluster]}, not to ${conf[cluster]}. Nothing was changed."
     fi
     if [[ ! $force && ${installed[cluster_id]-} && ${packed[cluster_id]-} ]] &&
@@ -751,7 +752,7 @@ remove_host() {
     fi
     rm -rf "${old_record%state}"{state,firewall,backup}
     states=("$keep"/*.state)
-    if [[ ! ${states[*]} ]]; then
+    if [[ ! ${states[*]} && ! ${conf[is_reused]-} ]]; then # Nothing else needs Consul on this machine.
         [[ ! -e $keep/programs ]] || xargs -r -d '\n' rm -f -- <"$keep/programs"
         [[ ! -L $root${installed[binary]} || -e $root${installed[binary]} ]] || rm -f "$root${installed[binary]}"
         rm -rf "$keep"/{programs,snapshots,*.lock}
@@ -858,7 +859,7 @@ compare_files
 compare_service
 [[ $managed == occupied ]] || compare_keyring
 compare_units
-list_foreign_files
+[[ $managed == occupied ]] || list_foreign_files
 [[ ${installed[cluster_id]-} || ! ${packed[cluster_id]-} || ! ${installed[node]-} ]] ||
     add_problem "the cluster's ID isn't recorded"
 [[ ${installed[node]-} || ${changed[*]} ]] || add_problem "the files aren't recorded"

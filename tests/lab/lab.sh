@@ -103,6 +103,7 @@ power_off() { # HOST SIGNAL
     pid=$(<"$LAB/run/$1.pid") && kill -s "$2" "$pid"
     while [[ -d /proc/$pid ]]; do sleep 0.05; done
     rm "$LAB/run/$1.pid"
+    pkill -f "$HOME/.ansible/cp/.*mux" || : # Ansible's connections to it would hang.
     ip link delete "$(<"$LAB/run/$1.port")"
     ip netns delete "$1"
 }

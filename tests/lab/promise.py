@@ -137,6 +137,10 @@ def check_agent(host):
     wanted = re.search(r'disable_coordinates"? *[=:] *true', host.config) is not None
     expect(f"{host.node}: disable_coordinates", config["DisableCoordinates"] == wanted)
     names = {path.stem[len("service-") :] for path in host.path.glob(f"rootfs{host.config_dir}/service-*")}
+    if (host.path / "secrets.json").exists():  # A service with a token is there.
+        names |= {
+            s.get("id", s["name"]) for s in json.loads((host.path / "secrets.json").read_text()).get("services", [])
+        }
     external = {
         json.loads(p.read_text())["ID"] for p in BUNDLE.glob(f"cluster/{host.datacenter}/services/{host.node}/*")
     }

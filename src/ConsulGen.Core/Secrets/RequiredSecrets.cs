@@ -44,7 +44,10 @@ public sealed class RequiredSecrets
     public SecretLocation? Locate(Agent agent, SecretValue secret) =>
         agent.Secrets.GetValueOrDefault(secret.Name) is { Source: SecretSource.Literal } literal
             ? new SecretLocation(null, literal.Text)
-            : For(agent).Where(c => c.Name == secret.Name).Select(c => new SecretLocation(c.Reference, null)).FirstOrDefault();
+            : For(agent)
+                .Where(c => c.Name == secret.Name)
+                .Select(c => new SecretLocation(c.Reference, null))
+                .FirstOrDefault();
 
     private static string PrimaryOf(Datacenter datacenter) =>
         datacenter.Agents is [var first, ..] ? first.Acl.Primary : datacenter.Name.ToLowerInvariant();

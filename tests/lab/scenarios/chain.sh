@@ -68,16 +68,18 @@ says 'deleted token'
 without_restart change 'change and add entries' \
     's/protocol: http }/protocol: grpc }\n  - { kind: service-defaults, name: db, protocol: tcp }/'
 without_restart change 'remove an entry' '/name: db/d' -- -e consulgen_prune=entry:service-defaults/db
+nas='{ address: 10.0.9.1, registered_by: web1, services: { nfs: { port: 2049 } } }'
 without_restart change 'add an external service' \
-    's/^    clients:/    external_services: { nas: { address: 10.0.9.1, registered_by: web1, services: { nfs: { port: 2049 } } } }\n&/'
+    "s/^    clients:/    external_services: { nas: $nas }\n&/"
 without_restart change 'remove it' '/external_services/d' -- -e consulgen_prune=service:nas-nfs,policy:service-nfs
 change 'another data_dir' 's|data_dir: /opt/consul|data_dir: /opt/consul/data|'
 change 'another unit and JSON' 's/^consul: { /&unit: consul-agent, config_format: json, /'
 change 'add a load balancer' \
     's/^    clients:/    load_balancers: { listeners: { clients: [dns] }, hosts: { lb1: { address: 10.0.2.1 } } }\n&/'
 change 'remove it' '/load_balancers/d' -- -e consulgen_prune=lb1
+clients='{ hosts: { far2: { address: 10.2.1.1 } } }'
 change 'add a datacenter' 's/^agent:/&\n  primary_datacenter: dc1/' \
-    '$a\  dc2: { servers: { hosts: { far1: { address: 10.2.0.1 } } }, clients: { hosts: { far2: { address: 10.2.1.1 } } } }' \
+    "\$a\\  dc2: { servers: { hosts: { far1: { address: 10.2.0.1 } } }, clients: $clients }" \
     -- -e consulgen_new_cluster=true
 change 'remove it' '/dc2:/d' -- -e consulgen_prune=datacenter:dc2,policy:replication
 change 'no firewall' '/^firewall/d'

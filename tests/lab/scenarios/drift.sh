@@ -39,7 +39,8 @@ repairs 'policy service-web is missing' 'policy dns differs' 'token dc1.web1.age
 [[ $(api server1 acl/policies) == *foreign* ]]
 
 title 'another binary, a lost disk, and an edit that was undone after a restart'
-other=$(find "$HOME/consul/" -mindepth 1 -maxdepth 1 ! -name "$(sed -n 's/^version=//p' hosts/dc1/web1/install.conf)" | sort -V | tail -n 1)
+version=$(sed -n 's/^version=//p' hosts/dc1/web1/install.conf)
+other=$(find "$HOME/consul/" -mindepth 1 -maxdepth 1 ! -name "$version" | sort -V | tail -n 1)
 on web1 'systemctl stop consul; rm /usr/local/bin/consul*'
 [[ ! $other ]] || on web1 'install -m 755 /dev/stdin /usr/local/bin/consul' <"$other/consul"
 serve_downloads

@@ -8,6 +8,8 @@ refuses() { # TEXT COMMAND...
     cp "$HOME/first.yml" "$INVENTORY"
 }
 
+build() { consulgen build "$INVENTORY" -o "$HOME/bundles" --quiet && cd "$HOME/bundles/prod"; }
+
 edit '/web2:/d'
 change 'first start'
 cp "$INVENTORY" "$HOME/first.yml"
@@ -26,11 +28,11 @@ cp -r "$HOME/secrets" "$HOME/expired" && sed -i 's/"expires": "20../"expires": "
 refuses 'expired on 2001' playbook -e consulgen_secrets="$HOME/expired"
 
 edit '/^tls:/d' '/^gossip:/d'
-consulgen build "$INVENTORY" -o "$HOME/bundles" --quiet
+build
 refuses 'consulgen transition tls' playbook
 says 'consulgen transition gossip'
 edit 's/^consul: { version: [0-9.]*/consul: { install: external, version: 1.99.0/'
-consulgen build "$INVENTORY" -o "$HOME/bundles" --quiet
+build
 refuses 'but the inventory has 1.99.0' playbook
 [[ $(processes server1 server2 server3 web1) == "$before" ]]
 

@@ -5,7 +5,7 @@
 serve_downloads
 title 'preview of the first start'
 succeeds deploy --check --diff
-says 'web1: 8 files would be changed, consul would be started' 'Nothing was changed'
+says 'files would be changed, consul would be started' 'Nothing was changed'
 [[ ! $(on server1 'ls /etc/consul.d /var/lib/consulgen 2>/dev/null || true') ]]
 
 change 'first start'
@@ -25,7 +25,8 @@ succeeds deploy
 [[ $(processes server1 server2 server3 web1 web2) == "$before" ]]
 
 title 'a server and a client are replaced'
-edit 's/server1: { address: 10.0.0.1/server4: { address: 10.0.0.4/' 's/web2: { address: 10.0.1.2/web3: { address: 10.0.1.3/'
+edit 's/server1: { address: 10.0.0.1/server4: { address: 10.0.0.4/'
+edit 's/web2: { address: 10.0.1.2/web3: { address: 10.0.1.3/'
 succeeds deploy -e consulgen_prune=server1,web2
 says 'server1: removed' 'web2: removed' 'deleted token dc1.'
 

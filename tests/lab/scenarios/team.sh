@@ -17,7 +17,7 @@ cat >site.yml <<'YAML'
 - name: Something else
   hosts: web1
   gather_facts: false
-  tasks: [{ name: Greet, ansible.builtin.debug: { msg: hello } }]
+  tasks: [{ name: Greet, ansible.builtin.debug: { msg: greetings } }]
 - name: Consul
   ansible.builtin.import_playbook: bundles/prod/deploy/site.yml
   tags: consul
@@ -31,14 +31,17 @@ export ANSIBLE_VAULT_PASSWORD_FILE=$HOME/password
 
 title 'first start'
 succeeds run -e consulgen_new_cluster=true --tags consul --diff -vvvv
-never_says hello
+never_says greetings
 for host in server1 web1 web2; do on $host 'journalctl --no-pager' >>"$output"; done
-[[ $(wc -l <values) -gt 8 && $(grep -acFf values "$output") == 0 ]] || false
+(($(wc -l <values) > 8))
+grep -aFf values "$output" >leaks || true
+output=$HOME/leaks && [[ ! -s leaks ]] || false
+output=$HOME/output
 (cd bundles/prod && LEFT_ALONE='server2 server3' check_promise)
 
 title 'other tags'
 succeeds run --skip-tags consul
-says hello && never_says 'TASK .*(Compare|Decide)'
+says greetings && never_says 'TASK .*(Compare|Decide)'
 
 title 'a limit changes only its hosts, and removes nothing'
 edit 's/rack: a/rack: b/' '/web1:/d'

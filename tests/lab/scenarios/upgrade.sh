@@ -3,7 +3,9 @@
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 old=$(sed -n 's/^version=//p' hosts/dc1/web1/install.conf)
-for host in server1 web1; do on $host 'install -m 755 /dev/stdin /usr/local/bin/consul' <"$HOME/consul/$old/consul"; done
+for host in server1 web1; do
+    on $host 'install -m 755 /dev/stdin /usr/local/bin/consul' <"$HOME/consul/$old/consul"
+done
 serve_downloads
 change 'first start'
 start_writer web1

@@ -72,7 +72,7 @@ class Schedule:
 
     def changes_firewall(self, host):
         """Whether a host that keeps its firewall gets other rules."""
-        changes = self.reports[host.key].get("change", [])
+        changes = self.reports[host.key].get("change", []) if "installed" in self.reports[host.key] else []
         is_new = any(path.endswith("-firewall.service") for path in changes)
         return bool(changes) and host.has_service and host.firewall_rules in changes and not is_new
 

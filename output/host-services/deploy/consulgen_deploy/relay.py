@@ -3,9 +3,11 @@
 The controller sends this file and the request on standard input, so no secret reaches a disk or an argument list.
 """
 
+import base64
 import fcntl
 import glob
 import gzip
+import hashlib
 import http.client
 import json
 import os
@@ -129,6 +131,18 @@ def send_all(api, calls):
             responses += [[0, "{}: {}".format(api["api"], error)]] * (len(calls) - len(responses))
             break
     return responses
+
+
+def mask(data, key):
+    """Ansible prints the output of commands with -vvv, and answers can contain secrets. Masking again unmasks."""
+    stream = hashlib.shake_256(key.encode()).digest(len(data))
+    return (int.from_bytes(data, "big") ^ int.from_bytes(stream, "big")).to_bytes(len(data), "big")
+
+
+def main(request):
+    """The answer is the last line, because a login can print others."""
+    answer = mask(json.dumps(handle(request)).encode(), request["mask_key"])
+    print("\n" + base64.b64encode(answer).decode())
 
 
 def handle(request):

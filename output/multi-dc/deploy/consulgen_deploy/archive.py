@@ -29,10 +29,10 @@ def pack_host(bundle, host, secrets, management_token=None):
     return create_archive({"install.sh": (bundle.root / "install.sh").read_bytes(), **files})
 
 
-def pack_removal(bundle, record):
-    """For `install.sh --remove` of a host that the bundle no longer has."""
+def pack_removal(bundle, record, is_reused=False):
+    """For `install.sh --remove` of a host that the bundle no longer has. is_reused: another one gets its machine."""
     conf = {"cluster": bundle.name, "datacenter": record.datacenter, "node": record.name, "unit": record.unit}
-    conf.update(role=record.member.role, service_manager="none")
+    conf.update(role=record.member.role, service_manager="none", is_reused="yes" * is_reused)
     files = {"install.conf": format_settings(conf), "identity.conf": format_settings({"member": record.member})}
     return create_archive({"install.sh": (bundle.root / "install.sh").read_bytes(), **files})
 

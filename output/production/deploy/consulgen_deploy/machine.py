@@ -1,6 +1,8 @@
 """What we do on a machine: run install.sh, copy Consul, and use an agent's API through relay.py."""
 
+import base64
 import json
+import os
 import shlex
 import time
 from pathlib import Path
@@ -8,13 +10,14 @@ from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from .errors import DeployError
+from .relay import mask
 
 # /run is in memory, so secrets that aren't installed never reach a disk.
 INSTALL = (
     "d=$(mktemp -d /run/consulgen.XXXXXX 2>/dev/null || mktemp -d) || exit; trap 'rm -rf \"$d\"' EXIT; "
     'trap \'exit 1\' HUP INT TERM PIPE; tar -xf - -C "$d" && bash "$d/install.sh" --porcelain '
 )
-RELAY = "import json,sys; request=json.load(sys.stdin); exec(request['code']); print('\\n'+json.dumps(handle(request)))"
+RELAY = "import json,sys; request=json.load(sys.stdin); exec(request['code']); main(request)"
 COPY_PROGRAM = (
     'umask 022 && echo "$3  $1" | sha256sum -c --quiet && mkdir -p "${2%/*}" && install -m 0755 "$1" "$2.new" && '
     'mv -f "$2.new" "$2" && install -d -m 0700 /var/lib/consulgen && echo "$2" >>/var/lib/consulgen/programs'
@@ -83,6 +86,7 @@ class Api:
     def exchange(self, calls=(), files=(), lock_action="keep"):
         request = {
             "code": Path(__file__).with_name("relay.py").read_text("utf-8"),
+            "mask_key": os.urandom(32).hex(),
             "agent": self.agent,
             "lock": self.lock and {**self.lock, "action": lock_action},
             "calls": [{"token": self.token, **one} for one in calls],
@@ -93,7 +97,7 @@ class Api:
         if code != 0:
             hint = " The playbook needs Python 3 on this host." if code == 127 else ""
             raise DeployError(f"{self.connection.name}: {(error or output).strip()}{hint}")
-        result = json.loads(output.strip().split("\n")[-1])
+        result = json.loads(mask(base64.b64decode(output.split()[-1]), request["mask_key"]))
         if result.get("locked_by"):
             raise Locked(self.connection.name, result["locked_by"])
         result["responses"] = [Response(*response) for response in result["responses"]]

@@ -262,19 +262,23 @@ class Steps:
             {"Healthy": False, "LastIndex": 0, **found.get(peer["Address"], {}), **peer} for peer in raft["Servers"]
         ]
 
-    def _await_quorum_without(self, member, is_removed):
+    def _await_quorum_without(self, member):
         def find_obstacles():
             voters = [peer for peer in self._read_peers() if peer["Voter"]]
             others = [peer for peer in voters if not is_peer(member, peer)]
             # With one or two servers, a restart is an outage. All others must be healthy then.
-            needed = min(len(others if is_removed else voters) // 2 + 1, len(others))
+            needed = min(len(voters) // 2 + 1, len(others))
             unhealthy = [f"{peer['Node']} is not healthy" for peer in others if not peer["Healthy"]]
             return unhealthy if len(others) < len(voters) and len(others) - len(unhealthy) < needed else []
 
         self.task.wait_until(f"{self.datacenter} keeps its quorum without {member.node}", find_obstacles)
 
     def await_quorum_without(self, record):
-        self._await_quorum_without(self.task.survey.old_hosts[record].member, is_removed=True)
+        member = self.task.survey.old_hosts[record].member
+        self._await_quorum_without(member)
+        voters = [peer for peer in self._read_peers() if peer["Voter"]]
+        if len(voters) == 2:  # Once one of them has stopped, the other can't remove it.
+            self.api.send(*(call("DELETE", "operator/raft/peer?id={}", p["ID"]) for p in voters if is_peer(member, p)))
 
     def change_agent(self, is_gated, awaits_vote=False):
         host, schedule = self.host, self.task.schedule
@@ -286,7 +290,7 @@ class Steps:
             )
             restarts = preview.get("action") in (["restart"], ["start"])
             if restarts:
-                self._await_quorum_without(host.member, is_removed=False)
+                self._await_quorum_without(host.member)
                 self._hand_over_leadership()
                 self.note_checks([host.key])
         report = self.task.install(host, options + ["--restart"] * restarts, has_token)
@@ -298,7 +302,7 @@ class Steps:
         peers = self._read_peers()
         if len(peers) > 1 and any(peer["Leader"] and is_peer(self.host.member, peer) for peer in peers):
             if read_with_any_token(self.api, call("POST", "operator/raft/transfer-leader"))[0].ok:
-                self._await_quorum_without(self.host.member, is_removed=False)
+                self._await_quorum_without(self.host.member)
 
     def _await_server(self):
         host, needed = self.host, []
@@ -385,9 +389,11 @@ class Steps:
     def uninstall(self, record):
         """Runs on the machine of the old host."""
         record = self.task.survey.old_hosts[record]
-        package = archive.pack_removal(self.bundle, record)
+        package = archive.pack_removal(
+            self.bundle, record, self.task.connection.name in self.run.settings["machines"].values()
+        )
         try:
-            if record.member.role == "server":
+            if self._is_server_of(record):
                 # A server that only stops still counts for the quorum.
                 if "installed" in run_installer(self.task.connection, package, ["--remove", "--dry-run"]):
                     agent = {"id": record.key, "unit": record.unit, "api": ""}
@@ -398,6 +404,16 @@ class Steps:
             return
         for path in report.get("data_moved", []):
             self.run.log("note", f"The data of {record.name} is in {path} on its machine.")
+
+    def _is_server_of(self, record):
+        """Whether this machine may get the management token. Others can write records, so those prove nothing."""
+        node, address = record.member.node, record.member.address
+        pools = (status.wan_members for status in self.task.survey.datacenters.values())
+        members = [pool.get(f"{node}.{record.datacenter}".lower(), {}).get("address") for pool in pools]
+        peers = [peer["Node"] for status in self.task.survey.datacenters.values() for peer in status.peers]
+        name = self.task.connection.name
+        has_name = name == node or name.startswith(f"{node}.") or (name == address and address in members)
+        return record.member.role == "server" and has_name and (node in peers or any(members))
 
     def _force_leave(self, members):
         """Makes the cluster forget agents that have stopped. members: (datacenter, Member)."""

@@ -120,7 +120,6 @@ def run_task(action, variables):
             {"compare": task.compare, "decide": task.decide}[kind]()
     except DeployError as error:
         run.stop(task.hide_secrets(str(error)))
-        Display().display(task.hide_secrets(f"Error: {error}"), color=constants.COLOR_ERROR)
     diff = {"diff": [{"prepared": task.hide_secrets("\n".join(task.diff))}]} if task.diff else {}
     return {"changed": task.is_changed, "lines": task.lines, **diff}
 

@@ -13,14 +13,7 @@ internal static class ClusterDescription
         return JsonLines.Write(
             ("name", topology.Name),
             ("accepted_risks", JsonLines.List(topology.AcceptedRisks.Select(Describe))),
-            (
-                "releases",
-                JsonLines.Map(
-                    releases.Select(r =>
-                        (r.ToString(), (JsonNode?)JsonLines.Map(("upgrades_from", UpgradePath.OldestSource(r).ToString())))
-                    )
-                )
-            ),
+            ("releases", JsonLines.Map(releases.Select(r => (r.ToString(), (JsonNode?)Describe(r))))),
             (
                 "clusters",
                 JsonLines.List(
@@ -38,7 +31,11 @@ internal static class ClusterDescription
     public static JsonObject? Describe(SecretLocation? location) =>
         location is null ? null : JsonLines.Map(("secret", location.Reference), ("value", location.Literal));
 
-    private static JsonObject Describe(RiskAcceptance risk) => JsonLines.Map(("name", risk.Accept), ("until", risk.Until));
+    private static JsonObject Describe(ConsulVersion release) =>
+        JsonLines.Map(("upgrades_from", UpgradePath.OldestSource(release).ToString()));
+
+    private static JsonObject Describe(RiskAcceptance risk) =>
+        JsonLines.Map(("name", risk.Accept), ("until", risk.Until));
 
     private static JsonObject Describe(ClusterSecrets cluster, List<string> datacenters, Topology topology) =>
         JsonLines.Map(

@@ -26,7 +26,12 @@ public static class Shell
 
     /// <summary>A bash array with one item on each line.</summary>
     /// <param name="write">Appends an item as one word.</param>
-    public static void AssignList<T>(StringBuilder text, string name, IEnumerable<T> items, Action<StringBuilder, T> write)
+    public static void AssignList<T>(
+        StringBuilder text,
+        string name,
+        IEnumerable<T> items,
+        Action<StringBuilder, T> write
+    )
     {
         text.Append(name).Append("=(");
         var any = false;

@@ -8,7 +8,8 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
 {
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
-        yield return new("README.md", topology.Templates.Render("README.md", Escapes.Markdown, new ReadmeModel(topology)));
+        var model = new ReadmeModel(topology);
+        yield return new("README.md", topology.Templates.Render("README.md", Escapes.Markdown, model));
         if (topology.Hosts.Any())
             yield return new("topology.svg", SvgDiagram.Write(TopologyDiagram.FromTopology(topology)));
     }
@@ -45,7 +46,8 @@ internal sealed class ReadmeModel(Topology topology)
 
     public string Hosts => Quantity.Format(HostCount, "host", "hosts");
 
-    public IEnumerable<string> Versions => _managed.Agents.Select(a => a.Version).Distinct().Order().Select(v => $"{v}");
+    public IEnumerable<string> Versions =>
+        _managed.Agents.Select(a => a.Version).Distinct().Order().Select(v => $"{v}");
 
     public bool HasDatacenters => topology.Datacenters.Length > 1;
 
@@ -68,7 +70,8 @@ internal sealed class ReadmeModel(Topology topology)
         select new Package(hosts.Key, HostNames.Short(hosts.Distinct()));
 
     /// <summary>Whether something else manages the servers, so that their cluster and its secrets exist.</summary>
-    public bool ServersExist => !_managed.Agents.Any(a => a.IsServer) || topology.Agents.Any(a => a.IsServer && !a.IsManaged);
+    public bool ServersExist =>
+        !_managed.Agents.Any(a => a.IsServer) || topology.Agents.Any(a => a.IsServer && !a.IsManaged);
 
     public bool HasSecrets => !_secrets.IsEmpty;
 
@@ -175,9 +178,8 @@ internal sealed class ReadmeModel(Topology topology)
             return agent.Version.Has(Feature.IngressAndTerminatingGateways)
                 ? ["-gateway", service.Text("kind")!.Split('-')[0]]
                 : ["-mesh-gateway"];
-        return service.At("connect", "sidecar_service") is MapValue or ListValue && DefinitionKeys.IdOf(service) is { } id
-            ? ["-sidecar-for", id.Text]
-            : null;
+        var hasSidecar = service.At("connect", "sidecar_service") is MapValue or ListValue;
+        return hasSidecar && DefinitionKeys.IdOf(service) is { } id ? ["-sidecar-for", id.Text] : null;
     }
 
     private (Agent? Agent, HttpApi? Api) FindEncryptedApi() =>

@@ -1,7 +1,0 @@
-# An upgrade stopped after server1, and web3 was never installed.
-consulgen: 1
-consul: { version: 1.16.6 }
-datacenters:
-  dc1:
-    servers: { hosts: { "server[1:3]": { address: "10.20.0.[1:3]" } } }
-    clients: { hosts: { "web[1:3]": { address: "10.20.1.[1:3]" } } }
