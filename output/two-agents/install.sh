@@ -582,7 +582,7 @@ validate() { # before anything changes
 
 move_data() { # FROM TO
     local name
-    [[ ! -e $root$2/node-id || ! -e $root$1/node-id ]] || fail "$2 already has the data of an agent. Move it away."
+    [[ ! -e $root$2/serf || ! -e $root$1/serf ]] || fail "$2 already has the data of an agent. Move it away."
     for name in "${DATA[@]}"; do [[ ! -e $root$1/$name ]] || mv -T "$root$1/$name" "$root$2/$name"; done
 }
 
@@ -743,7 +743,7 @@ remove_host() {
                 while read -ra rule; do ufw --force delete "${rule[@]}" >/dev/null; done
         fi
     fi
-    if [[ $old_data_dir && -e $root$old_data_dir/node-id ]]; then
+    if [[ $old_data_dir && -e $root$old_data_dir/serf ]]; then
         aside=$(mktemp -d "$root$old_data_dir.removed-XXXXXX")
         move_data "$old_data_dir" "${aside#"$root"}"
         # These contain the gossip key and tokens.

@@ -186,6 +186,29 @@ class Scheduling(Case):
             agent.is_ours = False
         self.assertIn("has another gossip key", self.refusals())
 
+    def test_a_running_server_needs_its_data_dir(self):
+        del self.reports["dc1/server2"]["has_data"]
+        self.assertIn("server2 runs, but /opt/consul has no data", self.refusals())
+
+    def test_a_limit_does_not_hide_a_skipped_phase(self):
+        for name in NAMES[:3]:
+            del self.reports[f"dc1/{name}"]
+            self.survey.agents[f"dc1/{name}"].security["tls"] = 0
+        self.assertIn("transition tls", self.refusals(limit=["web1"]))
+
+    def test_a_replacement_that_is_found_late_needs_consent_too(self):
+        record = records.Record("dc1", "web1", bundles.Member("client", "web1", "10.0.1.9"), "consul", "old")
+        self.status.stored[record.path] = record.to_json()
+        self.set_action("start", "web1")
+        self.assertEqual(self.schedule().list_replace_steps()[0]["name"], "refuse")
+        self.assertEqual(self.schedule(prune="web1").list_replace_steps()[0]["name"], "uninstall")
+
+    def test_agents_on_one_machine_restart_with_a_wait_between_them(self):
+        self.set_action("restart", "web1", "web2")
+        self.bundle.hosts["dc1/web2"].machine = self.bundle.hosts["dc1/web1"].machine
+        titles = [step["title"] for step in self.schedule().list_replace_steps()]
+        self.assertEqual(titles[1:5], ["Change web1", "Wait for web1", "Change web2", "Wait for web2"])
+
     def test_clients_that_the_cluster_misses_are_repaired(self):
         self.status.members["web1"]["status"] = "failed"
         self.status.services.remove(("web2", "web"))
@@ -217,6 +240,11 @@ class Reading(Case):
         with self.refuses("gossip.key differs from index.json"):
             found.get("gossip.key")
 
+    def test_the_age_of_a_value_is_compared_with_consuls_time(self):
+        found, token = self.open_secrets(), {"secret": "management.token"}
+        self.assertTrue(found.is_newer(token, "2020-01-02T03:04:05.123456789+01:00"))
+        self.assertFalse(found.is_newer(token, "2999-01-02T03:04:05Z"))
+
     def test_a_damaged_file_is_not_quoted(self):
         found = self.open_secrets(lambda directory: (directory / "tokens.json").write_text('{"a": "secret'))
         with self.refuses(r"tokens.json is damaged. Restore it.$"):
@@ -239,26 +267,37 @@ class Tokens(Case):
 
     def compare(self, *listed, is_known=False):
         api = mock.Mock(send=lambda *calls: [machine.Response(200 if is_known else 403, {}) for _ in calls])
-        found = mock.Mock(resolve=lambda token: "new", previous=lambda token: "previous")
+        found = mock.Mock(
+            resolve=lambda token: "new", previous=lambda token: "previous", is_newer=lambda _, time: time < 2
+        )
         changes = objects.compare_tokens(api, {"web": {"policies": ["dns"]}}, listed, self.MARK, found, set())
         return [(change.action, change.name) for change in changes]
 
-    def token(self, secret, name="web", policies=("dns",), mark=MARK):
+    def token(self, secret, name="web", policies=("dns",), mark=MARK, time=1):
         links = [{"ID": "1", "Name": policy} for policy in policies]
-        return {"AccessorID": objects.accessor_of(secret), "Description": name + mark, "Policies": links}
+        return {
+            "AccessorID": objects.accessor_of(secret),
+            "Description": name + mark,
+            "Policies": links,
+            "CreateTime": time,
+        }
 
     def test_a_lost_link_is_a_difference(self):
         self.assertEqual(self.compare(self.token("new")), [])
         self.assertEqual(self.compare(self.token("new", policies=())), [("update", "web")])
 
     def test_a_token_that_the_cluster_already_has_stays(self):
-        self.assertEqual(self.compare(), [("create", "web")])
-        self.assertEqual(self.compare(is_known=True), [])
+        theirs = self.token("theirs", mark="")
+        self.assertEqual(self.compare(theirs), [("create", "web")])
+        self.assertEqual(self.compare(theirs, is_known=True), [])
 
     def test_only_our_old_tokens_go(self):
         listed = [self.token("new"), self.token("previous"), self.token("older"), self.token("gone", "db")]
         listed += [self.token("theirs", mark=""), self.token("staging", mark=" (consulgen staging)")]
         self.assertEqual(self.compare(*listed), [("expire", "web"), ("delete", "db")])
+
+    def test_an_old_copy_of_the_secrets_needs_consent_to_delete_a_newer_value(self):
+        self.assertEqual(self.compare(self.token("new"), self.token("newer", time=3)), [("delete", "web")])
 
     def test_a_foreign_policy_with_our_name_is_an_error(self):
         listed = [{"ID": "1", "Name": "DNS", "Description": "theirs"}]

@@ -103,7 +103,6 @@ power_off() { # HOST SIGNAL
     pid=$(<"$LAB/run/$1.pid") && kill -s "$2" "$pid"
     while [[ -d /proc/$pid ]]; do sleep 0.05; done
     rm "$LAB/run/$1.pid"
-    pkill -f "$HOME/.ansible/cp/.*mux" || : # Ansible's connections to it would hang.
     ip link delete "$(<"$LAB/run/$1.port")"
     ip netns delete "$1"
 }
@@ -130,7 +129,8 @@ boot() {
     ip link add "$port" type veth peer name eth0 netns "$name"
     ip link set "$port" master lab up
     ip -n "$name" link set lo up
-    ip -n "$name" link set eth0 up
+    # After a reboot, its neighbors still know the old hardware address.
+    ip -n "$name" link set eth0 address "$(printf '02:00:00:00:00:%02x' "${port#lab}")" up
     # shellcheck disable=SC2086 # the prefix has an option
     ip -n "$name" address add "$address"/$prefix dev eth0
     ip -n "$name" "$family" route add default dev eth0

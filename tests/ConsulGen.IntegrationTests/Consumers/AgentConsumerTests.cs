@@ -68,6 +68,8 @@ public class AgentConsumerTests
         return bundle
             .Files.Where(f =>
                 f.Path.Contains("/rootfs/", StringComparison.Ordinal)
+                // These are for other programs.
+                && !f.Path.Contains("-apps/", StringComparison.Ordinal)
                 && f.Path.EndsWith("." + format, StringComparison.Ordinal)
             )
             .ToDictionary(

@@ -72,7 +72,11 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
 
     public string Read(string path) => File.ReadAllText(Path.Join(RootFs, path));
 
-    public byte[] Bytes(string path) => File.ReadAllBytes(Path.Join(RootFs, path));
+    /// <summary>The file as <see cref="Install"/> writes it: an app's file has the made-up token.</summary>
+    public string WithToken(string path) =>
+        Settings("app_file").Select(s => s.Split(' ', 3)).FirstOrDefault(s => s[2] == path) is [var app, ..]
+            ? Read(path).Replace("@token@", Dummy(app), StringComparison.Ordinal)
+            : Read(path);
 
     /// <summary>A setting in <c>install.conf</c>.</summary>
     public string Setting(string name) => Settings(name).FirstOrDefault("");
@@ -92,6 +96,8 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
             directory.Write("rootfs/" + file[(file.IndexOf('/', StringComparison.Ordinal) + 1)..], "");
         foreach (var secret in Settings("secret").Select(s => s.Split(' ', 2)))
             directory.Write(secret.Length > 1 ? "rootfs" + secret[1] : "secrets/" + secret[0], Dummy(secret[0]));
+        foreach (var app in Settings("app_file").Select(s => s.Split(' ')[0]))
+            directory.Write("secrets/app:" + app, Dummy(app));
         return Run.Program("bash", [Script, "--root", root, directory.Path]);
     }
 

@@ -34,7 +34,7 @@ public class InstallConsumerTests
 
         Assert.True(host.FirstInstall.Error.Length == 0, host.FirstInstall.Error);
         Assert.NotEmpty(host.Files);
-        Assert.All(host.Files, f => Assert.Equal(host.Bytes(f), File.ReadAllBytes(root.Path + f)));
+        Assert.All(host.Files, f => Assert.Equal(host.WithToken(f), File.ReadAllText(root.Path + f)));
 
         var before = Snapshot(root);
         var second = host.Install(root.Path);

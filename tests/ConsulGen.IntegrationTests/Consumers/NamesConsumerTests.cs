@@ -78,21 +78,18 @@ public class NamesConsumerTests
         Assert.InRange(int.Parse(ran.Out, System.Globalization.CultureInfo.InvariantCulture), 0, 150);
     }
 
-    /// <summary>Follows the README. Docker's bridge appears after unbound has started.</summary>
+    /// <summary>Follows <c>docs/operate.md</c>. Docker's bridge appears after unbound has started.</summary>
     [NamespaceTheory("unbound", "unbound-checkconf", "dig")]
     [InlineData("127.0.0.1")]
     [InlineData("172.17.0.1")]
     public void unbound_answers_the_host_and_its_containers(string address)
     {
-        var bundle = Inputs.Build(
-            "dns_forward: unbound\ndatacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }"
-        );
         using var directory = new ScratchDirectory();
 
         var ran = NamespaceTheoryAttribute.Bash(
             """
             ip link set lo up
-            sed -n '/^server:/,/access-control/p' "$2" >"$1"
+            { echo server:; grep '^| unbound' "$2" | grep -o '`[^`]*`' | tr -d '`'; } >"$1"
             (
             """
                 + Unbound
@@ -104,7 +101,7 @@ public class NamesConsumerTests
                 dig +short -b "$3" "@$3" localhost
                 """,
             directory["docker.conf"],
-            directory.Write("README.md", bundle.Text("README.md")),
+            Repository.PathOf("docs/operate.md"),
             address
         );
 

@@ -159,8 +159,8 @@ public class SystemdMachineTests
             systemctl start systemd-resolved
             ready
             look consul.service.consul
-            # The README's advice for Docker, whose bridge appears after systemd-resolved has started.
-            sed -n '/^\[Resolve]/,/^DNSStub/p' bundle/README.md >>/etc/systemd/resolved.conf
+            # The advice of docs/operate.md for Docker, whose bridge appears after systemd-resolved has started.
+            printf '[Resolve]\nDNSStubListenerExtra=172.17.0.1\n' >>/etc/systemd/resolved.conf
             systemctl restart systemd-resolved
             ready
             ip netns add container

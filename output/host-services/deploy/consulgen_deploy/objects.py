@@ -49,7 +49,9 @@ def compare_acl(api, bundle, cluster, secrets):
         call("GET", "acl/policies?dc={}", cluster.name, fields=["ID", "Name", "Description", "Hash"]),
         call("GET", "acl/roles?dc={}", cluster.name),
         # In newer releases, this list contains the secrets. They stay on the server.
-        call("GET", "acl/tokens?dc={}", cluster.name, fields=["AccessorID", "Description", *TOKEN_RIGHTS]),
+        call(
+            "GET", "acl/tokens?dc={}", cluster.name, fields=["AccessorID", "Description", "CreateTime", *TOKEN_RIGHTS]
+        ),
         call("GET", "acl/token/self"),
     )
     mark = mark_of(bundle)
@@ -60,7 +62,7 @@ def compare_acl(api, bundle, cluster, secrets):
     previous = secrets.previous(cluster.management_token)
     for response in api.send(*[call("GET", "acl/token/self", token=previous)] * bool(previous)):
         kept.update([response.body["AccessorID"]] if response.ok else [])
-    changes += compare_tokens(api, wanted["tokens"], tokens, mark, secrets, kept)
+    changes += compare_tokens(api, wanted["tokens"], tokens, mark, secrets, kept, cluster.management_token)
     # Tokens go before the roles and policies that they use.
     removals = [change for change in changes if change.is_removal]
     removals.sort(key=lambda change: ("token", "role", "policy").index(change.kind))
@@ -205,7 +207,7 @@ def rights_of(token):
     return {(kind, item.get("Name") or fingerprint(item)) for kind in TOKEN_RIGHTS for item in token.get(kind) or []}
 
 
-def compare_tokens(api, wanted, listed, mark, secrets, kept):
+def compare_tokens(api, wanted, listed, mark, secrets, kept, management=None):
     found = {token["AccessorID"]: token for token in listed}
     changes, missing = [], []
     for name, token in wanted.items():
@@ -220,12 +222,16 @@ def compare_tokens(api, wanted, listed, mark, secrets, kept):
         elif differs(current, body):
             changes.append(Change("update", "token", name, call("PUT", "acl/token/{}", body["AccessorID"], body=body)))
     # A token that the cluster had before we took it over stays as it is.
-    known = api.send(*(call("GET", "acl/token/self", token=change.request["body"]["SecretID"]) for change in missing))
-    changes += [change for change, response in zip(missing, known) if not response.ok]
+    if any(accessor not in kept and not is_ours(token, mark) for accessor, token in found.items()):
+        known = api.send(*(call("GET", "acl/token/self", token=c.request["body"]["SecretID"]) for c in missing))
+        missing = [change for change, response in zip(missing, known) if not response.ok]
+    changes += missing
     for accessor, token in found.items():
         if accessor not in kept and token["Description"].endswith(mark):
             name = token["Description"][: -len(mark)]
-            action = "expire" if name in wanted or name == MANAGEMENT else "delete"
+            # An old copy of the secrets must not delete a newer value without consent.
+            location = management if name == MANAGEMENT else wanted.get(name)
+            action = "expire" if location and secrets.is_newer(location, token["CreateTime"]) else "delete"
             changes.append(Change(action, "token", name, call("DELETE", "acl/token/{}", accessor)))
     return changes
 

@@ -1,11 +1,19 @@
 """Decides what happens in which order, from the bundle, the survey and each host's report. It changes nothing."""
 
+import collections
 import functools
 import re
 
 from .bundle import parse_version
 from .errors import list_names
-from .survey import AgentStatus, describe_membership, find_differences, find_missing_services, is_peer
+from .survey import (
+    AgentStatus,
+    find_agent_differences,
+    describe_membership,
+    find_differences,
+    find_missing_services,
+    is_peer,
+)
 
 RESTART_SHARE = 20  # percent of a service's instances that restart at once
 
@@ -33,6 +41,13 @@ def list_addresses(hosts):
     """The IP addresses of hosts or records, for `install.sh --admit`."""
     addresses = sorted({address for host in hosts for address in (host.member.address, host.wan_address) if address})
     return ",".join(address for address in addresses if re.fullmatch(r"[\d.]+|[\da-f]*:[\da-f:.]+", address))
+
+
+def describe_replacement(host, record):
+    return (
+        f"{host.name} replaces the agent {record.name} at {record.member.address}, which must be removed first. "
+        f"Run the playbook without --limit, and add -e consulgen_prune={record.name}."
+    )
 
 
 class Schedule:
@@ -161,6 +176,12 @@ class Schedule:
         hosts = [host for host in self.hosts if host.has_service]
         return [text for name in datacenters for text in find_differences(self.run, self.survey, name, hosts)]
 
+    def find_unstarted(self):
+        """How hosts with `service_manager: none` differ. Only a person can start or restart their agents."""
+        statuses = self.survey.datacenters
+        hosts = [host for host in self.hosts if not host.has_service and host.datacenter in statuses]
+        return [text for host in hosts for text in find_agent_differences(host, statuses[host.datacenter])]
+
     @functools.cached_property
     def datacenters(self):
         """Those that this run concerns."""
@@ -196,10 +217,7 @@ class Schedule:
         for host in self.hosts if self.old_hosts else []:
             for record in self.replaced_by(host):
                 if not self.may_remove(record):
-                    yield (
-                        f"{host.name} replaces the agent {record.name} at {record.member.address}, which must be "
-                        f"removed first. Run the playbook without --limit, and add -e consulgen_prune={record.name}."
-                    )
+                    yield describe_replacement(host, record)
 
     def joins_others(self, datacenter):
         return any(host.datacenter == datacenter and host.role == "server" for host in self.bundle.unmanaged)
@@ -230,6 +248,11 @@ class Schedule:
             elif host.key in self.reports and host.has_service and self.reports[host.key].get("action") != ["start"]:
                 if agents[host.key].error and not agents[host.key].is_ours:
                     yield f"{host.name} runs, but its API doesn't answer: {agents[host.key].error}"
+            report = self.reports.get(host.key)
+            if report and agents[host.key].leader and not {"has_data", "occupant"} & set(report):
+                yield f"{host.name} runs, but {host.setting('data_dir')} has no data. Set the `data_dir` that it uses."
+        if not agents:
+            yield f"No agent of {datacenter} can be asked: {list_names(host.name for host in contacts)} is unreachable."
         led = [agent for agent in agents.values() if agent.leader]
         if (
             datacenter == cluster.home
@@ -254,7 +277,7 @@ class Schedule:
 
     def find_risks(self, datacenter, ca_keys):
         """Yields the name that `consulgen plan` has for each risk, and a text."""
-        servers = [host for host in self.bundle.hosts_in(datacenter, "server") if host.key in self.reports]
+        servers = [host for host in self.bundle.hosts_in(datacenter, "server") if host.key in self.survey.agents]
         running = [(host, self.survey.agents[host.key]) for host in servers if self.survey.agents[host.key].security]
         for kind, risk, title in PHASED_CHANGES:
             steps = [host.security[kind] - agent.security[kind] for host, agent in running]
@@ -270,7 +293,7 @@ class Schedule:
         if keys and all(old and new and not old & new for old, new in keys):
             yield "ca-changed", f"{datacenter} has another CA. `consulgen transition ca` replaces it in phases."
         for host in servers:
-            for old in self.reports[host.key].get("running", []):
+            for old in self.reports.get(host.key, {}).get("running", []):
                 if parse_version(old) > parse_version(host.version):
                     yield "version-downgraded", f"{host.name} would go back from Consul {old} to {host.version}."
                 elif parse_version(old) < parse_version(self.bundle.releases[host.version]["upgrades_from"]):
@@ -343,7 +366,13 @@ class Schedule:
             if self.needs_change(host) or (host.key in self.reports and self.needs_initial_token(host))
         ]
         if status is None:
-            steps = [self.step("change_agent", f"Start {host.name}", host, is_gated=False) for host in changing]
+            steps = []
+            for host in changing:
+                steps += self.list_replacement_steps(host)
+                # It can have a leader, and only reject our token until the primary datacenter is repaired.
+                has_leader = bool(self.survey.agents[host.key].leader)
+                title = f"{'Change' if has_leader else 'Start'} {host.name}"
+                steps.append(self.step("change_agent", title, host, is_gated=has_leader, awaits_vote=has_leader))
             if self.waits_for_operator(datacenter):
                 return steps
             return steps + [
@@ -429,15 +458,22 @@ class Schedule:
             return record.member.address
         return machine
 
+    def list_replacement_steps(self, host):
+        """Removes what this host replaces. A datacenter that was down may only now have told us about it."""
+        steps = []
+        for record in self.replaced_by(host):
+            if not self.may_remove(record):
+                return [self.step("refuse", f"Check {host.name}", host, text=describe_replacement(host, record))]
+            datacenter = record.datacenter if record.datacenter in self.survey.datacenters else record.found_in
+            steps += self.list_removal_steps([record], self.contact_of(datacenter))
+        return steps
+
     def list_replace_steps(self):
         steps = []
         for datacenter in (name for name in self.datacenters if name in self.survey.datacenters):
             contact, status = self.contact_of(datacenter), self.survey.datacenters[datacenter]
             hosts = [host for host in self.list_other_hosts() if host.datacenter == datacenter]
-            replaced = {record.path: record for host in hosts for record in self.replaced_by(host)}
-            for record in replaced.values():
-                home = record.datacenter if record.datacenter in self.survey.datacenters else datacenter
-                steps += self.list_removal_steps([record], self.contact_of(home))
+            steps += [step for host in hosts for step in self.list_replacement_steps(host)]
             lost = [h for h in hosts if h.node.lower() in status.members and self.is_new(h) and not self.replaced_by(h)]
             if lost:
                 title = f"Forget the lost data of {list_names(host.name for host in lost)}"
@@ -447,6 +483,12 @@ class Schedule:
                 steps.append(
                     self.step("note_checks", f"Note the health checks in {datacenter}", contact, hosts=clients)
                 )
+            # Ansible gives a machine one turn in a play, which leaves no time for health checks between its agents.
+            restarting = [host for host in hosts if host.role == "client" and self.action_of(host) == "restart"]
+            counts = collections.Counter(host.machine for host in restarting)
+            for host in (host for host in restarting if counts[host.machine] > 1):
+                steps.append(self.step("change_agent", f"Change {host.name}", host, is_gated=False))
+                steps.append(self.step("await_clients", f"Wait for {host.name}", contact, hosts=[host.key]))
         return steps + [self.step("schedule_clients", "Form batches", self.hosts[0])]
 
     def list_prune_steps(self):
@@ -514,7 +556,7 @@ class Schedule:
 
     def list_batches(self):
         """Lists of hosts that change together. Hosts that share a machine get a batch of their own."""
-        hosts = self.list_other_hosts()
+        hosts = [host for host in self.list_other_hosts() if host.key not in self.changed_earlier]
         machines = {}
         for host in hosts:
             machines.setdefault(host.machine, []).append(host)

@@ -78,6 +78,9 @@ class Steps:
             self.run.log("locked", self.host.key)
         return result["record"]
 
+    def refuse(self, text):
+        raise DeployError(text)
+
     def unlock(self):
         try:
             self.api.exchange(lock_action="release")
@@ -275,8 +278,24 @@ class Steps:
 
     def await_quorum_without(self, record):
         member = self.task.survey.old_hosts[record].member
+        schedule = self.task.schedule
+        staying = [
+            h for h in self.bundle.hosts_in(self.datacenter, "server") if h.votes and not schedule.replaced_by(h)
+        ]
+
+        def find_obstacles():
+            """An earlier run may have started a server that doesn't vote yet."""
+            healthy = [peer for peer in self._read_peers() if peer["Voter"] and peer["Healthy"]]
+            if not any(is_peer(member, peer) for peer in healthy):
+                return []
+            missing = [host.name for host in staying if not any(is_peer(host.member, peer) for peer in healthy)]
+            return [f"{name} is no healthy voter" for name in missing] or ["No other server votes"] * (len(healthy) < 2)
+
+        self.task.wait_until(f"other servers can take over from {member.node}", find_obstacles)
         self._await_quorum_without(member)
         voters = [peer for peer in self._read_peers() if peer["Voter"]]
+        if len(voters) == 1 and is_peer(member, voters[0]):
+            raise DeployError(f"{member.node} is the only voter of {self.datacenter}, so it can't be removed.")
         if len(voters) == 2:  # Once one of them has stopped, the other can't remove it.
             self.api.send(*(call("DELETE", "operator/raft/peer?id={}", p["ID"]) for p in voters if is_peer(member, p)))
 

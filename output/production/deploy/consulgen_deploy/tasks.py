@@ -165,6 +165,7 @@ class Task:
         ]
         changing = [host for host in schedule.hosts if "action" in reports[host.key]]
         if run.settings["is_check"]:
+            differences += schedule.find_unstarted()
             for text in differences:
                 self.show(text)
             run.save("differences", len(differences) + len(changing))
@@ -273,6 +274,8 @@ class Task:
             waiting = [name for name in schedule.datacenters if schedule.waits_for_operator(name)]
             for name in waiting:
                 run.log("pending", f"Start the servers of {name}, and run the playbook again.")
+            for text in schedule.find_unstarted():
+                run.log("pending", f"{text}. Start or restart Consul there.")
             self.log_pending_apps()
         differences = run.load("differences")
         if differences and run.settings["fail_on_drift"]:
@@ -323,4 +326,12 @@ class Task:
         for datacenter, status in self.survey.datacenters.items():
             names = [m["name"] for name, m in status.members.items() if name not in known and m["status"] == "alive"]
             notes += [f"{datacenter} has members that aren't in the inventory: {list_names(names)}."] * bool(names)
-        return notes
+        remote = [status.wan_members for status in self.survey.datacenters.values()]
+        remote = {
+            name.rpartition(".")[2]
+            for pool in remote
+            for name in pool
+            if "." in name and name not in known and pool[name]["status"] == "alive"
+        }
+        remote -= {host.datacenter.lower() for host in (*self.bundle.hosts.values(), *self.bundle.unmanaged)}
+        return notes + [f"The datacenter {name} is connected, but isn't in the inventory." for name in sorted(remote)]

@@ -17,6 +17,11 @@ def read_plain(path):
     return text
 
 
+def parse_time(text):
+    """RFC 3339, to the second."""
+    return datetime.datetime.strptime(re.sub(r"\.\d+", "", text), "%Y-%m-%dT%H:%M:%S%z")
+
+
 class Secrets:
     """A reference is a file's path in the directory, or FILE#KEY for an entry of a JSON file."""
 
@@ -65,6 +70,11 @@ class Secrets:
         value = self._read_json("previous.json").get(location["secret"])
         self.values.update([value] if value else [])
         return value
+
+    def is_newer(self, location, time):
+        """Whether this value was created after a time of Consul's. False for a value in the inventory."""
+        created = self._index[location["secret"]].get("created") if "secret" in location else None
+        return bool(created) and parse_time(created) >= parse_time(time)
 
     def _read_file(self, name):
         if name not in self._files:

@@ -98,6 +98,7 @@ public sealed class TopologyResolver
             CheckConnectionName(settings.At("ssh", "user"));
         }
 
+        CheckAnsibleNames([.. datacenters.SelectMany(d => d.Hosts)]);
         return new Topology(_inventory.Name, datacenters)
         {
             Federation = _inventory.Federation,
@@ -106,6 +107,23 @@ public sealed class TopologyResolver
             AcceptedRisks = _inventory.Risks,
             ConfigEntries = reported.Entries(_inventory),
         };
+    }
+
+    private void CheckAnsibleNames(List<Host> hosts)
+    {
+        if (hosts.TrueForAll(h => h.AnsibleName is null))
+            return;
+        foreach (var namesakes in hosts.GroupBy(h => h.AnsibleName ?? h.Name, StringComparer.Ordinal))
+            if (
+                namesakes.FirstOrDefault(h => h.AnsibleName is not null) is { } host
+                && namesakes.FirstOrDefault(h => h.MachineId != host.MachineId) is { } other
+            )
+                _findings.Add(
+                    "invalid-name",
+                    host.Settings["ansible_name"]!.Span,
+                    $"{host.DescribeWith(other)} are on different machines, but have the same name for Ansible.",
+                    "Set `ansible_name` on each host, or use a placeholder such as `${node_name}`."
+                );
     }
 
     /// <summary>Ansible would read other characters as a template or a pattern, and ssh as an option.</summary>
