@@ -66,5 +66,5 @@ test('the example of a rule opens in the playground', async () => {
 test('the example of a risk opens as a plan in the playground', async () => {
   await page.goto(`${addressOf(server)}risks/acl-enforced.html`);
   await page.getByText('Open in the playground').click();
-  await page.locator('#plan').getByText('acl-enforced').waitFor();
+  await page.locator('#plan').getByText('error acl-enforced').waitFor();
 });
