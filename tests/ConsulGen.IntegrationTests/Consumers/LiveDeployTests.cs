@@ -15,6 +15,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.7.3", "drift")]
     [ConsulSince("1.7.3", "interrupt")]
     [ConsulSince("1.7.3", "refusals")]
+    [ConsulSince("1.7.3", "separate")]
     [ConsulSince("1.7.3", "team")]
     [ConsulSince("1.8.4", "chain")]
     public void the_playbook_keeps_its_promise(string version, string scenario) => Run(scenario, version);
