@@ -409,10 +409,11 @@ class Schedule:
         removed = [record for record in self.old_hosts if record.member.role == "server" and record not in old]
 
         def rank(host):
+            """Servers that are down, new ones, followers, the leader, and then those that replace an old one."""
             replaced = [record for record in self.replaced_by(host) if record in old]
             if replaced:
-                return 3 + any(is_leader(record.member) for record in replaced)
-            return 1 if self.is_new(host) else 0 if is_down(host) else 2 + 2 * is_leader(host.member)
+                return 4 + any(is_leader(record.member) for record in replaced)
+            return 1 if self.is_new(host) else 0 if is_down(host) else 2 + is_leader(host.member)
 
         contact = self.contact_of(datacenter)
         for host in sorted(changing, key=rank):
