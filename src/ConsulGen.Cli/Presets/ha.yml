@@ -16,6 +16,8 @@ gossip: {}                            # encrypted; `consulgen secrets` creates t
 
 datacenters:
   dc1:
+    # firewall: nftables              # or firewalld, ufw
+    # networks: [10.0.0.0/16]         # firewalls accept these, and don't list each agent
     servers:
       hosts:
         server1: { address: 10.0.0.1, zone: a }

@@ -15,9 +15,11 @@ agent:                                # settings of all agents, with Consul's ow
 gossip: {}
 tls: {}
 acl: {}
+# firewall: nftables                  # or firewalld, ufw
 
 datacenters:
   dc1:
+    # networks: [10.1.0.0/16]         # firewalls accept these, and don't list each agent
     servers:
       hosts:                          # add wan_address if dc2 needs another address
         dc1-server1: { address: 10.1.0.1, zone: a }
@@ -27,6 +29,7 @@ datacenters:
       hosts:
         "dc1-client[1:2]": { address: "10.1.1.[1:2]" }
   dc2:
+    # networks: [10.2.0.0/16]
     servers:
       hosts:
         dc2-server1: { address: 10.2.0.1, zone: d }

@@ -17,6 +17,8 @@ acl: {}
 
 datacenters:
   dc1:
+    # firewall: nftables              # or firewalld, ufw
+    # networks: [10.0.0.0/16]         # firewalls accept these, and don't list each agent
     servers:
       # All clients of a load balancer share its address.
       agent: { limits: { http_max_conns_per_client: 1000 } }

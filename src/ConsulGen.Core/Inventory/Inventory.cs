@@ -50,6 +50,9 @@ public sealed record DatacenterEntry(string Name, SourceSpan Span, ImmutableArra
     /// <summary>The position of the key <c>servers</c>, or of the datacenter if it has none.</summary>
     public SourceSpan ServersSpan { get; init; } = Span;
 
+    /// <summary>Valid networks and addresses that should contain all hosts. Empty if it has none.</summary>
+    public ImmutableArray<string> Networks { get; init; } = [];
+
     /// <summary>In natural order of names.</summary>
     public ImmutableArray<ExternalMachine> External { get; init; } = [];
 }

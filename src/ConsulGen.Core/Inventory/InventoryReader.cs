@@ -149,6 +149,9 @@ public sealed class InventoryReader
             {
                 Level = level,
                 ServersSpan = servers?.Span ?? key.Span,
+                Networks = map["networks"] is YamlSequence networks
+                    ? new SourceReader(_findings).Read("networks", _values.Read(networks, level.Label, default))
+                    : [],
                 External = [.. ReadExternal(map, level).OrderBy(m => m.Name, NaturalOrder.Instance)],
             };
         }

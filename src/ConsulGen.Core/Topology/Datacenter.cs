@@ -26,6 +26,9 @@ public sealed record Datacenter(
     /// <summary>The inventory's list of servers.</summary>
     public SourceSpan ServersSpan { get; init; } = Span;
 
+    /// <inheritdoc cref="DatacenterEntry.Networks"/>
+    public ImmutableArray<string> Networks { get; init; } = [];
+
     /// <summary>In the order of the machines' names.</summary>
     public ImmutableArray<ExternalService> External { get; init; } = [];
 
@@ -52,6 +55,7 @@ public sealed record Datacenter(
         )
         {
             ServersSpan = ServersSpan,
+            Networks = Networks,
             External =
             [
                 .. External

@@ -46,7 +46,7 @@ public static class Network
             );
 
     /// <summary>Ranges that don't touch each other, in order, IPv4 first.</summary>
-    private static IEnumerable<(int Bits, UInt128 First, UInt128 Last)> Merge(IEnumerable<string> sources)
+    internal static IEnumerable<(int Bits, UInt128 First, UInt128 Last)> Merge(IEnumerable<string> sources)
     {
         (int Bits, UInt128 First, UInt128 Last)? open = null;
         foreach (var next in sources.Where(IsValid).Select(RangeOf).Order())
@@ -73,7 +73,7 @@ public static class Network
 
     /// <param name="network">An address or a network.</param>
     /// <returns>The length of its addresses in bits, 32 or 128, and its first and last address.</returns>
-    private static (int Bits, UInt128 First, UInt128 Last) RangeOf(string network)
+    internal static (int Bits, UInt128 First, UInt128 Last) RangeOf(string network)
     {
         var cidr = Parse(network);
         var address = cidr?.BaseAddress ?? IPAddress.Parse(network);

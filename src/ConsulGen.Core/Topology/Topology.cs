@@ -200,6 +200,7 @@ public sealed class Topology
                     )
                     {
                         ServersSpan = d.ServersSpan,
+                        Networks = d.Networks,
                         External = d.External.RemoveAll(s => !isKept(s.Agent)),
                     })
                     .Where(d => !d.Agents.IsEmpty),
@@ -220,6 +221,7 @@ public sealed class Topology
                 )
                 {
                     ServersSpan = d.ServersSpan,
+                    Networks = d.Networks,
                     External = d.External,
                     Whole = d,
                 }),

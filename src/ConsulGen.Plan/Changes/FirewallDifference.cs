@@ -47,6 +47,10 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
 
     private static string Names(List<Callers> callers) => string.Join(", ", callers.Select(c => c.Name).Distinct());
 
-    private static string Only(List<Callers> callers, List<Callers> others) =>
-        HostNames.Short(callers.SelectMany(c => c.Sources).Except(others.SelectMany(c => c.Sources)));
+    private static string Only(List<Callers> callers, List<Callers> others)
+    {
+        var accepted = new AddressSet(others.SelectMany(c => c.Sources));
+        var sources = callers.SelectMany(c => c.Sources).Distinct().Where(source => !accepted.Contains(source));
+        return HostNames.Short(sources.Select(source => accepted.Overlaps(source) ? "the rest of " + source : source));
+    }
 }

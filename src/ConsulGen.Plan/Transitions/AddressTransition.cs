@@ -36,6 +36,12 @@ internal sealed class AddressTransition() : Transition("address", "Move servers 
             var (datacenter, host) = moved[index];
             moved.RemoveAt(index);
             var (from, to) = (host.Address?.Text ?? "", target[(datacenter, host.Name)] ?? "");
+            var networks = old.Inventory!.Datacenters.First(d => d.Name == datacenter).Networks;
+            if (!networks.IsEmpty && Address.IsIP(to) && !new AddressSet(networks).Contains(to))
+                return TransitionResult.None(
+                    $"The new address of {host.Name} is outside the old `networks` of {datacenter}. First add its "
+                        + "network, and deploy that."
+                );
             if (Fix.Word(host.Address?.Span ?? SourceSpan.None, from, to) is not { } edit)
                 return TransitionResult.None(
                     $"The address of {host.Name} is in a range. Write the server as a separate host in the old "

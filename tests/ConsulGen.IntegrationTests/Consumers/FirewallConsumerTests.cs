@@ -42,6 +42,8 @@ public class FirewallConsumerTests
     [InlineData("firewall-networks/dc1/nft", "10.1.2.3", "8500/tcp 8502/tcp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("firewall-networks/dc1/nft", "192.0.2.9", "8500/tcp 8502/tcp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("firewall-networks/dc1/nft", "192.0.2.10", "8502/tcp 8600/tcp 8600/udp 9000/tcp")]
+    [InlineData("datacenter-networks/dc1/a1", "10.1.77.1", "8300/tcp 8301/tcp 8301/udp 9000/tcp")]
+    [InlineData("datacenter-networks/dc1/a1", "10.2.1.1", "9000/tcp")]
     public void nftables_allows_exactly_the_required_connections(string key, string from, string open)
     {
         Assert.Equal(
@@ -59,6 +61,7 @@ public class FirewallConsumerTests
     [InlineData("firewall-networks/dc1/red", "10.1.2.3", "8500/tcp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("firewall-networks/dc1/red", "192.0.2.9", "8500/tcp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("firewall-networks/dc1/red", "192.0.2.10", "8600/tcp 8600/udp 9000/tcp")]
+    [InlineData("datacenter-networks/dc2/b1", "10.2.77.1", "8301/tcp 8301/udp 9000/tcp")]
     public void firewalld_allows_exactly_the_required_connections(string key, string from, string open) =>
         Assert.Equal(
             open,
@@ -89,6 +92,7 @@ public class FirewallConsumerTests
     [InlineData("firewall-networks/dc1/ufw", "192.0.2.5", "8500/tcp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("firewall-networks/dc1/ufw", "192.0.2.10", "8600/tcp 8600/udp 9000/tcp")]
     [InlineData("ufw-with-many-ports/dc1/s1", "10.0.0.2", "8301/tcp 8301/udp 9000/tcp")]
+    [InlineData("datacenter-networks/dc1/web1", "10.1.77.1", "8301/tcp 8301/udp 9000/tcp")]
     public void ufw_allows_exactly_the_required_connections(string key, string from, string open) =>
         Assert.Equal(
             open,
@@ -160,7 +164,7 @@ public class FirewallConsumerTests
     private static string PortsOf(string host) =>
         host[0] switch
         {
-            's' => "8300 8301 8302 8500 8502 8600 9000",
+            's' or 'a' => "8300 8301 8302 8500 8502 8600 9000",
             'c' or 'n' => "8301 8500 8502 8600 9000",
             _ => "8500 8600 9000",
         };

@@ -33,7 +33,17 @@ public class InventorySchemaTests
     public void every_setting_of_a_level_is_read()
     {
         string[] levels = ["datacenter", "group", "load_balancers", "host", "trait"];
-        string[] others = ["traits", "external_services", "hosts", "groups", "address", "wan_address", "node_id"];
+        string[] others =
+        [
+            "traits",
+            "networks",
+            "external_services",
+            "hosts",
+            "groups",
+            "address",
+            "wan_address",
+            "node_id",
+        ];
         using var schema = JsonDocument.Parse(File.ReadAllText(FilePath));
         var definitions = schema.RootElement.GetProperty("definitions");
         var keys = levels

@@ -28,7 +28,7 @@ public sealed class Connections
             ),
             StringComparer.Ordinal
         );
-        _everyAgent = new(() => Callers.FromHosts("agents", "all agents", topology.Agents, isNear: false));
+        _everyAgent = new(() => Callers.FromAgents("agents", "all agents", topology, topology.Agents));
         if (topology.Monitoring is { } monitoring)
             _prometheus = new Callers("prometheus", "Prometheus", monitoring.Addresses);
     }
@@ -119,24 +119,6 @@ public sealed class Connections
             return [];
         var own = OpenPortsOf(host).ToList();
         return others.SelectMany(OpenPortsOf).Where(o => own.Exists(p => p.Port <= o.LastPort && o.Port <= p.LastPort));
-    }
-
-    /// <summary>
-    /// The addresses of hosts that connect to a datacenter's servers, or to its clients. An address appears once for
-    /// each group that it is in, because each group may use other ports.
-    /// </summary>
-    public IEnumerable<(string Group, string Address)> FindCallers(string datacenter, bool ofServers)
-    {
-        if (!_sides.TryGetValue(datacenter, out var side))
-            return [];
-        IEnumerable<Callers> groups =
-        [
-            side.Agents,
-            side.Callers,
-            .. ofServers ? side.ServersElsewhere(_sides).Prepend(side.WanServers) : [],
-            .. side.Balancers.Where(b => b.Key.IsServer == ofServers).Select(b => b.Value with { Id = b.Key.Port }),
-        ];
-        return groups.SelectMany(g => g.Sources, (g, address) => (g.Id, address));
     }
 
     /// <summary>Whether Prometheus connects to the port.</summary>
@@ -252,25 +234,27 @@ public sealed class Connections
     private sealed class Side(Topology topology, Datacenter datacenter, ImmutableArray<Datacenter> pool)
     {
         private readonly Lazy<Callers> _callers = new(() =>
-            Callers.FromHosts(
+            Callers.FromAgents(
                 "callers_" + datacenter.Name,
                 "callers in other datacenters",
+                topology,
                 MeshServices
                     .Find(topology, datacenter.Name)
                     .Calls.Select(c => c.Agent)
                     .Where(a => a.Datacenter != datacenter.Name)
-                    .Distinct(),
-                isNear: false
+                    .Distinct()
             )
         );
 
         private readonly Lazy<Callers> _agents = new(() =>
-            Callers.FromHosts(
-                "agents_" + datacenter.Name,
-                "agents of " + datacenter.Name,
-                datacenter.Agents,
-                isNear: true
-            )
+            datacenter.Networks.IsEmpty
+                ? Callers.FromHosts(
+                    "agents_" + datacenter.Name,
+                    "agents of " + datacenter.Name,
+                    datacenter.Agents,
+                    isNear: true
+                )
+                : new Callers("agents_" + datacenter.Name, "networks of " + datacenter.Name, datacenter.Networks)
         );
 
         public Callers Agents => _agents.Value;
@@ -357,32 +341,29 @@ public sealed record Callers(string Id, string Name, ImmutableArray<string> Sour
     /// <param name="isNear">Whether the ports are in the callers' datacenter. Otherwise, callers can also use their WAN
     /// addresses.</param>
     public static Callers FromHosts(string id, string name, IEnumerable<Host> hosts, bool isNear) =>
-        new(
-            id,
-            name,
-            [
-                .. hosts
-                    .SelectMany(h => AddressesOf(h, isNear))
-                    .Where(Address.IsIP)
-                    .Select(Address.Canonical)
-                    .Distinct(StringComparer.Ordinal),
-            ]
-        );
+        new(id, name, [.. hosts.SelectMany(h => AddressesOf(h, isNear)).Distinct(StringComparer.Ordinal)]);
 
     /// <summary>
-    /// The addresses from which a host can connect. If it advertises another address, it can use both.
+    /// Agents of any datacenter. Its networks replace their addresses, except WAN addresses outside of them.
     /// </summary>
-    private static IEnumerable<string> AddressesOf(Host host, bool isNear)
+    public static Callers FromAgents(string id, string name, Topology topology, IEnumerable<Agent> agents)
     {
-        yield return host.Address;
-        if (host is Agent agent)
-        {
-            yield return agent.AdvertisedAddress;
-            if (!isNear && agent.Config.Text("advertise_addr_wan") is { } reported)
-                yield return reported;
-        }
+        var byDatacenter = agents.ToLookup(a => a.Datacenter, StringComparer.Ordinal);
+        var networks = topology.Datacenters.Where(d => byDatacenter.Contains(d.Name)).SelectMany(d => d.Networks);
+        var accepted = new AddressSet(networks);
+        var addresses = FromHosts(id, name, byDatacenter.SelectMany(a => a), isNear: false).Sources;
+        return new(id, name, [.. networks, .. addresses.Where(a => !accepted.Contains(a))]);
+    }
 
-        if (!isNear && host.WanAddress is { } wan)
-            yield return wan;
+    /// <summary>
+    /// The IP addresses from which a host can connect. If it advertises another address, it can use both.
+    /// </summary>
+    public static IEnumerable<string> AddressesOf(Host host, bool isNear)
+    {
+        var agent = host as Agent;
+        string?[] addresses = isNear
+            ? [host.Address, agent?.AdvertisedAddress]
+            : [host.Address, agent?.AdvertisedAddress, agent?.Config.Text("advertise_addr_wan"), host.WanAddress];
+        return addresses.OfType<string>().Distinct().Where(Address.IsIP).Select(Address.Canonical);
     }
 }

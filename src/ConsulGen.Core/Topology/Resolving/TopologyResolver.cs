@@ -191,6 +191,7 @@ public sealed class TopologyResolver
         )
         {
             ServersSpan = entry.ServersSpan,
+            Networks = entry.Networks,
         };
 
     private static LoadBalancer LoadBalancer(Draft draft, ImmutableArray<Agent> agents, HostResolver resolver)

@@ -66,10 +66,9 @@ public sealed class TopologySize
     }
 
     private static IEnumerable<string> AddressesOf(DatacenterEntry datacenter) =>
-        datacenter
-            .Hosts.Select(h => h.Address?.Text ?? "")
-            .Where(Core.Address.IsIP)
-            .Select(Core.Address.Canonical);
+        datacenter.Networks.IsEmpty
+            ? datacenter.Hosts.Select(h => h.Address?.Text ?? "").Where(Core.Address.IsIP)
+            : datacenter.Networks;
 
     /// <param name="addresses">The number of addresses in the firewall rules of a host. Each host has all of
     /// them.</param>
@@ -87,7 +86,7 @@ public sealed class TopologySize
                 Limits.SettingsText,
                 host.Span,
                 "characters in the firewalls of its hosts",
-                "Use consecutive addresses, which need only one firewall rule, or use several inventories."
+                "Set the datacenter's `networks`, so that firewalls don't list each host."
             );
         if (host.Role == Role.Server && ++_servers == Limits.Servers + 1)
             Limits.Report(

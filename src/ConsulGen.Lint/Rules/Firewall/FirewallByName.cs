@@ -17,7 +17,8 @@ internal sealed class FirewallByName()
             .SelectMany(p => p.Members)
             .Select(d => d.Name)
             .ToHashSet(StringComparer.Ordinal);
-        foreach (var host in topology.Hosts)
+        // With `networks`, firewalls still list servers and load balancers, which can reach more ports than clients.
+        foreach (var host in topology.Datacenters.SelectMany(d => d.Networks.IsEmpty ? d.Hosts : NonClients(d)))
         {
             if (host.Address.Length == 0 || Address.IsIP(host.Address))
                 continue;
@@ -35,4 +36,7 @@ internal sealed class FirewallByName()
                 );
         }
     }
+
+    private static IEnumerable<Host> NonClients(Datacenter datacenter) =>
+        datacenter.Servers.Concat<Host>(datacenter.LoadBalancers);
 }

@@ -1,0 +1,10 @@
+consulgen: 1
+consul: { version: 1.21.4 }
+agent: { data_dir: /opt/consul }
+firewall: nftables
+datacenters:
+  dc1:
+    networks: [10.0.0.0/16]
+    servers:
+      hosts:
+        "server[1:3]": { address: "10.0.0.[1:3]" }

@@ -1,0 +1,22 @@
+namespace ConsulGen.Lint;
+
+internal sealed class FirewallWithoutNetworks()
+    : LintRule("firewall-without-networks", Severity.Info, "The firewalls of a large datacenter list each agent")
+{
+    private const int ManyFirewalls = 50;
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters.Where(d => d.Networks.IsEmpty))
+        {
+            var count = datacenter.Agents.Count(a => a is { IsManaged: true, Firewall: not null });
+            if (count >= ManyFirewalls)
+                report(
+                    datacenter.Span,
+                    $"The firewalls of {datacenter.Name} list each agent. If you add or remove one, you must deploy "
+                        + $"{Limits.Count(count)} hosts.",
+                    "Set the datacenter's `networks` to the networks of its hosts, such as `networks: [10.1.0.0/16]`."
+                );
+        }
+    }
+}

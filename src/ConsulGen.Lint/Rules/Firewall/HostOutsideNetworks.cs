@@ -1,0 +1,28 @@
+namespace ConsulGen.Lint;
+
+internal sealed class HostOutsideNetworks()
+    : LintRule("host-outside-networks", Severity.Error, "A host is outside the networks of its datacenter")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters.Where(d => !d.Networks.IsEmpty))
+        {
+            var networks = new AddressSet(datacenter.Networks);
+            if (datacenter.Hosts.Where(h => FindOutside(h) is not null).ToList() is not [var first, ..] outside)
+                continue;
+            var address = FindOutside(first);
+            var advertised = first is Agent agent ? agent.Config["advertise_addr"] : null;
+            report(
+                address != Address.Canonical(first.Address) && advertised is { Span.Exists: true }
+                    ? advertised.Span
+                    : first.AddressSpan,
+                $"{HostList.Summarize(outside)} {(outside.Count == 1 ? "is" : "are")} outside the `networks` of "
+                    + $"{datacenter.Name}. Firewalls block gossip and RPC from {address}.",
+                $"Correct the address, or add its network to `datacenters.{datacenter.Name}.networks`."
+            );
+
+            string? FindOutside(Host host) =>
+                Callers.AddressesOf(host, isNear: true).FirstOrDefault(a => !networks.Contains(a));
+        }
+    }
+}
