@@ -4,76 +4,96 @@ namespace ConsulGen.Lint;
 /// Turns the text of an inventory into findings, a topology and a bundle. All commands use it. It has no side effects.
 /// Each stage continues with what the one before could read, so that one run reports all problems.
 /// </summary>
-public sealed class Compilation
+public sealed record Compilation
 {
-    private Compilation(ImmutableArray<Finding> findings, Inventory? inventory, Topology? topology)
-    {
-        Findings = findings;
-        Inventory = inventory;
-        Topology = topology;
-    }
+    public const string UnusedFileRule = "unused-file";
 
-    /// <summary>The inventory's files.</summary>
+    private Compilation() { }
+
+    /// <summary>The inventory's file, or the files of its directory.</summary>
     public ImmutableArray<SourceText> Sources { get; private init; } = [];
 
+    /// <summary>The files that it extends.</summary>
+    public ImmutableArray<SourceText> Bases { get; private init; } = [];
+
+    /// <summary>The bases, the other sources, and the files that they name. Lists of hosts are masked.</summary>
+    public ImmutableArray<SourceText> Files { get; private init; } = [];
+
     /// <summary>Sorted by position, without duplicates.</summary>
-    public ImmutableArray<Finding> Findings { get; }
+    public ImmutableArray<Finding> Findings { get; init; } = [];
 
     /// <summary>Null if the input isn't valid YAML.</summary>
-    public Inventory? Inventory { get; }
+    public Inventory? Inventory { get; private init; }
 
     /// <summary>Null if the input isn't valid YAML.</summary>
-    public Topology? Topology { get; }
+    public Topology? Topology { get; private init; }
 
     /// <summary>The positions of secrets in the inventory. Reports don't show their text.</summary>
     public IReadOnlySet<SourceSpan> SecretSpans { get; private init; } = ImmutableHashSet<SourceSpan>.Empty;
 
     private SecretFinder? Secrets { get; init; }
 
+    private FileReader? Reader { get; init; }
+
+    /// <summary>The bundle's name if the inventory has none.</summary>
+    private string DefaultName { get; init; } = "";
+
     public bool HasErrors => Findings.Any(f => f.Severity == Severity.Error);
+
+    /// <summary>Whether it lacks hosts or definitions, as a base can. False if an export of hosts is broken.</summary>
+    public bool IsIncomplete =>
+        Inventory is { } inventory
+        && Findings.All(f => f.Rule != HostsFrom.Rule)
+        && (
+            inventory.Datacenters.All(d => d.Hosts.IsEmpty)
+            || (!inventory.HasName && Findings.Any(f => f.Rule.Split('-') is ["missing", "key"] or ["undefined", ..]))
+        );
 
     /// <param name="sources">At least one file, in the order of their names.</param>
     /// <param name="defaultName">The bundle's name if the inventory has none.</param>
-    /// <param name="templates">Reads the templates of custom files. Without it, these files are skipped.</param>
+    /// <param name="read">Reads the files that the inventory names. Without it, templates and policies are skipped.
+    /// </param>
     /// <param name="lint">False for commands that only show the topology. Findings then include only mistakes that
     /// affect it, such as unknown keys.</param>
+    /// <param name="expected">Files that get a finding if nothing names them.</param>
     public static Compilation Run(
         IReadOnlyList<SourceText> sources,
         string defaultName,
         Profile profile = Profile.Default,
-        TemplateReader? templates = null,
-        bool lint = true
+        FileReader? read = null,
+        bool lint = true,
+        IEnumerable<SourceText>? expected = null
     )
     {
-        var findings = new FindingBag();
-        var readable = new List<YamlMapping>();
-        var remainingNodes = Limits.Nodes;
-        foreach (var source in sources)
+        var (findings, files) = (new FindingBag(), new ReferencedFiles(read));
+        var document = new InventoryDocument(files, findings);
+        var root = document.Read(sources);
+        ImmutableArray<SourceText> yaml = [.. document.Bases, .. sources.Where(s => !document.Bases.Any(s.IsSameFile))];
+        var input = new Compilation
         {
-            var unread = new FindingBag();
-            var document = YamlReader.Read(source, unread, ref remainingNodes);
-            if (OtherFileFormat.Report(source, document, findings))
-                continue;
-            findings.Add(unread);
-            if (document is not null)
-                readable.Add(document);
-        }
-
-        if (readable.Count < sources.Count || YamlMerge.Merge(readable, findings) is not { } root)
-            return Unreadable(sources, findings, profile);
-
-        if (Read(ListAdditions.Mark(root, findings), defaultName, findings) is not var (secrets, inventory, topology))
-            return Unreadable(sources, findings, profile);
+            Sources = [.. sources],
+            Bases = [.. document.Bases],
+            Files = yaml,
+            Reader = read,
+            DefaultName = defaultName,
+        };
+        if (root is null || Read(root, defaultName, findings) is not var (secrets, inventory, topology))
+            return input with { Findings = FinishUnreadable(findings, profile) };
         var settings = LintSettings.Read(inventory.Lint, profile, findings);
-        TodoComments.Report(sources, findings);
-        var suppressions = Suppressions.Read(
-            sources.SelectMany(s => YamlComments.With(s, Suppressions.Mark)),
-            findings
-        );
+        TodoComments.Report(yaml, findings);
+        var suppressions = Suppressions.Read(yaml.SelectMany(s => YamlComments.With(s, Suppressions.Mark)), findings);
         topology = CustomFiles
-            .RenderAll(topology, templates, findings)
-            .With(TemplateSet.Read(inventory.Templates, templates, findings));
-        topology = AclDefinitionReader.AddTo(topology, inventory.AclObjects, templates, findings);
+            .RenderAll(topology, files, findings)
+            .With(TemplateSet.Read(inventory.Templates, files, findings));
+        topology = AclDefinitionReader.AddTo(topology, inventory.AclObjects, files, findings);
+        ImmutableArray<SourceText> used = [.. yaml, .. document.HostLists, .. files.Content];
+        foreach (var file in (expected ?? []).Where(f => !used.Any(f.IsSameFile)))
+            findings.Add(
+                UnusedFileRule,
+                new SourceSpan(file, 1, 1, 1),
+                "Nothing reads this file. Only the `.yml` and `.yaml` files of a directory are merged.",
+                "Name it in `hosts_from`, or move it out of the directory."
+            );
         if (lint)
             Linter.Run(topology, findings);
         var all = Linter.Finish(findings, settings, suppressions);
@@ -83,27 +103,53 @@ public sealed class Compilation
             && (TemplateSet.Check(topology, findings) || MachineFiles.Check(topology, CustomFiles.Rule, findings))
         )
             all = Linter.Finish(findings, settings, suppressions);
-        var shown = all.Select(f =>
-            f with
-            {
-                Message = secrets.Hide(f.Message),
-                Help = f.Help is null ? null : secrets.Hide(f.Help),
-                Fix = f.Fix is { } fix && secrets.MayContainSecret(fix.Span, fix.Text) ? null : f.Fix,
-            }
-        );
-        return new Compilation([.. shown], inventory, topology)
+        // Another inventory can use what this one doesn't need from their base.
+        var shown = all.Where(f =>
+                !f.Rule.StartsWith("unused-", StringComparison.Ordinal) || !input.Bases.Contains(f.Span.Source!)
+            )
+            .Select(f =>
+                f with
+                {
+                    Message = secrets.Hide(f.Message),
+                    Help = f.Help is null ? null : secrets.Hide(f.Help),
+                    Fix = f.Fix is { } fix && IsAllowed(fix) ? fix : null,
+                }
+            );
+        return input with
         {
-            Sources = [.. sources],
+            Findings = [.. shown],
+            Inventory = inventory,
+            Topology = topology,
+            Files = [.. used.DistinctBy(file => file.Location)],
             SecretSpans = secrets.Spans,
             Secrets = secrets,
         };
+
+        // A list of hosts is masked, and another program writes it.
+        bool IsAllowed(Fix fix) => yaml.Contains(fix.Span.Source!) && !secrets.MayContainSecret(fix.Span, fix.Text);
     }
 
-    private static Compilation Unreadable(IReadOnlyList<SourceText> sources, FindingBag findings, Profile profile)
+    /// <summary>Compiles the inventory again, with the default profile, after changes to some of its files.</summary>
+    /// <param name="edit">Gets each of <see cref="Files"/>, and returns it if it stays the same.</param>
+    public Compilation Edit(Func<SourceText, SourceText> edit)
+    {
+        var changed = Files.Select(edit).Except(Files).ToList();
+        var read = Reader;
+        return Run(
+            [.. Sources.Select(Current)],
+            DefaultName,
+            read: read is null ? null : (path, directory) => Replace(read(path, directory))
+        );
+
+        SourceText Current(SourceText file) => changed.Find(file.IsSameFile) ?? file;
+
+        FileResult Replace(FileResult result) => result.Text is { } file ? new(Current(file)) : result;
+    }
+
+    private static ImmutableArray<Finding> FinishUnreadable(FindingBag findings, Profile profile)
     {
         var shown = Linter.Finish(findings, new LintSettings(profile), new Suppressions());
-        var tooLarge = shown.FirstOrDefault(f => f.Rule == Limits.Rule);
-        return new Compilation(tooLarge is null ? shown : [tooLarge], null, null) { Sources = [.. sources] };
+        return shown.FirstOrDefault(f => f.Rule == Limits.Rule) is { } tooLarge ? [tooLarge] : shown;
     }
 
     /// <summary>Null if the inventory or its result is too large. The YAML tree isn't needed afterwards.</summary>
@@ -122,15 +168,6 @@ public sealed class Compilation
         var topology = TopologyResolver.Resolve(inventory, findings);
         return Limits.AreExceeded(findings) ? null : (SecretFinder.Find(root), inventory, topology);
     }
-
-    /// <summary>The same compilation with other findings.</summary>
-    public Compilation With(ImmutableArray<Finding> findings) =>
-        new(findings, Inventory, Topology)
-        {
-            Sources = Sources,
-            SecretSpans = SecretSpans,
-            Secrets = Secrets,
-        };
 
     /// <summary>Replaces secrets in a text that contains values of the inventory.</summary>
     public string WithoutSecrets(string text) => Secrets?.Hide(text) ?? text;

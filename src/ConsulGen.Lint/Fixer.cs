@@ -3,39 +3,35 @@ namespace ConsulGen.Lint;
 /// <summary>Applies exact fixes and changes nothing else. It skips a fix that causes new errors.</summary>
 public sealed class Fixer
 {
-    private readonly string _defaultName;
     private readonly HashSet<FixId> _refused = [];
 
-    private Fixer(string defaultName) => _defaultName = defaultName;
+    private Fixer() { }
 
     /// <summary>Identifies a fix in any state of the file. A fix that moves to another line is tried again.</summary>
     private readonly record struct FixId(string Path, int Line, string Before, string After);
 
-    /// <summary>The files with the number of fixes in each, and their findings.</summary>
-    private sealed record State(ImmutableArray<(SourceText Source, int Count)> Files, ImmutableArray<Finding> Findings)
+    /// <param name="Counts">The number of fixes so far, by path.</param>
+    private sealed record State(Compilation Inventory, ImmutableDictionary<string, int> Counts)
     {
         public HashSet<(string Rule, string Message)> Errors { get; } =
-        [.. Findings.Where(f => f.Severity == Severity.Error).Select(f => (f.Rule, f.Shared ?? f.Message))];
+        [.. Inventory.Findings.Where(f => f.Severity == Severity.Error).Select(f => (f.Rule, f.Shared ?? f.Message))];
     }
 
-    /// <summary>The fixed files in their order, with the number of fixes in each.</summary>
-    public static ImmutableArray<(SourceText Source, int Count)> Run(
-        IReadOnlyList<SourceText> sources,
-        string defaultName
-    )
+    /// <summary>The files of the inventory, with the number of fixes in each.</summary>
+    public static ImmutableArray<(SourceText Source, int Count)> Run(Compilation inventory)
     {
-        var fixer = new Fixer(defaultName);
-        var state = fixer.Lint([.. sources.Select(s => (s, 0))]);
+        var fixer = new Fixer();
+        var state = new State(inventory, []);
         for (var pass = 0; pass < YamlReader.MaxDepth && fixer.Fixes(state) is { Count: > 0 } fixes; pass++)
         {
             var refused = fixer._refused.Count;
             var next = fixer.Try(state, fixes, [.. fixes]);
-            if (next.Files.SequenceEqual(state.Files) && refused == fixer._refused.Count)
+            if (ReferenceEquals(next, state) && refused == fixer._refused.Count)
                 break;
             state = next;
         }
 
-        return state.Files;
+        return [.. state.Inventory.Files.Select(file => (file, state.Counts.GetValueOrDefault(file.Path)))];
     }
 
     /// <summary>Applies the fixes that cause no error. The others aren't tried again.</summary>
@@ -64,7 +60,7 @@ public sealed class Fixer
             if (Fixes(state).FindAll(p => !waiting.Contains(p)) is not { Count: > 0 } fixes)
                 break;
             var next = ApplyFixes(state, [.. fixes]);
-            if (next.Files.SequenceEqual(state.Files))
+            if (ReferenceEquals(next, state))
                 break;
             state = next;
         }
@@ -72,28 +68,30 @@ public sealed class Fixer
         return state;
     }
 
-    private State ApplyFixes(State state, HashSet<FixId> ids)
+    private static State ApplyFixes(State state, HashSet<FixId> ids)
     {
-        var findings = state.Findings.Where(f => f.Fix is { } fix && ids.Contains(IdOf(fix))).ToList();
-        return Lint([
-            .. state.Files.Select(f =>
-                ConsulGen.Lint.Fixes.Apply(f.Source, findings) is var (source, count) ? (source, f.Count + count) : f
-            ),
-        ]);
+        var findings = state.Inventory.Findings.Where(f => f.Fix is { } fix && ids.Contains(IdOf(fix))).ToList();
+        if (findings.Count == 0)
+            return state;
+        var counts = state.Counts.ToBuilder();
+        var edited = state.Inventory.Edit(file =>
+        {
+            var (source, count) = ConsulGen.Lint.Fixes.Apply(file, findings);
+            counts[file.Path] = counts.GetValueOrDefault(file.Path) + count;
+            return source;
+        });
+        return new State(edited, counts.ToImmutable());
     }
 
     private List<FixId> Fixes(State state) =>
         [
             .. state
-                .Findings.Select(f => f.Fix)
+                .Inventory.Findings.Select(f => f.Fix)
                 .OfType<Fix>()
                 .Select(IdOf)
                 .Distinct()
                 .Where(p => !_refused.Contains(p)),
         ];
-
-    private State Lint(ImmutableArray<(SourceText Source, int Count)> files) =>
-        new(files, Compilation.Run([.. files.Select(f => f.Source)], _defaultName).Findings);
 
     private static FixId IdOf(Fix fix) => new(fix.Span.Source?.Path ?? "", fix.Span.Line, fix.Span.Text, fix.Text);
 }

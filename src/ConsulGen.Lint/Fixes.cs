@@ -28,7 +28,7 @@ public static class Fixes
             done = start + fix.Span.Length;
         }
 
-        return new SourceText(source.Path, text.Append(source.Text, done, source.Text.Length - done).ToString());
+        return source.WithText(text.Append(source.Text, done, source.Text.Length - done).ToString());
     }
 
     private static List<Fix> InOrder(SourceText source, IEnumerable<Fix> fixes)

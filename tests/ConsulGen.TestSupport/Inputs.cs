@@ -7,11 +7,40 @@ internal static class Inputs
 {
     private static readonly ConcurrentDictionary<string, ImmutableArray<Finding>> Linted = new(StringComparer.Ordinal);
 
+    /// <summary>For the pages of rules.</summary>
+    private static readonly SourceText[] ExampleFiles =
+    [
+        new("base.yml", "consul: { version: 1.21.4 }\n"),
+        new(
+            "hosts.json",
+            """
+            {
+              "_meta": { "hostvars": {
+                "node1": { "ansible_host": "10.0.0.1" },
+                "node2": { "ansible_host": "10.0.0.2" },
+                "node3": { "ansible_host": "10.0.0.3" }
+              } },
+              "consul": { "hosts": ["node1", "node2", "node3"] },
+              "web": { "hosts": [] }
+            }
+            """
+        ),
+    ];
+
     /// <summary>Lints each text only once, because several tests read the same examples.</summary>
     public static ImmutableArray<Finding> Findings(string yaml) => Linted.GetOrAdd(yaml, y => Compile(y).Findings);
 
-    public static Compilation Compile(string yaml, string name = "inventory") =>
-        Compilation.Run([new SourceText("inventory.yml", yaml)], name);
+    /// <summary>An inventory that mentions one of <see cref="ExampleFiles"/> is in a directory with it.</summary>
+    public static Compilation Compile(string yaml, string name = "inventory")
+    {
+        var files = Array.FindAll(ExampleFiles, file => yaml.Contains(file.Path, StringComparison.Ordinal));
+        return Compilation.Run(
+            [new SourceText("inventory.yml", yaml)],
+            name,
+            read: files.Length == 0 ? null : (path, _) => new(Array.Find(files, f => f.Path == path), "There is none."),
+            expected: files
+        );
+    }
 
     public static Compilation CompileFile(string path) =>
         Compilation.Run(

@@ -3,8 +3,6 @@ namespace ConsulGen.Tests.Support;
 /// <summary>The page of a rule, <c>&lt;name&gt;.md</c> next to its class in <c>Linting/Rules</c>.</summary>
 internal sealed partial class RulePage(string path) : ExamplePage(path)
 {
-    private const string FileName = "inventory.yml";
-
     /// <summary>The path of each rule's page.</summary>
     public static SortedDictionary<string, string> Paths { get; } = FindPages("src/ConsulGen.Lint/Rules");
 
@@ -23,7 +21,7 @@ internal sealed partial class RulePage(string path) : ExamplePage(path)
         return new RulePage(Repository.PathOf(path));
     }
 
-    public static Compilation Compile(string yaml) => Compilation.Run([new SourceText(FileName, yaml)], "inventory");
+    public static Compilation Compile(string yaml) => Inputs.Compile(yaml);
 
     /// <summary>Findings as on the pages, without the path.</summary>
     public static string Render(IEnumerable<Finding> findings)

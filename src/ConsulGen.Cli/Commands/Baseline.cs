@@ -78,7 +78,7 @@ internal sealed partial class Baseline
     {
         var left = _counts.ToDictionary(StringComparer.Ordinal);
         var shown = compilations
-            .Select(c => c.With([.. c.Findings.Where(f => !KeysOf(f).Any(k => TryConsume(left, k)))]))
+            .Select(c => c with { Findings = [.. c.Findings.Where(f => !KeysOf(f).Any(k => TryConsume(left, k)))] })
             .ToList();
         return (shown, left.Values.Sum(count => (long)count));
     }

@@ -38,14 +38,20 @@ internal static class BuildCommand
 
     public static int Run(BuildOptions options, CliContext context) =>
         options.Watch
-            ? FileWatcher.Run([options.Inventory], context, () => Build(options, context))
+            ? FileWatcher.Run([options.Inventory], context, watched => Build(options, watched))
             : Build(options, context);
 
     private static int Build(BuildOptions options, CliContext context)
     {
         if (options.Format is not (Hosts or Compose))
             return context.RefuseFormat(options.Format, Hosts, Compose);
-        var compilation = FindingReport.Compile(options.Inventory, context, options.Profile);
+        return BaseInventory
+            .Resolve(options.Inventory, [], context, options.Profile)
+            .Max(found => Build(found.Inventory, options, context));
+    }
+
+    private static int Build(Compilation compilation, BuildOptions options, CliContext context)
+    {
         var code = FindingReport.Write(
             [compilation],
             new TextFormat(FindingReport.UseColor(options, context)),

@@ -62,10 +62,8 @@ internal sealed record InventoryPair(Compilation Old, Compilation New)
         var (before, after) = (InventoryInput.From(old, context), InventoryInput.From(next, context));
         // Without a name of their own, inventories are named after their file. That isn't a change of the name.
         var name = next == "-" ? before.Name : after.Name;
-        var compiling = Task.Run(() =>
-            Compilation.Run(before.Sources, name, templates: TemplateInput.In(before.DirectoryPath))
-        );
-        var compiled = Compilation.Run(after.Sources, name, templates: TemplateInput.In(after.DirectoryPath));
+        var compiling = Task.Run(() => (before with { Name = name }).Compile());
+        var compiled = (after with { Name = name }).Compile();
         return new InventoryPair(compiling.GetAwaiter().GetResult(), compiled);
     }
 }

@@ -1,6 +1,6 @@
 namespace ConsulGen.Cli;
 
-/// <summary>Runs an action again when an inventory, or a template next to it, has changed. Ctrl-C stops it.</summary>
+/// <summary>Runs an action again when an inventory, or a file that it names, has changed. Ctrl-C stops it.</summary>
 internal static class FileWatcher
 {
     /// <summary>
@@ -8,14 +8,7 @@ internal static class FileWatcher
     /// </summary>
     private const int Pause = 250;
 
-    private static readonly EnumerationOptions Near = new()
-    {
-        RecurseSubdirectories = true,
-        MaxRecursionDepth = 3,
-        IgnoreInaccessible = true,
-    };
-
-    public static int Run(IReadOnlyCollection<string> inventories, CliContext context, Func<int> action)
+    public static int Run(IReadOnlyCollection<string> inventories, CliContext context, Func<CliContext, int> action)
     {
         if (inventories.Contains("-"))
         {
@@ -25,10 +18,10 @@ internal static class FileWatcher
 
         while (true)
         {
-            var seen = ReadFileStamps(inventories);
+            var seen = inventories.Where(path => path.Length > 0).Distinct().ToDictionary(path => path, ReadStamp);
             try
             {
-                action();
+                action(context with { BeforeRead = Remember });
             }
             catch (Exception e) when (e is InputException or BundleWriteException)
             {
@@ -40,39 +33,30 @@ internal static class FileWatcher
             if (context.HasLostReader())
                 return ExitCode.Ok;
             context.Note("Waiting for changes. Press Ctrl-C to stop.");
-            while (ReadFileStamps(inventories) == seen)
+            while (seen.All(file => ReadStamp(file.Key) == file.Value))
                 Thread.Sleep(Pause);
+
+            SourceText? Remember(string path)
+            {
+                seen.TryAdd(path, ReadStamp(path));
+                return null;
+            }
         }
     }
 
-    private static string ReadFileStamps(IEnumerable<string> inventories) =>
-        string.Join(
-            '\n',
-            inventories
-                .SelectMany(Files)
-                .Distinct()
-                .Select(path =>
-                {
-                    var file = new FileInfo(path);
-                    return file.Exists
-                        ? FormattableString.Invariant($"{path} {file.LastWriteTimeUtc.Ticks} {file.Length}")
-                        : path;
-                })
-        );
-
-    private static IEnumerable<string> Files(string inventory)
+    /// <summary>Changes if the file does, or the list of files in the directory.</summary>
+    private static string ReadStamp(string path)
     {
-        var directory = Directory.Exists(inventory)
-            ? inventory
-            : Path.GetDirectoryName(Path.GetFullPath(inventory)) ?? ".";
-        if (!Directory.Exists(directory))
-            return [inventory];
-        var templates = Directory.EnumerateFiles(directory, "*.liquid", Near);
-        return directory == inventory
-            ? Directory
-                .EnumerateFiles(directory)
-                .Where(f => Path.GetExtension(f) is ".yml" or ".yaml")
-                .Concat(templates)
-            : templates.Prepend(inventory);
+        try
+        {
+            if (Directory.Exists(path))
+                return string.Join('\n', Directory.GetFiles(path).Order(StringComparer.Ordinal));
+            var file = new FileInfo(LinkPolicy.NameOf(path));
+            return FormattableString.Invariant($"{file.LastWriteTimeUtc.Ticks} {file.Length}");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
     }
 }

@@ -8,11 +8,7 @@ internal static class FindingReport
         CliContext context,
         Profile profile = Profile.Default,
         bool lint = true
-    )
-    {
-        var input = InventoryInput.From(path, context);
-        return Compilation.Run(input.Sources, input.Name, profile, TemplateInput.In(input.DirectoryPath), lint);
-    }
+    ) => InventoryInput.From(path, context).Compile(profile, lint);
 
     /// <summary>
     /// The topology, for commands that don't check the inventory. If it has errors, a note says so. Null if it can't be

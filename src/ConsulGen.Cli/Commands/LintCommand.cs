@@ -57,19 +57,24 @@ internal static class LintCommand
 
         context = context with { CustomFile = options.Baseline };
         return options.Watch
-            ? FileWatcher.Run([.. options.Inventories], context, () => Report(options, format, context))
+            ? FileWatcher.Run([.. options.Inventories], context, watched => Report(options, format, watched))
             : Report(options, format, context);
     }
 
     private static int Report(LintOptions options, IFindingsFormat format, CliContext context)
     {
         // Fix all inventories first, because they can share files.
-        var isComplete = !options.Fix || ForEach(options, context, path => InventoryFixer.Run(path, options, context));
+        var isComplete = !options.Fix || ForEach(options, context, inventory => InventoryFixer.Run(inventory, context));
         var compilations = new List<Compilation>();
+        var reported = new HashSet<(string, int, int, string)>();
         if (isComplete)
-            isComplete = ForEach(options, context, path =>
-                compilations.Add(FindingReport.Compile(path, context, options.Profile))
-            );
+            isComplete = ForEach(options, context, inventory =>
+            {
+                // Report a mistake in a shared file only once.
+                var findings = inventory.Findings.RemoveAll(f => reported.Contains(Identify(f)));
+                reported.UnionWith(findings.Where(f => f.Span.Exists).Select(Identify));
+                compilations.Add(inventory with { Findings = findings });
+            });
 
         // A baseline can't hide that an inventory can't be read.
         if (!isComplete || options.Baseline is null || compilations.Any(c => c.Topology is null))
@@ -84,15 +89,21 @@ internal static class LintCommand
             : Apply(compilations, options, options.Baseline, format, context);
     }
 
+    private static (string, int, int, string) Identify(Finding finding) =>
+        (finding.Span.Path, finding.Span.Line, finding.Span.Column, finding.Message);
+
     /// <summary>False if an inventory can't be read. The others are still checked.</summary>
-    private static bool ForEach(LintOptions options, CliContext context, Action<string> action)
+    private static bool ForEach(LintOptions options, CliContext context, Action<Compilation> action)
     {
         var isComplete = true;
+        var done = new HashSet<string>(StringComparer.Ordinal);
         foreach (var path in options.Inventories)
         {
             try
             {
-                action(path);
+                foreach (var found in BaseInventory.Resolve(path, options.Inventories, context, options.Profile))
+                    if (done.Add(LinkPolicy.NameOf(found.Path)))
+                        action(found.Inventory);
             }
             catch (InputException e)
             {
@@ -153,22 +164,14 @@ internal static class LintCommand
 internal static class InventoryFixer
 {
     /// <exception cref="InputException">The inventory cannot be read or written.</exception>
-    public static void Run(string path, CommonOptions options, CliContext context)
+    public static void Run(Compilation inventory, CliContext context)
     {
-        var input = InventoryInput.From(path, context);
-        var results = Fixer.Run(input.Sources, input.Name);
-        for (var i = 0; i < results.Length; i++)
+        // Compile it again, because the fixes of another inventory can have changed its base.
+        foreach (var (source, count) in Fixer.Run(inventory.Edit(file => file)).Where(file => file.Count > 0))
         {
-            var (source, count) = results[i];
-            if (count == 0)
-                continue;
-            Write(
-                input.Files[i]
-                    ?? throw new InputException(
-                        $"--fix can't write to {source.Path}, because it isn't a regular file."
-                    ),
-                source.Text
-            );
+            if (!File.Exists(source.Location) || !InputFile.IsFile(source.Location))
+                throw new InputException($"--fix can't write to {source.Path}, because it isn't a regular file.");
+            Write(source.Location, source.Text);
             context.Note($"{source.Path}: fixed {Quantity.Format(count, "problem")}");
         }
     }

@@ -60,10 +60,11 @@ internal static class PlanCommand
         if (options.Today is { } today && !DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
             throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
         List<string> paths = [.. options.Inventories];
+        var pairs = options.Base is { } revision ? ReadFromGit(revision, paths, context) : ReadFiles(paths, context);
         var isList = options.Base is not null && (paths.Count > 1 || paths.Exists(GitRevision.IsPattern));
+        isList |= pairs.Count > 1;
         if (isList && options.Format == "json")
             throw new InputException("--format json needs a single inventory.");
-        var pairs = options.Base is { } revision ? ReadFromGit(revision, paths, context) : ReadFiles(paths, context);
         var verdicts = pairs.ConvertAll(pair => Write(pair, isList, options, context));
         if (verdicts.Contains(null))
             return ExitCode.Usage;
@@ -89,19 +90,20 @@ internal static class PlanCommand
     {
         var git = new GitRevision(revision);
         var pairs = new List<Pair>();
-        foreach (var pattern in patterns.DefaultIfEmpty(InventoryInput.DefaultPath))
-        {
-            if (pattern is "" or "-")
-                throw new InputException("--base needs the path of an inventory.");
-            var paths = git.Expand(Path.TrimEndingDirectorySeparator(pattern)).DefaultIfEmpty(pattern);
-            foreach (var path in paths.Where(path => !pairs.Exists(p => p.Path == path)))
-            {
-                var old = git.Compile(path);
-                pairs.Add(
-                    new(path, old, old is null || Path.Exists(path) ? FindingReport.Compile(path, context) : null)
-                );
-            }
-        }
+        if (patterns.Exists(pattern => pattern is "" or "-"))
+            throw new InputException("--base needs the path of an inventory.");
+        var paths = patterns
+            .DefaultIfEmpty(InventoryInput.DefaultPath)
+            .SelectMany(pattern => git.Expand(Path.TrimEndingDirectorySeparator(pattern)).DefaultIfEmpty(pattern))
+            .ToList();
+        foreach (var path in paths)
+            if (Path.Exists(path) || git.Compile(path) is not { } old)
+                foreach (var found in BaseInventory.Resolve(path, paths, context))
+                    pairs.Add(new Pair(found.Path, git.Compile(found.Path), found.Inventory));
+            // A deleted base is no deleted cluster.
+            else if (!old.IsIncomplete || old.Topology!.Hosts.Any())
+                pairs.Add(new Pair(path, old, null));
+        pairs = [.. pairs.DistinctBy(pair => Path.GetFullPath(pair.Path))];
 
         // A moved file is still the same cluster.
         foreach (var added in pairs.FindAll(p => p.Old is null))

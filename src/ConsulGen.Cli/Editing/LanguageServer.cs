@@ -16,6 +16,7 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
 
     private readonly MessageStream _messages = new(input, output);
     private readonly OpenFiles _files = new(context);
+    private List<string> _publishedElsewhere = [];
     private bool _isShutDown;
 
     public int Run()
@@ -99,6 +100,9 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
                 _files.Close(uri);
                 Publish(uri, []);
                 break;
+            case "textDocument/didSave" or "workspace/didChangeWatchedFiles":
+                _files.MarkChanged(uri);
+                break;
             case "textDocument/hover":
                 Answer(id, Hover(uri, parameters), ProtocolContext.Default.Hover);
                 break;
@@ -145,13 +149,7 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
 
     private IReadOnlyList<Location> Definition(string uri, Parameters? parameters) =>
         At(uri, parameters) is ({ View: { } view } file, var place)
-            ?
-            [
-                .. Definitions
-                    .Find(view, place)
-                    .Where(s => file.Uris.ContainsKey(s.Source!))
-                    .Select(s => new Location(file.Uris[s.Source!], Ranges.ToRange(s))),
-            ]
+            ? [.. Definitions.Find(view, place).Select(s => new Location(file.UriOf(s.Source!), Ranges.ToRange(s)))]
             : [];
 
     private (OpenFile File, CursorPosition Cursor)? At(string uri, Parameters? parameters) =>
@@ -165,7 +163,13 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
     {
         try
         {
-            foreach (var file in _files.TakeEdited())
+            if (_files.TakeEdited() is not { } edited)
+                return;
+            var elsewhere = _files.FindingsElsewhere();
+            foreach (var uri in elsewhere.Select(f => f.Key).Union(_publishedElsewhere))
+                Publish(uri, [.. elsewhere[uri].Select(CodeActions.Diagnostic)]);
+            _publishedElsewhere = [.. elsewhere.Select(f => f.Key)];
+            foreach (var file in edited)
                 Publish(file.Uri, [.. file.Findings.Select(CodeActions.Diagnostic)]);
         }
         catch (Exception e) when (e is not IOException)

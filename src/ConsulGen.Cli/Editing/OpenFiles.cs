@@ -24,63 +24,74 @@ internal sealed class OpenFiles(CliContext context)
     {
         if (_files.GetValueOrDefault(uri) is not { } file || file.Meaning is not null)
             return _files.GetValueOrDefault(uri);
-        var (sources, name) = SourcesOf(file);
-        return _files[uri] = file.Read(sources, name);
+        return _files[uri] = file.With(Compile(file));
     }
 
-    /// <summary>The files whose findings can have changed since the last call.</summary>
-    public IEnumerable<OpenFile> TakeEdited()
+    /// <summary>The files whose findings can have changed since the last call. Null if nothing has.</summary>
+    public IEnumerable<OpenFile>? TakeEdited()
     {
+        if (_edited.Count == 0)
+            return null;
         var edited = _edited.Select(Find).OfType<OpenFile>().ToList();
         _edited.Clear();
         return edited;
     }
 
-    /// <summary>Also marks files in the same directory, which can belong to the same inventory.</summary>
-    private void MarkChanged(string uri)
+    /// <summary>The findings in files that an open one names, but that aren't open, by URI.</summary>
+    public ILookup<string, Finding> FindingsElsewhere() =>
+        _files
+            .Values.SelectMany(file => file.Meaning?.Findings ?? [], (file, finding) => (file, finding))
+            .Where(f => f.finding.Span.Exists && !_files.Values.Any(o => o.Source.Path == f.finding.Span.Path))
+            .DistinctBy(f => (f.finding.Span.Path, f.finding.Span.Line, f.finding.Span.Column, f.finding.Message))
+            .ToLookup(f => f.file.UriOf(f.finding.Span.Source!), f => f.finding);
+
+    /// <summary>Also marks the inventories that use the file, or that can have it as a part.</summary>
+    public void MarkChanged(string uri)
     {
+        _edited.Add(uri);
         var isPart = _files.GetValueOrDefault(uri) is not { } edited || !Has(edited.Source, "datacenters:");
-        var directory = DirectoryOf(uri);
-        foreach (
-            var file in _files
-                .Values.Where(f => f.Uri == uri || (DirectoryOf(f.Uri) == directory && (isPart || f.Uris.Count > 1)))
-                .ToList()
-        )
-        {
-            _files[file.Uri] = new OpenFile(file.Uri, file.Source) { View = file.View };
-            _edited.Add(file.Uri);
-        }
+        foreach (var file in _files.Values.ToList())
+            if (
+                file.Uri == uri
+                || file.Meaning is not { Files.Length: 1, IsIncomplete: false, Topology: not null }
+                || (isPart && DirectoryOf(file.Uri) == DirectoryOf(uri))
+            )
+            {
+                _files[file.Uri] = new OpenFile(file.Uri, file.Source) { View = file.View };
+                _edited.Add(file.Uri);
+            }
     }
 
     /// <summary>
-    /// The file, or all files of its directory if it has <c>consulgen: 1</c> but no datacenters, because it is only a
-    /// part of an inventory then.
+    /// Compiles the file, or its directory if it is a part of one. An incomplete base is compiled with the first
+    /// inventory that extends it.
     /// </summary>
-    private (IReadOnlyList<(SourceText Source, string Uri)> Sources, string Name) SourcesOf(OpenFile file)
+    private Compilation Compile(OpenFile file)
     {
-        (IReadOnlyList<(SourceText, string)>, string) alone = (
-            [(file.Source, file.Uri)],
-            Path.GetFileNameWithoutExtension(file.Source.Path)
-        );
-        if (DirectoryOf(file.Uri) is not { } directory)
-            return alone;
+        if (PathOf(file.Uri) is not { } path)
+            return Compilation.Run([file.Source], Path.GetFileNameWithoutExtension(file.Source.Path));
+        var open = _files.Values.ToLookup(f => f.Source.Path, f => f.Source, StringComparer.Ordinal);
+        var editor = context with { IsQuiet = true, BeforeRead = name => open[name].FirstOrDefault() };
         try
         {
-            var read = InventoryInput.From(directory, context);
-            var open = _files.Values.ToDictionary(f => f.Source.Path, StringComparer.Ordinal);
-            var sources = read.Sources.Select(s => open.GetValueOrDefault(s.Path)?.Source ?? s).ToList();
-            return sources.Contains(file.Source) && sources.Exists(s => Has(s, "consulgen:") && !Has(s, "datacenters:"))
-                ? (
-                    [.. sources.Select(s => (s, open.GetValueOrDefault(s.Path)?.Uri ?? new Uri(s.Path).AbsoluteUri))],
-                    read.Name
-                )
-                : alone;
+            var directory = InventoryInput.From(Path.GetDirectoryName(path)!, editor);
+            if (directory.Sources.Contains(file.Source) && directory.Sources.Any(s => IsPart(s, directory.Sources)))
+                return directory.Compile();
         }
         catch (InputException)
         {
-            return alone;
+            // The file is checked without its directory.
         }
+
+        return BaseInventory.Resolve(path, open.Select(f => f.Key), editor)[0].Inventory;
     }
+
+    /// <summary>Whether the file has <c>consulgen: 1</c> but no datacenters, and is no base and has none.</summary>
+    private static bool IsPart(SourceText file, IEnumerable<SourceText> all) =>
+        Has(file, "consulgen:")
+        && !Has(file, "datacenters:")
+        && !Has(file, "extends:")
+        && !all.Any(other => Has(other, "extends:") && other.Text.Contains(Path.GetFileName(file.Path)));
 
     private static bool Has(SourceText source, string key) =>
         source.Text.StartsWith(key, StringComparison.Ordinal)
@@ -105,17 +116,16 @@ internal sealed record OpenFile(string Uri, SourceText Source)
     /// <summary>The view of the last valid text. Editors need it while a line is half typed.</summary>
     public InventoryView? View { get; init; }
 
-    /// <summary>The URI of each file of the inventory.</summary>
-    public IReadOnlyDictionary<SourceText, string> Uris { get; private init; } = new Dictionary<SourceText, string>();
-
     public IEnumerable<Finding> Findings =>
         Meaning?.Findings.Where(f => !f.Span.Exists || ReferenceEquals(f.Span.Source, Source)) ?? [];
 
-    /// <summary>Compiles the inventory.</summary>
-    public OpenFile Read(IReadOnlyList<(SourceText Source, string Uri)> sources, string name)
-    {
-        var compilation = Compilation.Run([.. sources.Select(s => s.Source)], name);
-        var view = compilation.Topology is { } topology ? new InventoryView(compilation, topology) : View;
-        return this with { Meaning = compilation, Uris = sources.ToDictionary(s => s.Source, s => s.Uri), View = view };
-    }
+    /// <summary>The URI of this file, or of another one of its inventory.</summary>
+    public string UriOf(SourceText source) => source.Path == Source.Path ? Uri : new Uri(source.Path).AbsoluteUri;
+
+    public OpenFile With(Compilation compilation) =>
+        this with
+        {
+            Meaning = compilation,
+            View = compilation.Topology is { } topology ? new InventoryView(compilation, topology) : View,
+        };
 }

@@ -82,7 +82,7 @@ internal static class Capabilities
                 """
                 {
                   "capabilities": {
-                    "textDocumentSync": { "openClose": true, "change": 1 },
+                    "textDocumentSync": { "openClose": true, "change": 1, "save": true },
                     "hoverProvider": true,
                     "completionProvider": { "triggerCharacters": [" ", "{", "["] },
                     "codeActionProvider": { "codeActionKinds": ["quickfix"] },
@@ -112,8 +112,8 @@ internal static class Ranges
     public static WorkspaceEdit Edit(OpenFile file, IEnumerable<(SourceSpan Span, string Text)> edits) =>
         new(
             edits
-                .Where(e => e.Span.Source is { } source && file.Uris.ContainsKey(source))
-                .GroupBy(e => file.Uris[e.Span.Source!], StringComparer.Ordinal)
+                .Where(e => e.Span.Exists)
+                .GroupBy(e => file.UriOf(e.Span.Source!), StringComparer.Ordinal)
                 .ToDictionary(
                     g => g.Key,
                     g => g.Select(e => ToEdit(new Fix(e.Span, e.Text))).ToList(),

@@ -1,8 +1,8 @@
 namespace ConsulGen.Cli;
 
 /// <summary>
-/// Writes the phases of a transition: <c>1-certificates.yml</c>, or a directory with that name if the inventory has
-/// several files, and a <c>README.md</c> that explains them. It doesn't overwrite files with other content.
+/// Writes the phases of a transition: <c>1-certificates.yml</c>, or a directory with copies of all files if the
+/// inventory has or names several, and a <c>README.md</c>. It doesn't overwrite files with other content.
 /// </summary>
 /// <param name="bundle">The bundle's name, which all phases keep.</param>
 internal sealed class TransitionFiles(string directory, string bundle)
@@ -19,15 +19,11 @@ internal sealed class TransitionFiles(string directory, string bundle)
         foreach (var (i, phase) in phases.Index())
         {
             var name = FormattableString.Invariant($"{i + 1}-{phase.Name}");
-            var sources = AddInventoryName(phase.Sources);
-            var paths =
-                sources.Length == 1
-                    ? [Path.Join(directory, name + ".yml")]
-                    : sources.Select(s => Path.Join(directory, name, Path.GetFileName(s.Path))).ToArray();
-            files.AddRange(paths.Zip(sources, (path, source) => (path, source.Text)));
-            written.Add(
-                (sources.Length == 1 ? paths[0] : Path.Join(directory, name), Compilation.Run(sources, bundle))
-            );
+            var inventory = AddInventoryName(phase.Compile());
+            var paths = Place(inventory.Files, Path.Join(directory, name));
+            files.AddRange(paths.Zip(inventory.Files, (path, source) => (path, source.Text)));
+            var own = paths[inventory.Files.TakeWhile(f => !f.IsSameFile(inventory.Sources[0])).Count()];
+            written.Add((inventory.Sources.Length == 1 ? own : Path.GetDirectoryName(own)!, inventory));
             readme.Line().Line($"## {name}").Line();
             readme.Line(string.Join('\n', phase.Notes));
         }
@@ -63,27 +59,37 @@ internal sealed class TransitionFiles(string directory, string bundle)
             .Except(files.Select(f => f.Path), StringComparer.Ordinal)
             .Order(StringComparer.Ordinal);
 
+    /// <summary>The paths of the copies, which keep their relative positions.</summary>
+    private static string[] Place(ImmutableArray<SourceText> files, string target)
+    {
+        if (files.Length == 1)
+            return [target + ".yml"];
+        var paths = files.Select(f => Path.GetFullPath(f.Location == "<stdin>" ? "stdin.yml" : f.Location)).ToList();
+        var top = Path.GetDirectoryName(paths[0])!;
+        while (!paths.TrueForAll(path => LinkPolicy.IsBelow(path, top)))
+            top = Path.GetDirectoryName(top)!;
+        return [.. paths.Select(path => Path.Join(target, Path.GetRelativePath(top, path)))];
+    }
+
     /// <summary>
     /// Adds a name, because an inventory without one is named after its file, and each phase has another.
     /// </summary>
-    private ImmutableArray<SourceText> AddInventoryName(ImmutableArray<SourceText> sources)
+    private Compilation AddInventoryName(Compilation inventory)
     {
-        if (HasName(sources))
-            return sources;
-        var lines = sources[0].Text.Split('\n').ToList();
+        if (inventory.Inventory is { HasName: true })
+            return inventory;
+        var source = inventory.Files[inventory.Bases.Length];
+        var lines = source.Text.Split('\n').ToList();
         var first = lines.FindIndex(l => l.Length > 0 && char.IsAsciiLetter(l[0]));
         if (first >= 0)
             lines.Insert(first, $"name: \"{bundle}\"" + (lines[first].EndsWith('\r') ? "\r" : ""));
-        var named = sources.SetItem(0, new SourceText(sources[0].Path, string.Join('\n', lines)));
-        return HasName(named)
+        var named = inventory.Edit(file => file == source ? file.WithText(string.Join('\n', lines)) : file);
+        return named.Inventory is { HasName: true }
             ? named
             : throw new InputException(
-                $"{sources[0].Path} has no name, so each phase would be another bundle. Add `name: \"{bundle}\"` to it."
+                $"{source.Path} has no name, so each phase would be another bundle. Add `name: \"{bundle}\"` to it."
             );
     }
-
-    private bool HasName(ImmutableArray<SourceText> sources) =>
-        Compilation.Run(sources, bundle + "-unnamed").Topology?.Name == bundle;
 
     private static void WriteFile(string path, string text)
     {

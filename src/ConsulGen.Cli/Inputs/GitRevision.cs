@@ -22,11 +22,10 @@ internal sealed class GitRevision(string revision)
         List<SourceText> sources = isDirectory ? [.. files.Select(ReadFile)] : [ToSource(path, bytes)];
         if (sources.Count == 0)
             return null;
-        var directory = isDirectory ? path : Path.GetDirectoryName(path);
         var name = isDirectory
             ? Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
             : Path.GetFileNameWithoutExtension(path);
-        return Compilation.Run(sources, name, templates: template => ReadTemplate(Path.Join(directory, template)));
+        return Compilation.Run(sources, name, read: (file, _) => ReadReferenced(file, RootOf(path)));
     }
 
     public static bool IsPattern(string path) => path.AsSpan().ContainsAny('*', '?');
@@ -45,25 +44,29 @@ internal sealed class GitRevision(string revision)
                select Path.Join(parent, name);
     }
 
-    private TemplateSource ReadTemplate(string path)
+    private FileResult ReadReferenced(string path, string root)
     {
         try
         {
-            return new TemplateSource(ReadFile(path));
+            return LinkPolicy.WorkTreeOf(path) == root
+                ? new FileResult(ReadFile(path))
+                : new FileResult(null, "It is outside of the repository, or in a submodule.");
         }
         catch (InputException e)
         {
-            return new TemplateSource(null, e.Message);
+            return new FileResult(null, e.Message);
         }
     }
 
     private SourceText ReadFile(string path) =>
-        Read(path) is (false, var bytes) ? ToSource(path, bytes) : throw Unreadable(path, "It is not a file.");
+        Read(path) is (false, var bytes)
+            ? ToSource(path, bytes)
+            : throw Unreadable(path, "The commit has no such file.");
 
     private SourceText ToSource(string path, byte[] bytes) =>
         bytes.Length > Limits.Bytes
             ? throw InputFile.TooLarge($"{revision}:{path}", Limits.Bytes)
-            : new SourceText($"{revision}:{path}", InputFile.Decode($"{revision}:{path}", bytes));
+            : new SourceText($"{revision}:{path}", InputFile.Decode($"{revision}:{path}", bytes)) { Location = path };
 
     /// <summary>The names in a directory. Empty if it isn't one.</summary>
     private string[] List(string path) =>
@@ -110,14 +113,8 @@ internal sealed class GitRevision(string revision)
         );
     }
 
-    /// <summary>The top of the work tree. It is found without following links, which can have changed.</summary>
-    private string RootOf(string path)
-    {
-        for (var at = Path.GetFullPath(path); at is not null; at = Path.GetDirectoryName(at))
-            if (Path.Exists(Path.Join(at, ".git")))
-                return at;
-        throw Unreadable(path, "It is not in a Git repository.");
-    }
+    private string RootOf(string path) =>
+        LinkPolicy.WorkTreeOf(path) ?? throw Unreadable(path, "It is not in a Git repository.");
 
     private ExternalProgram.Result Git(string path, string input, params string[] arguments)
     {

@@ -12,15 +12,15 @@ internal static class InputFile
     /// <param name="IsFile">False if the content can be read only once.</param>
     public readonly record struct Content(byte[] Bytes, bool IsFile);
 
+    /// <param name="isLinkChecked">Whether the caller has checked where links lead.</param>
     /// <exception cref="InputException">It can't be read, is not a file, is a link to another place, or is larger than
     /// the limit.</exception>
-    public static Content Read(string path, int maxBytes)
+    public static Content Read(string path, int maxBytes, bool isLinkChecked = false)
     {
         try
         {
-            var isDescriptor = Array.Exists(DescriptorPaths, h => path.StartsWith(h, StringComparison.Ordinal));
-            if (!isDescriptor)
-                CheckIsFile(path);
+            if (isLinkChecked || !Array.Exists(DescriptorPaths, h => path.StartsWith(h, StringComparison.Ordinal)))
+                CheckIsFile(path, isLinkChecked);
             using var stream = File.OpenRead(path);
             return new Content(ReadBytes(path, stream, maxBytes), stream.CanSeek);
         }
@@ -68,9 +68,10 @@ internal static class InputFile
             )
         );
 
-    private static void CheckIsFile(string path)
+    private static void CheckIsFile(string path, bool isLinkChecked)
     {
-        LinkPolicy.Check(path);
+        if (!isLinkChecked)
+            LinkPolicy.Check(path);
         if (!IsFile(path) && !Directory.Exists(path))
             throw new InputException(
                 $"Can't read {path}, because it is a pipe or a device. Name a file, or - for standard input."
@@ -118,15 +119,40 @@ internal static class LinkPolicy
 
     /// <summary>Checks a path that contains a name from an inventory: it must stay in the directory.</summary>
     /// <exception cref="InputException">It leads out of the directory.</exception>
-    public static void CheckBelow(string directory, string path) =>
-        Check(path, Path.GetFullPath(path), Path.GetFullPath(directory), directory);
+    public static void CheckBelow(string directory, string path)
+    {
+        var (full, root) = (Path.GetFullPath(path), Path.GetFullPath(directory));
+        if (!IsBelow(full, root))
+            throw new InputException($"It is outside of the repository, which is {root}.");
+        Check(path, full, root, directory);
+        if (Path.GetRelativePath(NameOf(root), NameOf(full)).Split('/', '\\').Contains(".git"))
+            throw new InputException("It belongs to Git.");
+    }
+
+    /// <summary>The top of the work tree. It is found without following links. Null if there is none.</summary>
+    public static string? WorkTreeOf(string path)
+    {
+        var at = Path.GetFullPath(path);
+        while (at is not null && !Path.Exists(Path.Join(at, ".git")))
+            at = Path.GetDirectoryName(at);
+        return at;
+    }
+
+    /// <summary>Without Git, it is the current directory if that contains the directory, or else this one.</summary>
+    public static string RepositoryOf(string directory) =>
+        WorkTreeOf(directory) ?? (IsBelow(Path.GetFullPath(directory), Path.GetFullPath(".")) ? "." : directory);
+
+    public static bool IsBelow(string full, string root) =>
+        Path.GetRelativePath(root, full) is var relative
+        && !Path.IsPathRooted(relative)
+        && relative.Split('/', '\\')[0] != "..";
 
     private static void Check(string path, string full, string root, string name)
     {
         var (real, top) = (RealPath(full), RealPath(root));
         if (real is null || top is null)
             throw new InputException($"{path} is a link that can't be resolved.");
-        if (real != top && !real.StartsWith(top.TrimEnd('/') + '/', StringComparison.Ordinal))
+        if (!IsBelow(real, top))
             throw new InputException($"{path} is a link to {real}, outside of {name}. Name the target itself.");
     }
 

@@ -10,38 +10,43 @@ internal static class InventoryInput
     public const string DefaultPath = "inventory.yml";
 
     private const int MaxBytes = Limits.Bytes;
+    private const int MaxTemplateBytes = 1024 * 1024;
 
     /// <param name="Name">Default for the bundle's name: the file name without extension, or the directory's
     /// name.</param>
-    /// <param name="DirectoryPath">Templates are relative to it.</param>
-    /// <param name="Files">The path of each source. Null if it can't be written, such as standard input.</param>
-    public readonly record struct Read(
-        IReadOnlyList<SourceText> Sources,
-        IReadOnlyList<string?> Files,
-        string Name,
-        string DirectoryPath
-    );
+    /// <param name="Reader">Reads the files that it names.</param>
+    public sealed record Read(IReadOnlyList<SourceText> Sources, string Name, FileReader Reader)
+    {
+        /// <summary>The JSON files of a directory, without their text.</summary>
+        public IReadOnlyList<SourceText> JsonFiles { get; init; } = [];
 
+        public Compilation Compile(Profile profile = Profile.Default, bool lint = true) =>
+            Compilation.Run(Sources, Name, profile, Reader, lint, JsonFiles);
+    }
+
+    /// <exception cref="InputException">It can't be read.</exception>
     public static Read From(string path, CliContext context)
     {
         if (path.Length == 0)
             throw new InputException("The name of the inventory is empty.");
         if (path == "-")
-            return new Read([new SourceText("<stdin>", ReadStandardInput(context))], [null], "inventory", ".");
+            return new Read([new SourceText("<stdin>", ReadStandardInput(context))], "inventory", Reader(".", context));
         if (Directory.Exists(path))
-            return FromDirectory(path, context.CustomFile);
-        return FromFiles(
-            [path],
+            return FromDirectory(path, context);
+        return new Read(
+            [ReadFile(path, MaxBytes, context)],
             Path.GetFileNameWithoutExtension(path),
-            Path.GetDirectoryName(path) is { Length: > 0 } directory ? directory : "."
+            Reader(DirectoryOf(path), context)
         );
     }
+
+    public static string DirectoryOf(string file) => Path.GetDirectoryName(file) is { Length: > 0 } name ? name : ".";
 
     /// <summary>Whether a file belongs to the inventory of its directory.</summary>
     public static bool IsPartOfDirectory(string file) =>
         Path.GetExtension(file) is ".yml" or ".yaml" && !Path.GetFileName(file).StartsWith('.');
 
-    private static Read FromDirectory(string path, string? besides)
+    private static Read FromDirectory(string path, CliContext context)
     {
         string[] files;
         LinkPolicy.Check(path);
@@ -54,11 +59,12 @@ internal static class InventoryInput
             throw new InputException($"Can't read {path}: {e.Message}");
         }
 
-        var inventories = files
-            .Where(IsPartOfDirectory)
-            .Where(f => besides is null || LinkPolicy.NameOf(f) != LinkPolicy.NameOf(besides))
-            .OrderBy(Path.GetFileName, StringComparer.Ordinal)
+        var visible = files
+            .Where(f => !Path.GetFileName(f).StartsWith('.'))
+            .Where(f => context.CustomFile is null || LinkPolicy.NameOf(f) != LinkPolicy.NameOf(context.CustomFile))
+            .Order(StringComparer.Ordinal)
             .ToList();
+        var inventories = visible.FindAll(IsPartOfDirectory);
         if (inventories.Count == 0)
             throw new InputException(
                 files.Any(f => Path.GetFileName(f) == Manifest.FileName)
@@ -66,36 +72,41 @@ internal static class InventoryInput
                         + "with an earlier revision in Git, use: consulgen plan --base REV INVENTORY"
                     : $"{path} has no *.yml or *.yaml files."
             );
-        return FromFiles(
-            inventories,
-            Path.GetFileName(Path.GetFullPath(path).TrimEnd(Path.DirectorySeparatorChar)),
-            path
-        );
-    }
-
-    private static Read FromFiles(IEnumerable<string> paths, string name, string directory)
-    {
-        var read = new List<(SourceText Source, string? File)>();
-        var characters = 0;
-        foreach (var path in paths)
+        var sources = new List<SourceText>();
+        foreach (var file in inventories)
         {
-            read.Add(ReadFile(path));
-            characters += read[^1].Source.Text.Length;
-            if (characters > MaxBytes)
-                throw InputFile.TooLarge(Path.GetDirectoryName(path) ?? path, MaxBytes);
+            sources.Add(ReadFile(file, MaxBytes, context));
+            if (sources.Sum(source => source.Text.Length) > MaxBytes)
+                throw InputFile.TooLarge(path, MaxBytes);
         }
 
-        return new Read([.. read.Select(r => r.Source)], [.. read.Select(r => r.File)], name, directory);
+        var name = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
+        var json = visible.Where(file => Path.GetExtension(file) == ".json");
+        return new Read(sources, name, Reader(path, context))
+        {
+            JsonFiles = [.. json.Select(file => new SourceText(file.Replace('\\', '/'), ""))],
+        };
     }
 
-    private static (SourceText Source, string? File) ReadFile(string path)
-    {
-        var content = InputFile.Read(path, MaxBytes);
-        return (
-            new SourceText(path.Replace('\\', '/'), InputFile.Decode(path, content.Bytes)),
-            content.IsFile ? path : null
-        );
-    }
+    /// <param name="home">The inventory's directory.</param>
+    private static FileReader Reader(string home, CliContext context) =>
+        (path, directory) =>
+        {
+            try
+            {
+                LinkPolicy.CheckBelow(directory ?? LinkPolicy.RepositoryOf(home), path);
+                var maxBytes = directory is null ? MaxBytes : MaxTemplateBytes;
+                return new FileResult(ReadFile(path, maxBytes, context, isLinkChecked: true));
+            }
+            catch (InputException e)
+            {
+                return new FileResult(null, e.Message);
+            }
+        };
+
+    private static SourceText ReadFile(string path, int maxBytes, CliContext context, bool isLinkChecked = false) =>
+        context.BeforeRead(path)
+        ?? new(path.Replace('\\', '/'), InputFile.Decode(path, InputFile.Read(path, maxBytes, isLinkChecked).Bytes));
 
     private static string ReadStandardInput(CliContext context)
     {
@@ -117,32 +128,4 @@ internal static class InventoryInput
 
         return text.ToString();
     }
-}
-
-/// <summary>Reads the templates that an inventory names. They must be in its directory or below.</summary>
-internal static class TemplateInput
-{
-    private const int MaxBytes = 1024 * 1024;
-
-    /// <param name="directory">The inventory's directory.</param>
-    public static TemplateReader In(string directory) =>
-        name =>
-        {
-            if (name.Length == 0 || name.Contains('\0', StringComparison.Ordinal))
-                return new TemplateSource(null, "The file name is empty or invalid.");
-            var path = directory == "." ? name : Path.Join(directory, name);
-            if (Path.IsPathRooted(name) || name.Split('/', '\\').Contains(".."))
-                return new TemplateSource(null, "It is not in the inventory's directory.");
-            try
-            {
-                LinkPolicy.CheckBelow(directory, path);
-                return new TemplateSource(
-                    new SourceText(path, InputFile.Decode(path, InputFile.Read(path, MaxBytes).Bytes))
-                );
-            }
-            catch (InputException e)
-            {
-                return new TemplateSource(null, e.Message);
-            }
-        };
 }

@@ -98,9 +98,9 @@ internal sealed class SecretValues(ClusterUpdate update)
     }
 
     /// <summary>The command's own messages aren't shown, because they can contain the secret.</summary>
-    private string RunCommand(SecretDefinition secret)
+    private static string RunCommand(SecretDefinition secret)
     {
-        var directory = update.Run.InventoryDirectory;
+        var directory = Path.GetFullPath(InventoryInput.DirectoryOf(secret.Span.Source!.Location));
         var program = secret.Command[0].Contains('/', StringComparison.Ordinal)
             ? Path.GetFullPath(secret.Command[0], directory)
             : secret.Command[0];

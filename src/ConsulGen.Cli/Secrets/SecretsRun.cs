@@ -21,10 +21,6 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     public Func<string, string?> Variable => context.Variable;
 
-    /// <summary>Where the commands of secrets run.</summary>
-    public string InventoryDirectory =>
-        Path.GetFullPath(options.Inventory) is var path && Directory.Exists(path) ? path : Path.GetDirectoryName(path)!;
-
     public List<ClusterUpdate> Clusters { get; } = [];
 
     public List<Change> Changes { get; } = [];

@@ -21,6 +21,11 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     /// </summary>
     public string? CustomFile { get; init; }
 
+    /// <summary>
+    /// Gets the path of each file of an inventory before it is read. A text that it returns replaces the file.
+    /// </summary>
+    public Func<string, SourceText?> BeforeRead { get; init; } = _ => null;
+
     /// <summary>For <c>secrets</c> only: nothing else depends on the time or on the environment.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 

@@ -5,14 +5,13 @@ public sealed partial class AclDefinitionReader
 {
     public const string UndefinedRule = "undefined-acl-object";
 
-    private readonly TemplateReader? _read;
+    private readonly ReferencedFiles _read;
     private readonly FindingBag _findings;
 
-    private AclDefinitionReader(TemplateReader? read, FindingBag findings) => (_read, _findings) = (read, findings);
+    private AclDefinitionReader(ReferencedFiles read, FindingBag findings) => (_read, _findings) = (read, findings);
 
     /// <param name="acl">The <see cref="AclDefinitions.Keys"/> of the top-level <c>acl</c>.</param>
-    /// <param name="read">Without it, policies from files have no rules.</param>
-    public static Topology AddTo(Topology topology, MapValue acl, TemplateReader? read, FindingBag findings)
+    public static Topology AddTo(Topology topology, MapValue acl, ReferencedFiles read, FindingBag findings)
     {
         if (acl.IsEmpty && topology.Agents.All(a => a.Apps.IsEmpty))
             return topology;
@@ -57,19 +56,11 @@ public sealed partial class AclDefinitionReader
     private AclPolicy ReadPolicy(AclGrant policy)
     {
         var rules = AclRuleReader.ReadYaml(policy.Source.Without("description", "file"), _findings);
-        if (policy.Source["file"] is ScalarValue file && _read?.Invoke(file.Text) is { } source)
-        {
-            if (source.Text is null)
-                _findings.Add(
-                    AclRuleReader.Rule,
-                    file.Span,
-                    $"The file `{TruncatedText.Truncate(file.Text)}` can't be read. {source.Problem}",
-                    "Use a file in the directory of the inventory, or below it."
-                );
-            else
-                rules = rules.AddRange(AclRuleReader.ReadFile(source.Text, _findings));
-        }
-
+        if (
+            policy.Source["file"] is ScalarValue file
+            && _read.ReadContent(file, AclRuleReader.Rule, _findings) is { } hcl
+        )
+            rules = rules.AddRange(AclRuleReader.ReadFile(hcl, _findings));
         foreach (var repeated in rules.GroupBy(r => r.Subject).SelectMany(same => same.Skip(1)))
             _findings.Add(
                 AclRuleReader.Rule,

@@ -29,6 +29,7 @@ internal static class EmitterCatalog
 
     public static readonly ImmutableArray<ITopologyEmitter> Topology =
     [
+        new GitAttributesEmitter(),
         new PrometheusEmitter(),
         new AlertRulesEmitter(),
         new DashboardEmitter(),

@@ -28,7 +28,7 @@ public sealed class InventoryReader
         _traits = new Traits(root, (map, label) => ReadLevel(map, label, null), _findings);
         var inventory = new Inventory(ReadName(root, defaultName))
         {
-            HasName = root["name"] is YamlScalar name && CoreSchema.Resolve(name).Kind != ScalarKind.Null,
+            HasName = root["name"] is YamlScalar { IsNull: false },
             Root = level,
             Datacenters = [.. ReadDatacenters(root, level).OrderBy(d => d.Name, StringComparer.Ordinal)],
             Federation = FederationChoice.Read(root),
@@ -59,7 +59,7 @@ public sealed class InventoryReader
 
     private string ReadName(YamlMapping root, string defaultName)
     {
-        if (root["name"] is not YamlScalar name || CoreSchema.Resolve(name).Kind == ScalarKind.Null)
+        if (root["name"] is not YamlScalar { IsNull: false } name)
         {
             if (!NamePatterns.IsNode(defaultName))
                 _findings.Add(
@@ -184,14 +184,21 @@ public sealed class InventoryReader
         var level = ReadLevel(map, label, WithTraits(map, parent));
         if (map["hosts"] is YamlMapping hostMap)
             foreach (var (key, value) in hostMap.Entries)
-                ReadHosts(key, value as YamlMapping, level, role, hosts);
+                ReadHosts(key, value as YamlMapping, level, role, hosts, hostMap.Excluded);
         if (map["groups"] is YamlMapping groups)
             foreach (var (key, value) in groups.Entries)
                 if (value is YamlMapping group)
                     ReadGroup(group, $"group {key.Text} of {label}", level, role, hosts);
     }
 
-    private void ReadHosts(YamlScalar key, YamlMapping? map, Level group, Role role, List<HostEntry> hosts)
+    private void ReadHosts(
+        YamlScalar key,
+        YamlMapping? map,
+        Level group,
+        Role role,
+        List<HostEntry> hosts,
+        ImmutableHashSet<string> excluded
+    )
     {
         // The schema check reports a host without a mapping. It still counts as a host, for rules about the quorum.
         map ??= new YamlMapping(key.Span, []);
@@ -223,7 +230,8 @@ public sealed class InventoryReader
         var template = ReadHost(key.Text, key.Span, map, group, role);
         var ranged = new RangedHost(template, !ReferenceEquals(template.Level, group), range, key.Text, _findings);
         for (var i = 0; i < count; i++)
-            hosts.Add(ranged[i]);
+            if (ranged[i] is var host && !excluded.Contains(host.Name))
+                hosts.Add(host);
     }
 
     private HostEntry ReadHost(string name, SourceSpan span, YamlMapping map, Level group, Role role)

@@ -84,13 +84,13 @@ public sealed class ListAdditions
                 );
         }
 
-        return new YamlMapping(mapping.Span, [.. entries]) { Duplicates = mapping.Duplicates };
+        return mapping.With(entries);
     }
 
     private static bool IsAdding(YamlScalar key) => key.Text.Length > 1 && key.Text.EndsWith('+');
 
     /// <summary>The items of a list, or a placeholder that can stand for a list.</summary>
-    private static IEnumerable<YamlNode>? Items(YamlNode value) =>
+    internal static IEnumerable<YamlNode>? Items(YamlNode value) =>
         value switch
         {
             YamlSequence list => list.Items,
@@ -113,9 +113,7 @@ public sealed class ListAdditions
             entries[i] = entry with { Value = value };
         }
 
-        return entries is null
-            ? mapping
-            : new YamlMapping(mapping.Span, [.. entries]) { Duplicates = mapping.Duplicates };
+        return entries is null ? mapping : mapping.With(entries);
     }
 
     private YamlSequence Changed(YamlSequence sequence)

@@ -10,12 +10,21 @@ public sealed class SourceText(string path, string text)
 
     public string Path { get; } = path;
 
+    /// <summary>The path that other files are relative to. Unlike <see cref="Path"/>, it has no revision.</summary>
+    public string Location { get; init; } = path;
+
     /// <summary>Without the byte order mark, which editors don't count as a column.</summary>
     public string Text { get; } = text.StartsWith('\ufeff') ? text[1..] : text;
 
     private int[] LineStarts => _lineStarts ??= FindLineStarts(Text);
 
     public int LineCount => LineStarts.Length;
+
+    public SourceText WithText(string other) => new(Path, other) { Location = Location };
+
+    /// <summary>Compares the paths, without asking the file system.</summary>
+    public bool IsSameFile(SourceText other) =>
+        ReferencedFiles.Normalize(Location) == ReferencedFiles.Normalize(other.Location);
 
     /// <summary>The index of an existing line and column, which start at 1.</summary>
     public int IndexOf(int line, int column) => LineStarts[line - 1] + column - 1;

@@ -276,10 +276,11 @@ internal sealed partial class SecurityBlockEdit
                 },
                 block.IsEmpty ? $" {string.Join(", ", keys)} " : $" {string.Join(", ", keys)},"
             );
-        if (block.IsEmpty)
+        var own = block.Entries.Select(e => e.KeySpan).Where(s => ReferenceEquals(s.Source, source)).ToList();
+        if (own.Count == 0)
             return null;
-        var first = block.Entries.Select(e => e.KeySpan).MinBy(s => (s.Line, s.Column));
-        var indent = first.Source?.Line(first.Line)[..(first.Column - 1)] ?? "";
+        var first = own.MinBy(s => (s.Line, s.Column));
+        var indent = source.Line(first.Line)[..(first.Column - 1)];
         return string.IsNullOrWhiteSpace(indent)
             ? new Fix(first with { Length = 0 }, string.Concat(keys.Select(k => $"{k}\n{indent}")))
             : null;

@@ -31,8 +31,8 @@ public abstract class Transition(string name, string title)
 /// <param name="Notes">What it does, and what a person must do, as sentences.</param>
 public sealed record Phase(string Name, Compilation Base, ImmutableArray<Fix> Edits, ImmutableArray<string> Notes)
 {
-    /// <summary>The edited files. Comments and layout stay the same.</summary>
-    public ImmutableArray<SourceText> Sources => [.. Base.Sources.Select(s => Fixes.Apply(s, Edits))];
+    /// <summary>The edited inventory. Comments and layout stay the same.</summary>
+    public Compilation Compile() => Base.Edit(file => Fixes.Apply(file, Edits));
 }
 
 /// <summary>All transitions. A new one is a class in this directory and a line here.</summary>

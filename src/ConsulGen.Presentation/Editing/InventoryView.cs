@@ -4,7 +4,12 @@ namespace ConsulGen.Presentation;
 public sealed class InventoryView(Compilation compilation, Topology topology)
 {
     private readonly Lazy<ImmutableArray<YamlMapping>> _documents = new(() =>
-        [.. compilation.Sources.Select(s => YamlReader.Read(s, new FindingBag())).OfType<YamlMapping>()]
+        [
+            .. compilation
+                .Sources.Concat(compilation.Bases.Reverse())
+                .Select(s => YamlReader.Read(s, new FindingBag()))
+                .OfType<YamlMapping>(),
+        ]
     );
 
     public Compilation Compilation => compilation;

@@ -85,6 +85,60 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Equal(2, Tool.Run("plan", "--base", "no-such-branch", _repository["broken.yml"]).ExitCode);
     }
 
+    [ConsumerFact("git")]
+    public void bases_and_hosts_come_from_the_revision_too()
+    {
+        const string servers = """{"s1": "10.0.0.1", "s2": "10.0.0.2", "s3": "10.0.0.3"}""";
+        _repository.Write("envs/base.yml", "extends: ../root.yml\ndatacenters: {dc1: {servers: {hosts_from: {}}}}");
+        _repository.Write("root.yml", "agent: { log_level: INFO }");
+        _repository.Write("envs/prod.yml", "extends: base.yml\nhosts_from: { file: prod.json }");
+        _repository.Write("envs/prod.json", servers);
+        Commit();
+        Assert.Equal("", Plan(0, "envs/*.yml"));
+
+        _repository.Write("root.yml", "agent: { log_level: WARN }");
+        _repository.Write("envs/prod.json", servers.Replace("s3", "s4").Replace("0.3", "0.4"));
+        var plan = Plan(3, "envs/*.yml");
+        Assert.Contains("log_level", plan, StringComparison.Ordinal);
+        Assert.Contains("consulgen_prune=s3", plan, StringComparison.Ordinal);
+        Assert.DoesNotContain("base.yml", plan, StringComparison.Ordinal);
+
+        Git("rm", "-q", "--cached", "envs/prod.json");
+        Git("commit", "-qm", "without the export");
+        Assert.Contains("The commit has no such file", Plan(2, "envs/prod.yml"), StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("git")]
+    public void a_build_solves_the_conflicts_of_a_bundle()
+    {
+        Build("");
+        Commit();
+        Git("checkout", "-qb", "other");
+        Build("agent: { log_level: WARN }\nservices: { theirs: { port: 81 } }\n");
+        Commit();
+        Git("checkout", "-q", "-");
+        Build("agent: { log_level: DEBUG }\nservices: { ours: { port: 82 } }\n");
+        Commit();
+        string[] merge = ["-c", "user.name=test", "-c", "user.email=test@example.org", "merge", "other"];
+        var merged = Run.Program("git", merge, directory: _repository.Path);
+        Assert.Contains("conflict in output/prod/manifest.json", merged.Out, StringComparison.Ordinal);
+
+        Directory.Delete(_repository["output/prod"], recursive: true);
+        Build("agent: { log_level: WARN }\n");
+        Git("add", "prod.yml", "output/prod");
+        Git("commit", "-qm", "merged");
+        Git("diff", "--exit-code");
+        string[] check = ["check-attr", "linguist-generated", "output/prod/install.sh"];
+        Assert.Matches(": set$", Run.Program("git", check, directory: _repository.Path).Out);
+
+        void Build(string settings)
+        {
+            var path = _repository.Write("prod.yml", Hosts + settings);
+            var ran = Tool.Run("build", path, "-o", _repository["output"]);
+            Assert.True(ran.ExitCode == 0, ran.ToString());
+        }
+    }
+
     private string Plan(int exitCode, string inventory)
     {
         string[] command = [.. Tool.Program, "plan", "--base", "HEAD", inventory, "--detailed-exitcode"];

@@ -109,10 +109,11 @@ public sealed class StreamTests : IDisposable
     }
 
     [Fact]
-    public void watch_lints_again_after_a_change()
+    public void watch_lints_again_after_a_change_of_a_base()
     {
         var path = Path.Join(DirectoryPath(), "x.yml");
-        using var process = Run.Start(Tool.Program[0], [.. Tool.Program.Skip(1), "lint", path, "--watch"]);
+        var child = _scratch.Write("child.yml", "extends: x.yml\n");
+        using var process = Run.Start(Tool.Program[0], [.. Tool.Program.Skip(1), "lint", child, "--watch"]);
         try
         {
             Assert.StartsWith("OK: 3 hosts", process.StandardError.ReadLine(), StringComparison.Ordinal);

@@ -28,11 +28,11 @@ public sealed class FuzzTests
             var before = Compile(text);
             if (!before.Findings.Any(f => f.Fix is not null))
                 return;
-            var source = Fixer.Run([new SourceText("inventory.yml", text)], "inventory")[0].Source;
+            var source = Fixer.Run(before)[0].Source;
             var made = Errors(Compile(source.Text)).Except(Errors(before)).ToList();
             if (made.Count > 0)
                 throw new InvalidOperationException($"made {string.Join("; ", made)}\n--- fixed:\n{source.Text}");
-            var again = Fixer.Run([source], "inventory")[0].Source;
+            var again = Fixer.Run(Compile(source.Text))[0].Source;
             if (again.Text != source.Text)
                 throw new InvalidOperationException($"fixed again:\n{again.Text}");
         });

@@ -116,17 +116,15 @@ public sealed class FixTests : IDisposable
     private static void AssertOnlyFixesChange(string text)
     {
         var first = Inputs.Compile(text);
-        var source = new SourceText("inventory.yml", text);
-        var (result, count) = Assert.Single(Fixer.Run([source], "inventory"));
+        var (result, count) = Fixer.Run(first).Single(file => file.Source.Path == "inventory.yml");
         if (count == 0)
         {
-            Assert.Same(source, result);
+            Assert.Same(first.Sources[0], result);
             return;
         }
 
-        Assert.Equal(0, Assert.Single(Fixer.Run([result], "inventory")).Count);
-
         var second = Inputs.Compile(result.Text);
+        Assert.Equal(0, Assert.Single(Fixer.Run(second)).Count);
         Assert.NotNull(second.Topology);
         // A single pass fixes everything here, so only findings without a fix are left.
         Assert.Equal(first.Findings.Count(f => f.Fix is null), second.Findings.Length);

@@ -11,6 +11,8 @@ internal static partial class InventoryReference
         "datacenter",
         "external_machine",
         "group",
+        "hosts_from",
+        "hosts_from_defaults",
         "load_balancers",
         "listeners",
         "host",

@@ -235,6 +235,29 @@ public sealed class LanguageServerTests
     public void a_message_without_a_length_ends_the_session(string input) =>
         Assert.Empty(Answers(Encoding.ASCII.GetBytes(input)));
 
+    [Fact]
+    public void an_inventory_and_its_base_are_checked_together()
+    {
+        using var scratch = new ScratchDirectory();
+        var common = new Uri(scratch.Write("base.yml", "consulgen: 1\nagent: { nonsense: 1 }\n")).AbsoluteUri;
+        const string text = "extends: base.yml\ndatacenters: { dc1: { servers: { hosts: { s1: { address: a.b } } } } }";
+        var own = new Uri(scratch.Write("prod.yml", text)).AbsoluteUri;
+        scratch.Write("test.yml", text);
+        var opening = Editor.Notification("textDocument/didOpen", Editor.Text(own, text));
+        Assert.Equal([common], UrisWithErrors(opening));
+
+        // The text in the editor has priority.
+        var repairing = Editor.Notification("textDocument/didOpen", Editor.Text(common, "consulgen: 1\n"));
+        Assert.Empty(UrisWithErrors(opening, repairing));
+        Assert.Empty(UrisWithErrors(repairing));
+
+        static IEnumerable<string?> UrisWithErrors(params JsonObject[] messages) =>
+            Answers(messages)
+                .GroupBy(answer => (string?)answer["params"]!["uri"], answer => answer["params"]!["diagnostics"]!)
+                .Where(published => published.Last().AsArray().Any(finding => (int?)finding!["severity"] == 1))
+                .Select(published => published.Key);
+    }
+
     private static JsonObject Answer(string method, string place) => Answer(Inventory, method, Place(Inventory, place));
 
     private static JsonObject Answer(string text, string method, JsonObject parameters) =>

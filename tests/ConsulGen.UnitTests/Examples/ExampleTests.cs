@@ -92,6 +92,15 @@ public class ExampleTests
         Assert.Empty(new BundleWriter(Repository.PathOf("output")).Compare(bundle).Changes);
     }
 
+    [Theory]
+    [InlineData("staging", 4)]
+    [InlineData("production", 7)]
+    public void environments_share_a_base(string name, int hosts)
+    {
+        var ran = Tool.Run("lint", Repository.PathOf($"inventories/environments/{name}.yml"));
+        Assert.Equal(("", $"OK: {hosts} hosts, no problems.\n"), (ran.Out, ran.Error));
+    }
+
     [Fact]
     public void no_bundle_is_without_its_inventory() =>
         Assert.Equal(

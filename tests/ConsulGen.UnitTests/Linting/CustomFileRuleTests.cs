@@ -40,7 +40,7 @@ public sealed class CustomFileRuleTests : IDisposable
         Directory.CreateSymbolicLink(_directory["folder"], "/etc");
         var result = Lint($"files: {{ motd: {{ template: \"{name}\", dest: /etc/motd }} }}");
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("error invalid-custom-file: The template", result.Out, StringComparison.Ordinal);
+        Assert.Contains("error invalid-custom-file: The file", result.Out, StringComparison.Ordinal);
         Assert.Contains(said, result.Out, StringComparison.Ordinal);
         Assert.DoesNotContain("root:", result.Out, StringComparison.Ordinal);
     }

@@ -121,7 +121,7 @@ public sealed class PhaseTests
         var before = from;
         foreach (var phase in phases.Phases)
         {
-            var after = Compilation.Run(phase.Sources, "inventory");
+            var after = phase.Compile();
             Assert.DoesNotContain(
                 Planner.CreatePlan(before, after)?.Risks ?? throw new InvalidOperationException(phase.Name),
                 d => d.Severity == Severity.Error

@@ -49,7 +49,7 @@ public class InventorySchemaTests
         var keys = levels
             .SelectMany(l => definitions.GetProperty(l).GetProperty("properties").EnumerateObject())
             .Select(p => p.Name)
-            .Except([.. others, "servers", "clients", "load_balancers"])
+            .Except([.. others, "hosts_from", "servers", "clients", "load_balancers"])
             .Order(StringComparer.Ordinal);
         Assert.Equal(LevelKey.All.Select(k => k.Name), keys);
     }

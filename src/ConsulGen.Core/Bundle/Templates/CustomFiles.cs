@@ -11,7 +11,7 @@ public sealed class CustomFiles
     private const int MinSteps = 2_000;
 
     private readonly Topology _topology;
-    private readonly TemplateReader? _read;
+    private readonly ReferencedFiles _read;
     private readonly FindingBag _findings;
     private readonly TemplateLimits _limits;
     private readonly ListValue _datacenters;
@@ -22,7 +22,7 @@ public sealed class CustomFiles
     [];
     private long _characters;
 
-    private CustomFiles(Topology topology, int files, TemplateReader? read, FindingBag findings)
+    private CustomFiles(Topology topology, int files, ReferencedFiles read, FindingBag findings)
     {
         (_topology, _read, _findings) = (topology, read, findings);
         _limits = new TemplateLimits(Math.Max(MinSteps, TemplateLimits.TotalSteps / files), MaxCharacters);
@@ -35,7 +35,7 @@ public sealed class CustomFiles
     }
 
     /// <summary>Adds the rendered files to the topology.</summary>
-    public static Topology RenderAll(Topology topology, TemplateReader? read, FindingBag findings)
+    public static Topology RenderAll(Topology topology, ReferencedFiles read, FindingBag findings)
     {
         var hosts = topology.Managed.Hosts.Where(h => !h.CustomFiles.IsEmpty).ToList();
         if (hosts.Count == 0)
@@ -67,13 +67,13 @@ public sealed class CustomFiles
 
     private (SourceText? Text, Template Template)? TemplateOf(CustomFile file)
     {
-        var key = (file.Source.Text, file.IsInline ? file.Source.Span : SourceSpan.None);
+        var key = (file.Source.Text, file.IsInline ? file.Source.Span : new(file.Source.Span.Source, 1, 1, 0));
         return _templates.TryGetValue(key, out var known) ? known : _templates[key] = Read(file);
     }
 
     private (SourceText? Text, Template Template)? Read(CustomFile file)
     {
-        var source = file.IsInline ? null : TemplateSet.Load(file.Source, _read, Rule, _findings);
+        var source = file.IsInline ? null : _read.ReadContent(file.Source, Rule, _findings);
         if (!file.IsInline && source is null)
             return null;
         var (template, problem) = Template.Parse(source?.Text ?? file.Source.Text, dropsTagLines: false);

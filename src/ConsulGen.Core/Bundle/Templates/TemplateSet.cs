@@ -40,8 +40,7 @@ public sealed class TemplateSet
 
     /// <summary>Reads the inventory's templates, and reports unknown names and syntax errors.</summary>
     /// <param name="files">The inventory's <c>templates</c>.</param>
-    /// <param name="read">Without it, the built-in templates apply.</param>
-    public static TemplateSet Read(MapValue files, TemplateReader? read, FindingBag findings)
+    public static TemplateSet Read(MapValue files, ReferencedFiles read, FindingBag findings)
     {
         var replacements = new Dictionary<string, Replacement>(StringComparer.Ordinal);
         foreach (var (name, span, value) in files.Entries)
@@ -59,7 +58,7 @@ public sealed class TemplateSet
             }
             else if (
                 value is ScalarValue { Kind: ScalarKind.String } file
-                && Load(file, read, Rule, findings) is { } source
+                && read.ReadContent(file, Rule, findings) is { } source
             )
             {
                 var (template, problem) = Template.Parse(source.Text, dropsTagLines: true);
@@ -88,20 +87,6 @@ public sealed class TemplateSet
                 bundle.Part(part);
         findings.Add(found);
         return found.Findings.Count > 0;
-    }
-
-    /// <summary>Null if there is no reader, or after a finding.</summary>
-    internal static SourceText? Load(ScalarValue file, TemplateReader? read, string rule, FindingBag findings)
-    {
-        var source = read?.Invoke(file.Text);
-        if (source is { Text: null })
-            findings.Add(
-                rule,
-                file.Span,
-                $"The template `{TruncatedText.Truncate(file.Text)}` can't be read. {source.Problem}",
-                "Use a file in the directory of the inventory, or below it."
-            );
-        return source?.Text;
     }
 
     /// <summary>A hash of each replaced template whose name starts with one of the prefixes.</summary>

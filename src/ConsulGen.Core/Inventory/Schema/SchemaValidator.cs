@@ -189,7 +189,7 @@ public static class SchemaValidator
                     "missing-key",
                     node.Span,
                     $"The inventory has no `{key}`.",
-                    $"Add `{key}`. If this file is only a part of the inventory, use its directory instead."
+                    $"Add `{key}`. If this file is a part or a base, use its directory or the file that extends it."
                 );
         }
 

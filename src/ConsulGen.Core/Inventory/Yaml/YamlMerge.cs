@@ -31,7 +31,7 @@ public static class YamlMerge
         {
             var clashes = new List<(YamlScalar Key, SourceSpan First)>();
             merged = Merge(merged, next, clashes);
-            if (clashes.Count > Slips)
+            if (clashes.Count > Slips || clashes.Exists(c => c.Key.Text == "extends"))
                 DuplicateKey.Report(findings, clashes[0].Key, clashes[0].First, Apart, clashes.Count - 1);
             else
                 clashes.ForEach(c => DuplicateKey.Report(findings, c.Key, c.First));

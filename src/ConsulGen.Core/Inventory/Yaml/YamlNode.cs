@@ -4,6 +4,8 @@ namespace ConsulGen.Core;
 public abstract class YamlNode(SourceSpan span)
 {
     public SourceSpan Span { get; } = span;
+
+    public bool IsNull => this is YamlScalar scalar && CoreSchema.Resolve(scalar).Kind == ScalarKind.Null;
 }
 
 /// <param name="plain">Whether it has no quotes, so that its text determines its type.</param>
@@ -29,8 +31,15 @@ public sealed class YamlMapping(SourceSpan span, ImmutableArray<YamlEntry> entri
 {
     public ImmutableArray<YamlEntry> Entries { get; } = entries;
 
-    /// <summary>Values of duplicate keys. They are ignored, but can contain secrets.</summary>
+    /// <summary>Values of duplicate and overridden keys. They are ignored, but can contain secrets.</summary>
     public ImmutableArray<YamlEntry> Duplicates { get; init; } = [];
+
+    /// <summary>For <c>hosts</c>: removed and overridden names, which ranges and <c>hosts_from</c> skip.</summary>
+    public ImmutableHashSet<string> Excluded { get; init; } = [];
+
+    /// <summary>The same mapping with other entries.</summary>
+    public YamlMapping With(IEnumerable<YamlEntry> others) =>
+        new(Span, [.. others]) { Duplicates = Duplicates, Excluded = Excluded };
 
     /// <summary>The entries and the duplicates.</summary>
     public IEnumerable<YamlEntry> Written

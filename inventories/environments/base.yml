@@ -1,0 +1,21 @@
+# What staging and production share. Each of them adds its hosts, and overrides what differs.
+consulgen: 1
+consul: { version: 2.0.4 }
+gossip: {}
+tls: {}
+acl: {}
+hosts_from: { zone: zone }
+datacenters:
+  dc1:
+    servers:
+      hosts_from: { group: consul }
+    clients:
+      groups:
+        web:
+          hosts_from: { group: web }
+          services:
+            web: { port: 80, checks: [{ http: "http://${address}/health", interval: 10s }] }
+        db:
+          hosts_from: { group: db }
+          apps:
+            patroni: { scope: main }

@@ -1,0 +1,10 @@
+# After a change of the hosts, run: ansible-inventory -i ansible/staging.ini --list --output staging.json
+extends: base.yml
+name: shop-staging
+hosts_from: { file: staging.json, zone: null }
+agent: { log_level: DEBUG }
+datacenters:
+  dc1:
+    clients:
+      groups:
+        db: null

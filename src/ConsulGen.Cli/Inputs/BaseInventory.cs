@@ -1,0 +1,54 @@
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// A pattern such as <c>inventories/*.yml</c> also matches bases. One that is incomplete stands for the inventories
+/// that extend it.
+/// </summary>
+internal static class BaseInventory
+{
+    /// <summary>The inventory, or those that extend it if it is an incomplete base.</summary>
+    /// <param name="others">Inventories that can extend it, besides the files in its directory.</param>
+    /// <exception cref="InputException">The inventory can't be read.</exception>
+    public static List<(string Path, Compilation Inventory)> Resolve(
+        string path,
+        IEnumerable<string> others,
+        CliContext context,
+        Profile profile = Profile.Default
+    )
+    {
+        var own = FindingReport.Compile(path, context, profile);
+        if (!own.IsIncomplete || !File.Exists(path))
+            return [(path, own)];
+        var directory = Path.GetDirectoryName(path);
+        var siblings = Directory
+            .EnumerateFiles(InventoryInput.DirectoryOf(path), "*", new EnumerationOptions())
+            .Where(InventoryInput.IsPartOfDirectory)
+            .Select(file => Path.Join(directory, Path.GetFileName(file)))
+            .Order(StringComparer.Ordinal);
+        var candidates = others.Where(Path.Exists).Concat(siblings).DistinctBy(LinkPolicy.NameOf);
+        var children = candidates.SelectMany(Compile).Where(c => Extends(c.Inventory, path)).ToList();
+        var found = children.FindAll(child =>
+            !child.Inventory.IsIncomplete || !children.Exists(other => Extends(other.Inventory, child.Path))
+        );
+        if (found.Count == 0)
+            return [(path, own)];
+        context.Note($"{path} is only a base. It stands for {string.Join(", ", found.Select(f => f.Path))}.");
+        return found;
+
+        IEnumerable<(string Path, Compilation Inventory)> Compile(string candidate)
+        {
+            try
+            {
+                var input = InventoryInput.From(candidate, context);
+                return input.Sources.Any(s => s.Text.Contains("extends")) ? [(candidate, input.Compile(profile))] : [];
+            }
+            catch (InputException)
+            {
+                return [];
+            }
+        }
+    }
+
+    private static bool Extends(Compilation inventory, string path) =>
+        inventory.Bases.Any(file => LinkPolicy.NameOf(file.Location) == LinkPolicy.NameOf(path));
+}

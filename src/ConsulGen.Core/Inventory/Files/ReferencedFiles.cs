@@ -1,0 +1,76 @@
+namespace ConsulGen.Core;
+
+/// <summary>Reads a file that an inventory names.</summary>
+/// <param name="path">Relative to the same directory as <see cref="SourceText.Location"/>.</param>
+/// <param name="directory">Links must not lead out of it. Null for the inventory's repository.</param>
+public delegate FileResult FileReader(string path, string? directory);
+
+/// <param name="Text">Null if the file can't be read.</param>
+/// <param name="Problem">The reason, as a sentence.</param>
+public sealed record FileResult(SourceText? Text, string Problem = "");
+
+/// <summary>
+/// The files that an inventory names: bases, lists of hosts, templates and policies. Each path is relative to the file
+/// that contains it.
+/// </summary>
+/// <param name="read">Null where there are no files, as in a browser.</param>
+public sealed class ReferencedFiles(FileReader? read)
+{
+    private readonly Dictionary<(string Path, string? Directory), FileResult> _results = [];
+
+    /// <summary>The templates and policies that were read.</summary>
+    public IEnumerable<SourceText> Content =>
+        _results.Where(r => r.Key.Directory is not null).Select(r => r.Value.Text).OfType<SourceText>();
+
+    /// <summary>Reads a part of the inventory, which can be anywhere in the repository. Null after a finding.</summary>
+    internal SourceText? ReadPart(YamlScalar name, string rule, FindingBag findings) =>
+        Read(name.Text, name.Span, null, rule, findings);
+
+    /// <summary>
+    /// Reads a file whose text reaches the bundle, and which must therefore be next to the file that names it, or
+    /// below. Null after a finding, and without one if there is no reader.
+    /// </summary>
+    internal SourceText? ReadContent(ScalarValue name, string rule, FindingBag findings) =>
+        read is null ? null : Read(name.Text, name.Span, Normalize(DirectoryOf(name.Span)), rule, findings);
+
+    /// <summary>Removes <c>.</c> and <c>..</c> where possible, and uses forward slashes.</summary>
+    public static string Normalize(string path)
+    {
+        var parts = new List<string>();
+        foreach (var part in path.Split('/', '\\').Where(part => part is not ("" or ".")))
+            if (part == ".." && parts is [.., not ".."])
+                parts.RemoveAt(parts.Count - 1);
+            else
+                parts.Add(part);
+        var plain = (path.StartsWith('/') ? "/" : "") + string.Join('/', parts);
+        return plain.Length == 0 ? "." : plain;
+    }
+
+    private static string DirectoryOf(SourceSpan span) => Path.GetDirectoryName(span.Source?.Location) ?? "";
+
+    private SourceText? Read(string name, SourceSpan span, string? directory, string rule, FindingBag findings)
+    {
+        var parts = name.Split('/', '\\');
+        var problem =
+            name.Length == 0 || name.Any(char.IsControl) ? "The file name is empty or invalid."
+            : directory is not null && (Path.IsPathRooted(name) || parts.Contains(".."))
+                ? "It is not in the inventory's directory."
+            : Path.IsPathRooted(name) ? "Its path is absolute."
+            : null;
+        var key = (Path: Normalize(Path.Join(DirectoryOf(span), name)), directory);
+        var result =
+            problem is not null || read is null ? new FileResult(null, problem ?? "Only the command line reads files.")
+            : _results.TryGetValue(key, out var known) ? known
+            : _results[key] = read(key.Path, directory);
+        if (result.Text is null)
+            findings.Add(
+                rule,
+                span,
+                $"The file `{TruncatedText.Truncate(name)}` can't be read. {result.Problem}",
+                directory is null
+                    ? "Use the path of a file in the repository, relative to this file."
+                    : "Use a file in the directory of the inventory, or below it."
+            );
+        return result.Text;
+    }
+}

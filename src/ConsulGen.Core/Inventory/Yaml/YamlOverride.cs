@@ -1,0 +1,115 @@
+namespace ConsulGen.Core;
+
+/// <summary>
+/// Overrides a base with an inventory, by the rules of <see cref="Merge"/>. It works on YAML trees, so that the schema
+/// and all readers see one document in which each value has its own position.
+/// </summary>
+internal sealed class YamlOverride
+{
+    /// <summary>Limits the work on ranges. Real inventories need a small part of it.</summary>
+    private int _remainingSteps = 20 * Limits.Hosts;
+
+    /// <summary>What a mapping contains, which decides what a null in it means.</summary>
+    private enum Section
+    {
+        Level,
+        NamedLevels,
+        Hosts,
+
+        /// <summary>A null stays, because it also removes what the level inherits or derives.</summary>
+        Setting,
+        Other,
+    }
+
+    public YamlMapping ApplyToInventory(YamlMapping lower, YamlMapping upper) => Apply(lower, upper, Section.Level);
+
+    public YamlMapping ApplyToHosts(YamlMapping lower, YamlMapping upper) => Apply(lower, upper, Section.Hosts);
+
+    private YamlMapping Apply(YamlMapping lower, YamlMapping upper, Section section)
+    {
+        var entries = new OrderedDictionary<string, YamlEntry>(StringComparer.Ordinal);
+        foreach (var entry in lower.Entries)
+            entries[entry.Key.Text] = entry;
+        var ignored = lower.Duplicates.AddRange(upper.Duplicates).ToBuilder();
+        var excluded = lower.Excluded.Union(upper.Excluded).ToBuilder();
+        if (section == Section.Hosts)
+            foreach (var host in FindInRanges(lower, [.. upper.Entries.Select(e => e.Key.Text).Except(entries.Keys)]))
+                if (excluded.Add(host.Key.Text))
+                    entries[host.Key.Text] = host;
+        var removed = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var entry in upper.Entries)
+        {
+            var (name, inner) = (entry.Key.Text, SectionOf(section, entry.Key.Text));
+            if (!entries.TryGetValue(name, out var old))
+            {
+                entries[name] = entry;
+                continue;
+            }
+
+            if (old.Value is not YamlMapping || entry.Value is not YamlMapping)
+                ignored.Add(old);
+            if (entry.Value.IsNull && inner != Section.Setting)
+                removed.Add(name);
+            else
+                entries[name] = Apply(old, entry, inner, section == Section.Level ? LevelKey.Find(name) : null);
+        }
+
+        return new YamlMapping(upper.Span, [.. entries.Values.Where(e => !removed.Contains(e.Key.Text))])
+        {
+            Duplicates = ignored.ToImmutable(),
+            Excluded = excluded.ToImmutable().Union(removed),
+        };
+    }
+
+    private YamlEntry Apply(YamlEntry lower, YamlEntry upper, Section section, LevelKey? setting)
+    {
+        if (AsMapping(lower.Value) is { } first && AsMapping(upper.Value) is { } second)
+            return upper with { Value = Apply(first, second, section) };
+        if (!upper.Key.Adds || upper.Value is not YamlSequence added)
+            return upper;
+        return new YamlEntry(
+            new YamlScalar(upper.Key.Span, upper.Key.Text, plain: false) { Adds = lower.Key.Adds },
+            new YamlSequence(added.Span, [.. ListAdditions.Items(lower.Value) ?? [], .. added.Items])
+        );
+
+        YamlMapping? AsMapping(YamlNode node) =>
+            node is YamlScalar { IsNull: false } && setting?.ShortFor is { } key
+                ? new YamlMapping(node.Span, [new(new YamlScalar(node.Span, key, plain: false), node)])
+                : node as YamlMapping;
+    }
+
+    private static Section SectionOf(Section parent, string key) =>
+        (parent, key) switch
+        {
+            (Section.NamedLevels or Section.Hosts, _) => Section.Level,
+            (Section.Level, "hosts") => Section.Hosts,
+            (Section.Level, "datacenters" or "groups" or "traits") => Section.NamedLevels,
+            (Section.Level, _) when Role.All.Any(role => role.Key == key) => Section.Level,
+            (Section.Level, _) when key == HostsFrom.Key || LevelKey.Find(key) is not null => Section.Setting,
+            (Section.Setting, _) when !AclDefinitions.Keys.Contains(key) => Section.Setting,
+            _ => Section.Other,
+        };
+
+    /// <summary>The hosts with these names that are members of a range, each as an entry of its own.</summary>
+    private IEnumerable<YamlEntry> FindInRanges(YamlMapping hosts, HashSet<string> names)
+    {
+        foreach (var (key, value) in names.Count == 0 ? [] : hosts.Entries)
+            if (HostRange.Parse(key.Text) is { } range)
+                for (var i = 0; i < range.Count && --_remainingSteps > 0; i++)
+                    if (names.Contains(range[i]))
+                        yield return new(new YamlScalar(key.Span, range[i], plain: false), Pick(value, range, i));
+    }
+
+    private YamlNode Pick(YamlNode node, HostRange hosts, int index)
+    {
+        _remainingSteps--;
+        return node switch
+        {
+            YamlScalar scalar when HostRange.Parse(scalar.Text) is { } range && range.CanPairWith(hosts) =>
+                new YamlScalar(scalar.Span, range[index], plain: false),
+            YamlSequence list => new YamlSequence(list.Span, [.. list.Items.Select(item => Pick(item, hosts, index))]),
+            YamlMapping map => map.With(map.Entries.Select(e => e with { Value = Pick(e.Value, hosts, index) })),
+            _ => node,
+        };
+    }
+}

@@ -1,0 +1,29 @@
+namespace ConsulGen.Tests.Commands;
+
+/// <summary><c>hosts_from</c> reads what the real <c>ansible-inventory</c> writes.</summary>
+public sealed class AnsibleExportTests
+{
+    [ConsumerFact("ansible-inventory")]
+    public void the_example_builds_from_a_new_export()
+    {
+        using var scratch = new ScratchDirectory();
+        var example = Repository.PathOf("inventories/environments");
+        foreach (var file in Directory.GetFiles(example, "*.yml"))
+            File.Copy(file, scratch[Path.GetFileName(file)]);
+        // Ansible merges this source into the example's hosts.
+        var more = scratch.Write(
+            "more.yaml",
+            """
+            consul: { vars: { password: s3cr3t }, children: { nested: { hosts: { consul1: } } } }
+            web: { hosts: { web1: { ansible_host: !unsafe 10.0.1.1 } } }
+            """
+        );
+        string[] export = ["-i", $"{example}/ansible/production.ini", "-i", more, "--list"];
+        var exported = Run.Program("ansible-inventory", export);
+        Assert.Contains("__ansible_unsafe", exported.Out, StringComparison.Ordinal);
+        scratch.Write("production.json", exported.Out);
+
+        Assert.Equal(0, Tool.Run("build", $"{example}/production.yml", "-o", scratch["output"]).ExitCode);
+        Assert.Equal(0, Tool.Run("build", scratch["production.yml"], "-o", scratch["output"], "--check").ExitCode);
+    }
+}
