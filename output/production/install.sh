@@ -34,6 +34,7 @@ declare -A ids=() units=()
 paths=() changed=() removed=() problems=() # problems are differences that aren't files
 node=install.sh
 process='' # "PID:START" of the service, if it runs
+answer=''  # of Consul to a reload
 need=none  # what the running service needs: none, reload or restart
 
 # What Consul keeps in its data_dir. The directory can contain other things too.
@@ -139,11 +140,24 @@ is_listening() {
     done
 }
 
-# Consul says only in its log that it rejects new files, and goes on with the old ones.
+# Through its API, Consul answers when it has loaded the files. With ACLs, no token on this host may ask for that.
+reload_through_api() { # sets answer
+    [[ ${installed[api]-} && ! ${conf[agent_token]-} && -x $binary ]] || return
+    answer=$(CONSUL_HTTP_ADDR=${installed[api]} CONSUL_CACERT=${installed[ca]} CONSUL_CLIENT_CERT=${installed[cert]} \
+        CONSUL_CLIENT_KEY=${installed[key]} timeout 60 "$binary" reload 2>&1)
+}
+
+# After a signal, Consul says only in its log that it rejects new files, and goes on with the old ones.
 last_rejection() { control log 2>/dev/null | grep 'Reload config failed' | tail -n 1 || true; }
 
 tell() { # reload|restart: false if the service doesn't run well afterwards
     local started rejection deadline=$((SECONDS + 30))
+    answer=''
+    if [[ $1 == reload && $role != load_balancer ]] && is_listening; then
+        ! reload_through_api || return 0
+        [[ $answer != *'response code: 500'* ]] || return
+        answer=''
+    fi
     rejection=$(last_rejection)
     control "$1" &>/dev/null || return
     find_process
@@ -686,6 +700,7 @@ apply() { # ACTION PENDING-ACTION
         start_helpers "${changed[@]}" || fail "a unit beside $service failed: $(systemctl --failed --no-legend --plain)"
     fi
     if [[ $1 ]] && ! tell "${1/#start/restart}"; then
+        [[ ! $answer ]] || fail "$service did not $1. $answer"
         fail "$service did not $1. Its log: $(control log | grep -vE '\[(INFO|DEBUG|TRACE)\]' | tail -n 20)"
     fi
     write_record "$2"

@@ -11,6 +11,9 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
 
     public bool NeedsSecrets { get; private init; }
 
+    /// <summary>Ansible's pattern for the hosts that change. Null if the playbook must run on all hosts.</summary>
+    public string? Limit { get; private init; }
+
     internal static Deployment Create(TopologyChange change, ClusterObjects objects, string inventory)
     {
         ImmutableArray<string> prune = [.. FindRemovals(change, objects).Distinct(StringComparer.Ordinal)];
@@ -29,7 +32,14 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
             playbook.AddRange(["-e", DeployCommand.Variable("consulgen_prune", consent)]);
         if (starts)
             playbook.AddRange(["-e", "consulgen_new_cluster=true"]);
-        return new Deployment(prune, starts, [.. commands, Shell.Line(playbook)]) { NeedsSecrets = needsSecrets };
+        var limit = prune.IsEmpty && !starts ? HostLimit.Create(change, objects) : null;
+        if (limit is not null)
+            playbook.AddRange(["--limit", limit]);
+        return new Deployment(prune, starts, [.. commands, Shell.Line(playbook)])
+        {
+            NeedsSecrets = needsSecrets,
+            Limit = limit,
+        };
     }
 
     /// <summary>Unmanaged servers have secrets that only their owners can provide.</summary>

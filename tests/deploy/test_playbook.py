@@ -117,9 +117,32 @@ class Scheduling(Case):
             [step.get("is_gated") for step in self.schedule().list_steps_of("dc1")][1:], [False, True, True]
         )
 
-    def test_a_reload_needs_no_snapshot(self):
-        self.set_action("reload", "server2")
-        self.assertEqual(self.titles(), ["Change server2"])
+    def batches(self):
+        return [[host.name for host in batch] for batch in self.schedule().list_batches()]
+
+    def test_a_reload_goes_to_one_client_and_then_to_all_others(self):
+        self.set_action("reload", *NAMES)
+        self.assertEqual(self.titles(), [])
+        self.assertEqual(self.batches(), [["web1"], ["web2", "server1", "server2", "server3"]])
+
+    def test_a_server_without_a_leader_reloads_alone_and_first(self):
+        self.set_action("reload", "server2", "server3")
+        self.survey.agents["dc1/server2"].leader = ""
+        self.assertEqual((self.titles(), self.batches()), (["Change server2"], [["server3"]]))
+
+    def test_agents_on_one_machine_reload_with_the_others(self):
+        self.set_action("reload", *NAMES)
+        self.bundle.hosts["dc1/server3"].machine = self.bundle.hosts["dc1/server2"].machine
+        with mock.patch.object(bundles, "match_machines", return_value=dict(zip(self.bundle.hosts, NAMES))):
+            self.assertEqual(self.batches(), [["web1"], ["web2", "server1", "server2", "server3"]])
+
+    def test_a_removed_home_names_its_hosts_unless_it_is_another_teams(self):
+        record = records.Record("dc0", "old", bundles.Member("client", "old", "10.0.9.9"), "consul", "old")
+        ours = records.Record.from_host(self.bundle.hosts["dc1/web1"], "web1")
+        for kept, expected in (([record], []), ([record, ours], ["dc0/old"])):
+            with mock.patch.object(records.Store, "read", return_value={r.path: r.to_json() for r in kept}):
+                self.status.inherited = surveys.read_former_homes(None, self.bundle, {"s.dc0": {"status": "alive"}})
+            self.assertEqual([old.key for old in self.schedule().old_hosts], expected)
 
     def test_a_new_server_votes_before_a_living_one_goes(self):
         self.add_old_server()

@@ -1,6 +1,6 @@
 """Compares the stages of a plan with what the playbook printed.
 
-Usage: order.py PLAN.json OUTPUT. With only the plan, it prints the value of consulgen_prune.
+Usage: order.py PLAN.json OUTPUT. With only the plan, it prints the playbook's options, one in a line.
 """
 
 import json
@@ -16,6 +16,10 @@ VERBS = {
     "restart": ["restarted"],
     "remove": ["removed"],
 }
+
+
+def list_options(plan):
+    return ["--limit", plan["limit"]] if plan["limit"] else ["-e", "consulgen_prune=" + ",".join(plan["prune"])]
 
 
 def compare(plan, output):
@@ -37,6 +41,6 @@ def compare(plan, output):
 if __name__ == "__main__":
     with open(sys.argv[1]) as plan_file:
         if len(sys.argv) == 2:
-            sys.exit(print(",".join(json.load(plan_file)["prune"])))
+            sys.exit(print(*list_options(json.load(plan_file)), sep="\n"))
         with open(sys.argv[2]) as output_file:
             sys.exit(compare(json.load(plan_file), output_file.read()))

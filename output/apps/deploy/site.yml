@@ -63,7 +63,7 @@
       loop: "{{ query('consulgen', 'steps', 'replace') }}"
       loop_control: *each_step
 
-- name: Change clients and load balancers
+- name: Reload agents, and change clients and load balancers
   hosts: "{{ query('consulgen', 'work', 'clients') }}"
   serial: "{{ query('consulgen', 'batch_sizes') }}"
   become: true

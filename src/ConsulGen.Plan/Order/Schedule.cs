@@ -37,7 +37,11 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         }
 
         AddIf(objects.Writes(ClusterObjects.Entry), StageAction.WriteEntries);
-        ChangeClients(kept);
+        // A reload can't cost the quorum, so servers reload together with the clients.
+        var agents = kept.SelectMany(d => d.Agents.Where(a => a.New?.Datacenter == d.Name)).ToList();
+        foreach (var (update, action) in InPlace)
+            Add(action, agents.Where(a => a.Update == update && !IsFirewallOnly(a.Keys)));
+        ChangeClients(agents.Where(a => !a.Agent.IsServer));
         foreach (var (update, action) in InPlace.Append((HostUpdate.Add, StageAction.Add)))
             AddBalancers(action, update);
         AddIf(objects.Writes(ClusterObjects.ExternalService), StageAction.RegisterServices);
@@ -82,8 +86,6 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         var kept = datacenter.KeptServers.ToLookup(a => a.Update);
         foreach (var server in datacenter.AddedServers)
             Run(server.Old is null ? StageAction.Add : StageAction.Replace, server, Join(server));
-        foreach (var (update, action) in InPlace)
-            Add(action, kept[update].Where(a => !IsFirewallOnly(a.Keys)));
         foreach (var server in kept[HostUpdate.Restart])
             Run(StageAction.Restart, server, [Move(RaftMoveKind.Stop, server), Move(RaftMoveKind.Start, server)]);
         foreach (var server in kept[HostUpdate.Replace])
@@ -111,13 +113,11 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         }
     }
 
-    private void ChangeClients(List<DatacenterChange> datacenters)
+    private void ChangeClients(IEnumerable<AgentChange> changes)
     {
-        var clients = datacenters
-            .SelectMany(d => d.Agents.Where(a => a.New is { IsServer: false } next && next.Datacenter == d.Name))
-            .ToLookup(a => a is { Update: HostUpdate.Replace, Old.IsServer: true } ? HostUpdate.Add : a.Update);
-        foreach (var (update, action) in InPlace)
-            Add(action, clients[update].Where(a => !IsFirewallOnly(a.Keys)));
+        var clients = changes.ToLookup(a =>
+            a is { Update: HostUpdate.Replace, Old.IsServer: true } ? HostUpdate.Add : a.Update
+        );
         Add(StageAction.Replace, clients[HostUpdate.Replace]);
         Add(StageAction.Add, clients[HostUpdate.Add]);
         foreach (

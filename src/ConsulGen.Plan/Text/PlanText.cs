@@ -175,6 +175,7 @@ public static class PlanText
             StageAction.Replace => $"replace {hosts}{pace}{wait}{outcome}",
             StageAction.UpdateFiles => $"update the files of {hosts}",
             StageAction.UpdateFirewalls => $"update the firewalls of {hosts}",
+            StageAction.Reload when stage.Hosts is [Agent, _, _, ..] => $"reload {hosts} (one first, then all others)",
             StageAction.Reload => $"reload {hosts}",
             StageAction.Restart when isServer && stage.Batches > 1 =>
                 $"restart {hosts}{pace}, the leader last{outcome}",

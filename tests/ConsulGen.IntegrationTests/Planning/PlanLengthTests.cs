@@ -35,7 +35,8 @@ public sealed class PlanLengthTests
             var plan = Tool.Run("plan", directory.Write("old.yml", old), next, "--detailed-exitcode");
             Assert.True(plan is { ExitCode: 3, Lines: { Length: <= MaxLines } }, plan.Out + plan.Error);
             Assert.StartsWith("Safe.", plan.Out, StringComparison.Ordinal);
-            Assert.All(plan.Lines, line => Assert.InRange(line.Length, 0, 200));
+            // The pattern names each changed host for Ansible, so it can't be shortened like a sentence.
+            Assert.All(plan.Lines, line => Assert.InRange(line.Split(" --limit ")[0].Length, 0, 200));
         }
 
         string Datacenter(int dc) =>

@@ -24,11 +24,13 @@ change() { # TITLE [SED EXPRESSION...] [-- OPTION OF THE PLAYBOOK...]
     succeeds deploy "${@:2}"
 }
 
-follow_plan() { # deploys the inventory with the consent that its plan prints, and compares what happens with the plan
-    local order=${BASH_SOURCE[0]%/*}/../order.py plan=$HOME/plan.json
+follow_plan() { # deploys the inventory with the options that its plan prints, and compares what happens with the plan
+    local order=${BASH_SOURCE[0]%/*}/../order.py plan=$HOME/plan.json options
     consulgen plan "$HOME/deployed.yml" "$INVENTORY" --format json >"$plan" || grep -q '"stages": \[$' "$plan"
-    succeeds deploy -e consulgen_prune="$(python3 "$order" "$plan")"
+    mapfile -t options < <(python3 "$order" "$plan")
+    succeeds deploy "${options[@]}"
     python3 "$order" "$plan" "$output"
+    [[ ${options[*]} != *--limit* ]] || check_promise
     cp "$INVENTORY" "$HOME/deployed.yml"
 }
 

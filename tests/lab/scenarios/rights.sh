@@ -70,11 +70,11 @@ try_nomad-client() {
 }
 
 write_policies() { # APP SED-EXPRESSION
-    local file name id
+    local file name id rules
     for file in cluster/dc1/policies/app-"$1"-*.hcl; do
         name=$(basename "$file" .hcl) id=$(api app1 "acl/policy/name/$name" | grep -oP '^\{"ID":"\K[^"]+')
-        api app1 "acl/policy/$id" -X PUT >/dev/null \
-            -d "{\"Name\": \"$name\", \"Rules\": \"$(grep -v '^#' "$file" | sed -e "$2" -e "s/\"/\\\\\"/g" | tr '\n' ' ')\"}"
+        rules=$(grep -v '^#' "$file" | sed -e "$2" -e 's/"/\\"/g' | tr '\n' ' ')
+        api app1 "acl/policy/$id" -X PUT -d "{\"Name\": \"$name\", \"Rules\": \"$rules\"}" >/dev/null
     done
     sleep 2
 }
@@ -97,9 +97,9 @@ check_rights() { # APP
 
 install_programs server1 10.0.0.1 nomad traefik
 install_programs app1 10.0.1.1 nomad vault
-install_programs app2 10.0.1.2 nomad
-PENDING=nomad-workloads change 'first start' 's/^acl: {}/acl: { policy_ttl: 1s }/' '/ports: { http: -1 }/s/, agent:.*}/ }/' \
-    '/ports: { http: -1 }/d'
+install_programs app2 10.0.1.2 nomad vault
+PENDING=nomad-workloads change 'first start' 's/^acl: {}/acl: { policy_ttl: 1s }/' \
+    '/ports: { http: -1 }/s/, agent:.*}/ }/' '/ports: { http: -1 }/d'
 api server1 agent/service/register -X PUT \
     -d '{"Name": "page", "Address": "127.0.0.1", "Port": 8500, "Tags": ["traefik.enable=true"]}'
 

@@ -18,6 +18,14 @@ says 'prod: nothing to do' && never_says 'changed=[1-9]'
 change 'rolling restart' 's/^agent:/&\n  disable_coordinates: true/'
 says '5 hosts changed' 'saved a snapshot' && never_says 'reloaded'
 
+title 'a client gets a service, and one server is all that it needs'
+cp "$INVENTORY" "$HOME/deployed.yml"
+edit 's/web2: { address: 10.0.1.2/&, services: { api: { port: 80 } }/'
+logins() { for host in server2 server3 web1; do on $host 'journalctl -t sudo | wc -l'; done; }
+before=$(logins)
+follow_plan
+says '1 host changed' && [[ $(logins) == "$before" && $before != 0* ]]
+
 title 'new gossip key'
 before=$(processes server1 server2 server3 web1 web2)
 rotate --rotate gossip.key

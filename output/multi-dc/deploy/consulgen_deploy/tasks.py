@@ -8,9 +8,7 @@ from .machine import Api, copy_program, run_installer, wait_until
 from .schedule import Schedule
 from .secrets import Secrets, public_keys
 from .steps import Steps
-from .survey import (
-    Survey,
-)
+from .survey import Survey, find_foreign_datacenters
 
 
 def load_schedule(run):
@@ -34,10 +32,11 @@ def list_steps(run, phase, machines):
     if phase == "batch":
         work, steps = run.load("work clients"), []
         hosts = [run.bundle.hosts[key] for machine in machines for key in work[machine]]
+        agents = [host for host in hosts if host.role != "load_balancer" and host.has_service]
         for name in schedule.survey.datacenters:
-            keys = [host.key for host in hosts if (host.datacenter, host.role) == (name, "client") and host.has_service]
-            title = f"Wait for {count(len(keys), 'client')} in {name}"
-            steps += [schedule.step("await_clients", title, schedule.contact_of(name), hosts=keys)] if keys else []
+            keys = [host.key for host in agents if host.datacenter == name]
+            title = f"Wait for {count(len(keys), 'agent')} in {name}"
+            steps += [schedule.step("await_agents", title, schedule.contact_of(name), hosts=keys)] if keys else []
         return steps
     return {
         "servers": schedule.list_server_steps,
@@ -105,9 +104,8 @@ class Task:
         machines, reports = self.run.settings["machines"], {}
         hosts = [self.bundle.hosts[key] for key, machine in machines.items() if machine == self.connection.name]
         # The load balancers of a machine have the same files.
-        for host in [h for h in hosts if h.role != "load_balancer"] + [h for h in hosts if h.role == "load_balancer"][
-            :1
-        ]:
+        balancers = [host for host in hosts if host.role == "load_balancer"]
+        for host in [host for host in hosts if host.role != "load_balancer"] + balancers[:1]:
             # Until the keyring is rotated, it lacks the new key on every host. That is no reason for a restart.
             is_rotating = self.run.load(f"rotates {self.bundle.cluster_of(host.datacenter).name}")
             options = ["--check", "--restart", "--keyring", "keep" if is_rotating else "reset"]
@@ -326,12 +324,6 @@ class Task:
         for datacenter, status in self.survey.datacenters.items():
             names = [m["name"] for name, m in status.members.items() if name not in known and m["status"] == "alive"]
             notes += [f"{datacenter} has members that aren't in the inventory: {list_names(names)}."] * bool(names)
-        remote = [status.wan_members for status in self.survey.datacenters.values()]
-        remote = {
-            name.rpartition(".")[2]
-            for pool in remote
-            for name in pool
-            if "." in name and name not in known and pool[name]["status"] == "alive"
-        }
-        remote -= {host.datacenter.lower() for host in (*self.bundle.hosts.values(), *self.bundle.unmanaged)}
+        pools = (status.wan_members for status in self.survey.datacenters.values())
+        remote = {name for pool in pools for name in find_foreign_datacenters(self.bundle, pool)}
         return notes + [f"The datacenter {name} is connected, but isn't in the inventory." for name in sorted(remote)]

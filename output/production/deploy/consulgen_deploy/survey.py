@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from . import objects
 from .bundle import parse_version
 from .errors import count
-from .machine import call
+from .machine import ApiError, call
 from .records import Record, Store
 from .secrets import public_keys
 
@@ -39,6 +39,7 @@ class DatacenterStatus:
     stored: dict  # the values of its Store
     changes: list  # (the key of an agent for an external service or "", objects.Change without its request)
     keyring: str = ""  # of the cluster's home: "other" without the bundle's key, "mixed" with others, or an error
+    inherited: dict = field(default_factory=dict)  # the records of hosts that each former home has, by its name
 
 
 @dataclass
@@ -133,6 +134,7 @@ def ask_datacenter(run, api, contact, secrets, has_acl):
     if has_acl and bundle.read_acl(cluster):
         changes += [("", change) for change in objects.compare_auth_methods(api, bundle, datacenter)]
     key = secrets.resolve(cluster.gossip_key) if datacenter == cluster.home else None
+    inherited = read_former_homes(api, bundle, parse_members(wan_members)) if datacenter == cluster.home else {}
     return DatacenterStatus(
         contact=contact.key,
         members=parse_members(members),
@@ -140,9 +142,32 @@ def ask_datacenter(run, api, contact, secrets, has_acl):
         peers=raft["Servers"],
         services={(item["Node"].lower(), name) for name, items in zip(names, instances) for item in items or []},
         stored=stored,
+        inherited=inherited,
         changes=[(host, change._replace(request=None)) for host, change in changes],
         keyring=describe_keyring(api, key, asks_members=not run.settings["is_limited"]) if key else "",
     )
+
+
+def find_foreign_datacenters(bundle, wan_members):
+    """Those that are connected, and aren't in the inventory."""
+    hosts = (*bundle.hosts.values(), *bundle.unmanaged)
+    nodes = {host.node.lower() for host in hosts}
+    alive = (name for name, member in wan_members.items() if member["status"] == "alive" and name not in nodes)
+    return {name.rpartition(".")[2] for name in alive if "." in name} - {host.datacenter.lower() for host in hosts}
+
+
+def read_former_homes(api, bundle, wan_members):
+    """If the datacenter that kept our records is removed, only that one knows which of its hosts are ours."""
+    homes = {}
+    for name in sorted(find_foreign_datacenters(bundle, wan_members)):
+        try:
+            stored = Store(api, bundle, name).read()
+        except ApiError:
+            continue
+        # Another team's inventory can have the same name, but not our hosts.
+        if any(Record.from_host(host, "").path in stored for host in bundle.hosts.values()):
+            homes[name] = {path: value for path, value in stored.items() if path.startswith("hosts/")}
+    return homes
 
 
 def find_registering_hosts(run, datacenter, stored):
@@ -179,8 +204,8 @@ def find_old_hosts(bundle, survey):
     unmanaged = {host.key for host in bundle.unmanaged}
     old = {}
     for datacenter, status in survey.datacenters.items():
-        records = (Record.parse(value) for path, value in status.stored.items() if path.startswith("hosts/"))
-        for record in records:
+        items = (item for stored in (*status.inherited.values(), status.stored) for item in stored.items())
+        for record in (Record.parse(value) for path, value in items if path.startswith("hosts/")):
             if record and record.path not in wanted and record.key not in unmanaged:
                 old[record.path] = record._replace(found_in=datacenter)
     for datacenter, status in survey.datacenters.items():

@@ -99,6 +99,22 @@ class Schedule:
     def needs_change(self, host):
         return host.key in self.reports and bool(self.action_of(host)) and not self.changes_only_firewall(host)
 
+    def only_reloads(self, host):
+        return host.role != "load_balancer" and self.action_of(host) in ("reload", "files")
+
+    def needs_own_step(self, host):
+        """Servers change one at a time. But a reload of one that works can't cost the quorum, so it needs no step."""
+        if host.key not in self.contacts or host.key not in self.reports:
+            return False
+        if self.needs_initial_token(host):
+            return True
+        works = host.datacenter in self.survey.datacenters and self.survey.agents[host.key].leader
+        return self.needs_change(host) and not (works and self.only_reloads(host) and not self.replaced_by(host))
+
+    @functools.cached_property
+    def contacts(self):
+        return {host.key for name in self.datacenters for host in self.bundle.contacts_in(name)}
+
     def options_of(self, host):
         """For install.sh. Hosts that are still to leave must not be locked out."""
         cluster = self.bundle.cluster_of(host.datacenter)
@@ -360,11 +376,7 @@ class Schedule:
 
     def list_steps_of(self, datacenter):
         status = self.survey.datacenters.get(datacenter)
-        changing = [
-            host
-            for host in self.bundle.contacts_in(datacenter)
-            if self.needs_change(host) or (host.key in self.reports and self.needs_initial_token(host))
-        ]
+        changing = [host for host in self.bundle.contacts_in(datacenter) if self.needs_own_step(host)]
         if status is None:
             steps = []
             for host in changing:
@@ -479,17 +491,15 @@ class Schedule:
             if lost:
                 title = f"Forget the lost data of {list_names(host.name for host in lost)}"
                 steps.append(self.step("forget_data", title, contact, hosts=[host.key for host in lost]))
-            clients = [host.key for host in hosts if host.role == "client"]
-            if clients:
-                steps.append(
-                    self.step("note_checks", f"Note the health checks in {datacenter}", contact, hosts=clients)
-                )
+            agents = [host.key for host in hosts if host.role != "load_balancer"]
+            if agents:
+                steps.append(self.step("note_checks", f"Note the health checks in {datacenter}", contact, hosts=agents))
             # Ansible gives a machine one turn in a play, which leaves no time for health checks between its agents.
             restarting = [host for host in hosts if host.role == "client" and self.action_of(host) == "restart"]
             counts = collections.Counter(host.machine for host in restarting)
             for host in (host for host in restarting if counts[host.machine] > 1):
                 steps.append(self.step("change_agent", f"Change {host.name}", host, is_gated=False))
-                steps.append(self.step("await_clients", f"Wait for {host.name}", contact, hosts=[host.key]))
+                steps.append(self.step("await_agents", f"Wait for {host.name}", contact, hosts=[host.key]))
         return steps + [self.step("schedule_clients", "Form batches", self.hosts[0])]
 
     def list_prune_steps(self):
@@ -519,9 +529,8 @@ class Schedule:
     # --- Work on many hosts at once. Each method returns the options of install.sh by host. ---
 
     def list_other_hosts(self):
-        """The clients and load balancers that change."""
-        contacts = {host.key for name in self.datacenters for host in self.bundle.contacts_in(name)}
-        return [host for host in self.hosts if host.key not in contacts and self.needs_change(host)]
+        """The hosts that change in batches: clients, load balancers, and servers that only reload."""
+        return [host for host in self.hosts if self.needs_change(host) and not self.needs_own_step(host)]
 
     def list_early_firewalls(self):
         if not any(self.is_new(host) for host in self.hosts):
@@ -556,24 +565,25 @@ class Schedule:
         return work
 
     def list_batches(self):
-        """Lists of hosts that change together. Hosts that share a machine get a batch of their own."""
-        hosts = [host for host in self.list_other_hosts() if host.key not in self.changed_earlier]
+        """Lists of hosts that change together. Ansible gives a machine one turn, so its hosts are in one batch."""
         machines = {}
-        for host in hosts:
-            machines.setdefault(host.machine, []).append(host)
-        shared = [group for group in machines.values() if len(group) > 1]
-        hosts = [host for host in hosts if len(machines[host.machine]) == 1]
-        clients = [host for host in hosts if host.role == "client"]
-        reloading = [host for host in clients if self.action_of(host) in ("reload", "files")]
-        first = [] if self.changed_earlier else reloading[:1]
-        batches = [first, reloading[len(first) :], [host for host in clients if self.action_of(host) == "start"]]
+        for host in self.list_other_hosts():
+            if host.key not in self.changed_earlier:
+                machines.setdefault(host.machine, []).append(host)
+        reloading = [hosts for hosts in machines.values() if all(map(self.only_reloads, hosts))]
+        # One machine tries the change, if possible a client that reloads. Then all others follow at once.
+        reloading.sort(key=lambda hosts: (self.action_of(hosts[0]) != "reload", hosts[0].role == "server"))
+        batches = reloading[:1] + [[host for hosts in reloading[1:] for host in hosts]]
+        clients = [hosts[0] for hosts in machines.values() if len(hosts) == 1 and hosts[0].role == "client"]
+        batches.append([host for host in clients if self.action_of(host) == "start"])
         for datacenter in self.datacenters:
             restarting = [
                 host for host in clients if (host.datacenter, self.action_of(host)) == (datacenter, "restart")
             ]
             batches += create_batches(self.bundle.hosts_in(datacenter, "client"), restarting)
-        done = {host.key for batch in batches for host in batch}
-        batches += shared + [[host] for host in hosts if host.key not in done]
+        done = {host.machine for batch in batches for host in batch}
+        others = [hosts for machine, hosts in machines.items() if machine not in done]
+        batches += sorted(others, key=lambda hosts: len(hosts) == 1)
         return [batch for batch in batches if batch]
 
 

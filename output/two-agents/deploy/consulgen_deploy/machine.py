@@ -118,7 +118,7 @@ class Api:
 
 def wait_until(find_obstacles, seconds, goal):
     """Calls find_obstacles until it returns nothing. Its sentences and its ApiError say what we still wait for."""
-    deadline = time.monotonic() + seconds
+    start = time.monotonic()
     while True:
         try:
             obstacles = find_obstacles()
@@ -126,7 +126,8 @@ def wait_until(find_obstacles, seconds, goal):
             obstacles = [str(error)]
         if not obstacles:
             return
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - start
+        if waited > seconds:
             details = "".join(f"\n  {obstacle}" for obstacle in obstacles[:20])
             raise DeployError(f"Waited {seconds} s (consulgen_timeout) until {goal}:{details}")
-        time.sleep(1)
+        time.sleep(0.2 if waited < 15 else 1)

@@ -1,5 +1,6 @@
 """The steps that schedule.py puts in order: ask the cluster, change servers, wait, remove and verify."""
 
+import contextlib
 import time
 
 from . import archive, objects
@@ -33,6 +34,9 @@ class Steps:
         self.api, self.secrets = task.api_of(host), task.secrets_of(host.datacenter)
 
     def survey(self):
+        contacts = {host.key for host in self.bundle.contacts_in(self.datacenter)}
+        if self.datacenter in self.task.survey.datacenters and not contacts & self.run.settings["scope"]:
+            return  # A run that leaves the servers alone needs only one. All runs ask in this order, and meet its lock.
         try:
             record = self._lock()
         except Unreachable:
@@ -52,7 +56,7 @@ class Steps:
             status = ask_agent(self.task.api_of(self.host), self.host, previous)
             if status.leader or status.error or time.monotonic() > deadline:
                 break
-            time.sleep(1)
+            time.sleep(0.5)
         status.is_ours = bool(record)
         self.task.survey.agents[self.host.key] = status
         if status.acl == "previous":
@@ -125,6 +129,9 @@ class Steps:
                 self._report("created the new management token")
             store = self._store()
             store.write(find_unrecorded(self.run, self.cluster, store.read(), self.secrets.cluster_id))
+            # A former home may be gone before its last host is.
+            old = (record for record in self.task.survey.old_hosts.values() if self._find_former_homes(record))
+            store.write({record.path: record.to_json() for record in old})
             self._use_gossip_key()
             is_on = is_final or self.cluster.name not in self.run.load("without ACLs")
             problems = self._update_acl(prunes=False) if is_on else []
@@ -133,6 +140,11 @@ class Steps:
         if is_final:
             self._await_token()
         self.task.wait_until("the cluster has its records, gossip key, policies and tokens", update)
+
+    def _find_former_homes(self, record):
+        """Those that have this record."""
+        inherited = self.task.survey.datacenters[record.found_in].inherited
+        return [name for name, stored in inherited.items() if record.path in stored]
 
     def _report(self, text):
         self.run.log("object", f"{self.datacenter} {text}")
@@ -380,7 +392,7 @@ class Steps:
         self.task.save_work("clients", {host.key: schedule.options_of(host) for batch in batches for host in batch})
         self.run.save("batch sizes", [len({host.machine for host in batch}) for batch in batches])
 
-    def await_clients(self, hosts):
+    def await_agents(self, hosts):
         hosts = [self.bundle.hosts[key] for key in hosts]
 
         def find_obstacles():
@@ -393,7 +405,7 @@ class Steps:
                 obstacles += [membership] if membership else missing
             return obstacles or self._find_failing_checks(hosts)
 
-        self.task.wait_until("these clients are members, and their checks pass", find_obstacles)
+        self.task.wait_until("these agents are members, and their checks pass", find_obstacles)
 
     # --- Removal ---
 
@@ -479,6 +491,9 @@ class Steps:
 
         self.task.wait_until("the records of old hosts are deleted", forget)
         for record in records:
+            for name in self._find_former_homes(record):
+                with contextlib.suppress(ApiError):  # Its last server may be gone.
+                    self._store(name).delete(record.path)
             survey.datacenters[record.found_in].stored.pop(record.path, None)
             del survey.old_hosts[record.path]
             self.run.log("removed", record.path)
