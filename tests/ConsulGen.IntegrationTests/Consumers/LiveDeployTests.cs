@@ -14,6 +14,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [LabTheory]
     [ConsulSince("1.7.3", "drift")]
     [ConsulSince("1.7.3", "interrupt")]
+    [ConsulSince("1.7.3", "open")]
     [ConsulSince("1.7.3", "refusals")]
     [ConsulSince("1.7.3", "separate")]
     [ConsulSince("1.7.3", "team")]

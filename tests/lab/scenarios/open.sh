@@ -1,0 +1,30 @@
+# shellcheck shell=bash source=common.sh
+# Two datacenters without ACLs: Consul confirms reloads, and the first datacenter can be removed.
+. "${BASH_SOURCE[0]%/*}/common.sh"
+
+change 'first start' '/server[23]:/d' '/^\(firewall\|backup\|acl\|tls\)/d' '/^config_entries/,+1d' \
+    '$a\  dc2: { servers: { hosts: { far1: { address: 10.2.0.1 } } } }'
+
+change 'a reload' 's/rack: a/rack: b/'
+says '4 hosts changed' 'Wait for 1 agent in dc1' 'Wait for 2 agents in dc1'
+on web1 '! journalctl -u consul | grep -i "caught.*hangup"'
+
+title 'files that Consul validates, but does not load'
+cp "$INVENTORY" "$HOME/good.yml"
+check='check { name = "script", args = ["true"], interval = "1s" }'
+edit "s|^gossip:|files: { script: { dest: /etc/consul.d/script.hcl, text: '$check' } }\n&|"
+fails 'Scripts are disabled' deploy
+says 'web1: consul did not reload' 'the old files are back' && never_says 'web2: .*reload'
+cp "$HOME/good.yml" "$INVENTORY"
+succeeds deploy
+
+title 'the datacenter with the records is removed'
+edit '/^  dc1:/,/web2:/d'
+fails 'The host dc1/web1 is left over' deploy
+fails 'The host dc1/server1 is left over' deploy -e consulgen_prune=web2
+says 'web2: removed' && never_says 'web2 is left over'
+succeeds deploy -e consulgen_prune=datacenter:dc1
+says 'web1: removed' 'server1: removed'
+[[ ! $(processes server1 web1 web2 || true) ]]
+succeeds deploy
+says 'nothing to do'
