@@ -2,6 +2,7 @@
 # Usage: install.sh [OPTION...] [DIRECTORY]
 # Installs the host that DIRECTORY describes (default: the directory with this script): validates the configuration,
 # installs the files that differ, and starts, reloads or restarts the service. If that fails, the old files come back.
+# It takes over an agent that ran before, and moves its files into /var/lib/consulgen/UNIT.before.tar.
 #
 #   --root DIR         install into an image below DIR, and start nothing
 #   --no-start         install the files, and leave the service alone
@@ -33,6 +34,7 @@ declare -A kinds=() sources=() attributes=() # by path: what the host must have
 declare -A ids=() units=()
 paths=() changed=() removed=() problems=() # problems are differences that aren't files
 node=install.sh
+old_files=() # of an agent that we take over
 process='' # "PID:START" of the service, if it runs
 answer=''  # of Consul to a reload
 need=none  # what the running service needs: none, reload or restart
@@ -122,10 +124,10 @@ has_manager() {
     esac
 }
 
-find_process() {
+find_process() { # [PID]
     local pid fields
     process=''
-    pid=$(control pid 2>/dev/null) || true
+    pid=${1:-$(control pid 2>/dev/null)} || true
     if [[ $pid =~ ^[1-9][0-9]*$ ]] && read -ra fields 2>/dev/null <"/proc/$pid/stat"; then
         process=$pid:${fields[21]}
     fi
@@ -387,6 +389,94 @@ list_program() {
     report needs_program "$next" "would need Consul $version as $next"
 }
 
+# --- An agent that ran before ConsulGen ---
+
+find_old_service() { # sets old_pid, old_manager and old_service to what runs the agent with our data
+    local path file
+    for path in $(grep -lszx agent /proc/[0-9]*/cmdline || true); do
+        for file in "${path%/*}"/fd/*; do
+            [[ ! $file -ef $data_dir/serf/local.snapshot ]] || old_pid=${path//[!0-9]/}
+        done
+    done
+    if [[ ! $old_pid ]]; then # It is stopped, but its unit would start it at the next boot.
+        for file in /etc/systemd/system/*.wants/*.service; do
+            grep -qsE "^ExecStart=.*consul.* agent .*[ =\"]$config_dir/?([\" ]|\$)" "$file" || continue
+            old_manager=systemd old_service=$(basename "$file" .service)
+        done
+        return 0
+    fi
+    old_manager=supervisor
+    old_service=$(tr '\0' '\n' <"/proc/$old_pid/environ" | sed -n 's/^SUPERVISOR_GROUP_NAME=//p')
+    if [[ ! $old_service ]]; then
+        old_manager=systemd
+        old_service=$(sed -n '\,/user@,d; s,^\(0:\|.*:name=systemd\):.*/\(.*\)\.service$,\2,p' "/proc/$old_pid/cgroup")
+        old_service=${old_service%%$'\n'*}
+    fi
+    # An agent that somebody started by hand can be in the unit of sshd or cron.
+    [[ $old_service == @(*consul*|"$service") ]] ||
+        [[ $old_service != @(|rc-local) && $(manager=$old_manager service=$old_service control pid) == "$old_pid" ]] ||
+        fail "Consul (process $old_pid) has no unit or supervisor program of its own. Stop it, then deploy this host."
+}
+
+list_old_service_files() { # its unit and drop-ins, or the file of its program
+    local main patterns path
+    if [[ $old_manager == systemd ]]; then
+        systemctl show -p FragmentPath,DropInPaths -- "$old_service.service" | cut -d= -f2- | tr ' ' '\n' |
+            grep -F -e "/$old_service.service" || true
+        return
+    fi
+    for main in /etc/supervisor/supervisord.conf /etc/supervisord.conf; do
+        [[ -f $main ]] || continue
+        patterns=$(sed -n 's/^files *= *//p' "$main")
+        # shellcheck disable=SC2086 # patterns of files
+        for path in "$main" $(cd "${main%/*}" && realpath -qse $patterns 2>/dev/null); do
+            ! grep -qE "^\[program: *$old_service *\]" "$path" || echo "$path"
+        done
+    done
+}
+
+list_old_files() { # Consul would merge them with ours, or they would start it in the old way.
+    local path files=() old=()
+    if [[ $managed ]]; then
+        mapfile -t files < <(list_old_service_files)
+        [[ ${files[*]} || ! $old_pid || $old_manager == systemd ]] || fail "no file has [program:$old_service]."
+    fi
+    for path in "${files[@]}"; do
+        [[ $old_manager == systemd || $(grep -c '^\[' "$path") == 1 ]] ||
+            fail "$path has more than the program $old_service. Move that into a file of its own."
+        # Ours hides the unit of a package.
+        [[ $path != /etc/* && $path == *.service ]] || old+=("$path")
+    done
+    [[ ! ${kinds[$config_dir]-} ]] || old+=("$root$config_dir"/{,.}*.{hcl,json})
+    for path in "${old[@]#"$root"}"; do
+        [[ ${kinds[$path]-} || -d $root$path ]] || removed+=("$path")
+    done
+    for path in "${changed[@]}" "${removed[@]}"; do
+        [[ ! -e $root$path || ${kinds[$path]-} == link ]] || old_files+=("$path")
+    done
+    if [[ $old_manager/$old_service != "$manager/$service" ]]; then
+        add_problem "$old_service of $old_manager stops for good"
+    fi
+    [[ ! ${files[*]} || $old_manager != "$manager" ]] || compare_directives "${files[@]}"
+}
+
+list_directives() { sed -nE 's/ +;.*//; s/^ *([A-Za-z_]+) *= */\1=/p' "$@" | sort -u; } # FILE...
+
+compare_directives() { # FILE...: only names, because values can be secrets
+    local path names
+    for path in "${paths[@]}"; do
+        [[ $path == */"$unit.service" || $path == */supervisor*/"$unit".* ]] || continue
+        names=$(comm -3 <(list_directives "$@") <(list_directives "${sources[$path]}") | tr -d '\t' | cut -d= -f1)
+        [[ ! $names ]] || add_problem "$service changes in $(uniq <<<"$names" | paste -sd ' ')"
+    done
+}
+
+keep_old_files() {
+    tar -C "$root/" --format=posix -cf "$work/before" "${old_files[@]/#/.}"
+    mv --backup=numbered "$work/before" "$keep/$unit.before.tar"
+    report old_files "${keep#"$root"}/$unit.before.tar" "$node: its old files are in $keep/$unit.before.tar"
+}
+
 # --- What differs ---
 
 require() { # reload|restart
@@ -412,7 +502,8 @@ compare_files() {
             directory)
                 [[ $line == "${attributes[$path]}" || (-L $root$path && $path == "$data_dir") ]] && continue
                 has_directories=''
-                [[ ! ${installed[node]-} ]] || add_problem "the directory $path needs another owner or mode"
+                [[ ! ${installed[node]-} && ! ($is_takeover && $line) ]] ||
+                    add_problem "the directory $path needs another owner or mode"
                 continue
                 ;;
             *)
@@ -682,6 +773,7 @@ write_record() { # PENDING ACTION
 apply() { # ACTION PENDING-ACTION
     local path
     keep_old_program
+    [[ ! ${old_files[*]} ]] || keep_old_files
     save
     if [[ $is_moving || $keyring == reset ]] && [[ $managed && $old_manager != @(nginx|none) ]]; then
         manager=$old_manager service=$old_service control disable &>/dev/null || true
@@ -824,6 +916,7 @@ undo=$keep/$unit.undo    # an archive of the old files, until the service runs w
 work=$keep/$unit.new     # secrets.json, and a copy of the configuration for Consul to validate
 list=/var/lib/consulgen/$unit.new/list
 old_record=$record missing='' release='' has_directories=1 backup_failed='' managed='' is_moving=''
+is_takeover='' old_pid=''
 service=$unit
 [[ $role != load_balancer ]] || service=$manager
 
@@ -860,8 +953,13 @@ if [[ $remove ]]; then
 fi
 [[ $managed || $root || ! $start || $manager == none ]] ||
     fail "${manager/#@(nginx|haproxy)/systemd} doesn't run on this machine. To install only the files, use --no-start."
+if [[ ! ${installed[node]-} && $managed != occupied && -e $root${data_dir:-/nonexistent}/serf ]]; then
+    is_takeover=1
+    report takeover yes
+    [[ ! $managed ]] || find_old_service
+fi
 [[ $old_manager/$old_service/$old_data_dir == "$manager/$service/$data_dir" ]] || is_moving=1
-[[ $managed != 1 || $old_manager == none ]] || manager=$old_manager service=$old_service find_process
+[[ $managed != 1 || $old_manager == none ]] || manager=$old_manager service=$old_service find_process "$old_pid"
 [[ ! ${installed[node]-} ]] || report installed "${installed[datacenter]}/${installed[node]}"
 [[ $managed == occupied || ! -e $root${old_data_dir:-/nonexistent}/serf ]] || report has_data yes
 
@@ -871,6 +969,7 @@ list_secrets
 fill_app_files
 list_program
 compare_files
+[[ ! $is_takeover ]] || list_old_files
 compare_service
 [[ $managed == occupied ]] || compare_keyring
 compare_units

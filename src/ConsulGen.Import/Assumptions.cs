@@ -17,6 +17,32 @@ internal static class Assumptions
             : Federation.None;
     }
 
+    /// <summary>
+    /// The <c>tls</c> block that leaves an agent's certificates on its host, and adds no setting. Empty without TLS.
+    /// </summary>
+    public static MapValue KeepCertificates(MapValue config)
+    {
+        string[] files = ["ca_file", "ca_path", "cert_file"];
+        if (!Setting.FindAll(config).Any(s => files.Any(key => s.Name == key || IsInTls(s.Name, key))))
+            return MapValue.Empty;
+        List<(string, Value)> block = [("certificates", ScalarValue.From("external"))];
+        foreach (var file in (string[])["ca", "cert", "key"])
+            if (!Has($"defaults.{file}_file"))
+                block.Add((file, new ScalarValue(ScalarKind.Null, "null")));
+        var hasIncoming = Has("internal_rpc.verify_incoming") || Has("defaults.verify_incoming");
+        if (
+            !Has("defaults.verify_outgoing")
+            || !Has("internal_rpc.verify_server_hostname")
+            || (config.Flag("server") is true && !hasIncoming)
+        )
+            block.Add(("verify", ScalarValue.From("none")));
+        return MapValue.Derived(block);
+
+        bool Has(string setting) => KeySpellings.Find("tls." + setting).Any(k => config.At(k.Path.Split('.')) != null);
+
+        static bool IsInTls(string name, string key) => name.Split('.') is ["tls", _, var last] && last == key;
+    }
+
     /// <summary>Gives every host a release, and reports where it comes from.</summary>
     public static ImmutableArray<ImportedHost> AddReleases(ImmutableArray<ImportedHost> hosts, FindingBag findings)
     {

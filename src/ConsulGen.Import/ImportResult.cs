@@ -30,6 +30,8 @@ public sealed class ImportResult
     /// <summary>The secrets that the files contain.</summary>
     public IReadOnlySet<string> Secrets { get; private init; } = ImmutableHashSet<string>.Empty;
 
+    private Dictionary<SecretValue, string> Values { get; init; } = [];
+
     public int Hosts => Agents.Length;
 
     /// <summary>Whether a file in any format has settings or a command of an agent.</summary>
@@ -41,9 +43,10 @@ public sealed class ImportResult
         var findings = new FindingBag();
         // Git on Windows adds carriage returns, which would end a continued line.
         files = [.. files.Select(f => new SourceText(f.Path, f.Text.Replace("\r\n", "\n", StringComparison.Ordinal)))];
-        var found = FoundFiles.Read(files, findings);
+        var (collected, others) = CollectedHost.Read(files, findings);
+        var found = FoundFiles.Read(others, findings);
         var reader = new HostReader(findings);
-        var hosts = reader.Read(AgentFinder.Find(found, findings));
+        var hosts = reader.Read([.. collected, .. AgentFinder.Find(found, findings)]);
         if (hosts.Length > Limits.Hosts || hosts.Count(h => h.IsServer) > Limits.Servers)
         {
             Limits.Report(
@@ -55,7 +58,12 @@ public sealed class ImportResult
             hosts = [];
         }
 
-        var count = ImportCount.Create(found.Configs, found.Launches, hosts, findings);
+        var count = ImportCount.Create(
+            [.. found.Configs, .. collected.SelectMany(a => a.Files)],
+            [.. found.Launches, .. collected.Select(a => a.Launch!)],
+            hosts,
+            findings
+        );
         if (hosts.IsEmpty)
             return new ImportResult(files, hosts, "", ImportNote.FromFindings(findings), count);
 
@@ -65,6 +73,29 @@ public sealed class ImportResult
         var notes = ImportNote.FromFindings(findings);
         var federation = Assumptions.InferFederation(hosts);
         var inventory = InventoryWriter.Write(hosts, federation, reader.Secrets.Sources, ImportNote.Comment(notes));
-        return new ImportResult(files, known, inventory, notes, count) { Secrets = reader.Secrets.Texts };
+        return new ImportResult(files, known, inventory, notes, count)
+        {
+            Secrets = reader.Secrets.Texts,
+            Values = reader.Secrets.Values,
+        };
     }
+
+    /// <summary>
+    /// The values that the files have where an inventory refers to secrets. The names of these secrets don't matter.
+    /// </summary>
+    public IEnumerable<(Agent Agent, SecretValue Secret, string Value)> FindSecrets(Topology topology) =>
+        from agent in topology.Agents
+        join host in Agents on (agent.Datacenter, agent.Name) equals (host.Datacenter, host.Name)
+        from found in Pair(agent.Config, host.Agent)
+            .Concat(agent.Services.SelectMany(s => Pair(s.Definition, host.Services[s.Id])))
+        select (agent, found.Secret, found.Value);
+
+    private IEnumerable<(SecretValue Secret, string Value)> Pair(Value wanted, Value? imported) =>
+        (wanted, imported) switch
+        {
+            (SecretValue secret, SecretValue old) when Values.TryGetValue(old, out var value) => [(secret, value)],
+            (MapValue a, MapValue b) => a.Entries.SelectMany(e => Pair(e.Value, b[e.Key])),
+            (ListValue a, ListValue b) => a.Items.Zip(b.Items).SelectMany(i => Pair(i.First, i.Second)),
+            _ => [],
+        };
 }

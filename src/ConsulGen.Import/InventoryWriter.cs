@@ -31,6 +31,8 @@ internal static class InventoryWriter
         );
         if (secrets.Count > 0)
             top.Insert(behind, ("secrets", MapValue.InOrder(sources)));
+        if (hosts.Any(h => h.Found.Host is null))
+            top.Insert(0, ("imported", ScalarValue.From(true)));
         var root = MapValue.InOrder(top.Prepend(("consulgen", ScalarValue.From(1))));
         return YamlWriter.Write(Written(root), comment, forEditing: true);
     }
@@ -53,6 +55,7 @@ internal static class InventoryWriter
                 ("services", EscapedPlaceholders.Escape(host.Services)),
                 ("supervisor", EscapedPlaceholders.Escape(host.Supervisor)),
                 ("systemd", EscapedPlaceholders.Escape(host.Systemd)),
+                ("tls", host.Tls),
             }.Where(b => b.Item2 is MapValue { IsEmpty: false })
         );
 

@@ -288,12 +288,11 @@ class Reading(Case):
 class Tokens(Case):
     MARK = " (consulgen prod)"
 
-    def compare(self, *listed, is_known=False):
-        api = mock.Mock(send=lambda *calls: [machine.Response(200 if is_known else 403, {}) for _ in calls])
+    def compare(self, *listed):
         found = mock.Mock(
             resolve=lambda token: "new", previous=lambda token: "previous", is_newer=lambda _, time: time < 2
         )
-        changes = objects.compare_tokens(api, {"web": {"policies": ["dns"]}}, listed, self.MARK, found, set())
+        changes = objects.compare_tokens({"web": {"policies": ["dns"]}}, listed, self.MARK, found, set())
         return [(change.action, change.name) for change in changes]
 
     def token(self, secret, name="web", policies=("dns",), mark=MARK, time=1):
@@ -310,9 +309,14 @@ class Tokens(Case):
         self.assertEqual(self.compare(self.token("new", policies=())), [("update", "web")])
 
     def test_a_token_that_the_cluster_already_has_stays(self):
-        theirs = self.token("theirs", mark="")
-        self.assertEqual(self.compare(theirs), [("create", "web")])
-        self.assertEqual(self.compare(theirs, is_known=True), [])
+        def answer(request):
+            return machine.Response(200 if request["token"] == "theirs" else 403, {"AccessorID": "random"})
+
+        api, found = mock.Mock(send=lambda *calls: map(answer, calls)), mock.Mock(resolve=lambda token: token["value"])
+        tokens = {"a": {"value": "theirs", "policies": ["dns", "web"]}, "b": {"value": "new", "policies": ["web"]}}
+        wanted = {"tokens": tokens, "policies": {"dns": {}, "web": {}, "billing": {}}}
+        left = objects.leave_out_old_tokens(api, wanted, [self.token("random", mark="")], self.MARK, found)
+        self.assertEqual((list(left["tokens"]), list(left["policies"])), (["b"], ["web", "billing"]))
 
     def test_only_our_old_tokens_go(self):
         listed = [self.token("new"), self.token("previous"), self.token("older"), self.token("gone", "db")]

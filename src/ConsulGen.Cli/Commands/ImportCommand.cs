@@ -2,18 +2,17 @@ using CommandLine;
 
 namespace ConsulGen.Cli;
 
+[Example("consulgen import --playbook >collect.yml")]
 [Example("consulgen import consul.d -o imported.yml")]
 [CommandGroup("Start")]
 [Verb("import", HelpText = "Create an inventory from existing Consul configuration.")]
 internal sealed class ImportOptions : CommandOptions
 {
-    [Value(
-        0,
-        MetaName = "PATH",
-        Required = true,
-        HelpText = "Configuration files of agents, or directories with them, such as one per host."
-    )]
+    [Value(0, MetaName = "PATH", HelpText = "The directory that the playbook has collected, or files of agents.")]
     public IEnumerable<string> Paths { get; set; } = [];
+
+    [Option("playbook", HelpText = "Print the Ansible playbook that collects how Consul runs on your hosts.")]
+    public bool Playbook { get; set; }
 
     [Option(
         'o',
@@ -35,6 +34,14 @@ internal static class ImportCommand
     /// <returns>1 if a file can't be read, or if <c>--verify</c> finds a difference or is incomplete.</returns>
     public static int Run(ImportOptions options, CliContext context)
     {
+        if (options.Playbook == options.Paths.Any() || (options.Playbook && options.Verify))
+            throw new InputException("Name a PATH to import, or use --playbook to collect your hosts first.");
+        if (options.Playbook)
+        {
+            Write(options, CollectedHost.Playbook, context);
+            return ExitCode.Ok;
+        }
+
         var input = ImportInput.From(options.Paths);
         var import = ImportResult.FromFiles(input.Files);
         if (import.Hosts == 0)
@@ -47,18 +54,13 @@ internal static class ImportCommand
 
         if (options.Verify && !options.Force && options.Output is { } edited && File.Exists(edited))
             return Verify(import, input, FindingReport.Compile(edited, context), context);
-        if (options.Output is { } file)
-            Write(file, import.Inventory, options.Force);
-        else if (!options.Verify)
-            context.Out.Write(import.Inventory);
-        context.Out.Flush();
+        Write(options, import.Inventory, context);
         if (!options.Quiet)
         {
             WriteNotes(import, input, context);
-            context.Error.WriteLine(
-                $"Imported {Quantity.Format(import.Hosts, "host")}. {Summary(import.Count)}"
-                    + (options.Output is null ? "" : $" Next, run: consulgen lint {options.Output}")
-            );
+            context.Error.WriteLine($"Imported {Quantity.Format(import.Hosts, "host")}. {Summary(import.Count)}");
+            if (options.Output is { } file)
+                context.Error.WriteLine(NextStep(import, options, file));
         }
 
         if (options.Verify)
@@ -71,6 +73,15 @@ internal static class ImportCommand
         return input.Unread.Count > 0 || import.Notes.Any(n => n.Finding.Severity == Severity.Error)
             ? ExitCode.GateFails
             : ExitCode.Ok;
+    }
+
+    private static string NextStep(ImportResult import, ImportOptions options, string file)
+    {
+        var from = options.Paths.ToList() is [var only] && Directory.Exists(only) ? only : "DIRECTORY";
+        var secrets = "secrets/" + Path.GetFileNameWithoutExtension(file);
+        return (import.Inventory.Contains(TodoComments.Mark, StringComparison.Ordinal) ? "Resolve the to-dos. " : "")
+            + "Next, take over the cluster's secrets: "
+            + Shell.Line("consulgen", "secrets", file, "-o", secrets, "--from", from);
     }
 
     private static string Summary(ImportCount count) =>
@@ -93,6 +104,10 @@ internal static class ImportCommand
         List<string> gaps = [.. input.Unread, .. verification.Gaps];
         if (compilation.Findings.Count(f => f.Rule == TodoComments.Rule) is > 0 and var todos)
             gaps.Insert(0, $"The inventory has {Quantity.Format(todos, "open to-do")}.");
+        if (!verification.Expected.IsEmpty)
+            context.Note("ConsulGen starts and stops agents in its own way:");
+        foreach (var change in verification.Expected)
+            context.Note("  " + SafeText.Sanitize(change));
         if (gaps.Count > 0)
             context.Error.WriteLine("consulgen: The comparison is incomplete.");
         foreach (var gap in gaps)
@@ -134,6 +149,15 @@ internal static class ImportCommand
             if (note.Finding.Help is { } help)
                 context.Error.WriteLine("  help: " + SafeText.Sanitize(help));
         }
+    }
+
+    private static void Write(ImportOptions options, string text, CliContext context)
+    {
+        if (options.Output is { } file)
+            Write(file, text, options.Force);
+        else if (!options.Verify)
+            context.Out.Write(text);
+        context.Out.Flush();
     }
 
     private static void Write(string path, string text, bool force)

@@ -18,7 +18,7 @@ internal sealed class SecretsOptions : CommandOptions
     [Option("new-cluster", HelpText = "Create the CA, gossip key and management token of a cluster that never ran.")]
     public bool NewCluster { get; set; }
 
-    [Option("from", MetaValue = "DIR", HelpText = "Copy the secrets of a running cluster from this directory.")]
+    [Option("from", MetaValue = "DIR", HelpText = "Take over the secrets of a running cluster from this directory.")]
     public string? From { get; set; }
 
     [Option("check", HelpText = "Read only public files. Exit with 1 if a secret is missing or expires soon.")]
@@ -84,6 +84,11 @@ internal static class SecretsCommand
             return compilation.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
         }
 
+        if (options.NewCluster && topology.IsImported)
+            throw new InputException(
+                "The inventory has `imported: true`, so its cluster already runs. Take over its secrets with "
+                    + "--from DIRECTORY."
+            );
         if (topology.RequiredSecrets.IsEmpty && (options.Rotate ?? options.DropPrevious) is null)
         {
             context.Note("This inventory needs no secrets. The presets gossip, tls and acl would need some.");

@@ -56,7 +56,8 @@ internal sealed class ImportInput
         return clean.Length == 0 ? path : clean;
     }
 
-    private void AddDirectory(string directory, int depth)
+    /// <param name="isCollected">Whether it belongs to a collected host, whose files all count.</param>
+    private void AddDirectory(string directory, int depth, bool isCollected = false)
     {
         if (depth > Deepest)
             throw new InputException(
@@ -73,14 +74,16 @@ internal sealed class ImportInput
             return;
         }
 
-        foreach (var entry in entries.Where(e => !e.Name.StartsWith('.')).OrderBy(e => e.Name, StringComparer.Ordinal))
+        isCollected |= Array.Exists(entries, e => e.Name == CollectedHost.FactsFile);
+        var listed = entries.Where(e => isCollected || !e.Name.StartsWith('.'));
+        foreach (var entry in listed.OrderBy(e => e.Name, StringComparer.Ordinal))
         {
             var path = directory == "." ? entry.Name : $"{directory.TrimEnd('/')}/{entry.Name}";
             if (entry.Attributes.HasFlag(FileAttributes.ReparsePoint))
                 _unread.Add($"Skipped {path}, because it is a link. Name its target instead.");
             else if (entry is DirectoryInfo)
-                AddDirectory(path, depth + 1);
-            else if (Endings.Contains(entry.Extension, StringComparer.OrdinalIgnoreCase))
+                AddDirectory(path, depth + 1, isCollected);
+            else if (isCollected || Endings.Contains(entry.Extension, StringComparer.OrdinalIgnoreCase))
                 AddFound(path);
             else if (entry is FileInfo file && IsAboutAgents(path, file))
                 AddFound(path);

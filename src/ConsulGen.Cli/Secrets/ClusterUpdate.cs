@@ -6,6 +6,8 @@ namespace ConsulGen.Cli;
 /// <param name="source">The directory of <c>--from</c>; null if there is none.</param>
 internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, SecretStore store, SecretStore? source)
 {
+    private const string TokenHelp = "Or set CONSUL_HTTP_TOKEN to a management token, and run this command again.";
+
     private readonly List<string> _missing = [];
 
     public SecretsRun Run => run;
@@ -145,9 +147,11 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     {
         var command = Shell.Line("consulgen", "secrets", run.Options.Inventory, "-o", run.Options.Output);
         var lacks = source is null ? $"{store.Directory} lacks" : $"{store.Directory} and {source.Directory} lack";
-        var mayBeNew = store.Index is null && required.Datacenters.Any(d => d.Servers.Any(s => s.IsManaged));
+        var mayBeNew =
+            store.Index is null && !run.IsImported && required.Datacenters.Any(d => d.Servers.Any(s => s.IsManaged));
         return $"{lacks}: {string.Join(", ", _missing)}.\n"
             + $"  If the cluster already runs, put its secrets into files with these names: {command} --from DIRECTORY"
+            + (source is not null && _missing.Contains(ManagementToken) ? $"\n  {TokenHelp}" : "")
             + (mayBeNew ? $"\n  If it never ran with them, create them: {command} --new-cluster" : "");
     }
 

@@ -18,14 +18,16 @@ internal sealed class SecretValues(ClusterUpdate update)
     {
         var reference = required.Reference;
         var stored = _store.Get(reference)?.TrimEnd('\r');
-        var offered = FindOffered(required);
+        var offered = FindOffered(required) ?? FindCollected(required, stored);
         if (update.Rotates(reference))
         {
             Rotate(required, stored, offered);
             return;
         }
 
-        if (stored is not null && FindMistake(required.Kind, stored) is { } mistake)
+        // A running cluster can have tokens that aren't UUIDs.
+        var isChecked = stored is null || _store.Matches(reference, stored);
+        if (!isChecked && FindMistake(required.Kind, stored!) is { } mistake)
             throw _store.Damaged(reference, mistake);
         var isIndexed = _store.Entries.ContainsKey(reference);
         if (stored is not null && _store.Differs(reference, stored))
@@ -95,6 +97,28 @@ internal sealed class SecretValues(ClusterUpdate update)
         return FindMistake(required.Kind, line) is { } mistake
             ? throw new SecretsException($"{origin} gives a value that {mistake}.")
             : (line, origin!);
+    }
+
+    /// <summary>The value that the agents below <c>--from</c> run with, or the operator's management token.</summary>
+    private (string Value, string Origin)? FindCollected(RequiredValue required, string? stored)
+    {
+        const string Variable = "CONSUL_HTTP_TOKEN";
+        if (update.Run.Collected is not { } collected)
+            return null;
+        var origin = $"An agent in {update.Run.Options.From}";
+        var values = collected[update.Qualify(required.Reference)].Distinct().ToList();
+        if (values.Count > 1)
+            throw new SecretsException(
+                $"The agents in {update.Run.Options.From} have different values for {required.Name}. Put the right "
+                    + $"one into {update.Source?.Describe(required.Reference)}."
+            );
+        if (values is [] && stored is null && required.Kind == SecretKind.ManagementToken)
+            (origin, values) = ($"The variable {Variable}", update.Run.Variable(Variable) is [_, ..] own ? [own] : []);
+        if (values is not [var value])
+            return null;
+        return FindMistake(required.Kind == SecretKind.GossipKey ? required.Kind : SecretKind.Given, value) is { } fault
+            ? throw new SecretsException($"{origin} has a value for {required.Name} that {fault}.")
+            : (value, origin);
     }
 
     /// <summary>The command's own messages aren't shown, because they can contain the secret.</summary>

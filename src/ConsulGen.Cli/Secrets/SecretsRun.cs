@@ -15,11 +15,16 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     public SecretsOptions Options => options;
 
+    public bool IsImported => topology.IsImported;
+
     public TimeSpan RenewBefore => renewBefore;
 
     public DateTimeOffset Now { get; } = context.Clock.GetUtcNow();
 
     public Func<string, string?> Variable => context.Variable;
+
+    /// <summary>The values in agents' files below <c>--from</c>, by their qualified references.</summary>
+    public ILookup<string, string>? Collected { get; private set; }
 
     public List<ClusterUpdate> Clusters { get; } = [];
 
@@ -96,6 +101,14 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
             var source = options.From is null ? null : Open(options.From, required);
             Clusters.Add(new ClusterUpdate(this, required, Open(options.Output, required), source));
         }
+
+        if (options.From is not null && Clusters.Exists(c => c.Source?.Index is null))
+            Collected = (
+                from found in ImportResult.FromFiles(ImportInput.From([options.From]).Files).FindSecrets(topology)
+                let reference = topology.RequiredSecrets.Locate(found.Agent, found.Secret)?.Reference
+                where reference is not null
+                select (Name: topology.RequiredSecrets.ClusterOf(found.Agent).PathOf(reference), found.Value)
+            ).ToLookup(s => s.Name, s => s.Value, StringComparer.Ordinal);
     }
 
     /// <exception cref="SecretsException">The directory belongs to another cluster.</exception>

@@ -8,6 +8,9 @@ public sealed record Inventory(string Name)
     /// <summary>False if the inventory is named after its file.</summary>
     public bool HasName { get; init; }
 
+    /// <summary>Whether the cluster ran before ConsulGen.</summary>
+    public bool IsImported { get; init; }
+
     public required Level Root { get; init; }
 
     /// <summary>In ordinal order of names.</summary>

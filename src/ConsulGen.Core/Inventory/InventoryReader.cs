@@ -29,6 +29,7 @@ public sealed class InventoryReader
         var inventory = new Inventory(ReadName(root, defaultName))
         {
             HasName = root["name"] is YamlScalar { IsNull: false },
+            IsImported = root["imported"] is YamlScalar flag && CoreSchema.Resolve(flag).Text == "true",
             Root = level,
             Datacenters = [.. ReadDatacenters(root, level).OrderBy(d => d.Name, StringComparer.Ordinal)],
             Federation = FederationChoice.Read(root),

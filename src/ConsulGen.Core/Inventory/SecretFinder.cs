@@ -144,15 +144,12 @@ public sealed class SecretFinder
 
     private void WalkItems(YamlSequence sequence)
     {
-        var isValue = false;
-        foreach (var item in sequence.Items)
-        {
-            if (isValue)
+        var isSecret = SecretNames.FindArguments(sequence.Items.Select(i => (i as YamlScalar)?.Text));
+        foreach (var (index, item) in sequence.Items.Index())
+            if (isSecret[index])
                 AddAll(item);
             else
                 Walk(item, "");
-            isValue = item is YamlScalar argument && SecretNames.IsFlag(argument.Text);
-        }
     }
 
     private void Walk(YamlEntry entry, string parent)
@@ -281,6 +278,36 @@ public static partial class SecretNames
         "cookie",
         "secretkey",
         "privatekey",
+        "pgpassword",
+        "sshpass",
+    ];
+
+    /// <summary>
+    /// The options with which programs take a password, by the start of the program's name. One that ends with <c>*</c>
+    /// takes it only in the same argument.
+    /// </summary>
+    private static readonly ImmutableArray<(string Program, string Options)> PasswordOptions =
+    [
+        ("redis-cli", "-a"),
+        ("valkey-cli", "-a"),
+        ("keydb-cli", "-a"),
+        ("mysql", "-p*"),
+        ("mariadb", "-p*"),
+        ("curl", "-u -U --user --proxy-user --oauth2-bearer"),
+        ("check_http", "-a -b"),
+        ("check_mysql", "-p"),
+        ("check_pgsql", "-p"),
+        ("mongo", "-p"),
+        ("cqlsh", "-p"),
+        ("rabbitmqadmin", "-p"),
+        ("sshpass", "-p"),
+        ("etcdctl", "--user"),
+        ("ldap", "-w"),
+        ("nodetool", "-pw"),
+        ("sqlcmd", "-P"),
+        ("mosquitto_", "-P"),
+        ("ipmitool", "-P"),
+        ("snmp", "-c -A -X"),
     ];
 
     /// <summary>
@@ -301,7 +328,9 @@ public static partial class SecretNames
         "key secret",
         "license key",
         "master key",
+        "mysql pwd",
         "private key",
+        "rediscli auth",
         "secret id",
         "secret key",
         "set credential",
@@ -343,9 +372,28 @@ public static partial class SecretNames
     public static bool IsOption(string text) =>
         text.TrimStart('-') is var name && (name == "encrypt" || IsName(name)) && name.Length > 0;
 
-    /// <summary>Whether the next argument is a secret, as for <c>--token</c>.</summary>
-    public static bool IsFlag(string text) =>
-        text.StartsWith('-') && !text.AsSpan().ContainsAny(' ', '=') && IsOption(text);
+    /// <summary>Tells for each word of a command whether it is a secret, as after <c>--token</c>.</summary>
+    /// <param name="words">Null stands for an item that isn't text.</param>
+    public static List<bool> FindArguments(IEnumerable<string?> words)
+    {
+        var (found, before) = (new List<bool>(), "");
+        string[] options = [];
+        foreach (var word in words.Select(w => w ?? ""))
+        {
+            var isValue = before is ['-', ..] && (options.Contains(before) || IsOption(before));
+            var isJoined = word is ['-', not '-', not '$', ..] && options.Contains(word[..2] + "*");
+            found.Add((isValue && word is not ['$', ..]) || isJoined);
+            var name = word[(word.LastIndexOf('/') + 1)..];
+            if (word is ";" or "|" or "||" or "&&")
+                options = [];
+            foreach (var (program, own) in PasswordOptions)
+                if (options is [] && name.StartsWith(program, StringComparison.Ordinal))
+                    options = own.Split(' ');
+            before = word.AsSpan().ContainsAny(' ', '=') ? "" : word;
+        }
+
+        return found;
+    }
 
     /// <summary>
     /// Finds <c>secret_access_key=…</c> in a join string, <c>CONSUL_HTTP_TOKEN=…</c> in an environment, <c>--token
@@ -357,9 +405,17 @@ public static partial class SecretNames
             return true;
         if (text.Contains(" -", StringComparison.Ordinal) && Any(Argument(), text, IsOption))
             return true;
+        if (text.Contains(" -", StringComparison.Ordinal) && HasPasswordOption(text))
+            return true;
         if (text.Contains(": ", StringComparison.Ordinal) && Any(Header(), text, IsName))
             return true;
         return text.Contains('@', StringComparison.Ordinal) && UserInfo().IsMatch(text);
+    }
+
+    private static bool HasPasswordOption(string line)
+    {
+        var words = line.Split([' ', '\t', '\n', '"', '\'', '(', '`'], StringSplitOptions.RemoveEmptyEntries);
+        return words.Zip(FindArguments(words)).Any(w => w.Second && !w.First.AsSpan().ContainsAny("$%{"));
     }
 
     private static bool Any(Regex form, string text, Func<string, bool> tells)

@@ -124,6 +124,9 @@ public sealed record ConsulInstall(ConsulVersion Version)
     /// <summary>Where the binary comes from: <c>download</c>, <c>local</c> or <see cref="External"/>.</summary>
     public string Method => Source.Text("install") ?? "download";
 
+    /// <summary>Whether the agent's systemd unit restricts what it can read, write and run.</summary>
+    public bool HasSandbox => Systemd && Source.Flag("sandbox") is not false;
+
     /// <summary>The name of the systemd unit or supervisor program, without a suffix.</summary>
     public string Unit { get; init; } = "consul";
 

@@ -90,6 +90,9 @@ public sealed class Topology
     /// <summary>The inventory's <c>risks</c>. The playbook doesn't stop for them.</summary>
     public ImmutableArray<RiskAcceptance> AcceptedRisks { get; init; } = [];
 
+    /// <inheritdoc cref="Inventory.IsImported"/>
+    public bool IsImported { get; init; }
+
     /// <summary>Null without Prometheus.</summary>
     public Monitoring? Monitoring { get; init; }
 
@@ -240,6 +243,7 @@ public sealed class Topology
             Secrets = Secrets,
             Monitoring = Monitoring,
             AcceptedRisks = AcceptedRisks,
+            IsImported = IsImported,
             ConfigEntries = ConfigEntries,
             CustomFiles = files ?? CustomFiles,
             Templates = templates ?? Templates,

@@ -146,19 +146,10 @@ internal sealed class FoundFiles
             .ToList();
         var active = dropIns.DistinctBy(f => Path.GetFileName(f.Path)).ToImmutableArray();
         var onHost = ImportPath.FromPath(directory).OnHost;
-        foreach (
-            var launch in UnitReader.Systemd(unit, active, onHost, p => FindEnvironmentFile(directory, p), _findings)
-        )
+        if (UnitReader.Systemd(unit, active, onHost, p => FindEnvironmentFile(directory, p), _findings) is { } launch)
         {
             _launches.Add(launch);
             _used.UnionWith(dropIns.Select(f => f.Path));
-            foreach (var dropIn in active)
-                _findings.Add(
-                    ImportRules.Assumed,
-                    new SourceSpan(dropIn, 1, 1, 1),
-                    "Import merged this drop-in into the unit. If it stays on the host, it overrides the new unit.",
-                    "Remove it when you install the bundle."
-                );
         }
     }
 

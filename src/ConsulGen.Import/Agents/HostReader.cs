@@ -53,6 +53,7 @@ internal sealed class HostReader(FindingBag findings)
         }
 
         ReportMissingServers(hosts);
+        CollectedHost.CheckMembers(hosts, findings);
         var result = WithKnownNames([.. hosts]);
         foreach (var note in _hostNotes.GroupBy(n => (n.Rule, n.Message, n.Help), n => n.Host))
         {
@@ -134,7 +135,7 @@ internal sealed class HostReader(FindingBag findings)
             Assume(
                 host.Name,
                 $"Agents on one machine can't share `consul.{key}`. The inventory has a new one for",
-                "Stop the old agent before you start the new one."
+                "The first deployment replaces the old unit. Its files stay where they are."
             );
             var own = MapValue.Derived((key, ScalarValue.From(prefix + host.Name)));
             return host with { Consul = Merge.Maps(host.Consul, own) };
@@ -154,7 +155,8 @@ internal sealed class HostReader(FindingBag findings)
         var isServer = config.Flag("server") is true;
         var datacenter = DatacenterOf(config);
         if (
-            config.Text("node_name") is { } own
+            agent.Facts.IsEmpty
+            && config.Text("node_name") is { } own
             && known.FindIndex(h => h.Agent.Text("node_name") == own && h.Datacenter == datacenter) is >= 0 and var at
             && known[at] is var twin
             && ValueComparison.AreEqual(twin.Agent, config.Without("services"))
@@ -174,14 +176,15 @@ internal sealed class HostReader(FindingBag findings)
         foreach (var (secret, kind, source) in agent.Host?.Sources ?? [])
             Secrets.AddSource(secret, kind, source, name);
         var services = config["services"] is ListValue list ? ServiceDefinitions.ById(list, findings) : MapValue.Empty;
-        var host = new ImportedHost(name, datacenter, isServer, AddressOf(config, name), span)
+        var host = new ImportedHost(name, datacenter, isServer, AddressOf(agent, config, name), span)
         {
             Found = agent,
             WanAddress = config.Text("advertise_addr_wan") is { } wan && Address.IsIP(wan) ? wan : null,
             NodeId = config["node_id"] as ScalarValue,
             Agent = config.Without("services"),
             Services = services,
-            Consul = InstallOf(agent),
+            Consul = InstallOf(agent, config),
+            Tls = agent.Host is null ? Assumptions.KeepCertificates(config) : MapValue.Empty,
             Systemd = agent.Launch?.Systemd ?? MapValue.Empty,
             Supervisor = agent.Launch?.Supervisor ?? MapValue.Empty,
         };
@@ -200,11 +203,11 @@ internal sealed class HostReader(FindingBag findings)
                 "If you need it only for tests, don't import it."
             );
         // Units name the user.
-        if (!host.IsWindows && agent.Launch?.Name is null)
+        if (!host.IsWindows && agent.Launch?.Name is null && agent.Facts.IsEmpty)
             Assume(
                 name,
                 "The inventory assumes systemd and the user consul, because import found no unit for",
-                "Check `consul.user`, `consul.binary` and `consul.config_dir`."
+                "Collect the hosts with `consulgen import --playbook`, or check the settings below `consul`."
             );
         if (host.IsWindows)
             findings.Add(
@@ -216,27 +219,41 @@ internal sealed class HostReader(FindingBag findings)
             );
     }
 
-    private static MapValue InstallOf(FoundAgent agent)
+    private static MapValue InstallOf(FoundAgent agent, MapValue config)
     {
         var install = new List<(string, Value)>();
-        var directory = agent
-            .Launch?.Command.Paths.Select(p => IsFile(p) ? ImportPath.ParentOf(p) : p)
-            .FirstOrDefault()
-            ?? agent.Location.OnHost;
-        if (directory is not null and not "/etc/consul.d" && NamePatterns.IsAbsolutePath(directory))
+        // A takeover moves the other files out of this directory, so it must be the agent's own.
+        var directory = (agent.Launch?.Command.Paths ?? [])
+            .OrderBy(IsFile)
+            .Select(p => IsFile(p) ? ImportPath.ParentOf(p) : p)
+            .Append(agent.Location.OnHost ?? "")
+            .FirstOrDefault(d =>
+                NamePatterns.IsAbsolutePath(d)
+                && StandardDirectories.OwnerOf(d) == DirectoryOwner.Program
+                && d != config.Text("data_dir")?.TrimEnd('/')
+            );
+        if (directory is not null and not "/etc/consul.d")
             install.Add(("config_dir", ScalarValue.From(directory)));
+        if (agent.Host is null)
+            install.Add(("install", ScalarValue.From(ConsulInstall.External)));
+        if (agent.Host is null && agent.Launch?.Name is null)
+            install.Add(("sandbox", ScalarValue.From(false)));
         if (!agent.Files.IsEmpty && agent.Files.All(f => f.Path.EndsWith(".json", StringComparison.OrdinalIgnoreCase)))
             install.Add(("config_format", ScalarValue.From("json")));
-        if (agent.Host?.Version is { } version)
+        if ((agent.Host?.Version ?? ConsulVersion.Parse(agent.Facts.Text("version") ?? "")) is { } version)
             install.Add(("version", ScalarValue.From(version.ToString())));
-        var binary = agent.Launch?.Command.Binary ?? "";
+        var binary = agent.Facts.Text("binary") ?? agent.Launch?.Command.Binary ?? "";
         if (binary != "/usr/local/bin/consul" && NamePatterns.IsAbsolutePath(binary))
             install.Add(("binary", ScalarValue.From(binary)));
-        return Merge.Maps(MapValue.Derived(install), agent.Launch?.Consul ?? MapValue.Empty);
-    }
+        var ofUnit = agent.Launch?.Consul ?? MapValue.Empty;
+        // A start script can change the user.
+        if (agent.Facts.Text("user") is { } user)
+            ofUnit = Merge.Maps(ofUnit.Without("user", "group"), UnitReader.Owner(user, agent.Facts.Text("group")));
+        return Merge.Maps(MapValue.Derived(install), ofUnit);
 
-    private static bool IsFile(string path) =>
-        path.EndsWith(".json", StringComparison.Ordinal) || path.EndsWith(".hcl", StringComparison.Ordinal);
+        bool IsFile(string path) =>
+            AgentCommand.IsConfigFile(path) || agent.Files.Any(f => f.Path.EndsWith(path, StringComparison.Ordinal));
+    }
 
     private string DatacenterOf(MapValue config)
     {
@@ -263,6 +280,8 @@ internal sealed class HostReader(FindingBag findings)
             n is not (null or "consul") && NamePatterns.IsNode(n)
         );
         var name = Unique(datacenter, found ?? (config.Flag("server") is true ? "server" : "client"), span);
+        if (!agent.Facts.IsEmpty)
+            return name; // It keeps its `node_name`.
         const string help = "Use the name in `consul members`. Another name makes a host a new member of the cluster.";
         // One directory per host usually has the agent's name. Files and units often don't.
         var isDirectoryPerHost = found == agent.Location.Name && _hasSeveralAgents;
@@ -297,8 +316,10 @@ internal sealed class HostReader(FindingBag findings)
     }
 
     /// <summary>The address for others: the advertised one, or the one that the agent is bound to.</summary>
-    private string AddressOf(MapValue config, string name)
+    private string AddressOf(FoundAgent agent, MapValue config, string name)
     {
+        if (agent.Facts.Map("members").Text(config.Text("node_name") ?? "") is { } known && Address.IsIP(known))
+            return known;
         foreach (var key in new[] { "advertise_addr", "bind_addr", "serf_lan" })
             if (config.Text(key) is { } address && Address.IsIP(address) && !Address.IsAny(address))
                 return address;

@@ -28,6 +28,17 @@ public sealed record ImportedHost(string Name, string Datacenter, bool IsServer,
     public MapValue Systemd { get; init; } = MapValue.Empty;
 
     public MapValue Supervisor { get; init; } = MapValue.Empty;
+
+    /// <summary>The inventory's <c>tls</c> block.</summary>
+    public MapValue Tls { get; init; } = MapValue.Empty;
+
+    /// <summary>Null if the playbook finds the host by its name or address.</summary>
+    public string? AnsibleName =>
+        Found.Facts.Text("ansible_name") is { } name
+        && name != Address
+        && !$"{name}.".StartsWith($"{Name}.", StringComparison.Ordinal)
+            ? name
+            : null;
 }
 
 /// <summary>An agent's files and start command, as far as they were found.</summary>
@@ -39,6 +50,12 @@ public sealed record FoundAgent(ImportPath Location, string? Name, ImmutableArra
     /// <summary>What install.sh writes in addition to a bundle's files.</summary>
     public BundledHost? Host { get; init; }
 
+    /// <summary>What <c>collect.yml</c> has found out about it and its machine. Empty for copied files.</summary>
+    public MapValue Facts { get; init; } = MapValue.Empty;
+
+    /// <summary>Whether <c>collect.yml</c> has found its process.</summary>
+    public bool IsRunning => Facts["args"] is ListValue { Items.IsEmpty: false };
+
     /// <summary>The file with the most settings.</summary>
     public SourceText Main =>
         (Files.FirstOrDefault(f => f.IsComplete) ?? Files.FirstOrDefault())?.Source
@@ -46,11 +63,24 @@ public sealed record FoundAgent(ImportPath Location, string? Name, ImmutableArra
         ?? throw new InvalidOperationException("The agent has no file and no command.");
 
     /// <summary>Lists from flags come first, and other flags override the files (agent/config/builder.go).</summary>
-    public MapValue Config =>
-        ConfigMerge.Merge([
-            Launch?.Command.Lists ?? MapValue.Empty,
-            .. Files.Select(f => f.Config),
-            Host?.Secrets ?? MapValue.Empty,
-            Launch?.Command.Values ?? MapValue.Empty,
-        ]);
+    public MapValue Config
+    {
+        get
+        {
+            var config = ConfigMerge.Merge([
+                FromFact("hostname", "node_name"),
+                Launch?.Command.Lists ?? MapValue.Empty,
+                .. Files.Select(f => f.Config),
+                Host?.Secrets ?? MapValue.Empty,
+                Launch?.Command.Values ?? MapValue.Empty,
+            ]);
+            // Consul ignores `encrypt` once it has a keyring.
+            if (config.Text("encrypt") != Facts.Text("gossip_key"))
+                config = Merge.Maps(config, FromFact("gossip_key", "encrypt"));
+            return config.Text("data_dir") is ['/', ..] ? config : Merge.Maps(config, FromFact("data_dir", "data_dir"));
+        }
+    }
+
+    private MapValue FromFact(string fact, string key) =>
+        Facts.Find(fact) is { } entry ? MapValue.Sorted([entry with { Key = key }]) : MapValue.Empty;
 }

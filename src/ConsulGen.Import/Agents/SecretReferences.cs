@@ -2,19 +2,22 @@ namespace ConsulGen.Import;
 
 /// <summary>
 /// Replaces secrets with references: values of secret keys, and texts that look like secrets. It reads all agents
-/// first, because a secret with a different value on each host becomes one reference.
+/// first, because agents' own tokens become one reference.
 /// </summary>
 internal sealed class SecretReferences(FindingBag findings)
 {
-    /// <summary>If there are more different values, each host has its own.</summary>
-    private const int MaxShared = 4;
+    /// <summary>Without a source in the inventory, each host has its own value of this secret.</summary>
+    private const string AgentToken = "agent_token";
 
-    private readonly Dictionary<string, List<string>> _texts = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
+    /// <summary>The different values of each name, numbered from 1.</summary>
+    private readonly Dictionary<string, Dictionary<string, int>> _texts = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, (string Kind, string Source)> _sources = new(StringComparer.Ordinal);
 
     /// <summary>The secrets themselves, to keep them out of everything that is printed.</summary>
     public HashSet<string> Texts { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>What each reference has replaced, unless that was only the name of a variable.</summary>
+    public Dictionary<SecretValue, string> Values { get; } = [];
 
     private delegate Value Change(string name, ScalarValue secret);
 
@@ -34,61 +37,37 @@ internal sealed class SecretReferences(FindingBag findings)
     public void Collect(MapValue map, string prefix) => Walk(map, prefix, (name, secret) =>
         {
             Texts.Add(secret.Text);
-            _counts[name] = _counts.GetValueOrDefault(name) + 1;
             if (!_texts.TryGetValue(name, out var texts))
-                _texts[name] = texts = [];
-            if (texts.Count <= MaxShared && !texts.Contains(secret.Text))
-                texts.Add(secret.Text);
+                _texts[name] = texts = new(StringComparer.Ordinal);
+            texts.TryAdd(secret.Text, texts.Count + 1);
             return secret;
         });
 
     /// <summary>Replaces the secrets in a map that was read before.</summary>
     public MapValue ReplaceIn(MapValue map, string prefix) => Walk(map, prefix, (name, secret) =>
         {
-            var texts = _texts[name];
-            // Whether each host has its own value.
-            var isOwn =
-                texts.Count > MaxShared
-                || (
-                    texts.Count > 1 && texts.Count == _counts[name] && name.EndsWith("_token", StringComparison.Ordinal)
-                );
-            if (isOwn)
-                return ReferToFile(name, secret);
-            var at = texts.IndexOf(secret.Text);
-            var full = at == 0 ? name : string.Create(CultureInfo.InvariantCulture, $"{name}_{at + 1}");
+            var isOwn = name == AgentToken && _texts[name].Count > 1;
+            var number = isOwn ? 1 : _texts[name][secret.Text];
+            var full = number == 1 ? name : string.Create(CultureInfo.InvariantCulture, $"{name}_{number}");
+            var reference = new SecretValue(full) { Origin = secret.Origin };
             // A script can have written the file with the value of a variable.
-            var variable = (
-                secret.Text.StartsWith("$ANSIBLE_VAULT", StringComparison.Ordinal)
-                    ? null
-                    : ShellWords.VariableIn(secret.Text)
-            )
-                ?? "CONSUL_" + full.ToUpperInvariant();
-            _sources[full] = ("env", variable);
+            var isEncrypted = secret.Text.StartsWith("$ANSIBLE_VAULT", StringComparison.Ordinal);
+            var written = isEncrypted ? null : ShellWords.VariableIn(secret.Text);
+            var variable = written ?? "CONSUL_" + full.ToUpperInvariant();
+            if (!isOwn)
+                _sources[full] = ("env", variable);
+            if (written is null && !isEncrypted)
+                Values[reference] = secret.Text;
             findings.Add(
                 ImportRules.Secret,
                 secret.Span,
                 secret.Span.Exists
                     ? $"This file contains a secret. The inventory refers to it as {full}."
                     : $"The inventory needs the secret {full}.",
-                $"`consulgen secrets` reads it from the variable {variable}. You can name a file on the host instead, "
-                    + "in `secrets`."
+                Values.ContainsKey(reference) ? null : $"`consulgen secrets` reads it from the variable {variable}."
             );
-            return new SecretValue(full) { Origin = secret.Origin };
+            return reference;
         });
-
-    /// <summary>A variable would give all hosts the same value.</summary>
-    private SecretValue ReferToFile(string name, ScalarValue secret)
-    {
-        var path = "/etc/consul-secrets/${node_name}." + name;
-        _sources[name] = ("file", path);
-        findings.Add(
-            ImportRules.Assumed,
-            secret.Span,
-            $"Each host has its own {name}. The inventory reads it from {path} on the host.",
-            "Create this file on each host before you install the bundle."
-        );
-        return new SecretValue(name) { Origin = secret.Origin };
-    }
 
     private static MapValue Walk(MapValue map, string? prefix, Change change) =>
         map.Select(entry =>
@@ -111,11 +90,6 @@ internal sealed class SecretReferences(FindingBag findings)
         && !header.Contains("cookie", StringComparison.OrdinalIgnoreCase)
         && !SecretNames.IsName(header.Replace('-', '_').ToLowerInvariant());
 
-    private static bool IsMySqlPassword(ListValue command, Value argument) =>
-        argument is ScalarValue { Text: ['-', 'p', _, ..] }
-        && command.Items[0] is ScalarValue program
-        && Path.GetFileName(program.Text) is "mysql" or "mysqladmin" or "mariadb";
-
     private static Value Replace(Value value, bool isSecret, string name, string? inner, Change change)
     {
         switch (value)
@@ -128,15 +102,10 @@ internal sealed class SecretReferences(FindingBag findings)
             case MapValue map:
                 return Walk(map, inner, change);
             case ListValue list:
-                var items = ImmutableArray.CreateBuilder<Value>(list.Items.Length);
-                var isNext = false;
-                foreach (var item in list.Items)
-                {
-                    items.Add(Replace(item, isSecret || isNext || IsMySqlPassword(list, item), name, inner, change));
-                    isNext = item is ScalarValue argument && SecretNames.IsFlag(argument.Text);
-                }
-
-                return items.SequenceEqual(list.Items) ? list : list.With(items.DrainToImmutable());
+                var arguments = SecretNames.FindArguments(list.Items.Select(i => (i as ScalarValue)?.Text));
+                return list.With([
+                    .. list.Items.Select((item, i) => Replace(item, isSecret || arguments[i], name, inner, change)),
+                ]);
             default:
                 return value;
         }

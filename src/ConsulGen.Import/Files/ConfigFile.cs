@@ -85,7 +85,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
 
         var decoder = new ConfigDecoder(findings);
         if (IsConfig(raw))
-            return new ConfigFile(source, decoder.Decode(raw, "")) { Settings = [.. Setting.FindAll(raw)] };
+            return Decode(source, raw, findings);
         if (IsService(raw))
             return new ConfigFile(
                 source,
@@ -121,6 +121,13 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
             return null;
         }
     }
+
+    /// <summary>Reads a file that an agent is known to read. Null if its syntax is wrong, which is reported.</summary>
+    public static ConfigFile? ReadKnown(SourceText source, FindingBag findings) =>
+        ConfigText.Read(source, findings) is { } raw ? Decode(source, raw, findings) : null;
+
+    private static ConfigFile Decode(SourceText source, MapValue raw, FindingBag findings) =>
+        new(source, new ConfigDecoder(findings).Decode(raw, "")) { Settings = [.. Setting.FindAll(raw)] };
 
     private static bool LooksLikeConfig(SourceText source) =>
         source.Path.Contains("consul.d/", StringComparison.Ordinal)

@@ -48,7 +48,9 @@ internal static class DerivedValues
                 || !SettingComparison.IsSame(entry.Key, entry.Value, derived.Config[entry.Key], derived)
             )
                 entries.Add(entry);
-        foreach (var key in Keys)
+        // Somebody has joined such an agent by hand. A client leaves when it stops, and would stay alone.
+        var needsJoin = !host.Found.Facts.IsEmpty && host.Agent["start_join"] is null;
+        foreach (var key in needsJoin ? Keys.Remove("retry_join") : Keys)
             if (host.Agent[key] is null && !SettingComparison.IsSame(key, null, derived.Config[key], derived))
                 entries.Add(new Entry(key, SourceSpan.None, new ScalarValue(ScalarKind.Null, "null")));
         return MapValue.Sorted(entries.ToImmutable());

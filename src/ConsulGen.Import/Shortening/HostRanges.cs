@@ -73,6 +73,8 @@ internal static class HostRanges
             {
                 ("address", ScalarValue.From(step?.Address.Range(first.Address, last.Address) ?? first.Address)),
             };
+            if (first.AnsibleName is { } ansibleName)
+                entry.Add(("ansible_name", ScalarValue.From(ansibleName)));
             if (first.IsWindows)
                 entry.Add(("managed", ScalarValue.From(false)));
             if (first.WanAddress is { } wan)
@@ -92,6 +94,7 @@ internal static class HostRanges
         if (
             a.Host.NodeId is not null
             || b.Host.NodeId is not null
+            || (a.Host.AnsibleName ?? b.Host.AnsibleName) is not null
             || a.Host.IsWindows != b.Host.IsWindows
             || !ValueComparison.AreEqual(a.Own, b.Own)
             || HasRange(a.Own)

@@ -7,7 +7,15 @@ namespace ConsulGen.Import;
 internal sealed class InventoryTree
 {
     /// <summary>In the order in which they are written.</summary>
-    private static readonly ImmutableArray<string> Blocks = ["consul", "systemd", "supervisor", "agent", "services"];
+    private static readonly ImmutableArray<string> Blocks =
+    [
+        "consul",
+        "systemd",
+        "supervisor",
+        "tls",
+        "agent",
+        "services",
+    ];
 
     private readonly ImmutableArray<InventoryTree> _below;
     private readonly ImportedHost? _host;

@@ -16,6 +16,9 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
     /// <summary>Whether it names files, or has a variable that could name them.</summary>
     public bool MayReadFiles { get; private init; }
 
+    /// <summary>With <c>-config-format</c>, Consul reads files of any name.</summary>
+    public bool HasFormat { get; private init; }
+
     /// <summary>Whether it contains the agent's role or addresses.</summary>
     public bool IsComplete =>
         Values.Entries.Length > 0
@@ -79,7 +82,10 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
                 or ".exe"
                 or [>= '0' and <= '9', ..];
 
-    private static AgentCommand Read(string binary, ImmutableArray<string> words, SourceSpan span, FindingBag findings)
+    public static bool IsConfigFile(string path) => Path.GetExtension(path) is ".hcl" or ".json";
+
+    /// <param name="words">The arguments after <c>agent</c>.</param>
+    public static AgentCommand Read(string binary, ImmutableArray<string> words, SourceSpan span, FindingBag findings)
     {
         var (lists, values, paths) = (
             new List<MapValue>(),
@@ -128,6 +134,7 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
         return new AgentCommand(binary, ConfigMerge.Merge(lists), ConfigMerge.Merge(values), paths.ToImmutable())
         {
             IsDev = isDev,
+            HasFormat = words.Any(w => w.TrimStart('-').StartsWith("config-format", StringComparison.Ordinal)),
             MayReadFiles = paths.Count > 0 || words.Any(w => w.StartsWith('$')),
         };
     }

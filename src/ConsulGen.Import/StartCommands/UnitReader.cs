@@ -9,24 +9,27 @@ internal static partial class UnitReader
     /// <summary>The usual limit of open files, which ConsulGen's units have too.</summary>
     private const string StandardFileLimit = "65536";
 
-    /// <summary>Directives for which ConsulGen's units and programs have values of their own.</summary>
-    public static readonly ImmutableHashSet<string> Replaced =
+    /// <summary>What ConsulGen's units and programs set, unless the inventory keeps an old value.</summary>
+    private const string OwnDirectives =
+        "ExecReload KillMode KillSignal LimitNOFILE Restart RestartSec TimeoutStopSec Type";
+    private const string OwnOptions = "autorestart autostart exitcodes killasgroup redirect_stderr startsecs "
+        + "stdout_logfile stdout_logfile_backups stdout_logfile_maxbytes stopasgroup stopsignal stopwaitsecs";
+
+    /// <summary>How an agent starts and stops. The playbook relies on these, so no old value is kept.</summary>
+    private static readonly ImmutableHashSet<string> Replaced =
     [
-        "ExecReload",
-        "KillMode",
-        "KillSignal",
-        "Restart",
-        "RestartSec",
-        "Type",
-        "autorestart",
-        "autostart",
-        "redirect_stderr",
-        "stdout_logfile",
-        "stopsignal",
+        .. "ExecReload GuessMainPID KillMode KillSignal NotifyAccess PIDFile RemainAfterExit Type".Split(' '),
+        .. "autostart numprocs process_name stopsignal".Split(' '),
     ];
 
-    /// <summary>Prefixes of the directives that the inventory keeps.</summary>
-    private static readonly ImmutableArray<string> KeptDirectives =
+    /// <summary>Directives of <c>[Unit]</c> that the inventory keeps.</summary>
+    private static readonly ImmutableHashSet<string> Dependencies =
+    [
+        .. "After Before BindsTo Conflicts OnFailure PartOf Requires RequiresMountsFor Wants".Split(' '),
+    ];
+
+    /// <summary>Prefixes of the directives and options in a bundle that come from its inventory.</summary>
+    private static readonly ImmutableArray<string> KeptOfBundle =
     [
         "CPU",
         "Environment",
@@ -43,40 +46,40 @@ internal static partial class UnitReader
         "Slice",
         "Tasks",
         "TimeoutStop",
+        .. "directory environment numprocs priority process_name startretries startsecs stopwaitsecs umask".Split(' '),
     ];
-
-    private static readonly ImmutableHashSet<string> KeptOptions =
-    [
-        "directory",
-        "environment",
-        "priority",
-        "startretries",
-        "startsecs",
-        "stopwaitsecs",
-        "umask",
-    ];
-
-    /// <summary>
-    /// Keys that have no effect with their usual values. A bundle has them only if its inventory sets them.
-    /// </summary>
-    private static readonly ImmutableArray<string> BundleOptions = ["numprocs", "process_name"];
 
     /// <summary>Directives that ConsulGen's units always contain.</summary>
     private static readonly ImmutableHashSet<(string Key, string Value)> Standard =
     [
         ("LimitNOFILE", StandardFileLimit),
+        ("Restart", "on-failure"),
+        ("RestartSec", "5"),
+        ("RestartSec", "5s"),
         ("TimeoutStopSec", ServiceTimes.Stop + "s"),
+        ("redirect_stderr", "true"),
         ("startsecs", ServiceTimes.Start),
+        ("stdout_logfile_backups", "5"),
+        ("stdout_logfile_maxbytes", "10MB"),
         ("stopwaitsecs", ServiceTimes.Stop),
     ];
 
+    /// <summary>Whether every takeover changes this directive or option in this way.</summary>
+    public static bool IsSetByConsulGen(string key, bool wasSet) =>
+        Replaced.Contains(key) || (!wasSet && $"{OwnDirectives} {OwnOptions}".Split(' ').Contains(key));
+
+    /// <summary>Null if the unit doesn't start an agent.</summary>
     /// <param name="fileAt">The text of the same machine's file at an absolute path; null if it isn't there.</param>
-    public static IEnumerable<Launch> Systemd(
+    /// <param name="name">Null for the name of the file.</param>
+    /// <param name="running">The command of the unit's agent, if that is known.</param>
+    public static Launch? Systemd(
         SourceText source,
         ImmutableArray<SourceText> dropIns,
         string? directory,
         Func<string, SourceText?> fileAt,
-        FindingBag findings
+        FindingBag findings,
+        string? name = null,
+        AgentCommand? running = null
     )
     {
         ImmutableArray<SourceText> files = [source, .. dropIns];
@@ -85,37 +88,35 @@ internal static partial class UnitReader
         var variables = Variables(lines.Select(l => l.Setting!.Value), fileAt);
         if (
             start?.Setting is not var (_, text)
-            || AgentCommand.Find(Expand(text, variables), start.Span, findings) is not { } command
+            || (running ?? AgentCommand.Find(Expand(text, variables), start.Span, findings)) is not { } command
         )
-            yield break;
+            return null;
         // Variables that the command contained aren't needed in the environment.
         var used = VariableName().Matches(text).Select(m => m.Groups[1].Value).ToHashSet(StringComparer.Ordinal);
         lines.RemoveAll(l =>
             l.Setting is ("Environment", var set) && ShellWords.Split(set).All(w => used.Contains(w.Split('=')[0]))
         );
-        var settings = ReadKeptDirectives(lines, findings);
-        foreach (var file in files)
-            ReportDropped(
-                lines
-                    .Where(l => l.Span.Path == file.Path)
-                    .Select(l => l.Setting?.Key ?? "")
-                    .Where(k => !IsKept(k) && k is not ("ExecStart" or "Group" or "User"))
-                    .Concat(Dependencies(file)),
-                file,
-                findings
-            );
+        var (user, group) = (Last("User"), Last("Group"));
+        lines.RemoveAll(l => l.Setting?.Key is "ExecStart" or "Group" or "User");
+        List<(string, Value)> install = [];
+        // A package owns its unit, so ours goes where it hides that one.
+        if (directory is not (null or StandardUnits) && IsOfBundle(source))
+            install.Add(("unit_dir", ScalarValue.From(directory)));
+        if (!IsOfBundle(source) || Last("ProtectSystem") is null)
+            install.Add(("sandbox", ScalarValue.From(false)));
+        (string Name, Value Settings)[] sections =
+        [
+            ("Service", Keep(lines, source, OwnDirectives, findings)),
+            ("Unit", ReadDependencies(files, findings)),
+        ];
+        name = (name ?? Stem(source)).Replace('@', '-');
         // The unit's directory identifies the host, even if a drop-in has the command.
         var span = start.Span.Path == source.Path ? start.Span : new SourceSpan(source, 1, 1, 1);
-        yield return new Launch(span, Stem(source), command)
+        return new Launch(span, name, command)
         {
             UnitFiles = files,
-            Consul = Install(
-                Stem(source),
-                Last("User"),
-                Last("Group"),
-                directory is null or StandardUnits ? [] : [("unit_dir", ScalarValue.From(directory))]
-            ),
-            Systemd = settings.Count == 0 ? MapValue.Empty : MapValue.Derived(("Service", MapValue.Derived(settings))),
+            Consul = Install(name, user, group, install),
+            Systemd = MapValue.Derived(sections.Where(s => s.Settings is MapValue { IsEmpty: false })),
         };
 
         string? Last(string key) => lines.FindLast(l => l.Setting?.Key == key)?.Setting?.Value;
@@ -140,39 +141,79 @@ internal static partial class UnitReader
     /// <summary>Whether systemd adds the values of a repeated directive.</summary>
     public static bool IsList(string directive) => ListDirective().IsMatch(directive);
 
-    [GeneratedRegex("^(?:Environment|Exec|IO(?:Device|Read|Write))|Paths$")]
+    [GeneratedRegex(
+        "^(?:Environment|Exec|IO(?:Device|Read|Write)|IPAddress|DeviceAllow|SystemCallFilter|RestrictAddress)"
+            + "|Paths$|Groups$|Capabilit|Credential"
+    )]
     private static partial Regex ListDirective();
 
-    private static List<(string Key, Value Value)> ReadKeptDirectives(List<IniText.Line> lines, FindingBag findings)
+    /// <summary>The directives or options that the inventory gets. The others are reported.</summary>
+    /// <param name="own">What ConsulGen sets for this service manager.</param>
+    private static MapValue Keep(List<IniText.Line> lines, SourceText source, string own, FindingBag findings)
     {
         var settings = new List<(string Key, Value Value)>();
-        foreach (
-            var group in lines
-                .Where(l => IsKept(l.Setting?.Key ?? ""))
-                .GroupBy(l => l.Setting?.Key ?? "", StringComparer.Ordinal)
-        )
+        var isOurs = IsOfBundle(source);
+        foreach (var group in lines.GroupBy(l => l.Setting!.Value.Key, StringComparer.Ordinal))
         {
-            var values = group.Select(l => l.Setting?.Value ?? "").Where(v => v.Length > 0).ToList();
-            if (values is [var written] && Standard.Contains((group.Key, written)))
+            var (key, span) = (group.Key, group.First().Span);
+            var values = group.Select(l => l.Setting!.Value.Value).Where(v => v.Length > 0).ToList();
+            if (
+                (isOurs ? !KeptOfBundle.Any(k => key.StartsWith(k, StringComparison.Ordinal)) : Replaced.Contains(key))
+                || (values is [var written] && Standard.Contains((key, written)))
+            )
                 continue;
+            // Commands can name the old files, and have passwords. Only a template unit has an instance.
+            if (key.StartsWith("Exec", StringComparison.Ordinal) || values.Exists(Instance().IsMatch))
+            {
+                ReportDropped(key, span, findings);
+                continue;
+            }
+
             if (values.RemoveAll(SecretNames.ContainsSecret) > 0)
-                ReportSecret(findings, group.First().Span);
+                findings.Add(
+                    ImportRules.NotCarriedOver,
+                    span,
+                    "The environment of this unit contains a secret.",
+                    "Put it into an `EnvironmentFile` on the host."
+                );
             if (values.Count > 0)
-                settings.Add((group.Key, values is [var only] ? TextValue(only) : ListValue.From(values)));
+                settings.Add((key, values is [var only] ? TextValue(only) : ListValue.From(values)));
         }
 
-        return settings;
+        if (!isOurs)
+            findings.Add(
+                ImportRules.SetHere,
+                new SourceSpan(source, 1, 1, 1),
+                $"ConsulGen sets {string.Join(", ", own.Split(' ').Except(settings.Select(s => s.Key)))} itself.",
+                "To see the old and new values, add --verify."
+            );
+        return MapValue.Derived(settings);
     }
 
-    /// <summary>Directives of <c>[Unit]</c> that ask for more than a network and a configuration.</summary>
-    private static IEnumerable<string> Dependencies(SourceText unit) =>
-        IniText
-            .Lines(unit)
-            .Where(l => l is { Section: "Unit", Setting: not null })
-            .Select(l => l.Setting!.Value)
-            .Where(s => s.Key is not ("Description" or "Documentation" or "ConditionFileNotEmpty"))
-            .Where(s => s.Value.Split(' ').Any(u => u is not ("network.target" or "network-online.target")))
-            .Select(s => s.Key);
+    [GeneratedRegex("%[iI]")]
+    private static partial Regex Instance();
+
+    /// <summary>The directives of <c>[Unit]</c> that ask for more than a network.</summary>
+    private static MapValue ReadDependencies(ImmutableArray<SourceText> files, FindingBag findings)
+    {
+        const string Online = "network-online.target";
+        var settings = new List<(string Key, Value Value)>();
+        var lines = files.SelectMany(f => IniText.Lines(f)).Where(l => l is { Section: "Unit", Setting: not null });
+        foreach (var group in lines.GroupBy(l => l.Setting!.Value.Key).Where(_ => !IsOfBundle(files[0])))
+        {
+            var units = group.SelectMany(l => l.Setting!.Value.Value.Split(' ')).Except(["", "network.target", Online]);
+            if (!units.Any() || group.Key is "Description" or "Documentation" or "ConditionFileNotEmpty")
+                continue;
+            if (group.Key is "After" or "Wants")
+                units = units.Prepend(Online);
+            if (!Dependencies.Contains(group.Key) || units.Any(Instance().IsMatch))
+                ReportDropped(group.Key, group.First().Span, findings);
+            else
+                settings.Add((group.Key, TextValue(string.Join(' ', units))));
+        }
+
+        return MapValue.Derived(settings);
+    }
 
     private static Dictionary<string, string> Variables(
         IEnumerable<(string Key, string Value)> settings,
@@ -224,52 +265,40 @@ internal static partial class UnitReader
     [GeneratedRegex(@"\$\{?([A-Za-z_][A-Za-z0-9_]*)\}?")]
     private static partial Regex VariableName();
 
-    public static IEnumerable<Launch> Supervisor(SourceText source, string? directory, FindingBag findings)
+    /// <param name="only">The name of a program. Null for all that start an agent.</param>
+    /// <param name="running">The command of that program's agent, if that is known.</param>
+    public static IEnumerable<Launch> Supervisor(
+        SourceText source,
+        string? directory,
+        FindingBag findings,
+        string? only = null,
+        AgentCommand? running = null
+    )
     {
-        var lines = IniText
+        var programs = IniText
             .Lines(source, indented: true)
-            .Where(l => l.Section.StartsWith("program:", StringComparison.Ordinal));
-        foreach (var program in lines.GroupBy(l => l.Section, StringComparer.Ordinal))
-        {
-            var settings = new Dictionary<string, (string Value, SourceSpan Span)>(StringComparer.Ordinal);
+            .Where(l => l.Section.StartsWith("program:", StringComparison.Ordinal))
             // A comment starts with a space and a semicolon.
-            foreach (var line in program)
-                if (line.Setting is var (key, value))
-                    settings[key] = ((" " + value).Split(" ;")[0].Trim(), line.Span);
-            if (!settings.TryGetValue("command", out var start))
+            .Select(l => l with { Text = l.Text.Split(" ;")[0].TrimEnd() })
+            .Where(l => l.Setting is not null)
+            .GroupBy(l => l.Section["program:".Length..].Trim(), StringComparer.Ordinal);
+        foreach (var program in programs.Where(p => p.Key == (only ?? p.Key)))
+        {
+            var lines = program.Reverse().DistinctBy(l => l.Setting!.Value.Key).ToList();
+            if (lines.Find(l => l.Setting?.Key == "command") is not { Setting: var (_, text), Span: var span })
                 continue;
-            if (AgentCommand.Find(ShellWords.Split(start.Value), start.Span, findings) is not { } command)
+            if ((running ?? AgentCommand.Find(ShellWords.Split(text), span, findings)) is not { } command)
                 continue;
-            var name = program.Key["program:".Length..].Trim();
-            var own = settings
-                .Where(s =>
-                    (KeptOptions.Contains(s.Key) || (IsOfBundle(source) && BundleOptions.Contains(s.Key)))
-                    && s.Value.Value.Length > 0
-                    && !Standard.Contains((s.Key, s.Value.Value))
-                )
-                .ToList();
-            ReportDropped(
-                settings.Keys.Where(k => !KeptOptions.Contains(k) && k is not ("command" or "user")),
-                source,
-                findings
-            );
-            foreach (var secret in own.Where(s => SecretNames.ContainsSecret(s.Value.Value)))
-                ReportSecret(findings, secret.Value.Span);
-            yield return new Launch(start.Span, name, command)
+            var user = lines.Find(l => l.Setting?.Key == "user")?.Setting?.Value;
+            lines.RemoveAll(l => l.Setting?.Key is "command" or "user");
+            var options = Keep(lines, source, OwnOptions, findings);
+            yield return new Launch(span, program.Key, command)
             {
-                Consul = Install(
-                    name,
-                    settings.GetValueOrDefault("user").Value,
-                    null,
-                    [("service_manager", ScalarValue.From("supervisor"))]
-                ),
-                Supervisor = MapValue.Derived([
-                    .. own.Where(s => !SecretNames.ContainsSecret(s.Value.Value))
-                        .Select(s => (s.Key, (Value)TextValue(s.Value.Value))),
-                    .. directory is null or StandardPrograms
-                        ? []
-                        : new[] { ("conf_dir", (Value)ScalarValue.From(directory)) },
-                ]),
+                Consul = Install(program.Key, user, null, [("service_manager", ScalarValue.From("supervisor"))]),
+                Supervisor =
+                    directory is null or StandardPrograms
+                        ? options
+                        : Merge.Maps(options, MapValue.Derived(("conf_dir", ScalarValue.From(directory)))),
             };
         }
     }
@@ -292,49 +321,34 @@ internal static partial class UnitReader
     private static string Stem(SourceText source) =>
         source.Path[(source.Path.LastIndexOf('/') + 1)..].Split('.')[0].TrimEnd('@');
 
-    private static bool IsKept(string key) => KeptDirectives.Any(k => key.StartsWith(k, StringComparison.Ordinal));
-
-    /// <summary>Without a user, systemd and supervisor run a program as root.</summary>
-    private static MapValue Install(string unit, string? user, string? group, IEnumerable<(string, Value)> more)
+    private static MapValue Install(string unit, string? user, string? group, List<(string, Value)> others)
     {
-        var install = new List<(string Key, Value Value)>(more);
+        if (unit != "consul" && NamePatterns.IsUnit(unit))
+            others.Add(("unit", ScalarValue.From(unit)));
+        return Merge.Maps(MapValue.Derived(others), Owner(user, group));
+    }
+
+    /// <summary>Keys of <c>consul</c>. Without a user, systemd and supervisor run a program as root.</summary>
+    public static MapValue Owner(string? user, string? group)
+    {
+        var owner = new List<(string Key, Value Value)>();
         if (user is not { Length: > 0 })
             user = "root";
         if (user != "consul" && NamePatterns.IsUser(user))
-            install.Add(("user", ScalarValue.From(user)));
+            owner.Add(("user", ScalarValue.From(user)));
         if (group is { Length: > 0 } && group != user && NamePatterns.IsUser(group))
-            install.Add(("group", ScalarValue.From(group)));
-        if (unit != "consul" && NamePatterns.IsUnit(unit))
-            install.Add(("unit", ScalarValue.From(unit)));
-        return MapValue.Derived(install);
+            owner.Add(("group", ScalarValue.From(group)));
+        return MapValue.Derived(owner);
     }
 
     public static bool IsOfBundle(SourceText source) =>
         source.Text.StartsWith("# Generated by consulgen", StringComparison.Ordinal);
 
-    private static void ReportDropped(IEnumerable<string> keys, SourceText source, FindingBag findings)
-    {
-        var names = keys.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
-        // ConsulGen wrote this file.
-        if (names.Count == 0 || IsOfBundle(source))
-            return;
-        foreach (var group in names.GroupBy(Replaced.Contains))
-        {
-            var list = string.Join(", ", group.Select(n => TruncatedText.Truncate(n)));
-            findings.Add(
-                group.Key ? ImportRules.SetHere : ImportRules.NotCarriedOver,
-                new SourceSpan(source, 1, 1, 1),
-                group.Key ? $"ConsulGen sets {list} itself." : $"The inventory doesn't have this file's {list}.",
-                "To keep the old values, set them in `systemd` or `supervisor`."
-            );
-        }
-    }
-
-    private static void ReportSecret(FindingBag findings, SourceSpan span) =>
+    private static void ReportDropped(string key, SourceSpan span, FindingBag findings) =>
         findings.Add(
             ImportRules.NotCarriedOver,
             span,
-            "The environment of this unit contains a secret.",
-            "Put it into an `EnvironmentFile` on the host."
+            $"The new unit doesn't have this {TruncatedText.Truncate(key)}.",
+            "To keep it, set it below `systemd` or `supervisor`."
         );
 }

@@ -11,17 +11,17 @@ internal sealed partial record EffectiveConfig(MapValue Config, MapValue Service
     /// <param name="files">In the order in which Consul reads them.</param>
     /// <param name="command">Empty if no file starts the agent.</param>
     /// <param name="variables">Texts that can set the variables in the command.</param>
+    /// <param name="running">The command line of its process, if that is known.</param>
     public static EffectiveConfig Read(
         IEnumerable<SourceText> files,
         string command,
-        IEnumerable<SourceText> variables
-    ) => Read(files.Select(f => ConfigText.Read(f, new FindingBag()) ?? MapValue.Empty), command, variables);
-
-    public static EffectiveConfig Read(IEnumerable<MapValue> configs, string command, IEnumerable<SourceText> variables)
+        IEnumerable<SourceText> variables,
+        string? running = null
+    )
     {
-        var flags = Flags(WithVariables(FindStartLine(command), variables)).ToList();
-        var config = configs
-            .Select(c => Gathered(Plain(c)))
+        var flags = Flags(running ?? WithVariables(FindStartLine(command), variables)).ToList();
+        var config = files
+            .Select(f => Gathered(Plain(ConfigText.Read(f, new FindingBag()) ?? MapValue.Empty)))
             // Lists of flags come first, and their other values win (agent/config/builder.go).
             .Prepend(MapValue.Derived(flags.Where(f => f.Value is ListValue)))
             .Append(Nested(flags.Where(f => f.Value is not ListValue)))
@@ -53,11 +53,15 @@ internal sealed partial record EffectiveConfig(MapValue Config, MapValue Service
     private static Dictionary<string, string> ReadDirectives(string text)
     {
         var values = new Dictionary<string, List<string>>(StringComparer.Ordinal);
-        foreach (var line in IniText.Lines(new SourceText("", text)))
+        var isProgram = text.Contains("[program:", StringComparison.Ordinal);
+        foreach (var line in IniText.Lines(new SourceText("", text), indented: isProgram))
         {
-            if (line.Setting is not var (key, value))
+            if (line.Section is "Unit" or "Install" || line.Setting is not var (key, value))
                 continue;
-            if (value.Length == 0)
+            // In supervisor's files, a comment starts with a space and a semicolon.
+            value = isProgram ? value.Split(" ;")[0].Trim() : value;
+            // An empty value resets a directive, but this one drops all capabilities.
+            if (value.Length == 0 && key != "CapabilityBoundingSet")
                 values.Remove(key);
             else if (UnitReader.IsList(key) && values.TryGetValue(key, out var earlier))
                 earlier.Add(value);

@@ -7,6 +7,7 @@ namespace ConsulGen.Import;
 public sealed class ImportVerification
 {
     private readonly List<(string Host, string Reason)> _gaps = [];
+    private readonly List<(string Host, string Change)> _expected = [];
     private readonly List<(string Datacenter, string Host, string Key, Value? Before, Value? After)> _found = [];
 
     private readonly IReadOnlyCollection<SourceText> _imported;
@@ -24,6 +25,9 @@ public sealed class ImportVerification
 
     /// <summary>What couldn't be compared, and why. Each starts with the names of hosts or files.</summary>
     public ImmutableArray<string> Gaps { get; private init; } = [];
+
+    /// <summary>How every takeover changes units. Each starts with the names of hosts.</summary>
+    public ImmutableArray<string> Expected { get; private init; } = [];
 
     public static ImportVerification Run(ImportResult import, Topology topology)
     {
@@ -62,13 +66,19 @@ public sealed class ImportVerification
         {
             Differences = verification.Grouped(),
             Gaps = [.. verification.DescribeGaps(import)],
+            Expected = [.. Describe(verification._expected)],
         };
     }
 
+    private static IEnumerable<string> Describe(List<(string Host, string Text)> lines) =>
+        from line in lines
+        group line.Host by line.Text into hosts
+        select $"{HostNames.Short(hosts.Distinct().Order(NaturalOrder.Instance))}: {hosts.Key}";
+
     private IEnumerable<string> DescribeGaps(ImportResult import)
     {
-        foreach (var hosts in _gaps.GroupBy(g => g.Reason, g => g.Host))
-            yield return $"{HostNames.Short(hosts.Distinct().Order(NaturalOrder.Instance))}: {hosts.Key}";
+        foreach (var gap in Describe(_gaps))
+            yield return gap;
         // Deleting a to-do doesn't make its file readable.
         var files = import
             .Notes.Where(n => n.Finding.Span.Exists)
@@ -112,40 +122,58 @@ public sealed class ImportVerification
                 Compare($"services.{id}.", "service.", was, becomes, agent);
             else
                 Add(agent, "services." + id, before.Services[id], after.Services[id]);
-        if (before.Directives.ContainsKey("ExecStart"))
+        var facts = host.Found.Facts;
+        if (host.Found.Launch?.Name is not null)
             CompareUnits(before, after, agent);
-        else if (before.Directives.ContainsKey("command"))
-            CompareUser(before.Directives.GetValueOrDefault("user", "root").Split(' ')[0], agent);
-        if (before.Binary is { } binary && binary != agent.Install.Binary)
-            Add(agent, "consul.binary", ScalarValue.From(binary), ScalarValue.From(agent.Install.Binary));
-        if (host.Consul.Text("version") is { } version && version != agent.Version.ToString())
-            Add(agent, "consul.version", ScalarValue.From(version), ScalarValue.From(agent.Version.ToString()));
+        var user = before.Directives.GetValueOrDefault("User") ?? before.Directives.GetValueOrDefault("user", "root");
+        if (host.Found.Launch?.Name is not null || host.Found.IsRunning)
+            CompareText("consul.user", facts.Text("user") ?? user, agent.Install.User, agent);
+        var group = facts.Text("group") ?? before.Directives.GetValueOrDefault("Group");
+        CompareText("consul.group", group, agent.Install.Group, agent);
+        CompareText("consul.binary", facts.Text("binary") ?? before.Binary, agent.Install.Binary, agent);
+        CompareText("consul.unit", facts.Text("unit") ?? host.Found.Launch?.Name, agent.Install.Unit, agent);
+        CompareText("address", facts.Map("members").Text(agent.NodeName), agent.Address, agent);
+        CompareText("consul.version", host.Consul.Text("version"), agent.Version.ToString(), agent);
     }
 
-    /// <summary>Compares the old unit's <c>[Service]</c>, except for directives that ConsulGen sets itself.</summary>
+    /// <param name="before">Null if it isn't known.</param>
+    private void CompareText(string key, string? before, string after, Agent agent)
+    {
+        if (before is not null && before != after)
+            Add(agent, key, ScalarValue.From(before), ScalarValue.From(after));
+    }
+
+    /// <summary>Compares the unit's <c>[Service]</c>, or the options of the program.</summary>
     private void CompareUnits(EffectiveConfig before, EffectiveConfig after, Agent agent)
     {
-        var directives = before.Directives.Keys.Append("User").Except(UnitReader.Replaced);
-        foreach (var directive in directives.Where(d => d is not ("ExecStart" or "Environment")))
+        var (old, block) = before.Directives.ContainsKey("command")
+            ? ("supervisor", "supervisor.")
+            : ("systemd", "systemd.Service.");
+        CompareText("consul.service_manager", old, agent.Install.ServiceManager, agent);
+        string[] others = ["ExecStart", "Environment", "Group", "User", "command", "user"];
+        var directives = before.Directives.Keys.Union(old == agent.Install.ServiceManager ? after.Directives.Keys : []);
+        foreach (var key in directives.Except(others))
         {
-            var was = before.Directives.GetValueOrDefault(directive, "root");
-            var becomes = after.Directives.TryGetValue(directive, out var text) ? ScalarValue.From(text) : null;
-            if (was == becomes?.Text || (was, becomes?.Text) is ("true" or "on", "yes") or ("false" or "off", "no"))
+            var (was, becomes) = (before.Directives.GetValueOrDefault(key), after.Directives.GetValueOrDefault(key));
+            if (was == becomes || was + "s" == becomes)
                 continue;
-            // Any argument of another program can be a password.
-            if (directive.StartsWith("Exec", StringComparison.Ordinal) && was.Split() is [var program, _, ..])
+            if ((was, becomes) is ("true" or "on", "yes") or ("false" or "off", "no"))
+                continue;
+            // Any argument of another program can be a password, and so can any variable.
+            if (key.StartsWith("Exec", StringComparison.Ordinal) && was?.Split() is [var program, _, ..])
                 was = program + " ...";
-            Add(agent, "systemd.Service." + directive, ScalarValue.From(was), becomes);
+            if (key == "environment" && was is not null)
+                was = "(hidden)";
+            if (UnitReader.IsSetByConsulGen(key, was is not null))
+                _expected.Add((agent.Name, $"{key} {was ?? "(not set)"} -> {becomes ?? "(not set)"}"));
+            else
+                Add(agent, block + key, ValueOf(was), ValueOf(becomes));
         }
 
         var inCommand = before.StartLine.Split(' ', '$', '{', '}', '"', '\'');
         CompareEnvironment(ReadEnvironment(before), inCommand, after, agent);
-    }
 
-    private void CompareUser(string user, Agent agent)
-    {
-        if (user != agent.Install.User)
-            Add(agent, "consul.user", ScalarValue.From(user), ScalarValue.From(agent.Install.User));
+        static ScalarValue? ValueOf(string? text) => text is null ? null : ScalarValue.From(text);
     }
 
     /// <summary>Hides the values, because any variable can be a secret.</summary>
@@ -178,7 +206,12 @@ public sealed class ImportVerification
         var start = host.Found.Launch?.Source.Path ?? "";
         var nearestFirst = _imported.OrderByDescending(f => f.Path.AsSpan().CommonPrefixLength(start));
         var dropIns = (host.Found.Launch?.UnitFiles ?? []).Skip(1).Reverse();
-        return EffectiveConfig.Read(files, CommandText.Extract(host.Found.Launch), dropIns.Concat(nearestFirst));
+        return EffectiveConfig.Read(
+            files,
+            CommandText.Extract(host.Found.Launch),
+            dropIns.Concat(nearestFirst),
+            host.Found.IsRunning ? Shell.Line(CollectedHost.Texts(host.Found.Facts["args"])) : null
+        );
     }
 
     /// <summary>A build joins agents by address, and old files often by name.</summary>

@@ -100,6 +100,22 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     [ConsumerFact("bash")]
+    public void moves_the_files_of_an_agent_that_ran_before_into_an_archive()
+    {
+        string[] old = ["/etc/consul.d/.hidden.json", Config, "/etc/consul.d/server.json"];
+        foreach (var path in old.Append("/etc/consul.d/consul.env").Append("/opt/consul/serf/local.snapshot"))
+            _host.Write(path, "old");
+        Assert.Contains("would remove /etc/consul.d/server.json", _host.Install("--dry-run").Out);
+
+        Assert.Equal(0, _host.Install().ExitCode);
+
+        Assert.All(old.Except([Config]), path => Assert.False(File.Exists(_host.Root + path)));
+        Assert.Equal("old", _host.Read("/etc/consul.d/consul.env"));
+        Run.Program("tar", ["-C", _host.Root, "-xf", _host.Root + "/var/lib/consulgen/consul.before.tar"]);
+        Assert.All(old, path => Assert.Equal("old", _host.Read(path)));
+    }
+
+    [ConsumerFact("bash")]
     public void removes_only_what_it_installed_and_no_longer_has()
     {
         const string Service = "/etc/consul.d/service-web.hcl";

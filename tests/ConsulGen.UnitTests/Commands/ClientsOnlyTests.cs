@@ -26,7 +26,7 @@ public sealed class ClientsOnlyTests : IDisposable
         var page = File.ReadAllText(_directory["apps/README.md"]);
         Assert.Contains("ssh root@10.0.1.1 ", page, StringComparison.Ordinal);
         Assert.True(Directory.Exists(_directory["apps/cluster/dc1/policies"]));
-        Assert.Contains("--from old-secrets", page, StringComparison.Ordinal);
+        Assert.Contains("--from collected", page, StringComparison.Ordinal);
         Assert.DoesNotContain("new-cluster", page, StringComparison.Ordinal);
     }
 }

@@ -96,6 +96,7 @@ public class ImportCountTests
         [
             .. files
                 .Where(f => f.Path.EndsWith(".json", StringComparison.Ordinal))
+                .Where(f => Path.GetFileName(f.Path) != CollectedHost.FactsFile)
                 .SelectMany(f => Vanished(f, import.Notes, known).Select(leaf => $"{f.Path}: {leaf}")),
         ];
     }

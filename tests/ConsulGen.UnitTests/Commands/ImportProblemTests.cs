@@ -143,7 +143,8 @@ public class ImportProblemTests
                 "[Unit]\nAfter=vpn.service\n[Service]\nExecStartPre=/bin/up\nExecStart=consul agent -config-dir=/etc/b"
             )
         );
-        Has("doesn't have this file's After, ExecStartPre", result.Inventory);
+        Has("doesn't have this ExecStartPre", result.Inventory);
+        Has("After: \"network-online.target vpn.service\"", result.Inventory);
         Has("ExecStartPre is \"/bin/up\"", result.Differences);
         Has("reads /etc/b, but the inventory has the files in /etc/consul.d", result.Todos);
     }

@@ -99,7 +99,7 @@ public class ImportTests
             "new.yml",
             """
             consulgen: 1
-            consul: { version: 2.0.4 }
+            consul: { version: 2.0.4, sandbox: false }
             datacenters: { dc1: { clients: { hosts: { a: { address: 10.0.0.1 } } } } }
             """
         );
@@ -115,13 +115,13 @@ public class ImportTests
                 a in dc1: agent.recursors is ["10.0.0.8", "10.0.0.9"] in the files, but not set in the inventory
                 a in dc1: agent.server is true in the files, but false in the inventory
                 a in dc1: consul.binary is "/usr/bin/consul" in the files, but "/usr/local/bin/consul" in the inventory
+                a in dc1: consul.user is "app" in the files, but "consul" in the inventory
                 a in dc1: systemd.Service.LimitNOFILE is "1000" in the files, but "65536" in the inventory
-                a in dc1: systemd.Service.User is "app" in the files, but "consul" in the inventory
 
                 """,
                 ""
             ),
-            CurrentDirectory.Run(scratch.Path, "import", "old", "-o", "new.yml", "--verify")
+            CurrentDirectory.Run(scratch.Path, "import", "old", "-o", "new.yml", "--verify", "--quiet")
         );
     }
 

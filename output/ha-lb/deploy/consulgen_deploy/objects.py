@@ -55,18 +55,39 @@ def compare_acl(api, bundle, cluster, secrets):
         call("GET", "acl/token/self"),
     )
     mark = mark_of(bundle)
+    kept = {management["AccessorID"], ANONYMOUS_ID}
+    wanted = leave_out_old_tokens(api, wanted, [t for t in tokens if t["AccessorID"] not in kept], mark, secrets)
     changes = compare_policies(wanted["policies"], policies, mark)
     changes += compare_roles(wanted.get("roles", {}), roles or [], mark)
     changes += compare_anonymous(wanted.get(ANONYMOUS), tokens, mark)
-    kept = {management["AccessorID"], ANONYMOUS_ID}
     previous = secrets.previous(cluster.management_token)
     for response in api.send(*[call("GET", "acl/token/self", token=previous)] * bool(previous)):
         kept.update([response.body["AccessorID"]] if response.ok else [])
-    changes += compare_tokens(api, wanted["tokens"], tokens, mark, secrets, kept, cluster.management_token)
+    changes += compare_tokens(wanted["tokens"], tokens, mark, secrets, kept, cluster.management_token)
     # Tokens go before the roles and policies that they use.
     removals = [change for change in changes if change.is_removal]
     removals.sort(key=lambda change: ("token", "role", "policy").index(change.kind))
     return [change for change in changes if not change.is_removal] + removals
+
+
+def leave_out_old_tokens(api, wanted, listed, mark, secrets):
+    """A token that the cluster had before we took it over stays as it is, so it needs no policies of ours.
+
+    listed: the cluster's tokens, except for the anonymous one and the management token.
+    """
+    ours = {token["AccessorID"] for token in listed if is_ours(token, mark)}
+    values = {name: secrets.resolve(token) for name, token in wanted["tokens"].items()}
+    others = [name for name, value in values.items() if accessor_of(value) not in ours]
+    others = [name for name in others if len(ours) < len(listed) or values[name] == api.token]
+    responses = api.send(*(call("GET", "acl/token/self", token=values[name]) for name in others))
+    # A token that has lost our mark still has the accessor that we gave it.
+    old = {n for n, r in zip(others, responses) if r.ok and r.body["AccessorID"] != accessor_of(values[n])}
+    tokens = {name: token for name, token in wanted["tokens"].items() if name not in old}
+    grants = [*tokens.values(), *wanted.get("roles", {}).values(), wanted.get(ANONYMOUS) or {}]
+    unused = {policy for name in old for policy in wanted["tokens"][name].get("policies", [])}
+    unused -= {policy for grant in grants for policy in grant.get("policies", [])}
+    policies = {name: policy for name, policy in wanted["policies"].items() if name not in unused}
+    return {**wanted, "tokens": tokens, "policies": policies}
 
 
 def match_by_name(kind, wanted, listed, mark):
@@ -207,7 +228,7 @@ def rights_of(token):
     return {(kind, item.get("Name") or fingerprint(item)) for kind in TOKEN_RIGHTS for item in token.get(kind) or []}
 
 
-def compare_tokens(api, wanted, listed, mark, secrets, kept, management=None):
+def compare_tokens(wanted, listed, mark, secrets, kept, management=None):
     found = {token["AccessorID"]: token for token in listed}
     changes, missing = [], []
     for name, token in wanted.items():
@@ -221,10 +242,6 @@ def compare_tokens(api, wanted, listed, mark, secrets, kept, management=None):
             missing.append(Change("create", "token", name, call("PUT", "acl/token", body={**body, "SecretID": secret})))
         elif differs(current, body):
             changes.append(Change("update", "token", name, call("PUT", "acl/token/{}", body["AccessorID"], body=body)))
-    # A token that the cluster had before we took it over stays as it is.
-    if any(accessor not in kept and not is_ours(token, mark) for accessor, token in found.items()):
-        known = api.send(*(call("GET", "acl/token/self", token=c.request["body"]["SecretID"]) for c in missing))
-        missing = [change for change, response in zip(missing, known) if not response.ok]
     changes += missing
     for accessor, token in found.items():
         if accessor not in kept and token["Description"].endswith(mark):

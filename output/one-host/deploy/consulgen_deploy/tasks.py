@@ -129,8 +129,9 @@ class Task:
 
     def show_report(self, host, report):
         details = report.get("problem", [])
-        if self.run.settings["is_check"] and "installed" in report:
-            details = report.get("change", []) + report.get("remove", []) + details
+        if self.run.settings["is_check"] and ("installed" in report or "takeover" in report):
+            removal = "{} goes into an archive" if "takeover" in report else "{}"
+            details = report.get("change", []) + [removal.format(path) for path in report.get("remove", [])] + details
         self.show(f"{host.name}: {report['summary'][0]}" + (f" ({'; '.join(details)})" if details else ""))
         self.diff += report.get("diff", [])
 
@@ -225,6 +226,8 @@ class Task:
         report = run_installer(self.connection, self.pack(host, with_initial_token), options)
         if "has_backup" in report:
             self.run.log("backup", host.datacenter)
+        for path in report.get("old_files", []):
+            self.run.log("old files", f"{host.name} {path}")
         for line in report.get("app", []):
             self.run.log("app", f"{line} {host.name}")
         if "--firewall-only" in options:
@@ -315,10 +318,13 @@ class Task:
 
     def list_foreign(self):
         notes, files = [], {}
-        for name, path in (line.split(" ", 1) for line in self.run.logged("foreign file")):
-            files.setdefault(path, []).append(name)
-        for path, names in files.items():
-            notes.append(f"Consul also reads {path} on {list_names(names)}, which ConsulGen didn't write.")
+        for kind, text in (
+            ("old files", "The files from before ConsulGen are in {} on {}."),
+            ("foreign file", "Consul also reads {} on {}, which ConsulGen didn't write."),
+        ):
+            for name, path in (line.split(" ", 1) for line in self.run.logged(kind)):
+                files.setdefault((text, path), []).append(name)
+        notes += [text.format(path, list_names(names)) for (text, path), names in files.items()]
         known = [host.member for host in (*self.bundle.hosts.values(), *self.bundle.unmanaged)]
         known = {member.node.lower() for member in known + [r.member for r in self.survey.old_hosts.values()]}
         for datacenter, status in self.survey.datacenters.items():

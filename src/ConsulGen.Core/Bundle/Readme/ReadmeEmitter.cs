@@ -71,7 +71,9 @@ internal sealed class ReadmeModel(Topology topology)
 
     /// <summary>Whether something else manages the servers, so that their cluster and its secrets exist.</summary>
     public bool ServersExist =>
-        !_managed.Agents.Any(a => a.IsServer) || topology.Agents.Any(a => a.IsServer && !a.IsManaged);
+        topology.IsImported
+        || !_managed.Agents.Any(a => a.IsServer)
+        || topology.Agents.Any(a => a.IsServer && !a.IsManaged);
 
     public bool HasSecrets => !_secrets.IsEmpty;
 

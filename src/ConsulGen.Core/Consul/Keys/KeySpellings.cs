@@ -4,7 +4,7 @@ namespace ConsulGen.Core;
 /// Old and new names of settings. For example, <c>tls.internal_rpc.verify_incoming</c> was <c>verify_incoming_rpc</c>
 /// before 1.12.0.
 /// </summary>
-internal static class KeySpellings
+public static class KeySpellings
 {
     private static readonly Lazy<ILookup<string, AgentKey>> Older = new(() =>
         AgentKeys

@@ -13,6 +13,7 @@ internal sealed class InstallReader(FindingBag findings)
         foreach (var entry in consul.Entries)
             if (
                 entry.Value is not (ScalarValue { Kind: ScalarKind.String } or MapValue)
+                && entry.Key != "sandbox"
                 && declared[entry.Key] is { HasPlaceholders: true } value
             )
                 findings.Add(

@@ -46,7 +46,7 @@ internal sealed class OverrideBreaksAgent()
     /// <remarks>snapshot/snapshot.go writes a temporary file; github.com/hashicorp/consul issue 3997.</remarks>
     private static bool HasReadOnlyTmp(Agent agent) =>
         agent.Systemd.Map("Service") is var service
-        && service["ProtectSystem"] is null or ScalarValue { Text: "strict" }
+        && (service["ProtectSystem"]?.ToString() ?? (agent.Install.HasSandbox ? "strict" : "")) == "strict"
         && TmpOverrides.All(directive => service[directive] is null)
         && !WritableDirectory.UsedBy(agent).Any(d => StandardDirectories.IsBelow(d.Path, "/tmp"));
 

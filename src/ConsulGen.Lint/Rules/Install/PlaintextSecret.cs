@@ -78,13 +78,9 @@ internal sealed class PlaintextSecret()
                 );
                 break;
             case ListValue list:
-                var isValue = false;
-                foreach (var item in list.Items)
-                {
-                    CheckFreeForm(item, named || isValue, where, report);
-                    isValue = item is ScalarValue argument && SecretNames.IsFlag(argument.Text);
-                }
-
+                var isSecret = SecretNames.FindArguments(list.Items.Select(i => (i as ScalarValue)?.Text));
+                foreach (var (index, item) in list.Items.Index())
+                    CheckFreeForm(item, named || isSecret[index], where, report);
                 break;
             case MapValue map:
                 // In a jwt-provider, the name of a cookie is not a secret.

@@ -26,7 +26,7 @@ internal sealed class ScriptNeedsRoot()
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs.Where(a => a.Install is { Systemd: true, User: not "root" }))
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Install is { HasSandbox: true, User: not "root" }))
             foreach (var watch in agent.Watches)
                 if (Forbidden(agent, watch.Definition) is var (command, directive, why))
                     report(
@@ -36,7 +36,7 @@ internal sealed class ScriptNeedsRoot()
                         $"Run `consul watch` as a service of its own. Or {Override(directive)}."
                     );
         foreach (var defined in topology.Definitions)
-            if (defined.Agent is { Install: { Systemd: true, User: not "root" } } agent)
+            if (defined.Agent is { Install: { HasSandbox: true, User: not "root" } } agent)
                 foreach (var check in defined.Checks)
                     if (Forbidden(agent, check) is var (command, directive, why))
                         report(

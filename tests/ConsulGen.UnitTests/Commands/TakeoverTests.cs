@@ -1,0 +1,176 @@
+namespace ConsulGen.Tests.Commands;
+
+/// <summary>From the files of a running cluster to its secrets and its bundle.</summary>
+[Collection(CurrentDirectory.Name)]
+public sealed class TakeoverTests : IDisposable
+{
+    private const string Key = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
+    private const string Unit = "[Service]\nExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d\n";
+    private const string Server = """
+        node_name = "s1"
+        server = true
+        bootstrap_expect = 1
+        bind_addr = "10.0.0.1"
+        data_dir = "/srv/consul"
+
+        """;
+
+    private readonly ScratchDirectory _scratch = new();
+
+    public void Dispose() => _scratch.Dispose();
+
+    private ProgramResult Consulgen(params string[] arguments) => CurrentDirectory.Run(_scratch.Path, arguments);
+
+    private string Read(string path) => File.ReadAllText(_scratch[path]);
+
+    private void Edit(string pattern, string replacement) =>
+        _scratch.Write("prod.yml", Regex.Replace(Read("prod.yml"), pattern, replacement));
+
+    /// <summary>Imports and builds. Copied files don't show the release, so that is the only to-do.</summary>
+    private ProgramResult Import(string version = "1.21.4")
+    {
+        var import = Consulgen("import", "old", "-o", "prod.yml");
+        Edit("# consulgen:todo .* Consul version .*", "");
+        Edit(@"version: [\d.]+", "version: " + version);
+        Build();
+        return import;
+    }
+
+    private void Build()
+    {
+        var build = Consulgen("build", "prod.yml");
+        Assert.True(build.ExitCode == 0, build.Out + build.Error + Read("prod.yml"));
+    }
+
+    private void TakeOverSecrets()
+    {
+        var result = Consulgen("secrets", "prod.yml", "-o", "secrets", "--from", "old");
+        Assert.True(result.ExitCode == 0, result.Error);
+    }
+
+    private ProgramResult Verify() => Consulgen("import", "old", "-o", "prod.yml", "--verify", "--quiet");
+
+    [Fact]
+    public void an_agent_keeps_its_rights_and_the_unit_of_its_package()
+    {
+        _scratch.Write("old/s1/etc/consul.d/a.hcl", Server);
+        _scratch.Write("old/s1/lib/systemd/system/consul.service", Unit + "SupplementaryGroups=ssl-cert");
+        Import();
+        const string NewUnit = "output/prod/hosts/dc1/s1/rootfs/etc/systemd/system/consul.service";
+        Assert.Contains("SupplementaryGroups=ssl-cert", Read(NewUnit));
+        Assert.DoesNotMatch("Protect|Capabilit", Read(NewUnit));
+        Assert.Contains("install=external", Read("output/prod/hosts/dc1/s1/install.conf"));
+        Assert.Equal(new ProgramResult(0, "", ""), Verify());
+
+        Edit("sandbox: false", "sandbox: true");
+        Build();
+        Assert.DoesNotContain("Capabilit", Read(NewUnit));
+        Assert.Contains("systemd.Service.ProtectSystem is not set in the files", Verify().Out);
+        Edit("user: root", "user: consul");
+        Assert.Contains("systemd.Service.CapabilityBoundingSet is not set in the files", Verify().Out);
+    }
+
+    [Theory]
+    [InlineData("1.21.4", "tls { defaults { ca_file = \"/a\", cert_file = \"/b\", key_file = \"/c\" } }")]
+    [InlineData("1.21.4", "tls { https { cert_file = \"/b\", key_file = \"/c\" } }")]
+    [InlineData("1.21.4", "ca_path = \"/a\"\ncert_file = \"/b\"\nkey_file = \"/c\"\nverify_outgoing = true")]
+    [InlineData("1.7.3", "ca_file = \"/a\"\ncert_file = \"/b\"\nkey_file = \"/c\"\nverify_incoming_rpc = true")]
+    public void certificates_stay_on_their_hosts_with_the_same_settings(string version, string tls)
+    {
+        _scratch.Write("old/s1/a.hcl", Server + tls);
+        Import(version);
+        Assert.Equal(new ProgramResult(0, "", ""), Verify());
+        Assert.DoesNotContain("source=", Read("output/prod/hosts/dc1/s1/install.conf"));
+    }
+
+    [Fact]
+    public void nothing_leads_to_a_new_cluster()
+    {
+        _scratch.Write("old/s1/a.hcl", $"{Server}encrypt = \"{Key}\"");
+        Assert.EndsWith("consulgen secrets prod.yml -o secrets/prod --from old\n", Import().Error);
+        Assert.DoesNotMatch("new-cluster|new_cluster=", Read("output/prod/README.md"));
+        Assert.DoesNotContain("--new-cluster", Consulgen("secrets", "prod.yml", "-o", "secrets").Error);
+        Assert.Equal(2, Consulgen("secrets", "prod.yml", "-o", "secrets", "--new-cluster").ExitCode);
+    }
+
+    [Fact]
+    public void secrets_keep_their_values_whatever_the_inventory_calls_them()
+    {
+        const string Acl = "acl { enabled = true, tokens { ";
+        _scratch.Write("old/s1/a.hcl", $"{Server}encrypt = \"{Key}\"\n{Acl}master = \"no-uuid\", agent = \"one\" }}}}");
+        _scratch.Write(
+            "old/c1/a.hcl",
+            $$"""
+            node_name = "c1" bind_addr = "10.0.1.1" data_dir = "/srv/consul" retry_join = ["10.0.0.1"]
+            encrypt = "{{Key}}" enable_local_script_checks = true
+            {{Acl}}agent = "two" } }
+            service { name = "db" check { interval = "9s" args = ["redis-cli", "-a", "three", "ping"] } }
+            """
+        );
+        Import();
+        Edit("args_secret", "redis_password");
+
+        TakeOverSecrets();
+
+        Assert.Equal((Key + "\n", "no-uuid\n"), (Read("secrets/gossip.key"), Read("secrets/management.token")));
+        Assert.Matches("\"dc1.c1.agent\": \"two\",\\s+\"dc1.s1.agent\": \"one\"", Read("secrets/tokens.json"));
+        Assert.Contains("\"redis_password\": \"three\"", Read("secrets/values.json"));
+        Assert.Equal(new ProgramResult(0, "", ""), Consulgen("secrets", "prod.yml", "-o", "secrets", "--quiet"));
+    }
+
+    [Fact]
+    public void one_secret_of_the_inventory_needs_one_value()
+    {
+        _scratch.Write("old/s1/a.hcl", $"{Server}encrypt = \"{Key}\"");
+        _scratch.Write(
+            "old/c1/a.hcl",
+            $"node_name = \"c1\" bind_addr = \"10.0.1.1\" data_dir = \"/srv/consul\" encrypt = \"A{Key[1..]}\""
+        );
+        Consulgen("import", "old", "-o", "prod.yml");
+        Edit("(?m)^.*(consulgen:todo|CONSUL_GOSSIP_KEY_2).*$|_2|retry_join: null", "");
+        var result = Consulgen("secrets", "prod.yml", "-o", "secrets", "--from", "old");
+        Assert.Contains("have different values for gossip.key", result.Error);
+        Assert.False(File.Exists(_scratch["secrets/gossip.key"]));
+    }
+
+    [Theory]
+    [InlineData("redis-cli|-h|db|-a|marker|ping", true)]
+    [InlineData("timeout|5|/usr/bin/mysqladmin|-pmarker|ping", true)]
+    [InlineData("curl|--user|admin:marker|localhost", true)]
+    [InlineData("sh|-c|PGPASSWORD=marker psql -c 'select 1'", true)]
+    [InlineData("env|MYSQL_PWD=marker|mysql", true)]
+    [InlineData("sh|-c|echo ping && redis-cli -a 'marker' ping", true)]
+    [InlineData("sh|-c|redis-cli -a $marker ping", false)]
+    [InlineData("sh|-c|redis-cli ping && ls -a marker", false)]
+    [InlineData("redis-cli|-p|marker|ping", false)]
+    [InlineData("psql|-p|marker", false)]
+    public void import_and_lint_find_passwords_in_commands(string command, bool isSecret)
+    {
+        var args = $"[{string.Join(", ", command.Split('|').Select(word => $"\"{word}\""))}]";
+        _scratch.Write("old/s1/a.hcl", $"{Server}check {{ name = \"db\", interval = \"9s\", args = {args} }}");
+        Assert.NotEqual(isSecret, Consulgen("import", "old").Out.Contains("marker", StringComparison.Ordinal));
+
+        _scratch.Write(
+            "prod.yml",
+            "datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }\n"
+                + $"agent: {{ check: {{ name: db, interval: 9s, args: {args} }} }}"
+        );
+        var lint = Consulgen("lint", "prod.yml").Out;
+        Assert.Equal(isSecret, lint.Contains("plaintext-secret", StringComparison.Ordinal));
+        Assert.NotEqual(isSecret, lint.Contains("marker", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void agents_of_another_cluster_stop_the_build()
+    {
+        foreach (var (name, address) in new[] { ("prod1", "10.0.0.1"), ("staging1", "10.9.0.1") })
+            _scratch.Write(
+                $"old/{name}/{CollectedHost.FactsFile}",
+                $$"""
+                { "hostname": "{{name}}", "agents": [{ "version": "1.21.4", "members": { "{{name}}": "{{address}}" },
+                  "args": ["consul", "agent", "-server", "-data-dir=/srv/consul"] }] }
+                """
+            );
+        Assert.Contains("consulgen:todo prod1 doesn't know staging1 as members", Consulgen("import", "old").Out);
+    }
+}
