@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schemas/inventory.schema.json
 #
+# Consul 1.8.4 is old, and gets no more security fixes. For a new cluster, start with `consulgen init`.
+#
 # Three servers, and two clients behind an nginx load balancer. Prometheus finds node-exporter through Consul.
 consulgen: 1
 name: ha-lb

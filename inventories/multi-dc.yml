@@ -5,7 +5,7 @@
 consulgen: 1
 name: multi-dc
 
-consul: { version: 1.21.4 }
+consul: { version: 2.0.4 }
 
 agent:                                # for every agent, with Consul's own keys
   data_dir: /opt/consul

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schemas/inventory.schema.json
 #
+# Consul 1.1.0 is old, and gets no more security fixes. For a new cluster, start with `consulgen init`.
+#
 # A server and a client, to learn how Consul works. `data_dir` is in /tmp, which a reboot can clear, so use another
 # directory for a cluster that must last. Consul 1.1.1 and later have the safer `enable_local_script_checks`.
 consulgen: 1

@@ -1,10 +1,10 @@
 # What staging and production share. Each of them adds its hosts, and overrides what differs.
+# docs/environments.md explains it.
 consulgen: 1
 consul: { version: 2.0.4 }
 gossip: {}
 tls: {}
 acl: {}
-hosts_from: { zone: zone }
 datacenters:
   dc1:
     servers:

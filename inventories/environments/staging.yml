@@ -1,7 +1,6 @@
 # After a change of the hosts, run: ansible-inventory -i ansible/staging.ini --list --output staging.json
 extends: base.yml
-name: shop-staging
-hosts_from: { file: staging.json, zone: null }
+hosts_from: { file: staging.json }
 agent: { log_level: DEBUG }
 datacenters:
   dc1:

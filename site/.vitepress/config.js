@@ -9,12 +9,12 @@ const root = resolve('.');
 /** Copies of the pages, where they can import the packages of the generator. */
 const pages = join(root, 'artifacts/site-node/pages');
 
-/** The repository that pages link to, for files that aren't pages. Its action sets these variables. */
-const { GITHUB_SERVER_URL = 'https://github.com', GITHUB_REPOSITORY = 'example/consulgen' } = process.env;
-const repository = `${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}`;
+/** Pages link to the repository for files that aren't pages. */
+const [, owner] = /<RepositoryOwner>(.+)</.exec(readFileSync('Directory.Build.props', 'utf8'));
+const repository = `https://github.com/${owner}/consulgen`;
 
 /** The address of this site in pages that are also read on GitHub. */
-const home = 'https://example.github.io/consulgen/';
+const home = `https://${owner.toLowerCase()}.github.io/consulgen/`;
 
 /** The site's path of a file in the repository. Null if the file isn't a page. */
 function pageOf(file) {
@@ -82,17 +82,13 @@ function adaptPages(md) {
 /** The anchors that GitHub gives to headings. */
 const slugify = (heading) => heading.trim().toLowerCase().replace(/[^\p{L}\p{N}_\- ]/gu, '').replaceAll(' ', '-');
 
-/** The README lists all pages in groups: `- Guides: [first cluster](docs/start.md), …`. */
+/** `docs/README.md` has a heading for each group of pages. */
 function readSidebar() {
-  const readme = readFileSync('README.md', 'utf8');
-  const groups = readme.slice(readme.indexOf('\n## Documentation')).split('\n- ').slice(1);
+  const groups = readFileSync('docs/README.md', 'utf8').split('\n## ').slice(1);
   return groups.map((group) => {
-    const links = [...group.matchAll(/\[([^\]]+)\]\(([^)]+)\)/g)].filter(([, , file]) => pageOf(file));
-    const items = links.map(([, title, file]) => ({
-      text: title[0].toUpperCase() + title.slice(1),
-      link: `/${pageOf(file)}`,
-    }));
-    return { text: group.slice(0, group.indexOf(':')), items };
+    const links = [...group.matchAll(/\[([^\]]+)\]\(([^)]+)\)/g)];
+    const items = links.map(([, text, file]) => ({ text, link: linkOf('docs/README.md', file) }));
+    return { text: group.slice(0, group.indexOf('\n')), items };
   });
 }
 

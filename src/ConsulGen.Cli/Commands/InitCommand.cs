@@ -4,7 +4,7 @@ namespace ConsulGen.Cli;
 
 [Example("consulgen init cluster --preset ha-lb")]
 [CommandGroup("Start")]
-[Verb("init", HelpText = "Create a commented inventory.")]
+[Verb("init", HelpText = "Create a commented inventory, by default with TLS and ACLs.")]
 internal sealed class InitOptions : CommandOptions
 {
     [Value(0, MetaName = "DIR", Default = ".", HelpText = "Directory for inventory.yml. Default: this directory.")]
@@ -59,15 +59,14 @@ internal static class InitCommand
         }
 
         LinkPolicy.Check(options.Directory);
-        var path = Path.Join(options.Directory, FileName);
+        var path = options.Directory == "." ? FileName : Path.Join(options.Directory, FileName);
+        using var reader = new StreamReader(preset);
+        var text = reader.ReadToEnd().Replace(VersionMark, VersionText, StringComparison.Ordinal);
         try
         {
             Directory.CreateDirectory(options.Directory);
             using var file = new FileStream(path, FileMode.CreateNew);
-            using var reader = new StreamReader(preset);
-            file.Write(
-                Encoding.UTF8.GetBytes(reader.ReadToEnd().Replace(VersionMark, VersionText, StringComparison.Ordinal))
-            );
+            file.Write(Encoding.UTF8.GetBytes(text));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -77,7 +76,19 @@ internal static class InitCommand
             return ExitCode.Usage;
         }
 
-        context.Note($"Created {path}. Edit it, and run: consulgen build {path}");
+        context.Note($"Created {path}. Put your hosts into it. Then start the cluster:");
+        PrintNextSteps(path, Compilation.Run([new SourceText(path, text)], "", lint: false).Topology!, context);
         return ExitCode.Ok;
+    }
+
+    private static void PrintNextSteps(string path, Topology topology, CliContext context)
+    {
+        var secrets = topology.RequiredSecrets.IsEmpty ? null : $"secrets/{topology.Name}";
+        if (secrets is not null)
+            context.Note("  " + Shell.Line("consulgen", "secrets", path, "-o", secrets, "--new-cluster"));
+        context.Note("  " + Shell.Line("consulgen", "build", path));
+        var deploy = DeployCommand.Create(topology.Name, secrets, $"output/{topology.Name}/deploy/inventory.yml");
+        context.Note("  " + Shell.Line([.. deploy, "-e", "consulgen_new_cluster=true"]));
+        context.Note("If you have an Ansible inventory, pass that to -i instead.");
     }
 }

@@ -1,4 +1,4 @@
-# Three servers and two clients. It tolerates one server failure.
+# Three servers and two clients, with encryption and ACLs. It tolerates one server failure.
 # To explain a key, run: consulgen explain KEY
 consulgen: 1
 name: consul
@@ -12,18 +12,25 @@ consul:
 agent:                                # settings of all agents, with Consul's own keys
   data_dir: /opt/consul
 
-gossip: {}                            # encrypted; `consulgen secrets` creates the key
+# `consulgen secrets` creates the gossip key, the certificates and the tokens.
+gossip: {}
+tls: {}
+acl: {}
+
+# ssh: { user: deploy }               # a user with sudo, if you have no Ansible inventory
 
 datacenters:
   dc1:
     # firewall: nftables              # or firewalld, ufw
     # networks: [10.0.0.0/16]         # firewalls accept these, and don't list each agent
     servers:
+      # hosts_from: { file: hosts.json, group: consul }   # or take them from `ansible-inventory --list`
       hosts:
         server1: { address: 10.0.0.1, zone: a }
         server2: { address: 10.0.0.2, zone: b }
         server3: { address: 10.0.0.3, zone: c }
     clients:
+      # apps: { vault: {} }           # programs that get a token for the local agent
       # services:                     # services on every client
       #   node-exporter:
       #     port: 9100

@@ -5,11 +5,11 @@ public static class DeployCommand
 {
     /// <summary>Its words. <c>HOSTS</c> stands for the team's Ansible inventory.</summary>
     /// <param name="secrets">The directory of secrets. Null if the bundle needs none.</param>
-    public static IEnumerable<string> Create(string bundleName, string? secrets) =>
+    public static IEnumerable<string> Create(string bundleName, string? secrets, string hosts = "HOSTS") =>
         [
             "ansible-playbook",
             "-i",
-            "HOSTS",
+            hosts,
             $"output/{bundleName}/deploy/site.yml",
             .. secrets is null ? Array.Empty<string>() : ["-e", Variable("consulgen_secrets", secrets)],
         ];

@@ -26,6 +26,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void own_acl_objects_are_created_repaired_and_deleted(string version) =>
         Run("acl", version, inventoryName: "acl");
 
+    [LabTheory("git", "jq")]
+    [ConsulSince("1.21.4")]
+    public void the_guide_for_environments_works(string version) =>
+        Run("environments", version, inventoryName: "environments");
+
     [LabTheory("nomad", "vault", "traefik", "patroni", "psql")]
     [ConsulSince("1.21.4", "apps")]
     [ConsulSince("1.21.4", "rights")]

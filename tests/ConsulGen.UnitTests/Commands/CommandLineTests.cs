@@ -165,6 +165,7 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Theory]
+    [InlineData("ha")]
     [InlineData("production")]
     [InlineData("multi-dc")]
     public void production_presets_pass_the_production_profile(string preset)

@@ -23,7 +23,8 @@ public sealed partial class DocPageTests
                     scratch.Write(name, text);
                 return kind == "console" ? $"```console\n{Run(text, scratch.Path)}```" : block.Value;
             });
-        Golden.CheckFile(Repository.PathOf(page), shown);
+        var owner = OwnerSetting().Match(DocPage.Text("Directory.Build.props")).Groups[1].Value.ToLowerInvariant();
+        Golden.CheckFile(Repository.PathOf(page), Owner().Replace(shown, owner));
     }
 
     [Theory]
@@ -59,22 +60,22 @@ public sealed partial class DocPageTests
     }
 
     [Fact]
-    public void readme_leads_to_every_page()
+    public void the_index_leads_to_every_page()
     {
-        var readme = DocPage.Text("README.md");
-        Assert.All(DocPage.All.Where(p => p != "README.md"), page =>
-            Assert.Contains($"]({page})", readme, StringComparison.Ordinal)
+        var index = DocPage.Text("docs/README.md");
+        Assert.All(DocPage.All.Except(["README.md", "docs/README.md"]), page =>
+            Assert.Contains($"]({Path.GetRelativePath("docs", page).Replace('\\', '/')})", index)
         );
     }
 
-    /// <summary>The first command in the README. This test run is the second one.</summary>
+    /// <summary>The README has two commands for a clone. This test run is the second one.</summary>
     [Fact]
     public void readmes_first_commands_work()
     {
         using var scratch = new ScratchDirectory();
         var commands = Block()
             .Matches(DocPage.Text("README.md"))
-            .First(b => b.Groups["kind"].Value == "sh")
+            .Last(b => b.Groups["kind"].Value == "sh")
             .Groups["text"]
             .Value.TrimEnd()
             .Split('\n');
@@ -118,6 +119,12 @@ public sealed partial class DocPageTests
         RegexOptions.Multiline | RegexOptions.Singleline
     )]
     private static partial Regex Block();
+
+    [GeneratedRegex("<RepositoryOwner>(.+)<")]
+    private static partial Regex OwnerSetting();
+
+    [GeneratedRegex(@"(?<=github\.com/|ghcr\.io/|uses: |--repo )[\w-]+(?=/consulgen)|[\w-]+(?=\.github\.io/consulgen)")]
+    private static partial Regex Owner();
 
     /// <summary>The anchors that GitHub creates for headings.</summary>
     private static HashSet<string> Anchors(string page) =>

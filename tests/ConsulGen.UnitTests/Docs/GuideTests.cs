@@ -19,9 +19,9 @@ public sealed partial class GuideTests
         );
     }
 
-    [GeneratedRegex("^```yaml prod.yml\n(.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
+    [GeneratedRegex("^```yaml [a-z]+.yml\n(.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Inventory();
 
-    [GeneratedRegex(@"output/prod/([\w./-]+\w)(?: (--[a-z-]+))?")]
+    [GeneratedRegex(@"output/[a-z]+/([\w./-]+\w)(?: (--[a-z-]+))?")]
     private static partial Regex File();
 }

@@ -61,12 +61,8 @@ tests:
   - name: "ConsulLeaderFlaps"
     interval: "15s"
     input_series:
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
-        values: "0+12x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n2\"}"
-        values: "0+12x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n3\"}"
-        values: "0+12x60"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+        values: "1x4 0x4 1x4 0x4 1x4 0x4 1x40"
     alert_rule_test:
       - eval_time: "10m"
         alertname: "ConsulLeaderFlaps"
@@ -83,8 +79,8 @@ tests:
     input_series:
       - series: "consul_autopilot_healthy{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
         values: "0x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
-        values: "0+12x60"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+        values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
         alertname: "ConsulUnhealthy"
@@ -101,8 +97,8 @@ tests:
     input_series:
       - series: "consul_autopilot_failure_tolerance{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
         values: "0x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
-        values: "0+12x60"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+        values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
         alertname: "ConsulNoFailureTolerance"
@@ -114,6 +110,22 @@ tests:
               summary: "dc1 stops if one more server fails"
               description: "Repair or replace the failed server before you restart another one."
               runbook_url: "prometheus/rules/README.md#consulnofailuretolerance"
+  - name: "ConsulMeshRootExpires"
+    interval: "15s"
+    input_series:
+      - series: "consul_mesh_active_root_ca_expiry{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+        values: "3600x60"
+    alert_rule_test:
+      - eval_time: "10m"
+        alertname: "ConsulMeshRootExpires"
+        exp_alerts:
+          - exp_labels:
+              datacenter: "dc1"
+              severity: "warning"
+            exp_annotations:
+              summary: "The root certificate of the service mesh in dc1 expires within a month"
+              description: "Rotate it with `consul connect ca set-config`. Proxies trust the old root for twice `leaf_cert_ttl`."
+              runbook_url: "prometheus/rules/README.md#consulmeshrootexpires"
   - name: "ConsulBackupLate"
     interval: "15s"
     input_series:
@@ -130,35 +142,3 @@ tests:
               summary: "The last backup of dc1 is too old"
               description: "It is more than three intervals old, or the servers report none. Check the journal of the backup unit on the leader, and that the node exporter of the servers collects text files."
               runbook_url: "prometheus/rules/README.md#consulbackuplate"
-  - name: "ConsulSlowLeaderContact"
-    interval: "15s"
-    input_series:
-      - series: "consul_raft_leader_lastContact{datacenter=\"dc1\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
-        values: "400x60"
-    alert_rule_test:
-      - eval_time: "10m"
-        alertname: "ConsulSlowLeaderContact"
-        exp_alerts:
-          - exp_labels:
-              datacenter: "dc1"
-              severity: "warning"
-            exp_annotations:
-              summary: "The leader of dc1 is slow to contact its followers"
-              description: "The 99th percentile is above 200 ms. At 1 s, the followers elect a new leader. Check the load, disks and network of the servers."
-              runbook_url: "prometheus/rules/README.md#consulslowleadercontact"
-  - name: "ConsulSlowCommit"
-    interval: "15s"
-    input_series:
-      - series: "consul_raft_commitTime{datacenter=\"dc1\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
-        values: "200x60"
-    alert_rule_test:
-      - eval_time: "10m"
-        alertname: "ConsulSlowCommit"
-        exp_alerts:
-          - exp_labels:
-              datacenter: "dc1"
-              severity: "warning"
-            exp_annotations:
-              summary: "Writes in dc1 are slow"
-              description: "The 99th percentile is above 100 ms. Check the disks of the servers first."
-              runbook_url: "prometheus/rules/README.md#consulslowcommit"

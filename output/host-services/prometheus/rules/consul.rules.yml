@@ -22,7 +22,7 @@ groups:
           description: "No other alert about them can fire. Check the log of Prometheus for errors of this job, for example a missing CA or token file."
           runbook_url: "prometheus/rules/README.md#consulscrapejobmissing"
       - alert: "ConsulNoLeader"
-        expr: "count by (datacenter) (up{job=\"consul\", role=\"server\"}) unless on (datacenter) count by (datacenter) (increase(consul_raft_leader_lastContact_count{job=\"consul\"}[60s]) > 0)"
+        expr: "count by (datacenter) (up{job=\"consul\", role=\"server\"}) unless on (datacenter) count by (datacenter) (consul_server_isLeader{job=\"consul\"} == 1)"
         for: "1m"
         labels:
           severity: "critical"
@@ -31,7 +31,7 @@ groups:
           description: "Writes and consistent reads fail. Check that a majority of the servers runs, and that they can reach each other."
           runbook_url: "prometheus/rules/README.md#consulnoleader"
       - alert: "ConsulLeaderFlaps"
-        expr: "count by (datacenter) (increase(consul_raft_leader_lastContact_count{job=\"consul\"}[15m]) > 0) > 2"
+        expr: "sum by (datacenter) (changes(consul_server_isLeader{job=\"consul\"}[15m])) > 4"
         for: "1m"
         labels:
           severity: "warning"
@@ -40,7 +40,7 @@ groups:
           description: "The leader changed more than twice in 15 minutes. Writes pause for some seconds each time. Unless you are restarting servers, check their load, disks and network."
           runbook_url: "prometheus/rules/README.md#consulleaderflaps"
       - alert: "ConsulUnhealthy"
-        expr: "min by (datacenter) (consul_autopilot_healthy{job=\"consul\"} and on (datacenter, node) (increase(consul_raft_leader_lastContact_count{job=\"consul\"}[60s]) > 0)) == 0"
+        expr: "min by (datacenter) (consul_autopilot_healthy{job=\"consul\"} and on (datacenter, node) (consul_server_isLeader{job=\"consul\"} == 1)) == 0"
         for: "2m"
         labels:
           severity: "warning"
@@ -49,7 +49,7 @@ groups:
           description: "To find it, run `consul operator autopilot state`."
           runbook_url: "prometheus/rules/README.md#consulunhealthy"
       - alert: "ConsulNoFailureTolerance"
-        expr: "min by (datacenter) (consul_autopilot_failure_tolerance{job=\"consul\", datacenter=~\"dc1\"} and on (datacenter, node) (increase(consul_raft_leader_lastContact_count{job=\"consul\"}[60s]) > 0)) == 0"
+        expr: "min by (datacenter) (consul_autopilot_failure_tolerance{job=\"consul\", datacenter=~\"dc1\"} and on (datacenter, node) (consul_server_isLeader{job=\"consul\"} == 1)) == 0"
         for: "5m"
         labels:
           severity: "critical"
@@ -57,6 +57,15 @@ groups:
           summary: "{{ $labels.datacenter }} stops if one more server fails"
           description: "Repair or replace the failed server before you restart another one."
           runbook_url: "prometheus/rules/README.md#consulnofailuretolerance"
+      - alert: "ConsulMeshRootExpires"
+        expr: "min by (datacenter) (last_over_time(consul_mesh_active_root_ca_expiry{job=\"consul\", role=\"server\"}[2h]) != 0) < 2592000"
+        for: "5m"
+        labels:
+          severity: "warning"
+        annotations:
+          summary: "The root certificate of the service mesh in {{ $labels.datacenter }} expires within a month"
+          description: "Rotate it with `consul connect ca set-config`. Proxies trust the old root for twice `leaf_cert_ttl`."
+          runbook_url: "prometheus/rules/README.md#consulmeshrootexpires"
       - alert: "ConsulBackupLate"
         expr: "time() - max by (datacenter) (consul_backup_last_success_timestamp_seconds{datacenter=\"dc1\"}) > 10800 or absent(consul_backup_last_success_timestamp_seconds{datacenter=\"dc1\"})"
         for: "5m"
@@ -66,21 +75,3 @@ groups:
           summary: "The last backup of {{ $labels.datacenter }} is too old"
           description: "It is more than three intervals old, or the servers report none. Check the journal of the backup unit on the leader, and that the node exporter of the servers collects text files."
           runbook_url: "prometheus/rules/README.md#consulbackuplate"
-      - alert: "ConsulSlowLeaderContact"
-        expr: "max by (datacenter) (consul_raft_leader_lastContact{job=\"consul\", quantile=\"0.99\"}) > 200"
-        for: "5m"
-        labels:
-          severity: "warning"
-        annotations:
-          summary: "The leader of {{ $labels.datacenter }} is slow to contact its followers"
-          description: "The 99th percentile is above 200 ms. At 1 s, the followers elect a new leader. Check the load, disks and network of the servers."
-          runbook_url: "prometheus/rules/README.md#consulslowleadercontact"
-      - alert: "ConsulSlowCommit"
-        expr: "max by (datacenter) (consul_raft_commitTime{job=\"consul\", quantile=\"0.99\"}) > 100"
-        for: "5m"
-        labels:
-          severity: "warning"
-        annotations:
-          summary: "Writes in {{ $labels.datacenter }} are slow"
-          description: "The 99th percentile is above 100 ms. Check the disks of the servers first."
-          runbook_url: "prometheus/rules/README.md#consulslowcommit"
