@@ -33,7 +33,7 @@ internal static class ManualTasks
     /// <summary>Before Consul 1.5.0, the cluster has a management token, but its secrets don't.</summary>
     private static IEnumerable<string> ForManagementToken(TopologyChange change) =>
         from cluster in change.New.RequiredSecrets.Clusters
-        where cluster.Values.Any(v => v is { Kind: SecretKind.ManagementToken, Definition: null })
+        where cluster.SharedValues.Any(v => v is { Kind: SecretKind.ManagementToken, Definition: null })
         let server = cluster.Datacenters.SelectMany(d => change.Datacenter(d.Name)?.Old?.Servers ?? []).FirstOrDefault()
         where
             server is { Acl.IsOn: true }

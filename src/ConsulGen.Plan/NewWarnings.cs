@@ -32,14 +32,14 @@ internal sealed partial class MessageGist(params Topology?[] topologies)
 {
     private static readonly string[] Fillers = ["and", "other", "hosts", "agents", "servers", "clients", "has", "have"];
 
-    private readonly HashSet<string> _skipped =
-    [
-        .. Fillers,
-        .. topologies.OfType<Topology>().SelectMany(t => t.Hosts).SelectMany(h => new[] { h.Name, h.Datacenter }),
-    ];
+    private HashSet<string> Skipped =>
+        field ??= [
+            .. Fillers,
+            .. topologies.OfType<Topology>().SelectMany(t => t.Hosts).SelectMany(h => new[] { h.Name, h.Datacenter }),
+        ];
 
     public string Extract(string message) =>
-        string.Join(' ', Word().Matches(message).Select(m => m.Value).Where(word => !_skipped.Contains(word)));
+        string.Join(' ', Word().Matches(message).Select(m => m.Value).Where(word => !Skipped.Contains(word)));
 
     /// <summary>Numbers and versions aren't words.</summary>
     [GeneratedRegex(@"\w*[A-Za-z]([\w.-]*\w)?")]

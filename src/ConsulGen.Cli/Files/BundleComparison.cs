@@ -276,9 +276,9 @@ internal sealed class UnchangedBundle
     {
         _directory = directory;
         _differs = DirectoryListing.EntryAt(Path.Join(place.DirectoryPath, Manifest.FileName)).Kind != EntryKind.File;
-        Index = bundle.Index(CompareFile);
+        Index = bundle.Index(CompareFiles);
         RelativePath.CheckDirectories(Index);
-        HasManifest = directory.Holds(Index.Manifest);
+        HasManifest = directory.Holds([Index.Manifest]);
         IsUnchanged = !_differs && HasManifest;
     }
 
@@ -298,11 +298,12 @@ internal sealed class UnchangedBundle
 
     public BundleChanges Changes(ImmutableArray<BundleChange> changes) => new(changes, Index.Files.Length);
 
-    private void CompareFile(BundleFile file)
+    private void CompareFiles(IReadOnlyList<BundleFile> files)
     {
-        RelativePath.Check(file.Path);
+        foreach (var file in files)
+            RelativePath.Check(file.Path);
         // After the first difference, the detailed comparison finds the others.
-        if (!Volatile.Read(ref _differs) && !_directory.Holds(file))
+        if (!Volatile.Read(ref _differs) && !_directory.Holds(files))
             Volatile.Write(ref _differs, true);
     }
 }

@@ -10,6 +10,14 @@ internal static class RelativePath
         return slash < 0 ? "" : path[..slash];
     }
 
+    /// <summary>The directories of a path that another path isn't in, from the top.</summary>
+    public static IEnumerable<string> ParentsExcept(string path, string other)
+    {
+        var slash = path.IndexOf('/', path.AsSpan().CommonPrefixLength(other));
+        for (; slash >= 0; slash = path.IndexOf('/', slash + 1))
+            yield return path[..slash];
+    }
+
     /// <summary>Adds all parent directories of a path, including the bundle itself.</summary>
     public static void AddParents(HashSet<string> directories, string path)
     {

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace ConsulGen.Cli;
 
 /// <summary>
@@ -26,30 +24,24 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
     /// <summary>Writes a new bundle in one pass, if there is no old one.</summary>
     public BundleIndex WriteFirstBundle()
     {
-        var created = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
         CreateRoot();
         MakeDirectory(new DiskEntry("", EntryKind.Directory));
-        created[""] = true;
         var index = bundle.Index(Write);
-        Write(index.Manifest);
+        Write([index.Manifest]);
         return index;
 
-        void Write(BundleFile file)
+        // Several parts can create the same directory.
+        void Write(IReadOnlyList<BundleFile> files)
         {
-            RelativePath.Check(file.Path);
-            MakeParent(file.Path);
-            Create(file);
-        }
-
-        // Two threads can create the same directory, but each waits until it exists.
-        void MakeParent(string path)
-        {
-            var parent = RelativePath.Parent(path);
-            if (created.ContainsKey(parent))
-                return;
-            MakeParent(parent);
-            MakeDirectory(new DiskEntry(parent, EntryKind.Directory));
-            created[parent] = true;
+            var previous = "";
+            foreach (var file in files)
+            {
+                RelativePath.Check(file.Path);
+                foreach (var parent in RelativePath.ParentsExcept(file.Path, previous))
+                    MakeDirectory(new DiskEntry(parent, EntryKind.Directory));
+                Create(file);
+                previous = file.Path;
+            }
         }
     }
 

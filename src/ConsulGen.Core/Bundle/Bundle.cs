@@ -18,8 +18,8 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
 
     public IReadOnlyList<BundleFile> Part(int number) => make(number);
 
-    /// <param name="look">Is called for each file except the manifest, on several threads.</param>
-    public BundleIndex Index(Action<BundleFile>? look = null) => BundleIndex.Create(this, look);
+    /// <param name="look">Gets the files of each part, on several threads. The manifest is in no part.</param>
+    public BundleIndex Index(Action<IReadOnlyList<BundleFile>>? look = null) => BundleIndex.Create(this, look);
 }
 
 /// <summary>
@@ -40,25 +40,21 @@ public sealed record BundleIndex(ImmutableArray<BundleEntry> Files, BundleFile M
     /// <summary>The part number of the manifest, which belongs to none.</summary>
     public const int PartOfManifest = -1;
 
-    public static BundleIndex Create(Bundle bundle, Action<BundleFile>? look)
+    public static BundleIndex Create(Bundle bundle, Action<IReadOnlyList<BundleFile>>? look)
     {
         var partEntries = new BundleEntry[bundle.Parts][];
         ParallelWork.For(partEntries.Length, part =>
         {
             var files = bundle.Part(part);
-            partEntries[part] = new BundleEntry[files.Count];
-            for (var i = 0; i < files.Count; i++)
-            {
-                look?.Invoke(files[i]);
-                partEntries[part][i] = new BundleEntry(files[i].Path, files[i].Content.Hash, files[i].Executable, part);
-            }
+            look?.Invoke(files);
+            partEntries[part] = [.. files.Select(f => new BundleEntry(f.Path, f.Content.Hash, f.Executable, part))];
         });
 
         var files = ImmutableArray.CreateBuilder<BundleEntry>(partEntries.Sum(m => m.Length) + 1);
         foreach (var part in partEntries)
             files.AddRange(part);
         CheckOrder(files);
-        var manifest = new BundleFile(Core.Manifest.FileName, new Content(Core.Manifest.Write(files)));
+        var manifest = new BundleFile(Core.Manifest.FileName, Core.Manifest.Write(files));
         var at = 0;
         while (at < files.Count && string.CompareOrdinal(files[at].Path, manifest.Path) < 0)
             at++;
@@ -88,6 +84,8 @@ public sealed class Content : IEquatable<Content>
     private readonly ReadOnlyMemory<byte> _bytes;
     private string? _hash;
 
+    public Content(ReadOnlyMemory<byte> bytes) => _bytes = bytes;
+
     public Content(string text) => _bytes = Encoding.UTF8.GetBytes(text);
 
     public Content(StringBuilder text)
@@ -96,6 +94,16 @@ public sealed class Content : IEquatable<Content>
     public ReadOnlySpan<byte> Bytes => _bytes.Span;
 
     public string Text => Encoding.UTF8.GetString(Bytes);
+
+    /// <summary>Returns the same object if it doesn't contain the text.</summary>
+    public Content Replace(string text, string other)
+    {
+        var (old, next) = (Encoding.UTF8.GetBytes(text), Encoding.UTF8.GetBytes(other));
+        var content = this;
+        for (var at = Bytes.LastIndexOf(old); at >= 0; at = Bytes[..at].LastIndexOf(old))
+            content = new Content((byte[])[.. content.Bytes[..at], .. next, .. content.Bytes[(at + old.Length)..]]);
+        return content;
+    }
 
     /// <summary>The SHA-256 in lower-case hex.</summary>
     public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));

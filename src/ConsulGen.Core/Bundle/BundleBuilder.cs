@@ -34,19 +34,17 @@ public static class BundleBuilder
             return [];
         host = InlinePlaintextSecrets(host, topology);
         var placed = PlacedFiles(host, topology);
-        var hidden = host is Agent secretive ? SecretSplit.Split(secretive).Secrets : MapValue.Empty;
+        var secrets = host is Agent secretive ? SecretsTemplate.For(secretive, topology) : null;
         var conf = host is Agent agent
-            ? InstallConf.Create(agent, topology, hidden, placed)
+            ? InstallConf.Create(agent, topology, secrets!, placed)
             : InstallConf.Create((LoadBalancer)host, topology, placed);
+        var directory = host.BundlePath;
         // In ordinal order of paths.
-        var files = new List<BundleFile>(placed.Count + 2)
-        {
-            new($"{host.BundlePath}/install.conf", new Content(conf)),
-        };
+        var files = new List<BundleFile>(placed.Count + 2) { new($"{directory}/install.conf", new Content(conf)) };
         foreach (var file in placed)
-            files.Add(new BundleFile($"{host.BundlePath}/rootfs{file.Path}", file.Content));
-        if (!hidden.IsEmpty)
-            files.Add(new($"{host.BundlePath}/secrets.json", new Content(SecretsTemplate.Create(hidden))));
+            files.Add(new BundleFile($"{directory}/rootfs{file.Path}", file.Content));
+        if (secrets?.Content is { } template)
+            files.Add(new($"{directory}/secrets.json", template));
         return files;
     }
 
@@ -54,7 +52,8 @@ public static class BundleBuilder
     /// <param name="withCustomFiles">Includes files from the inventory's <c>files</c>.</param>
     public static List<HostFile> PlacedFiles(Host host, Topology topology, bool withCustomFiles = true)
     {
-        var files = new List<HostFile>(4);
+        var files = new List<HostFile>(8);
+        var isShared = topology.Templates == TemplateSet.BuiltIn && topology.Alike.GroupOf(host) is not null;
         if (host is LoadBalancer balancer)
         {
             // One proxy serves all load balancers of a machine, so each of their directories has all files.
@@ -67,8 +66,12 @@ public static class BundleBuilder
         }
         else
         {
+            var agent = (Agent)host;
+            foreach (var file in isShared ? topology.Alike.Share(agent, a => EmitShared(a, topology)) : [])
+                files.Add(file with { Content = file.Content.Replace(AlikeAgents.AnyName, agent.Name) });
             foreach (var emitter in EmitterCatalog.Agents)
-                files.AddRange(emitter.Emit((Agent)host, topology.Templates));
+                if (!isShared || emitter is not ISharedEmitter)
+                    files.AddRange(emitter.Emit(agent, topology.Templates));
             AddHostFiles(host);
         }
 
@@ -79,10 +82,19 @@ public static class BundleBuilder
         void AddHostFiles(Host one)
         {
             foreach (var emitter in EmitterCatalog.Hosts)
-                if (withCustomFiles || emitter is not CustomFileEmitter)
+                if (
+                    (withCustomFiles || emitter is not CustomFileEmitter)
+                    && (!isShared || emitter is not ISharedEmitter)
+                )
                     files.AddRange(emitter.Emit(one, topology));
         }
     }
+
+    private static HostFile[] EmitShared(Agent agent, Topology topology) =>
+        [
+            .. EmitterCatalog.Agents.Where(e => e is ISharedEmitter).SelectMany(e => e.Emit(agent, topology.Templates)),
+            .. EmitterCatalog.Hosts.Where(e => e is ISharedEmitter).SelectMany(e => e.Emit(agent, topology)),
+        ];
 
     /// <summary>The files that belong to no host, except the manifest.</summary>
     public static IEnumerable<BundleFile> SharedFiles(Topology topology) =>
@@ -90,7 +102,7 @@ public static class BundleBuilder
 
     /// <summary>Replaces secrets whose value is in the inventory.</summary>
     private static Host InlinePlaintextSecrets(Host host, Topology topology) =>
-        host is not Agent agent || topology.Secrets.Values.All(s => s.Source != SecretSource.Literal)
+        host is not Agent agent || topology.Secrets.All(s => s.Value.Source != SecretSource.Literal)
             ? host
             : agent with
             {
@@ -116,7 +128,7 @@ public static class BundleBuilder
     /// <summary>Some file systems ignore case.</summary>
     private static void CheckDistinct(IEnumerable<string> paths)
     {
-        var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        var seen = new HashSet<string>(capacity: 8, StringComparer.OrdinalIgnoreCase);
         foreach (var path in paths)
             if (!seen.Add(path))
                 throw new InvalidOperationException($"two emitters made {path}");

@@ -21,6 +21,12 @@ internal interface IHostEmitter
     IEnumerable<HostFile> Emit(Host host, Topology topology);
 }
 
+/// <summary>
+/// An emitter that runs once for all <see cref="AlikeAgents"/>. Of an agent's own values, its built-in templates print
+/// only the name, and unchanged.
+/// </summary>
+internal interface ISharedEmitter;
+
 /// <summary>Writes files about the whole topology.</summary>
 internal interface ITopologyEmitter
 {

@@ -24,21 +24,26 @@ public sealed record Manifest(IReadOnlyDictionary<string, Manifest.Item> Files)
     public readonly record struct Item(string Sha256, bool Executable);
 
     /// <summary>The files must be in ordinal order of paths.</summary>
-    public static StringBuilder Write(IReadOnlyList<BundleEntry> files)
+    public static Content Write(IReadOnlyList<BundleEntry> files)
     {
-        var text = new StringBuilder(files.Sum(f => f.Path.Length + LineLength));
-        text.Line("{")
-            .Line(string.Create(CultureInfo.InvariantCulture, $"  \"format\": {FormatVersion},"))
-            .Line("  \"files\": {");
+        // With 10,000 hosts, a string would need 30 MB.
+        var bytes = new ArrayBufferWriter<byte>(files.Sum(f => f.Path.Length + LineLength) + 1024);
+        Append(string.Create(CultureInfo.InvariantCulture, $"{{\n  \"format\": {FormatVersion},\n  \"files\": {{\n"));
         for (var i = 0; i < files.Count; i++)
         {
-            text.Append("    \"").Append(Escaped(files[i].Path)).Append("\": { \"sha256\": \"").Append(files[i].Sha256);
-            text.Append("\", \"mode\": \"")
-                .Append(files[i].Executable ? "0755" : "0644")
-                .Line(i < files.Count - 1 ? "\" }," : "\" }");
+            var (path, hash, isExecutable, _) = files[i];
+            Append("    \"", Escaped(path), "\": { \"sha256\": \"", hash, "\", \"mode\": \"");
+            Append(isExecutable ? "0755" : "0644", i < files.Count - 1 ? "\" },\n" : "\" }\n");
         }
 
-        return text.Line("  }").Line("}");
+        Append("  }\n}\n");
+        return new Content(bytes.WrittenMemory);
+
+        void Append(params ReadOnlySpan<string> texts)
+        {
+            foreach (var text in texts)
+                Encoding.UTF8.GetBytes(text, bytes);
+        }
     }
 
     /// <summary>Null if the text isn't a manifest of this version.</summary>

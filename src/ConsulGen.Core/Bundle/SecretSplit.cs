@@ -5,26 +5,20 @@ namespace ConsulGen.Core;
 /// <c>secrets.json</c> on the host. Consul merges maps of several files, but appends lists. So a list or service with a
 /// secret moves as a whole.
 /// </summary>
-internal sealed record SecretSplit(MapValue Config, ImmutableArray<Service> Services, MapValue Secrets)
+internal static class SecretSplit
 {
-    public static SecretSplit Split(Agent agent)
+    /// <summary>The part of the configuration and the services that contain secrets.</summary>
+    public static MapValue SecretsOf(Agent agent)
     {
-        if (!agent.Config.HoldsSecret && !agent.Services.Any(s => s.Definition.HoldsSecret))
-            return new SecretSplit(agent.Config, agent.Services, MapValue.Empty);
         var hidden = SecretPart(agent.Config) as MapValue ?? MapValue.Empty;
-        var open = agent.Services.Where(s => !s.Definition.HoldsSecret).ToImmutableArray();
-        var closed = agent
-            .Services.Where(s => s.Definition.HoldsSecret)
-            .Select(Value (s) => s.Definition)
-            .ToImmutableArray();
-        if (closed.Length > 0)
-        {
-            var before = hidden["services"] is ListValue list ? list.Items : [];
-            hidden = Merge.Maps(hidden, MapValue.Derived(("services", new ListValue([.. before, .. closed]))));
-        }
-
-        return new SecretSplit(OpenPart(agent.Config), open, hidden);
+        if (!HasSecretService(agent))
+            return hidden;
+        var before = hidden["services"] is ListValue list ? list.Items : [];
+        var closed = agent.Services.Select(s => s.Definition).Where(d => d.HoldsSecret);
+        return Merge.Maps(hidden, MapValue.Derived(("services", new ListValue([.. before, .. closed]))));
     }
+
+    public static bool HasSecretService(Agent agent) => agent.Services.Any(s => s.Definition.HoldsSecret);
 
     /// <summary>Replaces secrets whose value is in the inventory, because these are in the bundle anyway.</summary>
     public static Value Reveal(Value value, ImmutableSortedDictionary<string, SecretDefinition> secrets) =>
@@ -38,16 +32,18 @@ internal sealed record SecretSplit(MapValue Config, ImmutableArray<Service> Serv
             _ => value,
         };
 
-    private static MapValue OpenPart(MapValue map)
+    /// <summary>Without secrets, and without maps that had nothing else.</summary>
+    public static MapValue OpenPart(MapValue map)
     {
         if (!map.HoldsSecret)
             return map;
-        return MapValue.Sorted(
-            map.Entries.Where(e => e.Value is MapValue || !e.Value.HoldsSecret)
-                .Select(e => e.Value is MapValue inner ? e with { Value = OpenPart(inner) } : e)
-                .Where(e => e.Value is not MapValue { IsEmpty: true } || !(map[e.Key] ?? e.Value).HoldsSecret),
-            map.Origin
-        );
+        var open = ImmutableArray.CreateBuilder<Entry>(map.Entries.Length);
+        foreach (var entry in map.Entries)
+            if (!entry.Value.HoldsSecret)
+                open.Add(entry);
+            else if (entry.Value is MapValue inner && OpenPart(inner) is { IsEmpty: false } rest)
+                open.Add(entry with { Value = rest });
+        return MapValue.Sorted(open.DrainToImmutable(), map.Origin);
     }
 
     private static Value? SecretPart(Value value)

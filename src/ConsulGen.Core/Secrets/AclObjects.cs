@@ -34,9 +34,8 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
         var linked = FindLinkedServices(topology);
         foreach (var agent in domain.Agents)
         {
-            foreach (var needed in AgentToken.FromAgent(agent, management))
-                if (needed.Secret is { } secret)
-                    AddToken(agent, needed, secret);
+            foreach (var rights in topology.Alike.Share(agent, FindTokens))
+                AddToken(agent, rights);
             foreach (var app in agent.Apps)
                 AddApp(agent, app);
         }
@@ -66,8 +65,32 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             tokens[name] = token;
         }
 
-        void AddToken(Agent agent, AgentToken needed, string secret)
+        List<TokenRights> FindTokens(Agent agent) =>
+            [.. AgentToken.FromAgent(agent, management).Where(t => t.Secret is not null).Select(FindRights)];
+
+        TokenRights FindRights(AgentToken needed)
         {
+            var services = needed.Services.Concat(needed.Services.SelectMany(s => linked[s]));
+            var allowed = services.Select(AclPolicies.ForService).ToList();
+            if (needed.ReadsNames)
+                allowed.Add(AclPolicies.ForDns());
+            else if (needed.FindsUpstreams)
+                allowed.Add(AclPolicies.ForUpstreams());
+            // Requests without a token get the default token's rights, and mesh:write can reconfigure all proxies.
+            if (needed.RunsMeshGateway && !needed.Slots.Contains("default"))
+                allowed.Add(AclPolicies.ForMeshGateway());
+            if (needed.RunsApiGateway)
+                allowed.Add(AclPolicies.ForApiGateway());
+            if (needed.Replicates)
+                allowed.Add(AclPolicies.ForReplication(domain));
+            return new(needed, allowed, allowed.Select(p => p.Name).ToImmutableSortedSet(StringComparer.Ordinal));
+        }
+
+        void AddToken(Agent agent, TokenRights rights)
+        {
+            var (needed, allowed, secret) = (rights.Token, rights.Names, rights.Token.Secret!);
+            foreach (var policy in rights.Policies)
+                Add(policy);
             // A variable, command or literal has one value: all agents that use it share a token.
             var name = agent.Secrets.GetValueOrDefault(secret) switch
             {
@@ -75,33 +98,21 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
                 { Source: SecretSource.Command or SecretSource.Literal } => secret,
                 _ => $"{agent.Datacenter}.{agent.Name}.{needed.Name}",
             };
-            var token = tokens.GetValueOrDefault(name) ?? new AclToken(name);
-            var allowed = needed.Services.Select(s => Add(AclPolicies.ForService(s))).ToList();
             // An agent registers the services of machines without an agent over its API, with its own token.
-            if (needed.Name == "agent")
-                allowed.AddRange(external[agent.BundlePath].Select(s => Add(AclPolicies.ForService(s))));
-            allowed.AddRange(needed.Services.SelectMany(s => linked[s]).Select(s => Add(AclPolicies.ForService(s))));
-            if (needed.ReadsNames)
-                allowed.Add(Add(AclPolicies.ForDns()));
-            else if (needed.FindsUpstreams)
-                allowed.Add(Add(AclPolicies.ForUpstreams()));
-            // Requests without a token get the default token's rights, and mesh:write can reconfigure all proxies.
-            if (needed.RunsMeshGateway && !needed.Slots.Contains("default"))
-                allowed.Add(Add(AclPolicies.ForMeshGateway()));
-            if (needed.RunsApiGateway)
-                allowed.Add(Add(AclPolicies.ForApiGateway()));
-            if (needed.Replicates)
-                allowed.Add(Add(AclPolicies.ForReplication(domain)));
+            if (needed.Name == "agent" && external.Count > 0)
+                allowed = allowed.Union(external[agent.BundlePath].Select(s => Add(AclPolicies.ForService(s))));
             if (needed.WritesNode && !domain.HasNodeIdentities)
-                allowed.Add(Add(AclPolicies.ForNode(agent.NodeName)));
-            token = token with { Users = token.Users.Add((agent, secret)), Policies = token.Policies.Union(allowed) };
-            if (needed.WritesNode && domain.HasNodeIdentities)
+                allowed = allowed.Add(Add(AclPolicies.ForNode(agent.NodeName)));
+            var token = tokens.GetValueOrDefault(name) ?? new AclToken(name);
+            tokens[name] = token with
             {
-                var identity = new AclToken.NodeIdentity(agent.NodeName, agent.Datacenter.ToLowerInvariant());
-                token = token with { NodeIdentities = token.NodeIdentities.Add(identity) };
-            }
-
-            tokens[name] = token;
+                Users = token.Users.Add((agent, secret)),
+                Policies = token.Policies.Union(allowed),
+                NodeIdentities =
+                    needed.WritesNode && domain.HasNodeIdentities
+                        ? token.NodeIdentities.Add(new(agent.NodeName, agent.Datacenter.ToLowerInvariant()))
+                        : token.NodeIdentities,
+            };
         }
 
         // A token of its own for a job that no agent does.
@@ -127,6 +138,9 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             where service.Text("name") is not ("" or "*") && Tenancy.IsDefault(service.Map)
             select (Gateway: entry.Name, Service: service.Text("name"))
         ).ToLookup(link => link.Gateway, link => link.Service, StringComparer.Ordinal);
+
+    /// <summary>The policies of a token that don't depend on its host's name.</summary>
+    private sealed record TokenRights(AgentToken Token, List<AclPolicy> Policies, ImmutableSortedSet<string> Names);
 }
 
 /// <summary>An ACL policy that the cluster needs.</summary>
@@ -226,15 +240,16 @@ internal static class AclPolicies
 /// <param name="Name">Also its key in <c>tokens.json</c>: <c>dc1.server1.agent</c>.</param>
 public sealed record AclToken(string Name)
 {
+    private static readonly ImmutableSortedSet<string> None = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+
     /// <summary>The secrets of the inventory that stand for it, with the agents that use them.</summary>
     public ImmutableList<(Agent Agent, string Secret)> Users { get; init; } = [];
 
     /// <summary>Names of policies.</summary>
-    public ImmutableSortedSet<string> Policies { get; init; } =
-        ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    public ImmutableSortedSet<string> Policies { get; init; } = None;
 
     /// <summary>Names of roles.</summary>
-    public ImmutableSortedSet<string> Roles { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+    public ImmutableSortedSet<string> Roles { get; init; } = None;
 
     public ImmutableList<NodeIdentity> NodeIdentities { get; init; } = [];
 

@@ -3,12 +3,11 @@ namespace ConsulGen.Core;
 /// <summary>The secrets of one cluster: datacenters that share a CA, a gossip key and ACL tokens.</summary>
 public sealed class ClusterSecrets
 {
-    private readonly Topology _topology;
-    private readonly List<RequiredCertificate> _certificates = [];
-    private readonly List<SecretCopy> _prometheus = [];
-    private readonly OrderedDictionary<string, RequiredValue> _values = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, List<SecretCopy>> _copies = new(StringComparer.Ordinal);
-    private readonly Dictionary<(string Host, string Secret), string> _tokenReferences = [];
+    private readonly List<RequiredValue> _shared = [];
+    private readonly ILookup<string, LoadBalancer> _loadBalancers;
+
+    /// <summary>It has several objects for each host, and a plan needs none of them.</summary>
+    private readonly Lazy<SecretDistribution> _distribution;
 
     internal ClusterSecrets(
         string directory,
@@ -17,22 +16,18 @@ public sealed class ClusterSecrets
         Topology topology
     )
     {
-        (Directory, Datacenters, Acl, _topology) = (directory, datacenters, acl, topology);
-        List<Agent> agents = [.. datacenters.SelectMany(d => d.Agents)];
-        var gossipKey = agents.Select(a => a.Config["encrypt"]).FirstOrDefault(k => k is not null);
+        (Directory, Datacenters, Acl) = (directory, datacenters, acl);
+        var gossipKey = Agents.Select(a => a.Config["encrypt"]).FirstOrDefault(k => k is not null);
         if (gossipKey is SecretValue or ScalarValue { Text.Length: > 0 })
-            GossipKey = AddShared(SecretKind.GossipKey, SecretFiles.GossipKey, gossipKey);
+            GossipKey = AddShared(SecretKind.GossipKey, SecretFiles.GossipKey, gossipKey, topology);
         if (acl is not null)
         {
             var written = AclDomain.FirstToken(acl.Primary, topology);
-            ManagementToken = AddShared(SecretKind.ManagementToken, SecretFiles.ManagementToken, written);
-            AddTokens(acl, agents);
+            ManagementToken = AddShared(SecretKind.ManagementToken, SecretFiles.ManagementToken, written, topology);
         }
 
-        AddCertificates(agents);
-        foreach (var agent in agents)
-            AddValues(agent);
-        AddVipPassword();
+        _loadBalancers = FindLoadBalancers();
+        _distribution = new(() => new SecretDistribution(this, topology));
     }
 
     /// <summary>Below the directory of secrets: empty, or the primary datacenter of a separate cluster.</summary>
@@ -49,18 +44,23 @@ public sealed class ClusterSecrets
     /// <summary>Null if <see cref="Acl"/> is.</summary>
     public SecretLocation? ManagementToken { get; }
 
-    public bool NeedsCa { get; private set; }
+    /// <summary>The gossip key and the management token, if they are among the <see cref="Values"/>.</summary>
+    public IReadOnlyList<RequiredValue> SharedValues => _shared;
 
-    public IReadOnlyList<RequiredCertificate> Certificates => _certificates;
+    public bool NeedsCa => _distribution.Value.NeedsCa;
 
-    public IEnumerable<RequiredValue> Values => _values.Values;
+    public IReadOnlyList<RequiredCertificate> Certificates => _distribution.Value.Certificates;
+
+    public IEnumerable<RequiredValue> Values => _distribution.Value.Values;
 
     /// <summary>
     /// The files of the Prometheus machine. If separate clusters name the same CA file, it needs all their CAs.
     /// </summary>
-    public IReadOnlyList<SecretCopy> Prometheus => _prometheus;
+    public IReadOnlyList<SecretCopy> Prometheus => _distribution.Value.Prometheus;
 
-    public bool IsEmpty => !NeedsCa && _values.Count == 0;
+    public bool IsEmpty => _shared.Count == 0 && !NeedsCa && !Values.Any();
+
+    internal IEnumerable<Agent> Agents => Datacenters.SelectMany(d => d.Agents);
 
     /// <summary>A file's path in the directory of secrets of all clusters.</summary>
     public string PathOf(string file) => Directory.Length > 0 ? $"{Directory}/{file}" : file;
@@ -70,79 +70,31 @@ public sealed class ClusterSecrets
             ? new SecretLocation(null, literal.Text)
             : new SecretLocation($"{SecretFiles.Tokens}#{token.Name}", null);
 
-    internal IReadOnlyList<SecretCopy> For(Host host) => _copies.GetValueOrDefault(host.BundlePath) ?? [];
+    /// <summary>The certificate that the cluster's CA issues for one of its agents. Null if it issues none.</summary>
+    public RequiredCertificate? FindCertificate(Agent agent) =>
+        Tls.HasExternalCertificates(agent) || TlsFiles.UsedBy(agent).Certificates.IsEmpty ? null : CertificateOf(agent);
 
-    private static SecretDefinition? DefinitionOf(AclToken token) =>
+    internal RequiredCertificate CertificateOf(Agent agent) =>
+        new(agent, _loadBalancers.Count == 0 ? [] : _loadBalancers[agent.BundlePath]);
+
+    internal IReadOnlyList<SecretCopy> For(Host host) => _distribution.Value.For(host);
+
+    internal static SecretDefinition? DefinitionOf(AclToken token) =>
         token.Users is [var (agent, secret), ..] ? agent.Secrets.GetValueOrDefault(secret) : null;
 
+    internal static SecretDefinition DefinitionOf(string secret, Topology topology) =>
+        topology.Secrets.GetValueOrDefault(secret) ?? new(secret, SourceSpan.None, SecretSource.Generated, "");
+
     /// <param name="written">What the agents' configuration has. Null if it doesn't have the secret.</param>
-    private SecretLocation AddShared(SecretKind kind, string file, Value? written)
+    private SecretLocation AddShared(SecretKind kind, string file, Value? written, Topology topology)
     {
         if (written is ScalarValue scalar)
             return new SecretLocation(null, scalar.Text);
-        var definition = written is SecretValue secret ? DefinitionOf(secret.Name) : null;
+        var definition = written is SecretValue secret ? DefinitionOf(secret.Name, topology) : null;
         if (definition is { Source: SecretSource.Literal })
             return new SecretLocation(null, definition.Text);
-        _values[file] = new RequiredValue(kind, file, definition);
+        _shared.Add(new RequiredValue(kind, file, definition));
         return new SecretLocation(file, null);
-    }
-
-    private SecretDefinition DefinitionOf(string secret) =>
-        _topology.Secrets.GetValueOrDefault(secret) ?? new(secret, SourceSpan.None, SecretSource.Generated, "");
-
-    private void AddTokens(AclObjects acl, List<Agent> agents)
-    {
-        foreach (var token in acl.Tokens)
-        {
-            if (Locate(token).Reference is not { } reference)
-                continue;
-            _values[reference] = new RequiredValue(SecretKind.Token, reference, DefinitionOf(token));
-            foreach (var (agent, secret) in token.Users)
-                _tokenReferences[(agent.BundlePath, secret)] = reference;
-            if (token is { App: { } app, Users: [var (host, _)] })
-                AddCopy(host, new SecretCopy(reference, null, app.SecretName));
-            if (token.Name == AclPolicies.Prometheus && _topology.Monitoring is { } monitoring)
-                _prometheus.Add(new SecretCopy(reference, ScrapeToken.FileOf(monitoring, acl.Primary)));
-            if (token.Name != AclPolicies.Snapshots)
-                continue;
-            foreach (var server in agents.Where(a => a.Acl.IsOn))
-                if (server.ActiveBackup?.TokenFile is { } path)
-                    AddCopy(server, new SecretCopy(reference, path));
-        }
-    }
-
-    private void AddCertificates(List<Agent> agents)
-    {
-        var loadBalancers = FindLoadBalancers();
-        foreach (var agent in agents.Where(a => !Tls.HasExternalCertificates(a)))
-        {
-            var files = TlsFiles.UsedBy(agent);
-            NeedsCa |= files.All.Any();
-            foreach (var path in files.Cas)
-                AddCopy(agent, new SecretCopy(SecretFiles.Ca, path));
-            foreach (var path in agent.Apps.Select(app => app.CaCopyOn(agent)).OfType<string>())
-                AddCopy(agent, new SecretCopy(SecretFiles.Ca, path));
-            if (files.Certificates.IsEmpty)
-                continue;
-            var names = CertificateNames.ForAgent(agent, loadBalancers[agent.BundlePath]);
-            var certificate = new RequiredCertificate(agent, names);
-            _certificates.Add(certificate);
-            foreach (var (path, keyPath) in files.Certificates)
-            {
-                AddCopy(agent, new SecretCopy(certificate.Path, path));
-                AddCopy(agent, new SecretCopy(certificate.KeyPath, keyPath));
-            }
-        }
-
-        if (!NeedsCa || _topology.Monitoring is not { } monitoring)
-            return;
-        if (ScrapeTls.Ca(monitoring, agents) is { } ca)
-            _prometheus.Add(new SecretCopy(SecretFiles.Ca, ca));
-        if (ScrapeTls.Client(monitoring, agents) is not var (clientPath, clientKeyPath))
-            return;
-        var client = new RequiredCertificate(null, ["DNS:prometheus"]);
-        _certificates.Add(client);
-        _prometheus.AddRange([new(client.Path, clientPath), new(client.KeyPath, clientKeyPath)]);
     }
 
     /// <summary>
@@ -156,60 +108,4 @@ public sealed class ClusterSecrets
             from agent in listener.Backends
             select (agent.BundlePath, Balancer: balancer)
         ).ToLookup(p => p.BundlePath, p => p.Balancer, StringComparer.Ordinal);
-
-    private void AddValues(Agent agent)
-    {
-        var names = SecretValue
-            .NamesIn(agent.Config)
-            .Union(agent.Services.SelectMany(s => SecretValue.NamesIn(s.Definition)));
-        foreach (var name in names)
-        {
-            if (agent.Secrets.GetValueOrDefault(name) is not { Source: not SecretSource.Literal } secret)
-                continue;
-            var reference = _tokenReferences.GetValueOrDefault((agent.BundlePath, name)) ?? AddValue(agent, name);
-            if (reference is not null)
-                AddCopy(agent, new(reference, secret.Source == SecretSource.File ? secret.Text : null, name));
-        }
-    }
-
-    /// <returns>The reference. Null if the host must have the secret already.</returns>
-    private string? AddValue(Agent agent, string name)
-    {
-        var secret = DefinitionOf(name);
-        foreach (var file in (ReadOnlySpan<string>)[SecretFiles.GossipKey, SecretFiles.ManagementToken])
-            if (_values.GetValueOrDefault(file)?.Definition is { } shared && shared.HasSameValue(secret))
-                return file;
-        var kind =
-            agent.Config["encrypt"] is SecretValue key && key.Name == name ? SecretKind.GossipKey
-            : secret.Source == SecretSource.Generated ? SecretKind.Token
-            : SecretKind.Given;
-        if (kind == SecretKind.Given && (secret.Source == SecretSource.File || !agent.IsManaged))
-            return null;
-        var reference = $"{SecretFiles.Values}#{name}";
-        _values.TryAdd(reference, new RequiredValue(kind, reference, secret));
-        return reference;
-    }
-
-    private void AddVipPassword()
-    {
-        const string Reference = $"{SecretFiles.Values}#{VipPassword.Name}";
-        if (VipPassword.FileOf(_topology) is not { } path)
-            return;
-        foreach (var balancer in Datacenters.SelectMany(d => d.LoadBalancers))
-            if (balancer is { Vip: not null, IsManaged: true })
-            {
-                _values[Reference] = new RequiredValue(SecretKind.Password, Reference, null);
-                AddCopy(balancer, new SecretCopy(Reference, path));
-            }
-    }
-
-    /// <summary>A file that the inventory's <c>files</c> puts at the same path wins.</summary>
-    private void AddCopy(Host host, SecretCopy copy)
-    {
-        if (!_copies.TryGetValue(host.BundlePath, out var copies))
-            _copies[host.BundlePath] = copies = [];
-        var isTaken = copy.Path is { } path && copies.Exists(c => c.Path == path);
-        if (!isTaken && !host.CustomFiles.Any(f => f.Path == copy.Path))
-            copies.Add(copy);
-    }
 }

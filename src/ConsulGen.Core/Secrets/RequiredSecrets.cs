@@ -83,10 +83,16 @@ public sealed record SecretLocation(string? Reference, string? Literal);
 
 /// <summary>A certificate with its key.</summary>
 /// <param name="Agent">Null for the client certificate of Prometheus.</param>
-/// <param name="Names">Subject alternative names in openssl's format, such as <c>DNS:server.dc1.consul</c> or
-/// <c>IP:10.0.0.1</c>. The first one is also the common name.</param>
-public sealed record RequiredCertificate(Agent? Agent, ImmutableArray<string> Names)
+/// <param name="Fronts">The load balancers that forward TLS connections to the agent.</param>
+public sealed record RequiredCertificate(Agent? Agent, IEnumerable<LoadBalancer> Fronts)
 {
+    /// <summary>
+    /// Subject alternative names in openssl's format, such as <c>DNS:server.dc1.consul</c> or <c>IP:10.0.0.1</c>. The
+    /// first one is also the common name.
+    /// </summary>
+    public ImmutableArray<string> Names =>
+        Agent is null ? ["DNS:prometheus"] : CertificateNames.ForAgent(Agent, Fronts);
+
     public string Holder => Agent?.Name ?? "prometheus";
 
     /// <summary>The certificate of a host <c>web-key</c> must not have the path of the key of <c>web</c>.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 
@@ -9,6 +10,10 @@ namespace ConsulGen.Core;
 /// </summary>
 public static class Address
 {
+    private static readonly SearchValues<char> OfLabel = SearchValues.Create(
+        "-0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz"
+    );
+
     public static bool IsIPv4(string text)
     {
         int dots = 0,
@@ -86,8 +91,10 @@ public static class Address
     {
         if (text.Length is 0 or > 253)
             return false;
-        var labels = text.Split('.');
-        return labels.All(IsLabel) && !labels[^1].All(char.IsAsciiDigit);
+        foreach (var label in text.AsSpan().Split('.'))
+            if (!IsLabel(text.AsSpan(label)))
+                return false;
+        return text.AsSpan(text.LastIndexOf('.') + 1).ContainsAnyExceptInRange('0', '9');
     }
 
     public static bool IsValid(string text) => IsIP(text) || IsName(text);
@@ -102,9 +109,9 @@ public static class Address
     /// <inheritdoc cref="WithPort(string, int)"/>
     public static string WithPort(string address, Port port) => WithPort(address, port.Number);
 
-    private static bool IsLabel(string label) =>
+    private static bool IsLabel(ReadOnlySpan<char> label) =>
         label.Length is >= 1 and <= 63
-        && label.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
+        && !label.ContainsAnyExcept(OfLabel)
         && label[0] != '-'
         && label[^1] != '-';
 }

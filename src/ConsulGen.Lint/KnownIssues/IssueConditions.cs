@@ -66,14 +66,14 @@ public static class IssueConditions
     /// <summary>Whether a service or a configuration entry shows such a gateway.</summary>
     public static bool HasGateway(Topology topology, params string[] kinds) =>
         topology.AllConfigEntries.Any(e => kinds.Contains(e.Kind))
-        || topology.DistinctAgents.Any(a => HasKind(a, kinds));
+        || topology.Definitions.Any(d => d.Services.Any(s => kinds.Contains(s.Text("kind"))));
 
     private static bool HasKind(Agent agent, string[] kinds) =>
         ServicesOf(agent).Any(s => kinds.Contains(s.Text("kind")));
 
     public static bool HasMeshGatewayWithHostName(Topology topology) =>
         topology
-            .DistinctAgents.SelectMany(a => ServicesOf(a))
+            .Definitions.SelectMany(d => d.Services)
             .Any(s =>
                 s.Text("kind") == "mesh-gateway"
                 && IsHostName(s.Map("tagged_addresses").Map("wan").Text("address") ?? s.Text("address"))
@@ -100,7 +100,7 @@ public static class IssueConditions
     public static bool HasGatewayMode(Topology topology, params string[] modes) =>
         HasDefaults(topology, e => modes.Contains(e.In("mesh_gateway").Text("mode")))
         || topology
-            .DistinctAgents.SelectMany(a => ServicesOf(a))
+            .Definitions.SelectMany(d => d.Services)
             .SelectMany(s => DefinitionKeys.UpstreamsOf(s).Append(DefinitionKeys.SidecarOf(s)?.Proxy ?? s.Map("proxy")))
             .Any(owner => modes.Contains(owner.Map("mesh_gateway").Text("mode")));
 
@@ -108,9 +108,9 @@ public static class IssueConditions
     public static bool UsesPeering(Topology topology) =>
         HasEntry(topology, "exported-services", e => Services(e).Any(s => s.Items("consumers").Any(IsPeer)))
         || HasEntry(topology, "service-resolver", LeadsToPeer)
-        || topology.DistinctAgents.Any(a =>
-            a.Config.Map("peering").Flag("enabled") is true
-            || UpstreamsOf(a).Any(u => DefinitionKeys.IsSet(u, "destination_peer"))
+        || topology.Definitions.Any(d =>
+            d.Agent.Config.Map("peering").Flag("enabled") is true
+            || d.Services.SelectMany(DefinitionKeys.UpstreamsOf).Any(u => DefinitionKeys.IsSet(u, "destination_peer"))
         );
 
     public static bool LeadsToPeer(EntryFields resolver) =>

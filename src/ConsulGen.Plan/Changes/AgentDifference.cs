@@ -10,8 +10,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
     private readonly Func<SecretValue, SecretValue, bool> _isSameSecret = (old, next) =>
         old.Name == next.Name && Source(oldTopology, old) == Source(newTopology, next);
 
-    private readonly ILookup<string?, ListValue> _oldNames = CertificateNamesOf(oldTopology);
-    private readonly ILookup<string?, ListValue> _newNames = CertificateNamesOf(newTopology);
+    private readonly bool _hasLoadBalancers = oldTopology.LoadBalancers.Any() || newTopology.LoadBalancers.Any();
 
     private const int FewServices = 16;
 
@@ -44,16 +43,21 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
         if (oldTopology.HasCustomFiles || newTopology.HasCustomFiles)
             Collect("files.", FilesOf(oldTopology, old), FilesOf(newTopology, next), pairs);
-        Collect("", ScalarHostKeys(old), ScalarHostKeys(next), pairs);
+        CollectText("address", old.Address, next.Address);
+        CollectText("host", old.Name, next.Name);
+        CollectText("managed", old.IsManaged ? "true" : "false", next.IsManaged ? "true" : "false");
+        CollectText("wan_address", old.WanAddress, next.WanAddress);
+        CollectText("zone", old.Zone, next.Zone);
         foreach (var (key, before, after) in HostServiceFiles.Compare(old, oldTopology, next, newTopology))
             pairs.Add((key, ValueOf(before), ValueOf(after)));
         if (!old.Apps.IsEmpty || !next.Apps.IsEmpty)
             CollectApps(old, next, pairs);
         // Load balancers add their names to the certificate. Other names follow from keys that are already listed.
         if (
-            (old.Address, old.NodeName, old.IsServer) == (next.Address, next.NodeName, next.IsServer)
-            && _oldNames[old.BundlePath].FirstOrDefault() is { } oldNames
-            && _newNames[next.BundlePath].FirstOrDefault() is { } newNames
+            (_hasLoadBalancers || pairs.Count > 0)
+            && (old.Address, old.NodeName, old.IsServer) == (next.Address, next.NodeName, next.IsServer)
+            && CertificateNamesOf(old, oldTopology) is { } oldNames
+            && CertificateNamesOf(next, newTopology) is { } newNames
             && !IsSame(oldNames, newNames)
         )
             pairs.Add(("certificate", oldNames, newNames));
@@ -75,6 +79,12 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                 .OrderBy(k => k.Path, StringComparer.Ordinal),
         ];
 
+        void CollectText(string path, string? before, string? after)
+        {
+            if ((before ?? "") != (after ?? ""))
+                pairs.Add((path, ValueOf(before is "" ? null : before), ValueOf(after is "" ? null : after)));
+        }
+
         // If the value is equal, other hosts cause the change.
         KeyChange Judge(string path, Value? before, Value? after) =>
             path.Split('.')[0] is not ("apps" or "backup" or "dns_forward") && MeanTheSame(before, after)
@@ -86,10 +96,10 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                 : KeyEffects.Classify(path, before, after, old, next);
     }
 
-    private static ILookup<string?, ListValue> CertificateNamesOf(Topology topology) =>
-        topology
-            .RequiredSecrets.Clusters.SelectMany(c => c.Certificates)
-            .ToLookup(c => c.Agent?.BundlePath, c => ListValue.From(c.Names.Select(name => name.Split(':', 2)[1])));
+    private static ListValue? CertificateNamesOf(Agent agent, Topology topology) =>
+        topology.RequiredSecrets.ClusterOf(agent).FindCertificate(agent) is { } certificate
+            ? ListValue.From(certificate.Names.Select(name => name.Split(':', 2)[1]))
+            : null;
 
     private static bool IsUnitSetting(string path) =>
         path.StartsWith("systemd.", StringComparison.Ordinal)
@@ -285,20 +295,6 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         );
 
     public static ScalarValue? ValueOf(string? text) => text is null ? null : ScalarValue.From(text);
-
-    private static MapValue ScalarHostKeys(Agent agent) =>
-        MapValue.Derived(
-            new (string Key, string? Text)[]
-            {
-                ("address", agent.Address),
-                ("host", agent.Name),
-                ("managed", agent.IsManaged ? "true" : "false"),
-                ("wan_address", agent.WanAddress),
-                ("zone", agent.Zone),
-            }
-                .Where(k => !string.IsNullOrEmpty(k.Text))
-                .Select(k => (k.Key, (Value)ScalarValue.From(k.Text ?? "")))
-        );
 }
 
 /// <summary>A setting that gets its new name, as an upgrade requires.</summary>

@@ -41,8 +41,9 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     {
         // Without ACLs, or with the whole cluster gone, nothing is left that could be deleted.
         var remaining = change.New.RequiredSecrets.Acl.Select(a => a.Primary).ToHashSet();
-        var old = List(change.Old).Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
-        var (before, after) = (ById(old), ById(List(change.New)));
+        var same = FindSameTokens(change);
+        var old = List(change.Old, same).Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
+        var (before, after) = (ById(old), ById(List(change.New, same)));
         return
         [
             .. from id in before.Keys.Union(after.Keys)
@@ -55,12 +56,41 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         ];
     }
 
+    /// <summary>
+    /// Old and new tokens of one agent that have the same policies and no roles. Each agent has one, and describing
+    /// their rights would take long.
+    /// </summary>
+    private static HashSet<AclToken> FindSameTokens(TopologyChange change)
+    {
+        var same = new HashSet<AclToken>(ReferenceEqualityComparer.Instance);
+        foreach (var next in change.New.RequiredSecrets.Acl)
+        {
+            if (change.Old.RequiredSecrets.Acl.FirstOrDefault(a => a.Primary == next.Primary) is not { } old)
+                continue;
+            var kept = old.Policies.IntersectBy(next.Policies.Select(p => (p.Name, p.Rules)), p => (p.Name, p.Rules));
+            var policies = kept.Select(p => p.Name).ToHashSet(StringComparer.Ordinal);
+            var tokens = old.Tokens.ToDictionary(t => t.Name, StringComparer.Ordinal);
+            foreach (var token in next.Tokens)
+                if (
+                    token is { Users: [var (agent, _)], Roles.IsEmpty: true }
+                    && tokens.GetValueOrDefault(token.Name) is { Users: [var (was, _)], Roles.IsEmpty: true } former
+                    && (was.Name, was.NodeName) == (agent.Name, agent.NodeName)
+                    && former.NodeIdentities.SequenceEqual(token.NodeIdentities)
+                    && former.Policies.SequenceEqual(token.Policies)
+                    && policies.IsSupersetOf(token.Policies)
+                )
+                    same.UnionWith([former, token]);
+        }
+
+        return same;
+    }
+
     private static Dictionary<(string, string, string), ClusterObject> ById(IEnumerable<ClusterObject> objects) =>
         objects.GroupBy(o => (o.Type, o.Scope, o.Name)).ToDictionary(g => g.Key, g => g.First());
 
-    private static IEnumerable<ClusterObject> List(Topology topology) =>
+    private static IEnumerable<ClusterObject> List(Topology topology, HashSet<AclToken> skipped) =>
         [
-            .. topology.RequiredSecrets.Acl.SelectMany(List),
+            .. topology.RequiredSecrets.Acl.SelectMany(acl => List(acl, skipped)),
             .. topology.ConfigEntries.Select(entry => new ClusterObject(
                 Entry,
                 "",
@@ -83,7 +113,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             }),
         ];
 
-    private static IEnumerable<ClusterObject> List(AclObjects acl)
+    private static IEnumerable<ClusterObject> List(AclObjects acl, HashSet<AclToken> skipped)
     {
         var rules = acl.Policies.ToDictionary(p => p.Name, p => Rule().Matches(p.Rules).Select(Describe).ToList());
         rules[AclDefinitions.GlobalManagement] = ["everything: write"];
@@ -97,10 +127,13 @@ internal sealed partial class ClusterObjects(TopologyChange change)
                 token.Users is [var (agent, _)] && token.Name.Contains(agent.Name, StringComparison.Ordinal)
                     ? agent
                     : null;
+            foreach (var policy in token.Policies)
+                if (IsOwnPolicy(policy, token))
+                    owners[policy] = owner;
+            if (skipped.Contains(token))
+                continue;
             var nodes = token.NodeIdentities.Select(n => $"node \"{n.NodeName}\": write");
             var rights = nodes.Concat(RightsOf(token)).Distinct();
-            foreach (var policy in token.Policies.Where(p => IsOwnPolicy(p, token)))
-                owners[policy] = owner;
             yield return new ClusterObject(Token, acl.Primary, token.Name, "token:" + token.Name)
             {
                 Owner = owner,

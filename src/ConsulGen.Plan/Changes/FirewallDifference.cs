@@ -8,8 +8,23 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
     // Thousands of hosts have the same callers, each with thousands of addresses.
     private readonly ConcurrentDictionary<string, (string Opened, string Closed)> _known = [];
 
+    private readonly ConcurrentDictionary<(AlikeGroup Old, AlikeGroup New), KeyChange?> _ofAlike = [];
+
     /// <returns>Null if the firewall stays the same.</returns>
     public KeyChange? Compare(Host old, Host next)
+    {
+        if (old.Firewall is null && next.Firewall is null)
+            return null;
+        // The inventories' own templates can print anything of a host.
+        return old.Name == next.Name
+            && (oldTopology.Templates, newTopology.Templates) == (TemplateSet.BuiltIn, TemplateSet.BuiltIn)
+            && oldTopology.Alike.GroupOf(old) is { } before
+            && newTopology.Alike.GroupOf(next) is { } after
+            ? _ofAlike.GetOrAdd((before, after), pair => CompareFiles(pair.Old.Common, pair.New.Common))
+            : CompareFiles(old, next);
+    }
+
+    private KeyChange? CompareFiles(Host old, Host next)
     {
         if (HostServiceFiles.FirewallBetween(old, oldTopology, next, newTopology) is not var (was, becomes))
             return null;
@@ -49,8 +64,11 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
 
     private static string Only(List<Callers> callers, List<Callers> others)
     {
-        var accepted = new AddressSet(others.SelectMany(c => c.Sources));
-        var sources = callers.SelectMany(c => c.Sources).Distinct().Where(source => !accepted.Contains(source));
+        var accepted = new AddressSet(others.SelectMany(c => c.Networks));
+        var sources = callers
+            .SelectMany(c => c.Sources)
+            .Except(others.SelectMany(c => c.Sources))
+            .Where(source => !accepted.Contains(source));
         return HostNames.Short(sources.Select(source => accepted.Overlaps(source) ? "the rest of " + source : source));
     }
 }

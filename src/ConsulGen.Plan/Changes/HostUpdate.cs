@@ -33,8 +33,9 @@ public readonly record struct HostChange(Host Host, HostUpdate Update, Immutable
 /// <summary>Makes the decisions of the playbook and of <c>install.sh</c> from the inventories.</summary>
 internal static class HostUpdates
 {
-    public static HostUpdate Find(Agent? old, Agent? next, ImmutableArray<KeyChange> keys)
+    public static HostUpdate Find(AgentChange change, Topology before, Topology after)
     {
+        var (old, next, keys) = (change.Old, change.New, change.Keys);
         if (old is null || next is null)
             return old is null ? HostUpdate.Add : HostUpdate.Remove;
         if (Identity(old) != Identity(next))
@@ -42,9 +43,13 @@ internal static class HostUpdates
         // These keys are in no file of the host.
         if (keys.All(k => k is { Path: "zone" or "managed" or "consul.version", Class: ChangeClass.NoEffect }))
             return HostUpdate.None;
-        if (keys.Any(k => k.Class >= ChangeClass.Restart) || !ValueComparison.AreEqual(AtStart(old), AtStart(next)))
+        if (keys.Any(k => k.Class >= ChangeClass.Restart))
             return HostUpdate.Restart;
-        return keys.All(k => IsBesideConsul(k.Path, next)) ? HostUpdate.Files : HostUpdate.Reload;
+        if (keys.All(k => IsBesideConsul(k.Path, next)))
+            return HostUpdate.Files;
+        return ValueComparison.AreEqual(RestartSettings.Select(old, before), RestartSettings.Select(next, after))
+            ? HostUpdate.Reload
+            : HostUpdate.Restart;
     }
 
     /// <summary>
@@ -60,13 +65,6 @@ internal static class HostUpdates
             agent.IsServer,
             agent.IsServer ? agent.Ports.Server.Number : 0,
             agent.IsServer ? agent.Ports.SerfLan.Number : 0
-        );
-
-    /// <summary>The playbook changes the gossip key in the keyring.</summary>
-    private static MapValue AtStart(Agent agent) =>
-        MapValue.Sorted(
-            RestartSettings.Select(agent, agent.Config).Entries.Where(e => e.Key != "encrypt"),
-            Origin.Derived
         );
 
     private static bool IsBesideConsul(string path, Agent agent) =>

@@ -16,7 +16,8 @@ internal static class TopologyDifference
                 before is null || after is null
                     ? []
                     : With(difference.Compare(before, after), firewalls.Compare(before, after));
-            matches[i] = matches[i] with { Keys = keys, Update = HostUpdates.Find(before, after, keys) };
+            var change = matches[i] with { Keys = keys };
+            matches[i] = change with { Update = HostUpdates.Find(change, old, next) };
         });
         var agents = StableOrder.Sort(matches, (a, b) => Compare(a.Agent, b.Agent));
         var byDatacenter = agents

@@ -5,17 +5,12 @@ internal sealed class AgentConfigEmitter : IAgentEmitter
 {
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
-        var config = SecretSplit.Split(agent).Config;
-        var text = AgentConfigFile.IsJson(agent)
+        var config = SecretSplit.OpenPart(agent.Config);
+        var path = AgentConfigFile.PathOf(agent);
+        var text = path.EndsWith(".json", StringComparison.Ordinal)
             ? JsonWriter.Write(config)
             : HclWriter.Write(config, GeneratedComment.Text);
-        yield return new HostFile(
-            AgentConfigFile.PathOf(agent),
-            new Content(text),
-            "0640",
-            "root",
-            agent.Install.Group
-        );
+        yield return new HostFile(path, new Content(text), "0640", "root", agent.Install.Group);
     }
 }
 

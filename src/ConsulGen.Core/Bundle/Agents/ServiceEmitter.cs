@@ -8,7 +8,7 @@ internal sealed class ServiceEmitter : IAgentEmitter
         if (agent.Services.IsEmpty)
             yield break;
         var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var service in SecretSplit.Split(agent).Services)
+        foreach (var service in agent.Services.Where(s => !s.Definition.HoldsSecret))
         {
             var document = MapValue.InOrder(("service", service.Definition));
             var json = agent.Install.Json || HclLimits.Exceeds(service.Definition, "service.");

@@ -65,7 +65,7 @@ internal sealed class ComposeTopology
     /// <summary>Secrets whose values aren't in the bundle.</summary>
     public static IEnumerable<SecretDefinition> SecretsOf(Agent agent) =>
         SecretValue
-            .NamesIn(SecretSplit.Split(agent).Secrets)
+            .NamesIn(SecretSplit.SecretsOf(agent))
             .Select(n => agent.Secrets[n])
             .Where(s => s.Source != SecretSource.Literal);
 

@@ -6,7 +6,7 @@ namespace ConsulGen.Core;
 /// Writes a host's firewall. It only affects Consul's ports, so it locks nobody out, and works together with the host's
 /// other rules.
 /// </summary>
-internal sealed class FirewallEmitter : IHostEmitter
+internal sealed class FirewallEmitter : IHostEmitter, ISharedEmitter
 {
     /// <summary>firewalld's limit, because it creates chains with this name.</summary>
     private const int LongestPolicyName = 17;

@@ -10,7 +10,7 @@ internal static class HclWriter
 
     public static string Write(MapValue root, string? comment = null)
     {
-        var text = new StringBuilder();
+        var text = new StringBuilder(capacity: 768);
         Comments.WriteHeader(text, comment);
         Attributes(text, root, 0);
         return text.ToString();

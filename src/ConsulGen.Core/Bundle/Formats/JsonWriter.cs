@@ -16,12 +16,13 @@ public static partial class JsonWriter
     /// <exception cref="InvalidOperationException">It contains a secret.</exception>
     public static string Write(MapValue root)
     {
-        var buffer = new ArrayBufferWriter<byte>();
+        var buffer = new ArrayBufferWriter<byte>(initialCapacity: 1024);
         using (var json = new Utf8JsonWriter(buffer, Options))
             Write(json, root);
         // Callers replace ForbiddenCharacters.Mark, which the encoder has escaped.
         var text = Encoding.UTF8.GetString(buffer.WrittenSpan);
-        return EscapedMark().Replace(text, "$1" + ForbiddenCharacters.Mark) + "\n";
+        var hasMark = text.Contains(@"\uE123", StringComparison.Ordinal);
+        return (hasMark ? EscapedMark().Replace(text, "$1" + ForbiddenCharacters.Mark) : text) + "\n";
     }
 
     /// <summary>A string with its quotes, which YAML and terminals read too.</summary>
@@ -53,6 +54,9 @@ public static partial class JsonWriter
                 break;
             case ScalarValue { Kind: ScalarKind.String } text:
                 json.WriteStringValue(text.Text);
+                break;
+            case ScalarValue { Kind: ScalarKind.Boolean } flag:
+                json.WriteBooleanValue(flag.Text == "true");
                 break;
             default:
                 // Keeps the digits of a number.

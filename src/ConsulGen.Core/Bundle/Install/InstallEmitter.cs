@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace ConsulGen.Core;
 
 /// <summary>
@@ -21,49 +23,45 @@ internal sealed class InstallEmitter : ITopologyEmitter
 /// </summary>
 internal static class InstallConf
 {
-    /// <param name="hidden">The part of the configuration that <see cref="SecretsTemplate"/> writes.</param>
-    public static StringBuilder Create(Agent agent, Topology topology, MapValue hidden, IReadOnlyList<HostFile> files)
+    private static readonly SearchValues<char> Controls = SearchValues.Create([
+        .. Enumerable.Range(0, 0xa0).Select(c => (char)c).Where(char.IsControl),
+    ]);
+
+    public static StringBuilder Create(
+        Agent agent,
+        Topology topology,
+        SecretsTemplate hidden,
+        IReadOnlyList<HostFile> files
+    )
     {
         var (install, copies) = (agent.Install, topology.RequiredSecrets.For(agent));
+        var common = topology.Alike.Share(agent, a => new CommonLines(a));
         var text = Head(agent, topology, agent.Role.Name, install.ServiceManager, install.Unit);
-        Set(text, "binary", install.Binary);
-        Set(text, "version", install.Version.ToString());
-        Set(text, "install", install.Method);
-        foreach (var checksum in install.Source.Map("sha256").Entries)
-            Set(text, "sha256", $"{checksum.Key} {checksum.Value}");
-        Set(text, "config_dir", install.ConfigDir);
-        Set(text, "data_dir", agent.DataDirectory?.TrimEnd('/'));
-        Set(text, "user", install.User);
-        Set(text, "group", install.Group);
-        if (HttpApi.FromAgent(agent) is { } api)
-        {
-            Set(text, "api", api.Address);
-            Set(text, "ca", api.Ca);
-            Set(text, "cert", api.Client?.Certificate);
-            Set(text, "key", api.Client?.Key);
-        }
-
+        text.Append(common.Installation);
+        var api = HttpApi.FromAgent(agent);
+        Set(text, "api", api?.Address);
+        Set(text, "ca", api?.Ca);
+        Set(text, "cert", api?.Client?.Certificate);
+        Set(text, "key", api?.Client?.Key);
         // The API starts last.
-        var port = HttpApi.FromAgent(agent) is { Socket: null } tcp ? tcp.Address.Split(':')[^1] : null;
-        Set(text, "listens", port ?? $"{agent.Ports.SerfLan.Number}");
-        Set(text, "restart_hash", RestartHash(agent));
-        Set(text, "backup", files.FirstOrDefault(f => f.Path == $"/usr/local/sbin/{install.Unit}-backup")?.Path);
+        Set(text, "listens", api is { Socket: null } ? api.Address.Split(':')[^1] : $"{agent.Ports.SerfLan.Number}");
+        Set(text, "restart_hash", RestartHash(agent, topology));
+        var backup = $"/usr/local/sbin/{install.Unit}-backup";
+        Set(text, "backup", files.Any(f => f.Path == backup) ? backup : null);
         Set(text, "backup_dir", agent.ActiveBackup?.Dir);
-        SetSecurity(text, agent, topology);
-        foreach (var directory in AgentPaths.Directories(agent))
-            if (directory.Mode.Length > 0)
-                Set(text, "directory", $"{directory.Mode} {directory.Owner} {directory.Group} {directory.Path}");
+        text.Append(common.Encryption);
+        SetTokens(text, agent, topology);
+        text.Append(common.Directories);
         Files(text, agent, files);
         foreach (var (app, file, action) in AppFile.ListFor(agent, topology))
             Set(text, "app_file", $"{app.Name} {action} {file.Path}");
 
-        var secrets = SecretValue.NamesIn(hidden).Select(name => agent.Secrets[name]).ToList();
-        var needed = AgentFiles
-            .RequiredFiles(agent)
-            .Select(f => f.Path)
-            .Concat(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
+        var secrets = hidden.Names.ConvertAll(name => agent.Secrets[name]);
+        var needed = common
+            .RequiredFiles.Concat(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
             .Concat(copies.Select(c => c.Path).OfType<string>())
-            .Except(files.Select(f => f.Path), StringComparer.Ordinal);
+            .Distinct(StringComparer.Ordinal)
+            .Where(path => !files.Any(f => f.Path == path));
         foreach (var path in needed)
             Set(
                 text,
@@ -76,17 +74,14 @@ internal static class InstallConf
             );
         foreach (var secret in secrets)
             Set(text, "secret", secret.Source == SecretSource.File ? $"{secret.Name} {secret.Text}" : secret.Name);
-        foreach (var name in SecretValue.NamesIn(RestartSettings.Select(agent, hidden.Without("encrypt"))))
+        foreach (var name in hidden.RestartNames)
             Set(text, "restart_secret", name);
         Sources(text, copies);
         return text;
     }
 
-    private static void SetSecurity(StringBuilder text, Agent agent, Topology topology)
+    private static void SetTokens(StringBuilder text, Agent agent, Topology topology)
     {
-        Set(text, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);
-        Set(text, "gossip_key", agent.Config.Text("encrypt") is { Length: > 0 } key ? key : null);
-        Set(text, "ca_file", TlsFiles.UsedBy(agent).Cas.FirstOrDefault());
         if ((agent.Acl.TokenFor("agent") ?? agent.Acl.DefaultToken) is SecretValue token)
             Set(text, "agent_token", topology.RequiredSecrets.Locate(agent, token)?.Reference);
         var createsToken = agent is { IsServer: true, Acl: { IsOn: true, IsInPrimary: true, FirstToken: null } };
@@ -119,7 +114,8 @@ internal static class InstallConf
 
     private static StringBuilder Head(Host host, Topology topology, string role, string manager, string unit)
     {
-        var text = new StringBuilder().Line("# Generated by consulgen. Edit the inventory, not this file.");
+        var text = new StringBuilder(capacity: 2048);
+        text.Line("# Generated by consulgen. Edit the inventory, not this file.");
         Set(text, "cluster", topology.Name);
         Set(text, "datacenter", host.Datacenter);
         Set(text, "node", host.Name);
@@ -133,9 +129,11 @@ internal static class InstallConf
     private static void Files(StringBuilder text, Host host, IReadOnlyList<HostFile> files)
     {
         foreach (var file in files)
-            Set(text, "file", $"{file.Mode} {file.Owner} {file.Group} {file.Path}");
+            Set(text, "file", string.Join(' ', file.Mode, file.Owner, file.Group, file.Path));
+        var firewall = new FirewallUnit(host);
+        string[] rules = host.Firewall is null ? [] : [firewall.RulesFile, firewall.UfwScript];
         foreach (var file in files)
-            if (HelperOf(file.Path, host) is { } helper)
+            if (HelperOf(file.Path, host, rules) is { } helper)
                 Set(text, "helper", $"{helper} {file.Path}");
         if (host.Firewall is not { Tool: var tool })
             return;
@@ -143,22 +141,19 @@ internal static class InstallConf
         var name = tool switch
         {
             FirewallTool.Firewalld => Path.GetFileNameWithoutExtension(policy?.Path),
-            FirewallTool.Ufw => new FirewallUnit(host).UfwMark,
-            _ => new FirewallUnit(host).Name,
+            FirewallTool.Ufw => firewall.UfwMark,
+            _ => firewall.Name,
         };
         Set(text, "firewall", tool.ToString().ToLowerInvariant());
         Set(text, "firewall_name", name);
     }
 
     /// <summary>The unit beside Consul or the proxy that must restart when the file changes.</summary>
-    private static string? HelperOf(string path, Host host)
+    /// <param name="rules">The paths that the rules of nftables or ufw can have.</param>
+    private static string? HelperOf(string path, Host host, string[] rules)
     {
-        var firewall = new FirewallUnit(host);
-        if (
-            host.Firewall is not null
-            && (path == firewall.RulesFile || path == firewall.UfwScript || IsIn("/etc/firewalld/"))
-        )
-            return firewall.Unit + "-firewall.service";
+        if (host.Firewall is not null && (rules.Contains(path) || IsIn("/etc/firewalld/")))
+            return new FirewallUnit(host).Unit + "-firewall.service";
         if (
             path.EndsWith("-backup.timer", StringComparison.Ordinal)
             || path.EndsWith("-dns.service", StringComparison.Ordinal)
@@ -176,7 +171,7 @@ internal static class InstallConf
     private static void Set(StringBuilder text, string name, string? value)
     {
         // A path with a line break cannot be written, so install.sh does not look for that file.
-        if (value is not null && !value.Any(char.IsControl))
+        if (value is not null && !value.ContainsAny(Controls))
             text.Append(name).Append('=').Line(value);
     }
 
@@ -184,13 +179,43 @@ internal static class InstallConf
     /// Stays the same as long as a reload is enough. Turning TLS or gossip encryption on or off needs a restart,
     /// whatever its keys are. Another gossip key needs none, because the keyring is rotated.
     /// </summary>
-    private static string RestartHash(Agent agent)
+    private static string RestartHash(Agent agent, Topology topology)
     {
-        var config = agent.Config.Without("encrypt");
-        var text = JsonWriter.Write(
-            (MapValue)SecretsTemplate.ReplaceSecretsWithNames(RestartSettings.Select(agent, config))
-        );
+        var settings = (MapValue)SecretsTemplate.ReplaceSecretsWithNames(RestartSettings.Select(agent, topology));
+        var text = JsonWriter.Write(settings);
         return new Content($"{text}TLS: {agent.Tls.IsOn}, gossip key: {agent.Gossip.HasKey}").Hash;
+    }
+
+    /// <summary>What is the same for <see cref="AlikeAgents"/>.</summary>
+    private sealed class CommonLines
+    {
+        public CommonLines(Agent agent)
+        {
+            var install = agent.Install;
+            Set(Installation, "binary", install.Binary);
+            Set(Installation, "version", install.Version.ToString());
+            Set(Installation, "install", install.Method);
+            foreach (var checksum in install.Source.Map("sha256").Entries)
+                Set(Installation, "sha256", $"{checksum.Key} {checksum.Value}");
+            Set(Installation, "config_dir", install.ConfigDir);
+            Set(Installation, "data_dir", agent.DataDirectory?.TrimEnd('/'));
+            Set(Installation, "user", install.User);
+            Set(Installation, "group", install.Group);
+            Set(Encryption, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);
+            Set(Encryption, "gossip_key", agent.Config.Text("encrypt") is { Length: > 0 } key ? key : null);
+            Set(Encryption, "ca_file", TlsFiles.UsedBy(agent).Cas.FirstOrDefault());
+            foreach (var (path, mode, owner, group) in AgentPaths.Directories(agent).Where(d => d.Mode.Length > 0))
+                Set(Directories, "directory", $"{mode} {owner} {group} {path}");
+            RequiredFiles = [.. AgentFiles.RequiredFiles(agent).Select(f => f.Path)];
+        }
+
+        public StringBuilder Installation { get; } = new();
+
+        public StringBuilder Encryption { get; } = new();
+
+        public StringBuilder Directories { get; } = new();
+
+        public string[] RequiredFiles { get; }
     }
 }
 
@@ -198,20 +223,37 @@ internal static class InstallConf
 /// The template of a host's <c>secrets.json</c>. <c>@name@</c> stands for the value of a secret. Any other <c>@</c> is
 /// written as <c>\u0040</c>, so <c>install.sh</c> never mistakes it for a secret.
 /// </summary>
-internal static class SecretsTemplate
+internal sealed class SecretsTemplate
 {
-    public static StringBuilder Create(MapValue secrets) =>
-        new StringBuilder().Append(
-            JsonWriter
-                .Write((MapValue)ReplaceSecretsWithNames(secrets))
-                .Replace("@", "\\u0040", StringComparison.Ordinal)
-                .Replace(ForbiddenCharacters.Mark, '@')
-        );
+    private SecretsTemplate(Agent agent)
+    {
+        var secrets = SecretSplit.SecretsOf(agent);
+        Names = [.. SecretValue.NamesIn(secrets)];
+        RestartNames = [.. SecretValue.NamesIn(RestartSettings.Select(agent, secrets.Without("encrypt")))];
+        if (secrets.IsEmpty)
+            return;
+        var json = JsonWriter.Write((MapValue)ReplaceSecretsWithNames(secrets));
+        Content = new(json.Replace("@", "\\u0040", StringComparison.Ordinal).Replace(ForbiddenCharacters.Mark, '@'));
+    }
+
+    /// <summary>Null if the agent has no secrets.</summary>
+    public Content? Content { get; }
+
+    /// <summary>The secrets in it, in ordinal order.</summary>
+    public List<string> Names { get; }
+
+    /// <summary>The secrets whose new value needs a restart.</summary>
+    public List<string> RestartNames { get; }
+
+    /// <remarks>A service with a secret is in the file as a whole, also with the agent's own values.</remarks>
+    public static SecretsTemplate For(Agent agent, Topology topology) =>
+        SecretSplit.HasSecretService(agent) ? new(agent) : topology.Alike.Share(agent, a => new SecretsTemplate(a));
 
     /// <summary>Replaces secrets by their names, between two characters that no other value can have.</summary>
     public static Value ReplaceSecretsWithNames(Value value) =>
         value switch
         {
+            { HoldsSecret: false } => value,
             SecretValue secret => ScalarValue.From(
                 $"{ForbiddenCharacters.Mark}{secret.Name}{ForbiddenCharacters.Mark}"
             ),

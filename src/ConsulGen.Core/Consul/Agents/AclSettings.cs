@@ -51,7 +51,13 @@ public readonly struct AclSettings(Agent agent)
         NullIfEmpty(_acl.At("tokens", purpose)) ?? NullIfEmpty(agent.Config[OldNameOf(purpose)]);
 
     /// <summary>The key of a token before 1.4.0. The API of releases before 1.4.3 uses it too.</summary>
-    public static string OldNameOf(string purpose) => purpose == "default" ? "acl_token" : $"acl_{purpose}_token";
+    public static string OldNameOf(string purpose) =>
+        purpose switch
+        {
+            "default" => "acl_token",
+            "agent" => "acl_agent_token",
+            _ => $"acl_{purpose}_token",
+        };
 
     /// <summary>The key of a token, in the spelling that the agent's release accepts.</summary>
     /// <param name="purpose">A key of <c>acl.tokens</c>.</param>

@@ -67,6 +67,8 @@ public static class CertificateNames
     public static bool IsReserved(string name, Agent? holder)
     {
         const StringComparison IgnoreCase = StringComparison.OrdinalIgnoreCase;
+        if (!name.Contains("server.", IgnoreCase) && !name.Contains('*', StringComparison.Ordinal))
+            return false;
         var domain = "." + (holder is null ? "consul" : DnsService.DomainOf(holder));
         var dns = name.Split(':', 2)[1].TrimEnd('.');
         return dns.EndsWith(domain, IgnoreCase)

@@ -44,7 +44,7 @@ public sealed class AgentKey
     public string Description => Text(_json, "description");
 
     /// <summary>The first release that doesn't know the key and therefore doesn't start.</summary>
-    public ConsulVersion? Removed => FindVersion("removed");
+    public ConsulVersion? Removed => Parsed.Removed;
 
     /// <summary>The first release that only warns about the removed key.</summary>
     public ConsulVersion? ToleratedFrom => FindVersion("tolerated_from");
@@ -55,21 +55,21 @@ public sealed class AgentKey
     public ConsulVersion? WarnsSince => FindVersion("warns_since");
 
     /// <summary>The keys that replace it, oldest first.</summary>
-    public ImmutableArray<KeyReplacement> Replacements => Find("replacement") is { } json ? ReadReplacements(json) : [];
+    public ImmutableArray<KeyReplacement> Replacements => Parsed.Replacements;
 
     /// <summary>
     /// The first release that applies a new value with <c>consul reload</c>. Null if a restart is needed.
     /// </summary>
-    public ConsulVersion? ReloadableSince => FindVersion("reloadable_since");
+    public ConsulVersion? ReloadableSince => Parsed.ReloadableSince;
 
     /// <summary>The first release that reads the key but ignores it.</summary>
     public ConsulVersion? WithoutEffectSince => FindVersion("without_effect_since");
 
     /// <summary>Whether clients ignore the key.</summary>
-    public bool IsForServers => IsTrue("server_only");
+    public bool IsForServers => Parsed.IsForServers;
 
     /// <summary>Whether servers ignore the key.</summary>
-    public bool IsForClients => IsTrue("client_only");
+    public bool IsForClients => Parsed.IsForClients;
 
     /// <summary>Whether an agent with the wrong role refuses to start, instead of ignoring the key.</summary>
     public bool IsRefusedElsewhere => IsTrue("refused_elsewhere");
@@ -94,8 +94,7 @@ public sealed class AgentKey
     /// The default in all known releases. Null if it is unknown. <see cref="DefaultChanges"/> has
     /// those that changed.
     /// </summary>
-    public string? Default =>
-        Find("default") is { ValueKind: JsonValueKind.String } text ? Text(text) : Find("default")?.GetRawText();
+    public string? Default => Parsed.Default;
 
     /// <summary>A JSON value for examples. Null if none is needed.</summary>
     public string? Example => Find("example")?.GetRawText();
@@ -113,6 +112,16 @@ public sealed class AgentKey
 
     /// <summary>The key that a release uses instead. Null if this one is still right.</summary>
     public KeyReplacement? ReplacementFor(ConsulVersion version) => Replacements.LastOrDefault(r => version >= r.Since);
+
+    private Fields Parsed =>
+        field ??= new(
+            FindVersion("removed"),
+            FindVersion("reloadable_since"),
+            Find("replacement") is { } json ? ReadReplacements(json) : [],
+            IsTrue("server_only"),
+            IsTrue("client_only"),
+            Find("default") is { ValueKind: JsonValueKind.String } text ? Text(text) : Find("default")?.GetRawText()
+        );
 
     private JsonElement? Find(string field) => _json.TryGetProperty(field, out var value) ? value : null;
 
@@ -144,6 +153,16 @@ public sealed class AgentKey
     private static ConsulVersion Version(JsonElement json) =>
         ConsulVersion.Parse(Text(json))
         ?? throw new InvalidDataException($"agent-keys.json: {json.GetRawText()} is no version");
+
+    /// <summary>The fields that are read for each host, so they are parsed once.</summary>
+    private sealed record Fields(
+        ConsulVersion? Removed,
+        ConsulVersion? ReloadableSince,
+        ImmutableArray<KeyReplacement> Replacements,
+        bool IsForServers,
+        bool IsForClients,
+        string? Default
+    );
 }
 
 /// <summary>The new key for a deprecated or removed one.</summary>

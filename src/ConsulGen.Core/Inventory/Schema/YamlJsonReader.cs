@@ -52,7 +52,7 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
         return true;
     }
 
-    private IEnumerable<(JsonToken Token, object? Value, YamlNode Node)> Tokens(YamlNode node)
+    private IEnumerable<(JsonToken Token, object? Value, YamlNode Node)> Tokens(YamlNode node, bool isHosts = false)
     {
         switch (node)
         {
@@ -68,17 +68,31 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
                 break;
             case YamlMapping mapping:
                 yield return (JsonToken.StartObject, null, node);
-                foreach (var (key, value) in mapping.Entries)
+                foreach (var (key, value) in isHosts ? WithoutAlikeHosts(mapping) : mapping.Entries)
                 {
                     yield return (JsonToken.PropertyName, key.Text, key);
                     _keys[value] = key;
-                    foreach (var token in Tokens(value))
+                    foreach (var token in Tokens(value, key.Text == "hosts"))
                         yield return token;
                 }
 
                 yield return (JsonToken.EndObject, null, node);
                 break;
         }
+    }
+
+    /// <summary>
+    /// The schema accepts any name and any string as an address. So of all hosts that have nothing else, the first one
+    /// stands for the others.
+    /// </summary>
+    private static ImmutableArray<YamlEntry> WithoutAlikeHosts(YamlMapping hosts)
+    {
+        var first = hosts.Entries.FirstOrDefault(HasOnlyAddress);
+        return hosts.Entries.RemoveAll(host => host != first && HasOnlyAddress(host));
+
+        static bool HasOnlyAddress(YamlEntry host) =>
+            host.Value is YamlMapping { Entries: [{ Key.Text: "address", Value: YamlScalar address }] }
+            && CoreSchema.Resolve(address).Kind == ScalarKind.String;
     }
 
     private static IEnumerable<YamlMapping> Mappings(YamlNode node) =>

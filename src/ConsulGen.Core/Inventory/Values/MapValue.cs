@@ -105,13 +105,16 @@ public sealed class MapValue : Value
 
     public MapValue Without(params ReadOnlySpan<string> keys)
     {
-        var kept = ImmutableArray.CreateBuilder<Entry>(Entries.Length);
-        foreach (var entry in Entries)
+        var removed = 0;
+        foreach (var key in keys)
+            removed += IndexOf(key) < 0 ? 0 : 1;
+        if (removed == 0)
+            return this;
+        var kept = ImmutableArray.CreateBuilder<Entry>(Math.Max(0, Entries.Length - removed));
+        foreach (ref readonly var entry in Entries.AsSpan())
             if (!keys.Contains(entry.Key))
                 kept.Add(entry);
-        return kept.Count == Entries.Length
-            ? this
-            : new MapValue(kept.DrainToImmutable(), _isSorted) { Origin = Origin };
+        return new MapValue(kept.DrainToImmutable(), _isSorted) { Origin = Origin };
     }
 
     /// <summary>Replaces each value. Returns the same map if nothing changes.</summary>

@@ -120,8 +120,8 @@ public sealed class SecretValue(string name) : Value
         {
             { HoldsSecret: false } => [],
             SecretValue secret => [secret.Name],
-            ListValue list => [.. list.Items.SelectMany(NamesIn)],
-            MapValue map => [.. map.Entries.SelectMany(e => NamesIn(e.Value))],
+            ListValue list => [.. list.Items.Where(i => i.HoldsSecret).SelectMany(NamesIn)],
+            MapValue map => [.. map.Entries.Where(e => e.Value.HoldsSecret).SelectMany(e => NamesIn(e.Value))],
             _ => [],
         };
 }

@@ -262,7 +262,8 @@ internal sealed class HostResolver
             Security = draft.Security,
             IsManaged = draft.Level.IsManaged,
             Firewall = Firewall(draft),
-            Vars = draft.Placeholders.Vars,
+            // The function would keep the placeholders of each host in memory.
+            Vars = draft.Level.Vars.IsEmpty ? () => MapValue.Empty : draft.Placeholders.Vars,
             DnsForward = draft.Level is { IsManaged: true, DnsForward: { Kind: not ScalarKind.Null } resolver }
                 ? resolver
                 : null,

@@ -13,7 +13,7 @@ internal sealed class ReservedCertificateName()
         List<LoadBalancer> balancers = [.. topology.LoadBalancers];
         if (
             !topology.Agents.Any(agent =>
-                !TlsFiles.UsedBy(agent).Certificates.IsEmpty
+                !agent.Tls.IsEmpty
                 && CertificateNames.ForAgent(agent, balancers).Any(name => CertificateNames.IsReserved(name, agent))
             )
         )

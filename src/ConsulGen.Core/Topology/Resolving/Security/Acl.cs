@@ -78,6 +78,9 @@ internal sealed class AgentTokens
     /// <summary>The hosts of a group share their <c>acl</c> map, also after the tokens are added.</summary>
     private readonly Dictionary<(MapValue Preset, MapValue Acl, string Purposes), MapValue> _withTokens = [];
 
+    /// <summary>The last result, which the next host of the same group needs too.</summary>
+    private (TokenInputs Inputs, MapValue Acl)? _last;
+
     /// <summary>
     /// Adds a reference to a secret for each token that the agent needs and the inventory doesn't set.
     /// </summary>
@@ -86,6 +89,19 @@ internal sealed class AgentTokens
     {
         if (presets.Acl is not { } preset)
             return agent;
+        // In older releases, the tokens also depend on the services.
+        if (!agent.Version.Has(Feature.FileServiceToken))
+            return AddTo(agent, preset, declared);
+        var inputs = new TokenInputs(preset, declared, agent.Datacenter, agent.IsServer, agent.Version, agent.Ports);
+        if (_last is { } last && last.Inputs == inputs)
+            return WithAcl(agent, last.Acl);
+        agent = AddTo(agent, preset, declared);
+        _last = (inputs, agent.Config.Map("acl"));
+        return agent;
+    }
+
+    private Agent AddTo(Agent agent, MapValue preset, MapValue declared)
+    {
         if (!agent.Acl.IsOn || !agent.Version.Has(Feature.ChosenTokenSecrets))
             return agent;
         var written = declared.Map("acl");
@@ -122,8 +138,14 @@ internal sealed class AgentTokens
             _withTokens.Add(key, acl);
         }
 
-        return agent with { Config = agent.Config.Select(e => e.Key == "acl" ? acl : e.Value) };
+        return WithAcl(agent, acl);
     }
+
+    private static Agent WithAcl(Agent agent, MapValue acl) =>
+        agent with
+        {
+            Config = agent.Config.Select(e => e is { Key: "acl", Value: MapValue } ? acl : e.Value),
+        };
 
     /// <summary>
     /// The inventory says <c>tokens: null</c> or <c>tokens: { agent: null }</c>. Agents get their tokens in another
@@ -157,4 +179,13 @@ internal sealed class AgentTokens
     }
 
     private static bool IsRemoved(Value? value) => value is ScalarValue { Kind: ScalarKind.Null };
+
+    private readonly record struct TokenInputs(
+        MapValue Preset,
+        MapValue Declared,
+        string Datacenter,
+        bool IsServer,
+        ConsulVersion Version,
+        Ports Ports
+    );
 }
