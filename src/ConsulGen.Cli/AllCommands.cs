@@ -35,10 +35,14 @@ internal static class AllCommands
     /// <summary>The whole command line, for the completions and the manual page.</summary>
     public static ProgramUsage Usage() => ProgramUsage.FromOptions(Options);
 
-    public static int Run(object options, CliContext context) =>
-        Array
-            .Find(All, v => v.Options == options.GetType())
-            .Run(options, context with { IsQuiet = options is CommandOptions { Quiet: true } });
+    public static int Run(object options, CliContext context)
+    {
+        var run = Array.Find(All, v => v.Options == options.GetType()).Run;
+        context = context with { IsQuiet = options is CommandOptions { Quiet: true } };
+        return context.IsQuiet || options is LspOptions
+            ? run(options, context)
+            : context.Progress.Run(() => run(options, context));
+    }
 
     /// <typeparam name="T">CommandLineParser creates it by reflection, so the native build must keep all of
     /// it.</typeparam>

@@ -45,6 +45,7 @@ internal static class BuildCommand
     {
         if (options.Format is not (Hosts or Compose))
             return context.RefuseFormat(options.Format, Hosts, Compose);
+        context.Progress.Begin("Checking the inventory");
         return BaseInventory
             .Resolve(options.Inventory, [], context, options.Profile)
             .Max(found => Build(found.Inventory, options, context));
@@ -75,11 +76,8 @@ internal static class BuildCommand
         }
 
         LinkPolicy.Check(options.Output);
-        using var progress = new ProgressLine(
-            context.IsQuiet ? null : context.Screen,
-            $"writing {Target(options, bundle)}"
-        );
-        var writer = new BundleWriter(options.Output, progress.Count);
+        context.Progress.Begin(options.Check ? "Comparing file" : "Building file");
+        var writer = new BundleWriter(options.Output, context.Progress.Count);
         return options.Check ? Check(writer, bundle, options, context) : Write(writer, bundle, options, context);
     }
 

@@ -33,8 +33,7 @@ internal static class FileWatcher
             if (context.HasLostReader())
                 return ExitCode.Ok;
             context.Note("Waiting for changes. Press Ctrl-C to stop.");
-            while (seen.All(file => ReadStamp(file.Key) == file.Value))
-                Thread.Sleep(Pause);
+            context.Progress.Pause(() => WaitForChange(seen));
 
             SourceText? Remember(string path)
             {
@@ -42,6 +41,13 @@ internal static class FileWatcher
                 return null;
             }
         }
+    }
+
+    private static bool WaitForChange(Dictionary<string, string> stamps)
+    {
+        while (stamps.All(file => ReadStamp(file.Key) == file.Value))
+            Thread.Sleep(Pause);
+        return true;
     }
 
     /// <summary>Changes if the file does, or the list of files in the directory.</summary>

@@ -270,15 +270,16 @@ public enum ChangeKind
 internal sealed class UnchangedBundle
 {
     private readonly LinkFreeDirectory _directory;
+    private readonly Action? _onFile;
     private bool _differs;
 
-    private UnchangedBundle(Bundle bundle, BundleDirectory place, LinkFreeDirectory directory)
+    private UnchangedBundle(Bundle bundle, BundleDirectory place, Action? onFile)
     {
-        _directory = directory;
+        (_directory, _onFile) = (new LinkFreeDirectory(place.DirectoryPath), onFile);
         _differs = DirectoryListing.EntryAt(Path.Join(place.DirectoryPath, Manifest.FileName)).Kind != EntryKind.File;
         Index = bundle.Index(CompareFiles);
         RelativePath.CheckDirectories(Index);
-        HasManifest = directory.Holds([Index.Manifest]);
+        HasManifest = _directory.Holds([Index.Manifest]);
         IsUnchanged = !_differs && HasManifest;
     }
 
@@ -290,10 +291,10 @@ internal sealed class UnchangedBundle
     /// <summary>Whether the manifest is the same.</summary>
     public bool HasManifest { get; }
 
-    public static UnchangedBundle Compare(Bundle bundle, BundleDirectory place)
+    public static UnchangedBundle Compare(Bundle bundle, BundleDirectory place, Action? onFile)
     {
         place.Check();
-        return new UnchangedBundle(bundle, place, new LinkFreeDirectory(place.DirectoryPath));
+        return new UnchangedBundle(bundle, place, onFile);
     }
 
     public BundleChanges Changes(ImmutableArray<BundleChange> changes) => new(changes, Index.Files.Length);
@@ -301,7 +302,11 @@ internal sealed class UnchangedBundle
     private void CompareFiles(IReadOnlyList<BundleFile> files)
     {
         foreach (var file in files)
+        {
             RelativePath.Check(file.Path);
+            _onFile?.Invoke();
+        }
+
         // After the first difference, the detailed comparison finds the others.
         if (!Volatile.Read(ref _differs) && !_directory.Holds(files))
             Volatile.Write(ref _differs, true);

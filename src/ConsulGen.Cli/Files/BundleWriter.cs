@@ -6,7 +6,7 @@ namespace ConsulGen.Cli;
 /// failure. Each change replaces the directory, so it can't be a mount point, and open shells must enter it again.
 /// </summary>
 /// <param name="outputDirectory">The parent directory. It is created if it is missing.</param>
-/// <param name="onFile">Called for each written file, from several threads.</param>
+/// <param name="onFile">Called for each file that is built, from several threads.</param>
 public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
 {
     /// <summary>What <see cref="Write"/> without force would report. Writes nothing.</summary>
@@ -17,7 +17,7 @@ public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
             directory => $"Can't read {directory}",
             place =>
             {
-                var survey = UnchangedBundle.Compare(bundle, place);
+                var survey = UnchangedBundle.Compare(bundle, place, onFile);
                 return survey.IsUnchanged
                     ? survey.Changes([])
                     : survey.Changes(Compare(place, survey.Index, force: false).Changes);
@@ -34,7 +34,7 @@ public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
             directory => $"Can't write {directory}, which is unchanged",
             place =>
             {
-                var survey = place.IsFree ? null : UnchangedBundle.Compare(bundle, place);
+                var survey = place.IsFree ? null : UnchangedBundle.Compare(bundle, place, onFile);
                 if (survey is not null && FindUnchanged(place, survey, force) is { } changes)
                     return changes;
                 Directory.CreateDirectory(outputDirectory);
@@ -45,11 +45,11 @@ public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
                     if (place.IsFree)
                         return WriteNew(place, bundle);
                     // Another build may have created it in the meantime.
-                    var index = (survey ?? UnchangedBundle.Compare(bundle, place)).Index;
+                    var index = (survey ?? UnchangedBundle.Compare(bundle, place, onFile)).Index;
                     var comparison = Compare(place, index, force);
                     if (comparison.HasWork)
                     {
-                        var staging = new StagingDirectory(place.Staging, place.DirectoryPath, bundle, onFile);
+                        var staging = new StagingDirectory(place.Staging, place.DirectoryPath, bundle);
                         staging.WriteNextBundle(comparison, index);
                         place.Swap();
                     }
@@ -65,7 +65,7 @@ public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
 
     private BundleChanges WriteNew(BundleDirectory place, Bundle bundle)
     {
-        var index = new StagingDirectory(place.Staging, place.DirectoryPath, bundle, onFile).WriteFirstBundle();
+        var index = new StagingDirectory(place.Staging, place.DirectoryPath, bundle).WriteFirstBundle(onFile);
         place.Swap();
         return new BundleChanges(
             [.. index.Files.Select(f => new BundleChange(f.Path, ChangeKind.Added))],

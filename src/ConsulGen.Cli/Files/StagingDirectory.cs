@@ -4,8 +4,7 @@ namespace ConsulGen.Cli;
 /// Creates the next bundle next to the current one. Unchanged files are hard links, so they aren't copied, and other
 /// programs' files keep their inode, owner and attributes.
 /// </summary>
-/// <param name="onFile">Is called for each written file.</param>
-internal sealed class StagingDirectory(string directory, string former, Bundle bundle, Action? onFile)
+internal sealed class StagingDirectory(string directory, string former, Bundle bundle)
 {
     private const UnixFileMode OwnerMayAll = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
@@ -22,7 +21,8 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
     private bool _umaskIsHarmless;
 
     /// <summary>Writes a new bundle in one pass, if there is no old one.</summary>
-    public BundleIndex WriteFirstBundle()
+    /// <param name="onFile">Is called for each file.</param>
+    public BundleIndex WriteFirstBundle(Action? onFile)
     {
         CreateRoot();
         MakeDirectory(new DiskEntry("", EntryKind.Directory));
@@ -40,6 +40,7 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
                 foreach (var parent in RelativePath.ParentsExcept(file.Path, previous))
                     MakeDirectory(new DiskEntry(parent, EntryKind.Directory));
                 Create(file);
+                onFile?.Invoke();
                 previous = file.Path;
             }
         }
@@ -101,11 +102,8 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
                 Create(file);
     }
 
-    private void Create(BundleFile file)
-    {
-        onFile?.Invoke();
+    private void Create(BundleFile file) =>
         FileContent.Create(Path.Join(_directory, file.Path), file.Content.Bytes, file.Executable, _umaskIsHarmless);
-    }
 
     private void LinkOrCopy(DiskEntry entry)
     {

@@ -30,7 +30,11 @@ internal static class InventoryInput
         if (path.Length == 0)
             throw new InputException("The name of the inventory is empty.");
         if (path == "-")
-            return new Read([new SourceText("<stdin>", ReadStandardInput(context))], "inventory", Reader(".", context));
+        {
+            var typed = context.Progress.Pause(() => ReadStandardInput(context));
+            return new Read([new SourceText("<stdin>", typed)], "inventory", Reader(".", context));
+        }
+
         if (Directory.Exists(path))
             return FromDirectory(path, context);
         return new Read(

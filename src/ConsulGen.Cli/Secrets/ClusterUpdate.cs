@@ -62,8 +62,7 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
             run.Try(() => values.Update(value));
         var certificates = new CertificateUpdate(this);
         if (required.NeedsCa && certificates.UpdateCa() is { } ca)
-            foreach (var certificate in required.Certificates)
-                run.Try(() => certificates.Update(certificate, ca));
+            ForEachCertificate(certificate => certificates.Update(certificate, ca));
         if (_missing.Count > 0)
             throw new SecretsException(DescribeMissing());
         DeleteUnneeded();
@@ -81,9 +80,11 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
         var ca = new CertificateAuthority(ReadPublic(Ca), store);
         CheckExpiry(Ca, ca.Dates.Expires);
         // Without the CA's key, nothing creates certificates for unmanaged hosts.
-        foreach (var certificate in required.Certificates)
+        ForEachCertificate(certificate =>
+        {
             if (certificate.Agent is not { IsManaged: false } || store.Entries.ContainsKey(certificate.Path))
-                run.Try(() => CheckCertificate(certificate, ca));
+                CheckCertificate(certificate, ca);
+        });
     }
 
     /// <summary>
@@ -118,6 +119,16 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
             store.Damaged(reference, "is missing").Message
                 + (rotateName is null ? "" : $" To replace it, add {RotateOption(rotateName)}.")
         );
+
+    private void ForEachCertificate(Action<RequiredCertificate> action)
+    {
+        run.Progress.Begin("Checking certificate", required.Certificates.Count);
+        foreach (var certificate in required.Certificates)
+        {
+            run.Progress.Count();
+            run.Try(() => action(certificate));
+        }
+    }
 
     private void CheckCertificate(RequiredCertificate certificate, CertificateAuthority ca)
     {

@@ -161,18 +161,8 @@ internal sealed class SecretStore
         var secret = files
             .Where(f => f.Value is not null && Entries.GetValueOrDefault(f.Key)?.Expires is null)
             .ToList();
-        try
-        {
-            // Each call takes half a second.
-            var texts = secret.AsParallel().Select(f => (f.Key, vault.Encrypt(f.Value!, Describe(f.Key)))).ToList();
-            foreach (var (file, text) in texts)
-                files[file] = text;
-        }
-        catch (AggregateException e) when (e.InnerException is SecretsException first)
-        {
-            throw first;
-        }
-
+        foreach (var (file, text) in secret.Zip(vault.Encrypt([.. secret.Select(f => (f.Value!, Describe(f.Key)))])))
+            files[file.Key] = text;
         foreach (var key in Entries.Keys.Where(IsHostKey).ToList())
             if ((files.GetValueOrDefault(key) ?? (_original.ContainsKey(key) ? ReadFile(key) : null)) is { } text)
                 Entries[key] = Entries[key] with { Encrypted = Hash(text) };

@@ -128,9 +128,9 @@ internal sealed class SecretValues(ClusterUpdate update)
         var program = secret.Command[0].Contains('/', StringComparison.Ordinal)
             ? Path.GetFullPath(secret.Command[0], directory)
             : secret.Command[0];
-        var result = ExternalProgram.Run(
-            new ProcessStartInfo(program, secret.Command[1..]) { WorkingDirectory = directory }
-        );
+        var start = new ProcessStartInfo(program, secret.Command[1..]) { WorkingDirectory = directory };
+        // It can ask for a password.
+        var result = update.Run.Progress.Pause(() => ExternalProgram.Run(start));
         return result.ExitCode == 0
             ? result.Output
             : throw new SecretsException(

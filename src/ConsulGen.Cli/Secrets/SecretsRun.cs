@@ -5,7 +5,9 @@ namespace ConsulGen.Cli;
 /// <summary>One run of <c>consulgen secrets</c>. It decides everything for all clusters before it writes.</summary>
 internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, Topology topology, CliContext context)
 {
-    private readonly AnsibleVault? _vault = options.VaultPasswordFile is { } file ? new AnsibleVault(file) : null;
+    private readonly AnsibleVault? _vault = options.VaultPasswordFile is { } file
+        ? new AnsibleVault(file, context.Progress)
+        : null;
 
     /// <param name="Cluster">The directory of a separate cluster; otherwise empty.</param>
     /// <param name="Action">Such as "created" or "taken over".</param>
@@ -16,6 +18,8 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     public SecretsOptions Options => options;
 
     public bool IsImported => topology.IsImported;
+
+    public ProgressLine Progress => context.Progress;
 
     public TimeSpan RenewBefore => renewBefore;
 
@@ -70,7 +74,9 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
             Try(cluster.Update);
         if (Problems.Count > 0)
             return;
-        directory.Commit([.. Clusters.SelectMany(Finish)]);
+        var files = Clusters.SelectMany(Finish).ToList();
+        Progress.Begin("Writing the secrets");
+        directory.Commit(files);
         WarnAboutGit();
     }
 

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ConsulGen.Cli;
 
 /// <summary>The streams of a command. Tests replace them.</summary>
@@ -8,8 +6,8 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     /// <summary>Whether to color findings with <c>--color auto</c>.</summary>
     public bool OutputSupportsColor { get; init; }
 
-    /// <summary>Standard error, for progress that is erased again. Null if it isn't a terminal.</summary>
-    public TextWriter? Screen { get; init; }
+    /// <summary>It shows nothing unless standard error is a terminal.</summary>
+    public ProgressLine Progress { get; init; } = new(TextWriter.Null, TextWriter.Null, TimeProvider.System);
 
     /// <summary>Whether the program that reads the output has ended, as <c>head</c> does.</summary>
     public Func<bool> HasLostReader { get; init; } = () => false;
@@ -58,7 +56,7 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
         if (!OperatingSystem.IsWindows())
             Environment.SetEnvironmentVariable("TERM", null);
         var error = new StreamWriter(StandardStream.Error(), utf8) { NewLine = "\n", AutoFlush = true };
-        return new CliContext(
+        var context = new CliContext(
             new StreamReader(StandardStream.Input(), new UTF8Encoding(false, throwOnInvalidBytes: true)),
             new StreamWriter(StandardStream.Output(), utf8, bufferSize: 8192) { NewLine = "\n" },
             error
@@ -66,8 +64,11 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
         {
             OutputSupportsColor = takesColor,
             HasLostReader = () => NativeMethods.IsBrokenPipe(1),
-            Screen = Console.IsErrorRedirected ? null : error,
         };
+        if (Console.IsErrorRedirected)
+            return context;
+        var progress = new ProgressLine(error, context.Out, TimeProvider.System);
+        return context with { Progress = progress, Out = progress.Guard(context.Out), Error = progress.Guard(error) };
     }
 
     // NO_COLOR has priority over FORCE_COLOR, which has priority over the terminal (no-color.org, force-color.org).
@@ -80,42 +81,5 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
         return !Console.IsOutputRedirected
             && Environment.GetEnvironmentVariable("TERM") is { Length: > 0 } term
             && term != "dumb";
-    }
-}
-
-/// <summary>Shows the progress of long work in a line that is erased at the end. Thread-safe.</summary>
-/// <param name="screen">Null if there is no terminal.</param>
-/// <param name="patience">The line appears after this many milliseconds.</param>
-internal sealed class ProgressLine(TextWriter? screen, string work, int patience = 1000) : IDisposable
-{
-    /// <summary>Checks the time only after this many items, because the clock is slower than counting.</summary>
-    private const int Step = 256;
-
-    private const int Pause = 200;
-
-    private readonly Stopwatch _time = Stopwatch.StartNew();
-    private long _count;
-    private long _next = patience;
-    private int _width;
-
-    public void Count()
-    {
-        if (screen is null || Interlocked.Increment(ref _count) is var count && count % Step != 0)
-            return;
-        lock (_time)
-        {
-            if (_time.ElapsedMilliseconds < _next)
-                return;
-            _next = _time.ElapsedMilliseconds + Pause;
-            var line = $"{work}: {Quantity.Format(count, "file")}";
-            screen.Write('\r' + line.PadRight(_width));
-            _width = line.Length;
-        }
-    }
-
-    public void Dispose()
-    {
-        if (_width > 0)
-            screen?.Write('\r' + new string(' ', _width) + '\r');
     }
 }

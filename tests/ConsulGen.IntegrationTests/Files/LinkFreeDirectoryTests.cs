@@ -47,7 +47,7 @@ public sealed class LinkFreeDirectoryTests : IDisposable
         var directory = new LinkFreeDirectory(_output[""]);
         Assert.Equal(
             Held.Contains(file),
-            directory.Holds(new BundleFile(parts[0], parts[1], executable: parts[2] == "x"))
+            directory.Holds([new BundleFile(parts[0], parts[1], executable: parts[2] == "x")])
         );
     }
 
@@ -55,7 +55,7 @@ public sealed class LinkFreeDirectoryTests : IDisposable
     public void a_missing_directory_has_no_files()
     {
         var directory = new LinkFreeDirectory(_output.Outside("none"));
-        Assert.False(directory.Holds(new BundleFile("empty", "")));
+        Assert.False(directory.Holds([new BundleFile("empty", "")]));
     }
 
     [MachineFact(Needs.Linux)]
@@ -64,6 +64,6 @@ public sealed class LinkFreeDirectoryTests : IDisposable
         File.Delete(_output["empty"]);
         Run.Program("mkfifo", [_output["empty"]]);
         var directory = new LinkFreeDirectory(_output[""]);
-        Assert.False(directory.Holds(new BundleFile("empty", "1\n")));
+        Assert.False(directory.Holds([new BundleFile("empty", "1\n")]));
     }
 }

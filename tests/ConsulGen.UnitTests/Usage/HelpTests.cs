@@ -152,18 +152,4 @@ public sealed class HelpTests : IDisposable
         Assert.Equal("", Tool.Run("lint", path, "-q").Error);
         Assert.NotEqual("", Tool.Run("lint", "missing.yml", "-q").Error);
     }
-
-    [Fact]
-    public void long_commands_show_progress_and_clear_it()
-    {
-        using var screen = new StringWriter();
-        using (var progress = new ProgressLine(screen, "writing", patience: 0))
-            for (var i = 0; i < 1000; i++)
-                progress.Count();
-        Assert.StartsWith("\rwriting: 256 files", screen.ToString(), StringComparison.Ordinal);
-        Assert.EndsWith(" \r", screen.ToString(), StringComparison.Ordinal);
-        using (var progress = new ProgressLine(null, "writing", patience: 0))
-            for (var i = 0; i < 1000; i++)
-                progress.Count();
-    }
 }
