@@ -165,8 +165,10 @@ public sealed record Compilation
         UnusedSettings.Check(inventory, findings);
         if (!TopologySize.Check(inventory, findings))
             return null;
+        // The tree's last use, so that its memory is free for the topology.
+        var secrets = SecretFinder.Find(root);
         var topology = TopologyResolver.Resolve(inventory, findings);
-        return Limits.AreExceeded(findings) ? null : (SecretFinder.Find(root), inventory, topology);
+        return Limits.AreExceeded(findings) ? null : (secrets, inventory, topology);
     }
 
     /// <summary>Replaces secrets in a text that contains values of the inventory.</summary>

@@ -122,7 +122,7 @@ internal sealed class SecretValues(ClusterUpdate update)
     }
 
     /// <summary>The command's own messages aren't shown, because they can contain the secret.</summary>
-    private static string RunCommand(SecretDefinition secret)
+    private string RunCommand(SecretDefinition secret)
     {
         var directory = Path.GetFullPath(InventoryInput.DirectoryOf(secret.Span.Source!.Location));
         var program = secret.Command[0].Contains('/', StringComparison.Ordinal)

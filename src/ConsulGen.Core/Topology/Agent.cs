@@ -154,7 +154,12 @@ public sealed record SecurityBlocks(MapValue? Gossip, MapValue? Tls, MapValue? A
 
     public bool AreUnset => Gossip is null && Tls is null && Acl is null;
 
-    /// <summary>Changes each block.</summary>
-    public SecurityBlocks Select(Func<MapValue, MapValue> change) =>
-        new(Gossip is null ? null : change(Gossip), Tls is null ? null : change(Tls), Acl is null ? null : change(Acl));
+    /// <summary>Changes each block. Returns the same object if nothing changes.</summary>
+    public SecurityBlocks Select(Func<MapValue, MapValue> change)
+    {
+        var changed = new SecurityBlocks(Change(Gossip), Change(Tls), Change(Acl));
+        return changed == this ? this : changed;
+
+        MapValue? Change(MapValue? block) => block is null ? null : change(block);
+    }
 }

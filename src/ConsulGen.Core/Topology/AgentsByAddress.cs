@@ -27,7 +27,7 @@ public static class AgentsByAddress
                     continue;
                 var address = Address.Canonical(candidate);
                 if (!agents.TryGetValue(address, out var list))
-                    agents[address] = list = [];
+                    agents[address] = list = new(capacity: 1);
                 // Several keys often have the same address.
                 if (list.Count == 0 || !ReferenceEquals(list[^1], agent))
                     list.Add(agent);

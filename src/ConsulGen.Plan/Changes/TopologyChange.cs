@@ -87,19 +87,21 @@ public sealed record DatacenterChange(string Name, Datacenter? Old, Datacenter? 
 
     /// <summary>Servers before and after the change.</summary>
     public IEnumerable<AgentChange> KeptServers =>
-        Agents.Where(a => OldServer(a) is not null && NewServer(a) is not null);
+        Servers.Where(a => OldServer(a) is not null && NewServer(a) is not null);
 
     /// <summary>New servers, including clients that become servers.</summary>
-    public IEnumerable<AgentChange> AddedServers => Agents.Where(a => OldServer(a) is null && NewServer(a) is not null);
+    public IEnumerable<AgentChange> AddedServers => Servers.Where(a => OldServer(a) is null);
 
     /// <summary>Removed servers, including those that become clients.</summary>
-    public IEnumerable<AgentChange> RemovedServers =>
-        Agents.Where(a => OldServer(a) is not null && NewServer(a) is null);
+    public IEnumerable<AgentChange> RemovedServers => Servers.Where(a => NewServer(a) is null);
 
     public IEnumerable<AgentChange> Clients => Agents.Where(a => OldServer(a) is null && NewServer(a) is null);
 
     /// <summary>The inventory's list of servers.</summary>
     public SourceSpan ServersSpan => (New ?? Old)?.ServersSpan ?? SourceSpan.None;
+
+    /// <summary>Servers before or after the change.</summary>
+    private List<AgentChange> Servers => field ??= [.. Agents.Where(a => (OldServer(a) ?? NewServer(a)) is not null)];
 
     private static string NounOf(Datacenter? datacenter) =>
         Voters.QuorumOf(datacenter).VoterNoun(datacenter?.Servers.Length ?? 0);
@@ -125,7 +127,8 @@ public sealed record AgentChange(Agent? Old, Agent? New)
     /// </summary>
     public ChangeClass Class => Keys.IsEmpty ? ChangeClass.NoEffect : Keys.Max(k => k.Class);
 
-    public bool IsSame => Old is not null && New is not null && Keys.IsEmpty;
+    /// <summary>Whether the agent stays as it is. Its firewall can change.</summary>
+    public bool IsSame => Old is not null && New is not null && Keys is ([] or [{ Path: "firewall" }]);
 
     /// <summary>
     /// The releases before and after. Null if they are equal, or if an inventory doesn't set the release.

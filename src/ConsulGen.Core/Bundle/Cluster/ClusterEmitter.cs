@@ -21,11 +21,11 @@ internal sealed class ClusterEmitter : ITopologyEmitter
         var policies = acl.Policies.Select(p => (p.Name, (JsonNode?)JsonLines.Map(("description", p.Purpose))));
         var tokens = acl.Tokens.Select(t => (t.Name, (JsonNode?)Describe(t, ClusterSecrets.Locate(t))));
         var definitions = acl.Definitions;
-        List<(string, JsonNode)> parts = [("policies", JsonLines.Map(policies)), ("tokens", JsonLines.Map(tokens))];
+        List<(string, string)> parts = [("policies", JsonLines.Format(policies)), ("tokens", JsonLines.Format(tokens))];
         if (!definitions.Roles.IsEmpty)
-            parts.Add(("roles", JsonLines.Map(definitions.Roles.Select(r => (r.Name, (JsonNode?)Describe(r))))));
+            parts.Add(("roles", JsonLines.Format(definitions.Roles.Select(r => (r.Name, (JsonNode?)Describe(r))))));
         if (definitions.Anonymous is { } anonymous)
-            parts.Add(("anonymous", Describe(anonymous)));
+            parts.Add(("anonymous", JsonLines.Format(Describe(anonymous).Select(e => (e.Key, e.Value)))));
         yield return new BundleFile($"cluster/{acl.Primary}/acl.json", JsonLines.Write(parts));
         foreach (var (datacenter, name, _, body) in definitions.AuthMethods)
             yield return new BundleFile($"cluster/{datacenter}/auth-methods/{name}.json", JsonWriter.Write(body));

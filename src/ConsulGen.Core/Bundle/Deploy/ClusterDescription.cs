@@ -11,19 +11,19 @@ internal static class ClusterDescription
         var releases = topology.Managed.Agents.Select(a => a.Version).Distinct().Order();
         var order = PrimaryDatacenter.First(topology.Managed).Where(d => d.Hosts.Any()).Select(d => d.Name).ToList();
         return JsonLines.Write(
-            ("name", topology.Name),
-            ("accepted_risks", JsonLines.List(topology.AcceptedRisks.Select(Describe))),
-            ("releases", JsonLines.Map(releases.Select(r => (r.ToString(), (JsonNode?)Describe(r))))),
+            ("name", JsonLines.Format(topology.Name)),
+            ("accepted_risks", JsonLines.Format(topology.AcceptedRisks.Select(Describe))),
+            ("releases", JsonLines.Format(releases.Select(r => (r.ToString(), (JsonNode?)Describe(r))))),
             (
                 "clusters",
-                JsonLines.List(
+                JsonLines.Format(
                     from cluster in topology.RequiredSecrets.Clusters
                     let datacenters = order.FindAll(name => cluster.Datacenters.Any(d => d.Name == name))
                     where datacenters.Count > 0
                     select Describe(cluster, datacenters, topology)
                 )
             ),
-            ("hosts", JsonLines.List(PrimaryDatacenter.First(topology).SelectMany(d => d.Hosts).Select(Describe)))
+            ("hosts", JsonLines.Format(PrimaryDatacenter.First(topology).SelectMany(d => d.Hosts).Select(Describe)))
         );
     }
 
@@ -117,23 +117,21 @@ internal static class JsonLines
 
     public static JsonArray List(IEnumerable<string> items) => List(items.Select(item => (JsonNode)item));
 
-    public static string Write(params IEnumerable<(string Key, JsonNode Value)> root)
-    {
-        var entries = root.Select(entry =>
-            $"  \"{entry.Key}\": "
-            + entry.Value switch
-            {
-                JsonArray { Count: > 0 } list => Block('[', list.Select(item => item!.ToJsonString()), ']'),
-                JsonObject { Count: > 0 } map => Block('{', map.Select(e => Pair(e.Key, e.Value!)), '}'),
-                var value => value.ToJsonString(),
-            }
-        );
-        return $"{{\n{string.Join(",\n", entries)}\n}}\n";
-    }
+    /// <param name="root">The values are from one of the methods named <c>Format</c>.</param>
+    public static string Write(params IEnumerable<(string Key, string Json)> root) =>
+        $"{{\n{string.Join(",\n", root.Select(entry => $"  \"{entry.Key}\": {entry.Json}"))}\n}}\n";
 
-    private static string Pair(string key, JsonNode value) =>
-        $"{((JsonNode)key).ToJsonString()}: {value.ToJsonString()}";
+    public static string Format(string text) => ((JsonNode)text).ToJsonString();
+
+    /// <summary>A list. Only one item at a time is in memory as a node.</summary>
+    public static string Format(IEnumerable<JsonNode> items) => Block('[', items.Select(i => i.ToJsonString()), ']');
+
+    /// <summary>A map, without null values.</summary>
+    public static string Format(IEnumerable<(string Key, JsonNode? Value)> entries) =>
+        Block('{', entries.Where(e => e.Value is not null).Select(e => Pair(e.Key, e.Value!)), '}');
+
+    private static string Pair(string key, JsonNode value) => $"{Format(key)}: {value.ToJsonString()}";
 
     private static string Block(char start, IEnumerable<string> lines, char end) =>
-        $"{start}\n    {string.Join(",\n    ", lines)}\n  {end}";
+        string.Join(",\n    ", lines) is [_, ..] text ? $"{start}\n    {text}\n  {end}" : $"{start}{end}";
 }

@@ -27,7 +27,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
     private Dictionary<string, Value?>? _known;
 
     // The variables that are being expanded, from outside to inside.
-    private readonly List<string> _open = [];
+    private List<string> Open => field ??= [];
 
     private const int MaxNames = 12;
 
@@ -256,9 +256,9 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
 
     private Value? Variable(string name, SourceSpan span, int depth)
     {
-        if (_open.IndexOf(name) is >= 0 and var at)
+        if (Open.IndexOf(name) is >= 0 and var at)
         {
-            var circle = _open.Skip(at).Append(name).Select(n => TruncatedText.Truncate(n)).ToList();
+            var circle = Open.Skip(at).Append(name).Select(n => TruncatedText.Truncate(n)).ToList();
             ReportInvalid(
                 span,
                 circle.Count == 2
@@ -294,9 +294,9 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
         _known ??= new(StringComparer.Ordinal);
         if (_known.TryGetValue(name, out var known))
             return known;
-        _open.Add(name);
+        Open.Add(name);
         known = Expand(variable, depth + 1);
-        _open.RemoveAt(_open.Count - 1);
+        Open.RemoveAt(Open.Count - 1);
         return _known[name] = known;
     }
 

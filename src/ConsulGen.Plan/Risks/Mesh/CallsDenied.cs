@@ -8,6 +8,8 @@ internal sealed class CallsDenied()
 
     public override void Check(TopologyChange change, Report report)
     {
+        if (!change.Old.UsesMesh)
+            return;
         foreach (var datacenter in change.Datacenters)
         {
             if (datacenter is not { IsLive: true, Old: { } old, New: { } next })

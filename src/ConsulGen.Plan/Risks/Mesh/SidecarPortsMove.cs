@@ -7,6 +7,8 @@ internal sealed class SidecarPortsMove()
 {
     public override void Check(TopologyChange change, Report report)
     {
+        if (!change.Old.UsesMesh)
+            return;
         var moved =
             from agent in change.Datacenters.SelectMany(d => d.Agents)
             where agent is { Old.Services.Length: > 0, New.Services.Length: > 0 }

@@ -164,9 +164,13 @@ internal sealed class BehaviorChanged()
     }
 
     private static bool Affects(Loss loss, AgentChange agent) =>
-        agent is { IsSame: false, Old: { } old, New: { } next }
-        && Array.Exists(loss.Keys, key => agent.ChangesUnder(key).Any(k => !k.KeepsValue))
+        agent is { Keys.IsEmpty: false, Old: { } old, New: { } next }
+        && (!agent.IsSame || loss.Keys is ["firewall"])
+        && HasChange(agent, loss.Keys)
         && loss.Applies(old, next);
+
+    private static bool HasChange(AgentChange agent, string[] keys) =>
+        Array.Exists(keys, key => agent.ChangesUnder(key).Any(k => !k.KeepsValue));
 
     private static IEnumerable<string> Texts(Agent agent, params ReadOnlySpan<string> path) =>
         agent.Config.At(path) is ListValue list ? list.Items.OfType<ScalarValue>().Select(i => i.Text) : [];
