@@ -76,15 +76,17 @@ public sealed partial class InjectionTests
         Path.GetExtension(file.Path) switch
         {
             ".json" => OfJson(JsonDocument.Parse(file.Text).RootElement).Where(v => !OwnerMark().IsMatch(v)),
-            ".hcl" => OfValue(
-                file.Path.StartsWith("cluster/", StringComparison.Ordinal) ? Policy(file) : HclReader.Read(file.Text)
-            ),
+            ".hcl" => OfValue(HasBlocks(file) ? ReadWithBlocks(file) : HclReader.Read(file.Text)),
             ".yml" or ".yaml" => OfYaml(file.Text),
             _ => null,
         };
 
-    /// <summary>ACL policies have labeled blocks, which our configuration files don't.</summary>
-    private static MapValue Policy(BundleFile file)
+    /// <summary>ACL policies and the files of apps have blocks, which the agents' files don't.</summary>
+    private static bool HasBlocks(BundleFile file) =>
+        file.Path.StartsWith("cluster/", StringComparison.Ordinal)
+        || file.Path.Contains("/consul-apps/", StringComparison.Ordinal);
+
+    private static MapValue ReadWithBlocks(BundleFile file)
     {
         var findings = new FindingBag();
         var read = ConfigText.Read(new SourceText(file.Path, file.Text), findings);
