@@ -163,7 +163,9 @@ def check_datacenter(agents, all_agents):
     federated = {host.datacenter for host in all_agents if host.secrets == first.secrets}
     expect(f"{first.datacenter}: datacenters", set(first.ask("catalog/datacenters")), federated)
     if (first.secrets / "gossip.key").exists():
-        keys = {key for pool in first.ask("operator/keyring") for key in pool["Keys"]}
+        # Consul asks all members through gossip, and fails if one answers late.
+        pools = first.ask("operator/keyring") or first.ask("operator/keyring") or first.ask("operator/keyring")
+        keys = {key for pool in pools for key in pool["Keys"]}
         expect(f"{first.datacenter} has other gossip keys", keys == {secret(first.secrets, "gossip.key")})
     if first.get("backup"):
         directory = re.search(r"^dir=(.*)", (first.path / f"rootfs{first.backup}").read_text(), re.MULTILINE)[1]
