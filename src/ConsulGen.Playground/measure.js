@@ -1,6 +1,6 @@
 /**
- * Prints the processor time in milliseconds that the program in artifacts/playground needs to start, for its first check, and for a check
- * after a key stroke. Other programs on the machine hardly change it.
+ * Prints the processor time in milliseconds that the program in artifacts/playground needs to start, for its first
+ * check, and for a check after a key stroke. Other programs on the machine hardly change it.
  */
 import { readFileSync } from 'node:fs';
 import { dotnet } from '../../artifacts/playground/_framework/dotnet.js';

@@ -61,7 +61,8 @@ public sealed class CompletionTests : IDisposable
     [InlineData("consulgen build rules --che", "--check")]
     public void fish_completes(string line, params string[] expected)
     {
-        var ran = RunShell("fish", ["--no-config", "-c", "source $argv[1]; complete -C $argv[2]", Script("fish"), line]);
+        const string complete = "source $argv[1]; complete -C $argv[2]";
+        var ran = RunShell("fish", ["--no-config", "-c", complete, Script("fish"), line]);
         Assert.Equal((0, ""), (ran.ExitCode, ran.Error));
         Assert.Equal(expected, Lines(ran.Out).Select(l => l.Split('\t')[0]));
     }

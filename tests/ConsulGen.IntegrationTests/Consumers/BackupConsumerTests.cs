@@ -148,7 +148,8 @@ public class BackupConsumerTests
             consul=$1 work=$2 backup=$3
             ip link set lo up
             start() { # in an empty folder
-                "$consul" agent -server -bootstrap-expect=1 -bind=127.0.0.1 -datacenter=dc1 -data-dir="$work/$1" >"$work/$1.log" 2>&1 &
+                "$consul" agent -server -bootstrap-expect=1 -bind=127.0.0.1 -datacenter=dc1 -data-dir="$work/$1" \
+                    >"$work/$1.log" 2>&1 &
                 agent=$!
                 until "$consul" kv put started "$1" >/dev/null 2>&1; do sleep 0.1; done
             }
@@ -210,7 +211,9 @@ public class BackupConsumerTests
                 for last do :; done
                 case "$*" in
                     *-h) echo '  -token-file=<value>' ;;
-                    info*) [ "${info-}" != fail ] && printf 'consul:\n\tknown_servers = 1\n\tleader = %s\n\tleader_addr = 10.0.0.9:8300\n' "${info-true}" ;;
+                    info*) [ "${info-}" != fail ] &&
+                        printf 'consul:\n\tknown_servers = 1\n\tleader = %s\n\tleader_addr = 10.0.0.9:8300\n' \
+                            "${info-true}" ;;
                     *save*)
                         if [ -n "${first_error-}" ] && [ ! -e "$0.asked" ]; then
                             touch "$0.asked"

@@ -10,7 +10,8 @@ public class ClusterConsumerTests
 {
     private const string Script = """
         get() { # MACHINE ADDRESS PORT PATH
-            on "$1" bash -c 'exec 3<>"/dev/tcp/$1/$2" && printf "GET %s HTTP/1.0\r\n\r\n" "$3" >&3 && cat <&3' bash "${@:2}" 2>/dev/null | tail -n 1
+            on "$1" bash -c 'exec 3<>"/dev/tcp/$1/$2" && printf "GET %s HTTP/1.0\r\n\r\n" "$3" >&3 && cat <&3' bash \
+                "${@:2}" 2>/dev/null | tail -n 1
         }
 
         await() { # MACHINE NAME ADDRESS PORT SERVERS MEMBERS TOKEN
@@ -19,7 +20,8 @@ public class ClusterConsumerTests
                 leader=$(get "$1" "$3" "$4" /v1/status/leader)
                 peers=$(get "$1" "$3" "$4" /v1/status/peers)
                 members=$(on "$1" chroot "$scratch/$1" "/$2" members -http-addr="$3:$4" -token="$7" 2>&1)
-                if [[ $leader == '"'*:* && $(grep -o '"[^"]*"' <<<"$peers" | wc -l) == "$5" && $(grep -c ' alive ' <<<"$members") == "$6" ]]; then
+                if [[ $leader == '"'*:* && $(grep -o '"[^"]*"' <<<"$peers" | wc -l) == "$5" &&
+                    $(grep -c ' alive ' <<<"$members") == "$6" ]]; then
                     printf '%s\n' "$members"
                     return 0
                 fi

@@ -122,16 +122,19 @@ public class ComposeConsumerTests
         cd "$1"
         mkdir -p image/bin image/tmp
         export HOME=$1/home DOCKER_HOST=unix://$1/docker.sock COMPOSE=docker-compose
-        dockerd --data-root "$1/data" --exec-root "$1/exec" --pidfile "$1/pid" -H "$DOCKER_HOST" --storage-driver vfs >dockerd.log 2>&1 &
+        dockerd --data-root "$1/data" --exec-root "$1/exec" --pidfile "$1/pid" -H "$DOCKER_HOST" --storage-driver vfs \
+            >dockerd.log 2>&1 &
         cp "$3" image/bin/consul
         cp "$(command -v dash)" image/bin/sh
         cp "$(command -v curl)" image/bin/curl
-        ldd image/bin/sh image/bin/curl | grep -o '/[^ :]*\.so[^ :]*' | sort -u | while read -r lib; do install -D "$lib" "image$lib"; done
+        ldd image/bin/sh image/bin/curl | grep -o '/[^ :]*\.so[^ :]*' | sort -u |
+            while read -r lib; do install -D "$lib" "image$lib"; done
         until docker version >/dev/null 2>&1; do sleep 0.2; done
         tar -C image -c . | docker import -c 'ENV PATH=/bin' - "hashicorp/consul:$2" >/dev/null
         cd bundle
         ./start.sh
-        docker-compose exec -T server1 sh -c 'IFS= read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN && consul members' \
+        docker-compose exec -T server1 sh -c \
+            'IFS= read -r CONSUL_HTTP_TOKEN && export CONSUL_HTTP_TOKEN && consul members' \
             <~/secured-compose-secrets/management.token >../members
         docker-compose down -v >/dev/null 2>&1
         for role in server client; do echo "$(grep -c "alive *$role" ../members) $role"; done

@@ -42,7 +42,10 @@ public class ConfigEntryConsumerTests
         {
             var file = directory.Write(
                 FormattableString.Invariant($"{i}.json"),
-                $$"""{ "bind_addr": "127.0.0.1", "config_entries": { "bootstrap": [{{entries[i]}}] }, "data_dir": "/opt/consul", "server": true }"""
+                $$"""
+                { "bind_addr": "127.0.0.1", "data_dir": "/opt/consul", "server": true,
+                  "config_entries": { "bootstrap": [{{entries[i]}}] } }
+                """
             );
             var ran = Run.Program(ConsulBinaries.Path(version), ["validate", file]);
             var errors = Inputs

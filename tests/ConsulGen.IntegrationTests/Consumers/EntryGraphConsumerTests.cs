@@ -65,7 +65,8 @@ public class EntryGraphConsumerTests
         var file = directory.Write(
             address + ".json",
             $$"""
-            { "bind_addr": "{{address}}", "client_addr": "{{address}}", "connect": { "enabled": true }, "config_entries": { "bootstrap": {{entries}} } }
+            { "bind_addr": "{{address}}", "client_addr": "{{address}}", "connect": { "enabled": true },
+              "config_entries": { "bootstrap": {{entries}} } }
             """
         );
         using var agent = Process.Start(
@@ -100,7 +101,8 @@ public class EntryGraphConsumerTests
 
     private static string Inventory(string version, string entries) =>
         $$"""
-            { "consul": { "version": "{{version}}" }, "agent": { "connect": { "enabled": true }, "config_entries": { "bootstrap": {{entries}} } },
+            { "consul": { "version": "{{version}}" },
+              "agent": { "connect": { "enabled": true }, "config_entries": { "bootstrap": {{entries}} } },
               "datacenters": { "dc1": { "servers": { "hosts": { "s[1:3]": { "address": "10.0.0.[1:3]" } } } } } }
             """;
 }

@@ -108,7 +108,8 @@ public class FirewallConsumerTests
                     cp -a "$place/." "/run/own$place"
                     mount --bind "/run/own$place" "$place"
                 done
-                { ufw --force enable; ufw allow 9000/tcp; sh "$2"; ufw show added >/run/once; sh "$2"; ufw show added >/run/twice; } >/dev/null
+                { ufw --force enable; ufw allow 9000/tcp; sh "$2"; ufw show added >/run/once; sh "$2"
+                    ufw show added >/run/twice; } >/dev/null
                 cmp /run/once /run/twice
                 """
             )

@@ -42,7 +42,8 @@ public class HaproxyConsumerTests
             datacenters:
               dc1:
                 servers: { hosts: { "s[1:5]": { address: "10.0.0.[1:5]" } } }
-                load_balancers: { software: haproxy, listeners: { servers: [http] }, hosts: { lb: { address: 10.0.2.1 } } }
+                load_balancers: { software: haproxy, listeners: { servers: [http] },
+                  hosts: { lb: { address: 10.0.2.1 } } }
             """,
             "lb"
         );
@@ -54,7 +55,8 @@ public class HaproxyConsumerTests
             """
             on s1 python3 $scratch/agent.py 10.0.0.1 '"10.0.0.1:8300"' >/dev/null 2>&1 &
             on s2 python3 $scratch/agent.py 10.0.0.2 '""' >/dev/null 2>&1 &
-            on s3 python3 $scratch/agent.py 10.0.0.3 'rpc error: dial tcp 10.0.0.3:0->10.0.0.9:8300: connection refused' >/dev/null 2>&1 &
+            on s3 python3 $scratch/agent.py 10.0.0.3 \
+                'rpc error: dial tcp 10.0.0.3:0->10.0.0.9:8300: connection refused' >/dev/null 2>&1 &
             on lb haproxy -db -f $scratch/haproxy.cfg >/dev/null 2>&1 &
             """
         );
@@ -91,7 +93,8 @@ public class HaproxyConsumerTests
             datacenters:
               dc1:
                 servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
-                load_balancers: { software: haproxy, listeners: { servers: [http] }, hosts: { lb: { address: 10.0.2.1 } } }
+                load_balancers: { software: haproxy, listeners: { servers: [http] },
+                  hosts: { lb: { address: 10.0.2.1 } } }
             """,
             "lb"
         );
@@ -133,7 +136,8 @@ public class HaproxyConsumerTests
             datacenters:
               dc1:
                 servers: { hosts: { s1: { address: {{name}} } } }
-                load_balancers: { software: haproxy, listeners: { servers: [http] }, hosts: { lb: { address: 10.0.2.1 } } }
+                load_balancers: { software: haproxy, listeners: { servers: [http] },
+                  hosts: { lb: { address: 10.0.2.1 } } }
             """,
             "lb"
         );
@@ -145,12 +149,14 @@ public class HaproxyConsumerTests
             $$"""
             machine lb 10.0.2.1; machine s1 10.0.0.1
             on s1 python3 $scratch/agent.py 10.0.0.1 '"10.0.0.1:8300"' >/dev/null 2>&1 &
-            on lb unshare --mount bash -c 'mount --bind $0/resolv.conf /etc/resolv.conf && exec haproxy -db -f $0/haproxy.cfg' $scratch >$scratch/log 2>&1 &
+            on lb unshare --mount bash -c 'mount --bind $0/resolv.conf /etc/resolv.conf &&
+                exec haproxy -db -f $0/haproxy.cfg' $scratch >$scratch/log 2>&1 &
             for i in {1..100}; do ! grep -q 'could not resolve' $scratch/log || break; sleep 0.1; done
             on lb dnsmasq -k --no-resolv --no-hosts --user=root --address=/{{name}}/10.0.0.1 >/dev/null 2>&1 &
             ask() { exec 3<>/dev/tcp/10.0.2.1/8500 && printf 'GET /v1/kv/a HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3; }
             export -f ask
-            for i in {1..100}; do [[ $(on lb timeout 5 bash -c ask 2>/dev/null) != 10.0.0.1 ]] || { echo found; break; }; sleep 0.2; done
+            for i in {1..100}; do [[ $(on lb timeout 5 bash -c ask 2>/dev/null) != 10.0.0.1 ]] ||
+                { echo found; break; }; sleep 0.2; done
             """
         );
 

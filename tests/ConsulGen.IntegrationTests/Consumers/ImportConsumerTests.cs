@@ -33,7 +33,8 @@ public class ImportConsumerTests
             {
               "recursors": ["192.0.2.2"], "node_meta": { "rack": "b" }, "performance": { "leave_drain_time": "7s" },
               "check": { "id": "two", "ttl": "1h", "name": "second" },
-              "services": [{ "id": "db-1", "name": "db", "port": 5432, "checks": [{ "id": "db-up", "ttl": "1h" }] }, { "name": "cache" }]
+              "services": [{ "id": "db-1", "name": "db", "port": 5432, "checks": [{ "id": "db-up", "ttl": "1h" }] },
+                { "name": "cache" }]
             }
             """
         );

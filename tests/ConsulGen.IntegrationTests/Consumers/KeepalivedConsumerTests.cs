@@ -20,7 +20,8 @@ public class KeepalivedConsumerTests
                 mount -t tmpfs none /run
                 sysctl -q -p etc/sysctl.d/*
                 nginx -c "$0/nginx.conf" -e stderr &
-                /usr/local/sbin/consul-vip prepare && exec keepalived --dont-fork --log-console' "$root" >$root/log 2>&1 &
+                /usr/local/sbin/consul-vip prepare &&
+                    exec keepalived --dont-fork --log-console' "$root" >$root/log 2>&1 &
         }
 
         """;
@@ -43,11 +44,13 @@ public class KeepalivedConsumerTests
                 machine web1 10.20.1.1
                 machine client 10.20.9.9
                 answer="return 'HTTP/1.0 200 OK\r\n\r\n\"\$remote_addr:1\"';"
-                echo "$module pid $scratch/web1/pid; stream { server { listen 8500; $answer } }" >$scratch/web1/nginx.conf
+                echo "$module pid $scratch/web1/pid; stream { server { listen 8500; $answer } }" \
+                    >$scratch/web1/nginx.conf
                 on web1 nginx -c "$scratch/web1/nginx.conf" -e stderr >$scratch/web1/log 2>&1 &
                 ask() { exec 3<>/dev/tcp/10.20.2.100/8500 && printf 'GET / HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3; }
                 export -f ask
-                comes_through() { until [[ $(on client timeout 5 bash -c ask 2>/dev/null) == "\"$1:1\"" ]]; do sleep 0.2; done; }
+                comes_through() { until [[ $(on client timeout 5 bash -c ask 2>/dev/null) == "\"$1:1\"" ]]; do
+                    sleep 0.2; done; }
                 balance lb1 10.20.2.1
                 balance lb2 10.20.2.2
                 """
@@ -97,9 +100,12 @@ public class KeepalivedConsumerTests
                 machine servers 10.0.0.1
                 machine client 10.0.9.9
                 for i in {2..{{servers}}}; do on servers ip addr add 10.0.0.$i/32 dev eth0; done
-                openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout $scratch/key -out $scratch/cert 2>/dev/null
-                answer="ssl_certificate $scratch/cert; ssl_certificate_key $scratch/key; return 'HTTP/1.0 200 OK\r\n\r\n\$remote_addr';"
-                echo "$module pid $scratch/servers/pid; stream { server { listen 8501 ssl; $answer } }" >$scratch/nginx.conf
+                openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout $scratch/key \
+                    -out $scratch/cert 2>/dev/null
+                answer="ssl_certificate $scratch/cert; ssl_certificate_key $scratch/key;"
+                answer+=" return 'HTTP/1.0 200 OK\r\n\r\n\$remote_addr';"
+                echo "$module pid $scratch/servers/pid; stream { server { listen 8501 ssl; $answer } }" \
+                    >$scratch/nginx.conf
                 on servers nginx -c $scratch/nginx.conf -e stderr >$scratch/servers/log 2>&1 &
                 balance lb1 10.0.0.11
                 balance lb2 10.0.0.12
@@ -111,7 +117,8 @@ public class KeepalivedConsumerTests
 
         machines.Do(
             """
-            on lb1 nft 'table ip cut { chain out { type filter hook output priority 0; ip daddr 10.0.0.1-10.0.0.5 drop; }; }'
+            on lb1 nft \
+                'table ip cut { chain out { type filter hook output priority 0; ip daddr 10.0.0.1-10.0.0.5 drop; }; }'
             comes_through 10.0.0.12
             """
         );

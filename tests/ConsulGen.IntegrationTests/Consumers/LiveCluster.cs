@@ -192,7 +192,8 @@ internal sealed class LiveCluster : IDisposable
                 n=0
                 while :; do
                     for host in {{string.Join(' ', hosts)}}; do
-                        [[ $(on "$host" curl -s --max-time 3 -X PUT -d x "http://127.0.0.1:8500/v1/kv/written/$n") == true ]] || continue
+                        [[ $(on "$host" curl -s --max-time 3 -X PUT -d x \
+                            "http://127.0.0.1:8500/v1/kv/written/$n") == true ]] || continue
                         echo "$EPOCHREALTIME written/$n" >>{{file}}
                         break
                     done

@@ -14,7 +14,8 @@ internal static class MachineSystem
             chmod 1777 "$root/tmp" # snapshots pass through it
             for i in bin sbin lib lib64; do [[ ! -e /$i ]] || ln -s "usr/$i" "$root/$i"; done
             cp -r /etc/{pam.d,login.defs,nsswitch.conf,ld.so.cache,ssl,nginx} "$root/etc/"
-            printf '%s\n' root:x:0:0::/root:/bin/bash {www-data:x:33:33,haproxy:x:34:34}::/:/usr/sbin/nologin >"$root/etc/passwd"
+            printf '%s\n' root:x:0:0::/root:/bin/bash {www-data:x:33:33,haproxy:x:34:34}::/:/usr/sbin/nologin \
+                >"$root/etc/passwd"
             printf '%s\n' root:x:0: www-data:x:33: haproxy:x:34: >"$root/etc/group"
             : >"$root/etc/shadow" && : >"$root/etc/gshadow"
             printf '%s\n' "$systemctl" >"$root/usr/local/bin/systemctl"
@@ -39,15 +40,17 @@ internal static class MachineSystem
 
         serve() { # MACHINE: what the checks of its services ask
             printf '%s\n' "pid $scratch/$1-pid; error_log /dev/null; daemon off; master_process off; events {}" \
-                'http { access_log off; server { listen 9100; listen 8080; location / { return 200; } } }' >"$scratch/$1.conf"
+                'http { access_log off; server { listen 9100; listen 8080; location / { return 200; } } }' \
+                >"$scratch/$1.conf"
             on "$1" nginx -c "$scratch/$1.conf" >/dev/null 2>&1 &
         }
 
         IFS= read -rd '' systemctl <<'SYSTEMCTL' || :
         #!/bin/bash
-        # The part of systemd that is asked for here: it starts what a unit says, as whom it says, and knows the process.
+        # The part of systemd that is needed here: it starts what a unit says, as whom it says, and knows the process.
         words=() asked=() now=''
-        while (($#)); do case $1 in -p) asked+=("$2"); shift ;; --now) now=1 ;; -*) ;; *) words+=("$1") ;; esac; shift; done
+        while (($#)); do case $1 in -p) asked+=("$2"); shift ;; --now) now=1 ;; -*) ;; *) words+=("$1") ;; esac
+            shift; done
         unit=${words[1]-} state=/run/units
         unit=${unit%.service}
         mkdir -p $state
@@ -65,7 +68,8 @@ internal static class MachineSystem
             file=/etc/systemd/system/$unit.service
             read -ra command < <(sed -n 's/^ExecStart=//p' "$file")
             user=$(sed -n 's/^User=//p' "$file") group=$(sed -n 's/^Group=//p' "$file")
-            setpriv --reuid "$user" --regid "$group" --init-groups --no-new-privs env -i PATH=/usr/bin:/bin "${command[@]}" \
+            setpriv --reuid "$user" --regid "$group" --init-groups --no-new-privs env -i PATH=/usr/bin:/bin \
+                "${command[@]}" \
                 >>"/var/log/$unit.log" 2>&1 </dev/null &
             echo $! >"$state/$unit"
         }
@@ -81,7 +85,8 @@ internal static class MachineSystem
             restart | reload-or-restart) stop; start ;;
             reload)
                 [[ $pid != 0 ]] || exit 1
-                case $unit in nginx) nginx -s reload ;; haproxy) kill -USR2 "$pid" ;; *-firewall) load Reload ;; *) kill -HUP "$pid" ;; esac
+                case $unit in nginx) nginx -s reload ;; haproxy) kill -USR2 "$pid" ;; *-firewall) load Reload ;;
+                    *) kill -HUP "$pid" ;; esac
                 ;;
             enable) touch "$state/$unit.enabled"; [[ ! $now ]] || start ;;
             disable) rm -f "$state/$unit.enabled"; [[ ! $now ]] || stop ;;

@@ -8,7 +8,8 @@ public class NamesConsumerTests
 
     private const string Unbound = """
         unbound-checkconf "$1" >/dev/null || exit
-        printf 'include: "%s"\nserver:\n username: ""\n chroot: ""\n pidfile: ""\n use-syslog: no\n do-daemonize: no\n' "$1" >"$1.all"
+        printf 'include: "%s"\nserver:\n username: ""\n chroot: ""\n pidfile: ""\n' "$1" >"$1.all"
+        printf ' use-syslog: no\n do-daemonize: no\n' >>"$1.all"
         exec unbound -d -c "$1.all"
         """;
 
@@ -143,7 +144,8 @@ public class NamesConsumerTests
                 asked.append(data[12:end].lower())
                 is_address = data[end - 4:end] == b'\0\1\0\1' and b'service' in asked[-1]
                 answer = b'\xc0\x0c\0\1\0\1\0\0\0\0\0\4\x0a\1\2\3' if is_address else b''
-                at.sendto(data[:2] + b'\x85\x80\0\1\0' + (b'\1' if answer else b'\0') + b'\0\0\0\0' + data[12:end] + answer, client)
+                at.sendto(data[:2] + b'\x85\x80\0\1\0' + (b'\1' if answer else b'\0') + b'\0\0\0\0'
+                          + data[12:end] + answer, client)
         threading.Thread(target=agent, daemon=True).start()
         client = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         client.settimeout(0.3)

@@ -19,10 +19,12 @@ public class SecurityBlocksConsumerTests
             acl:
               policy_ttl: 60s
               role_ttl: 60s
-              tokens: { agent: "1", agent_recovery: "2", default: "3", dns: "4", initial_management: "5", replication: "6" }
+              tokens: { agent: "1", agent_recovery: "2", default: "3", dns: "4", initial_management: "5",
+                replication: "6" }
             secrets: { gossip_key: { value: MTIzNDU2Nzg5MDEyMzQ1Ng== } }
             lint:
-              ignore: { plaintext-secret: test, known-bad-release: test, invalid-management-token: test, implicit-primary-datacenter: test }
+              ignore: { plaintext-secret: test, known-bad-release: test, invalid-management-token: test,
+                implicit-primary-datacenter: test }
             datacenters:
               dc1:
                 servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }

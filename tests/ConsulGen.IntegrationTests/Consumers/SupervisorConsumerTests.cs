@@ -34,9 +34,11 @@ public class SupervisorConsumerTests
                 (group,) = options.process_group_configs
                 (program,) = group.process_configs
                 json.dump({
-                    'argv': shlex.split(program.command), 'name': group.name, 'process': program.name, 'exitcodes': program.exitcodes,
-                    'stopsignal': int(program.stopsignal), 'patient': program.stopwaitsecs > 15, 'stopasgroup': program.stopasgroup,
-                    'killasgroup': program.killasgroup, 'autorestart': program.autorestart.__name__, 'directory': program.directory,
+                    'argv': shlex.split(program.command), 'name': group.name, 'process': program.name,
+                    'exitcodes': program.exitcodes, 'stopsignal': int(program.stopsignal),
+                    'patient': program.stopwaitsecs > 15, 'stopasgroup': program.stopasgroup,
+                    'killasgroup': program.killasgroup, 'autorestart': program.autorestart.__name__,
+                    'directory': program.directory,
                 }, sys.stdout)
                 """,
                 root.Write("supervisord.conf", "[supervisord]\n" + text),

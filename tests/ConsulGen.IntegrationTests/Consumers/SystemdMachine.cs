@@ -89,6 +89,7 @@ internal static class SystemdMachine
             StandardOutput=append:/out/said StandardError=inherit >etc/systemd/system/story.service
         pivot_root . old
         umount -l /old
-        exec env -i container=test PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin /usr/lib/systemd/systemd --system --unit=story.service
+        exec env -i container=test PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin /usr/lib/systemd/systemd \
+            --system --unit=story.service
         """;
 }

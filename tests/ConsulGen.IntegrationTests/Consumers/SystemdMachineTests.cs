@@ -139,7 +139,8 @@ public class SystemdMachineTests
             ip link set net0 up
             ip link set net1 up
             for i in 1 2; do
-                dnsmasq -C /dev/null -R -h -z -a "10.80.0.$i" -A "/example.com/10.9.9.$i" -u root -x "/run/dnsmasq$i.pid"
+                dnsmasq -C /dev/null -R -h -z -a "10.80.0.$i" -A "/example.com/10.9.9.$i" -u root -x \
+                    "/run/dnsmasq$i.pid"
             done
             systemctl start dbus systemd-resolved
             resolvectl dns net0 10.80.0.1

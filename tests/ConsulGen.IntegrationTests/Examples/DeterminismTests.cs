@@ -40,10 +40,12 @@ public class DeterminismTests
                 consul: { version: {{version}} }
                 agent: { data_dir: /opt/consul, log_level: INFO, client_addr: 0.0.0.0 }
                 lint: { ignore: { ip-versions-differ: "the bundle must contain both kinds of addresses" } }
-                services: { web: { port: 80, tags: [a], meta: { at: "${address}" }, checks: [{ tcp: "localhost:80", interval: 10s }] } }
+                services: { web: { port: 80, tags: [a], meta: { at: "${address}" },
+                  checks: [{ tcp: "localhost:80", interval: 10s }] } }
                 datacenters:
                   dc1: { servers: { hosts: { "a[1:3]": { address: "10.0.0.[1:3]" } } } }
-                  dc2: { servers: { hosts: { "b[1:3]": { address: "fd00::[1:3]" } } }, clients: { hosts: { c: { address: c.example.com } } } }
+                  dc2: { servers: { hosts: { "b[1:3]": { address: "fd00::[1:3]" } } },
+                    clients: { hosts: { c: { address: c.example.com } } } }
                 prometheus: { scrape_agents: true, alerts: true }
                 """;
             var compilation = Inputs.Compile(yaml);

@@ -18,9 +18,11 @@ public sealed class ReaderTests
             [[ ! -e /proc/sys/net/ipv6 ]] || echo 1 >/proc/sys/net/ipv6/ip_nonlocal_bind
             echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start
             for file; do
-                printf 'load_module /usr/lib/nginx/modules/ngx_stream_module.so;\npid %s.pid;\nevents {}\nstream { include "%s"; }\n' \
+                printf 'load_module %s;\npid %s.pid;\nevents {}\nstream { include "%s"; }\n' \
+                    /usr/lib/nginx/modules/ngx_stream_module.so \
                     "$file" "$file" >"$file.all"
-                nginx -t -q -p "${file%/*}" -c "$file.all" -e stderr 2>&1 | grep -v 'host not found' | sed "s,^,$file: ,"
+                nginx -t -q -p "${file%/*}" -c "$file.all" -e stderr 2>&1 | grep -v 'host not found' |
+                    sed "s,^,$file: ,"
             done
             """
         );
@@ -47,9 +49,11 @@ public sealed class ReaderTests
             file,
             """
             units=()
-            for file; do ln -s "$file" "${file%/*}/$(tr / _ <<<"${file#/tmp/}")"; units+=("${file%/*}/$(tr / _ <<<"${file#/tmp/}")"); done
+            for file; do ln -s "$file" "${file%/*}/$(tr / _ <<<"${file#/tmp/}")"
+                units+=("${file%/*}/$(tr / _ <<<"${file#/tmp/}")"); done
             systemd-analyze --recursive-errors=no --man=no verify "${units[@]}" 2>&1 |
-                grep -vE 'is not executable|Command /|Failed to (create|open) .*/manager|strict user/group name' | grep -F _consul.service:
+                grep -vE 'is not executable|Command /|Failed to (create|open) .*/manager|strict user/group name' |
+                    grep -F _consul.service:
             """
         );
 
@@ -63,7 +67,8 @@ public sealed class ReaderTests
             import re, sys
             from supervisor.options import ServerOptions
             for path in sys.argv[1:]:
-                text = re.sub(r'(?m)^(std(?:out|err)_logfile=)/.*/', r'\1/tmp/', re.sub(r'(?m)^user=.*$', 'user=root', open(path).read()))
+                text = re.sub(r'(?m)^(std(?:out|err)_logfile=)/.*/', r'\1/tmp/',
+                              re.sub(r'(?m)^user=.*$', 'user=root', open(path).read()))
                 open(path + '.all', 'w').write('[supervisord]\n' + text)
                 options = ServerOptions()
                 options.usage = lambda problem: (_ for _ in ()).throw(ValueError(problem))

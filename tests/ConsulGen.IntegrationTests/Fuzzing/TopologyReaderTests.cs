@@ -14,7 +14,8 @@ public sealed class TopologyReaderTests
             """
             for file; do
                 awk '
-                    match($0, /^ *consul_sd_configs:/) { match($0, /^ */); depth = RLENGTH; print substr($0, 1, depth) "static_configs: []"; inside = 1; next }
+                    match($0, /^ *consul_sd_configs:/) { match($0, /^ */); depth = RLENGTH;
+                        print substr($0, 1, depth) "static_configs: []"; inside = 1; next }
                     inside && match($0, /^ */) && RLENGTH > depth { next }
                     { inside = 0; print }
                 ' "$file" >"$file.all"
@@ -43,7 +44,8 @@ public sealed class TopologyReaderTests
                 # What the host says when it starts: its interface. Here no user is there whom it may trust.
                 : >"${file%/*}/vip"
                 sed "s,/run/consul-vip.conf,${file%/*}/vip," "$file" >"$file.all"
-                keepalived --config-test --use-file "$file.all" --log-console 2>&1 | grep -vE 'insecure|Unknown interface' | sed "s,^,$file: ,"
+                keepalived --config-test --use-file "$file.all" --log-console 2>&1 |
+                    grep -vE 'insecure|Unknown interface' | sed "s,^,$file: ,"
             done
             """
         );
@@ -100,7 +102,8 @@ public sealed class TopologyReaderTests
                 text = open(os.path.dirname(path) + '/text', newline='').read()
                 try:
                     read = config.load(config.find(os.path.dirname(path), [path], Environment({'HOME': '/root'})))
-                    for said in texts([read.services, read.volumes, read.networks]): assert 'zq' not in said or text in said, f'{said!r} has not {text!r}'
+                    for said in texts([read.services, read.volumes, read.networks]):
+                        assert 'zq' not in said or text in said, f'{said!r} has not {text!r}'
                 except Exception as problem: print(path + ':', repr(problem))
             EOF
             """,

@@ -28,7 +28,8 @@ public sealed partial class GitHubActionTests
           PATCH:repos/me/it/issues/comments/*) change='map(if .id == '"${path##*/}"' then .body = $body else . end)' ;;
           *) exit 1 ;;
         esac
-        [[ -z ${change:-} ]] || { jq --rawfile body "$body" "$change" "$comments" >"$comments.new" && mv "$comments.new" "$comments"; }
+        [[ -z ${change:-} ]] || { jq --rawfile body "$body" "$change" "$comments" >"$comments.new" &&
+            mv "$comments.new" "$comments"; }
         """;
 
     [ConsumerFact("git", "jq")]

@@ -15,7 +15,8 @@ public sealed class GitLabJobTests
         case $* in
           *'-X POST '*'/projects/3/merge_requests/7/notes') cp plan.md "$note" ;;
           *'-X PUT '*'/projects/3/merge_requests/7/notes/41') cp plan.md "$note" ;;
-          *notes'?'*) if [[ -e $note ]]; then jq -R -s '[{id: 40, body: "hello"}, {id: 41, body: .}]' "$note"; else echo '[]'; fi ;;
+          *notes'?'*) if [[ -e $note ]]; then jq -R -s '[{id: 40, body: "hello"}, {id: 41, body: .}]' "$note"
+              else echo '[]'; fi ;;
           *) exit 22 ;;
         esac
         """;

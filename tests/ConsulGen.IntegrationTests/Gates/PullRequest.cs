@@ -31,7 +31,8 @@ internal sealed class PullRequest : IDisposable
             git config user.name t && git config user.email t@example.org
             git add . && git commit -q -m base && git checkout -q -b change
             sed -i 's/INFO/DEBUG/' inventories/prod.yml && git commit -q -a -m change
-            git checkout -q --detach main && git merge -q --no-ff -m merge change && git update-ref refs/pull/7/merge HEAD
+            git checkout -q --detach main && git merge -q --no-ff -m merge change &&
+                git update-ref refs/pull/7/merge HEAD
             git checkout -q main && cd ..
             git init -q job && cd job && git remote add origin "file://$PWD/../origin"
             git fetch -q --depth=1 origin refs/pull/7/merge && git checkout -q FETCH_HEAD

@@ -89,7 +89,8 @@ public class ManyHostsTests
             consul: { version: 1.10.11 }
             agent: { encrypt: { secret: key }, node_meta: { place: "${address}" } }
             secrets: { key: { env: KEY } }
-            services: { web: { port: 80, address: "${address}", tags: ["${node_name}"], checks: [{ tcp: "${address}:80", interval: 10s }] } }
+            services: { web: { port: 80, address: "${address}", tags: ["${node_name}"],
+              checks: [{ tcp: "${address}:80", interval: 10s }] } }
             datacenters:
               dc1:
                 servers: { hosts: { s1: { address: 10.0.0.1 } } }
@@ -104,7 +105,8 @@ public class ManyHostsTests
             consulgen: 1
             consul: { version: "one" }
             vars: { dir: "relative/${node_name}", list: [a] }
-            agent: { data_dir: "${vars.dir}", encrypt: { secret: keys }, log_level: "${nothing}", retry_join: "${vars.none}",
+            agent: { data_dir: "${vars.dir}", encrypt: { secret: keys }, log_level: "${nothing}",
+              retry_join: "${vars.none}",
               node_meta: { place: "${vars.list}" }, log_file: log }
             services: { web: { port: "${vars.list}" } }
             datacenters:

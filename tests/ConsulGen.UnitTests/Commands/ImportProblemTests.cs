@@ -43,7 +43,8 @@ public class ImportProblemTests
         Assert.True(text.Contains(expected, StringComparison.Ordinal), $"No \"{expected}\" in:\n{text}");
 
     [Fact]
-    public void a_complete_import_builds() => Assert.NotNull(Import(("a.hcl", Server)).WithKnownRelease.Compilation.Build());
+    public void a_complete_import_builds() =>
+        Assert.NotNull(Import(("a.hcl", Server)).WithKnownRelease.Compilation.Build());
 
     [Theory]
     [InlineData("node_name", "real name of server")]
@@ -185,7 +186,8 @@ public class ImportProblemTests
     [Fact]
     public void a_check_can_follow_a_service_that_registers_itself()
     {
-        var result = Import(("a.hcl", Server + "service { name = \"a\" check { alias_service = \"b\" } }")).WithKnownRelease;
+        const string service = "service { name = \"a\" check { alias_service = \"b\" } }";
+        var result = Import(("a.hcl", Server + service)).WithKnownRelease;
         Assert.NotNull(result.Compilation.Build());
     }
 

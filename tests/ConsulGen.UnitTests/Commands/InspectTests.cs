@@ -8,7 +8,8 @@ public sealed class InspectTests : IDisposable
     private const string Inventory = """
         consul: { version: 1.21.4 }
         secrets: { gossip_key: { env: CONSUL_GOSSIP_KEY } }
-        agent: { log_level: INFO, encrypt: { secret: gossip_key }, acl: { tokens: { agent: 5ad1c7a2-83b5-4b0a-9c11-0f2d3a1e7b44 } } }
+        agent: { log_level: INFO, encrypt: { secret: gossip_key },
+          acl: { tokens: { agent: 5ad1c7a2-83b5-4b0a-9c11-0f2d3a1e7b44 } } }
         datacenters:
           dc1:
             servers: { hosts: { "node[1:3]": { address: "10.0.0.[1:3]" } } }

@@ -145,7 +145,8 @@ public class SecrecyTests
             """
             consul: { version: 1.21.4 }
             secrets: { key: { env: CONSUL_KEY }, token: { file: /etc/token } }
-            agent: { encrypt: { secret: key }, acl: { enabled: true, tokens: { agent: { secret: token } } }, retry_join: ["10.0.0.1", { secret: key }] }
+            agent: { encrypt: { secret: key }, acl: { enabled: true, tokens: { agent: { secret: token } } },
+              retry_join: ["10.0.0.1", { secret: key }] }
             services: { web: { port: 80, token: { secret: token } }, open: { port: 81 } }
             datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
             """

@@ -39,8 +39,10 @@ public sealed partial class SharedFindingTests
                 {{agent}}
                 datacenters:
                   dc1:
-                    servers: { vars: { level: Consul 1.2.3 }, consul: { version: 1.21.4 }, hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
-                    clients: { vars: { level: Consul 1.2.4 }, consul: { version: 1.21.3 }, hosts: { "c[1:3]": { address: "10.0.1.[1:3]" } } }
+                    servers: { vars: { level: Consul 1.2.3 }, consul: { version: 1.21.4 },
+                      hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+                    clients: { vars: { level: Consul 1.2.4 }, consul: { version: 1.21.3 },
+                      hosts: { "c[1:3]": { address: "10.0.1.[1:3]" } } }
                 """
             )
             .Findings.Where(f => f.Rule == "unknown-log-level")

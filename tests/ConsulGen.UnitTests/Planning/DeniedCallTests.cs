@@ -130,7 +130,8 @@ public class DeniedCallTests
                       services:
                         web:
                           port: 80
-                          connect: { sidecar_service: { proxy: { upstreams: [{ destination_name: api, local_bind_port: 5000 }] } } }
+                          connect: { sidecar_service: { proxy: { upstreams: [{ destination_name: api,
+                            local_bind_port: 5000 }] } } }
                     api1: { address: 10.0.1.2, services: { api: { port: 81, connect: { sidecar_service: {} } } } }
             """;
 }

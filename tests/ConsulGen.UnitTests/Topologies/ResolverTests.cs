@@ -156,7 +156,8 @@ public class ResolverTests
             """
             consul: { version: 1.21.4 }
             services: { web: { port: 80, checks: [{ http: "http://x/", interval: 10s, timeout: null }] } }
-            datacenters: { dc1: { servers: { hosts: { "s[1:2]": { address: "10.0.0.[1:2]" }, s3: { address: 10.0.0.3, services: null } } } } }
+            datacenters: { dc1: { servers: { hosts: { "s[1:2]": { address: "10.0.0.[1:2]" },
+              s3: { address: 10.0.0.3, services: null } } } } }
             """
         );
         Assert.DoesNotContain(
@@ -201,7 +202,8 @@ public class ResolverTests
                 """
                 consul: { version: 1.8.4 }
                 port_sets: { second: { http: 28500, grpc_tls: 28503 } }
-                datacenters: { dc1: { servers: { hosts: { "n[1:3]": { address: "10.0.0.[1:3]", port_set: second } } } } }
+                datacenters: { dc1: { servers: { hosts: { "n[1:3]": { address: "10.0.0.[1:3]",
+                  port_set: second } } } } }
                 """
             )
             .Findings;

@@ -309,7 +309,8 @@ public class SecurityBlocksTests
                     load_balancers:
                       vip: 10.0.0.100
                       listeners: { clients: [https] }
-                      hosts: { "lb[1:2]": { address: "10.0.0.[21:22]" }, lb3: { address: lb3.example.com }, lb4: { address: 10.0.0.24, listeners: null } }
+                      hosts: { "lb[1:2]": { address: "10.0.0.[21:22]" }, lb3: { address: lb3.example.com },
+                        lb4: { address: 10.0.0.24, listeners: null } }
 
                 """
             ),
@@ -349,14 +350,16 @@ public class SecurityBlocksTests
             consulgen: 1
             consul: { version: 1.21.4 }
             acl: {}
-            port_sets: { second: { dns: 28600, http: 28500, serf_lan: 28301, serf_wan: 28302, server: 28300, grpc_tls: 28503 } }
+            port_sets: { second: { dns: 28600, http: 28500, serf_lan: 28301, serf_wan: 28302, server: 28300,
+              grpc_tls: 28503 } }
             secrets: { agent_token: { file: "/etc/consul.d/${node_name}.token" } }
             datacenters:
               dc1:
                 servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
                 clients:
                   hosts:
-                    c1: { address: 10.0.0.1, port_set: second, agent: { data_dir: /opt/c1 }, consul: { config_dir: /etc/c1, unit: c1 } }
+                    c1: { address: 10.0.0.1, port_set: second, agent: { data_dir: /opt/c1 },
+                      consul: { config_dir: /etc/c1, unit: c1 } }
 
             """
         );

@@ -47,18 +47,10 @@ internal static class StartScript
         var secrets = topology.RequiredSecrets;
         AssignForAgents("hosts", a => $"{a.Datacenter}/{a.Name}");
         AssignForAgents("clusters", a => secrets.ClusterOf(a).Directory);
-        AssignForAgents("bootstrap_keys", BootstrapKey);
         return new Content(text.Line().Append(Text.Value));
 
         void AssignForAgents(string name, Func<Agent, string> value) =>
             Shell.AssignList(text, name, topology.Agents, (t, agent) => Shell.Quote(t, value(agent)));
-
-        // The key with which a server creates the management token. Empty if the inventory does that, or nobody.
-        string BootstrapKey(Agent agent) =>
-            agent is { IsServer: true, Acl: { IsInPrimary: true, FirstToken: null } }
-            && secrets.ClusterOf(agent).ManagementToken?.Reference is not null
-                ? KeySpellings.For("acl.tokens.initial_management", agent.Version)!.Path.Split('.')[^1]
-                : "";
     }
 }
 

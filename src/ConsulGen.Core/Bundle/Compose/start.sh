@@ -23,9 +23,7 @@ for i in "${!hosts[@]}"; do
         mkdir -p "$work/${target%/*}"
         read_secret "$cluster" "$reference" >"$work/$target"
     done < <(sed -n 's/^source=//p' "$work/install.conf")
+    [[ ! -e $cluster/management.token ]] || cp "$cluster/management.token" "$work" # Only servers install it.
     ./install.sh --root "$root" "$work"
-    [[ ! ${bootstrap_keys[i]} ]] ||
-        printf '{"acl": {"tokens": {"%s": "%s"}}}\n' "${bootstrap_keys[i]}" "$(<"$cluster/management.token")" \
-            >"$root$(sed -n 's/^config_dir=//p' "$work/install.conf")/initial-management.json"
 done
 "${compose[@]}" up -d

@@ -23,14 +23,16 @@ internal sealed class MutationBase
         """;
 
     private const string Web = """
-        { "id": "web", "name": "web", "port": 80, "tags": ["a"], "meta": { "a": "b" }, "checks": [{ "http": "http://127.0.0.1/", "interval": "10s" }] }
+        { "id": "web", "name": "web", "port": 80, "tags": ["a"], "meta": { "a": "b" },
+          "checks": [{ "http": "http://127.0.0.1/", "interval": "10s" }] }
         """;
 
     // Proxies exist since 1.2.3, and upstreams since 1.3.0.
     private const string Proxy = """
         {
           "id": "web-proxy", "name": "web-proxy", "kind": "connect-proxy", "port": 21000,
-          "proxy": { "destination_service_name": "web", "upstreams": [{ "destination_name": "db", "local_bind_port": 9191 }] }
+          "proxy": { "destination_service_name": "web",
+            "upstreams": [{ "destination_name": "db", "local_bind_port": 9191 }] }
         }
         """;
 

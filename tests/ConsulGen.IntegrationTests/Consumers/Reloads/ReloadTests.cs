@@ -124,7 +124,8 @@ public sealed class ReloadTests
             ReloadingAgent.Set(agent, path.Split('.'), json);
         return $$$"""
             { "consul": { "version": "{{{release}}}" }, "agent": {{{agent.ToJsonString()}}}, "datacenters": { "dc1": {
-              "servers": { "hosts": { "s": { "address": "10.0.0.1" } } }, "clients": { "hosts": { "c": { "address": "10.0.0.2" } } } } } }
+              "servers": { "hosts": { "s": { "address": "10.0.0.1" } } },
+                "clients": { "hosts": { "c": { "address": "10.0.0.2" } } } } } }
             """;
     }
 }

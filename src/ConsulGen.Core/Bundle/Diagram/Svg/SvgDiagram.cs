@@ -216,7 +216,8 @@ internal sealed class SvgSheet
 internal static class SvgStyle
 {
     public const string Sheet = """
-        .consulgen text { font-family: "Segoe UI", "Helvetica Neue", Helvetica, Arial, "DejaVu Sans", sans-serif; font-size: 11px; fill: #1f2328; }
+        .consulgen text { font-family: "Segoe UI", "Helvetica Neue", Helvetica, Arial, "DejaVu Sans", sans-serif; }
+        .consulgen text { font-size: 11px; fill: #1f2328; }
         .consulgen .title { font-size: 16px; font-weight: bold; }
         .consulgen .caption { font-size: 14px; font-weight: bold; }
         .consulgen .name { font-size: 13px; font-weight: bold; }
