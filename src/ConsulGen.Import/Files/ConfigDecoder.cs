@@ -93,27 +93,11 @@ internal sealed class ConfigDecoder(FindingBag findings)
         var typed = (key.Type, scalar.Kind) switch
         {
             ("string" or "duration", not ScalarKind.String) => AsText(scalar),
-            ("int" or "uint", ScalarKind.String)
-                when long.TryParse(
-                    scalar.Text,
-                    NumberStyles.AllowLeadingSign,
-                    CultureInfo.InvariantCulture,
-                    out var number
-                ) => new ScalarValue(ScalarKind.Integer, number.ToString(CultureInfo.InvariantCulture))
-                {
-                    Origin = scalar.Origin,
-                },
+            ("int" or "uint" or "bool", ScalarKind.String) => ExpandedTypes.ConvertScalar(scalar, key.Type) ?? scalar,
             // Consul drops the fraction.
             ("int" or "uint", ScalarKind.Float)
                 when double.TryParse(scalar.Text, CultureInfo.InvariantCulture, out var number)
                     && Math.Abs(number) < long.MaxValue => Whole((long)number, scalar),
-            ("bool", ScalarKind.String) when scalar.Text is "true" or "false" => new ScalarValue(
-                ScalarKind.Boolean,
-                scalar.Text
-            )
-            {
-                Origin = scalar.Origin,
-            },
             _ => scalar,
         };
         if (!ReferenceEquals(typed, scalar))

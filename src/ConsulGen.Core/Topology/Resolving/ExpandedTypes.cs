@@ -155,7 +155,9 @@ public sealed class ExpandedTypes(FindingBag findings)
         return value;
     }
 
-    private static ScalarValue? ConvertScalar(ScalarValue scalar, string type) =>
+    /// <param name="type">Of an agent key, such as <c>uint</c>.</param>
+    /// <returns>Null if the text is no value of that type.</returns>
+    public static ScalarValue? ConvertScalar(ScalarValue scalar, string type) =>
         type switch
         {
             "string" => new ScalarValue(ScalarKind.String, scalar.Spelling) { Origin = scalar.Origin },
