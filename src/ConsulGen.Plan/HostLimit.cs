@@ -6,6 +6,9 @@ internal static class HostLimit
     /// <summary>In characters. A longer pattern would bury the plan, and a run without it is right too.</summary>
     private const int MaxLength = 1000;
 
+    /// <summary>More names are shorter as a pattern.</summary>
+    private const int MaxNames = 10;
+
     /// <returns>Null if a limited run wouldn't apply the whole change, or would save nothing.</returns>
     public static string? Create(TopologyChange change, ClusterObjects objects)
     {
@@ -20,7 +23,7 @@ internal static class HostLimit
         var (exact, names, addresses) = (new List<string>(), new List<string>(), new List<string>());
         foreach (var hosts in changing.Select(id => machines[id]))
             if (hosts.Select(h => h.AnsibleName).FirstOrDefault(name => name is not null) is { } name)
-                exact.Add(name);
+                (changing.Count <= MaxNames ? exact : names).Add(name);
             else
             {
                 names.AddRange(hosts.Select(NameOf));

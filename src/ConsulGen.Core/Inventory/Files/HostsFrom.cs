@@ -169,7 +169,7 @@ public sealed class HostsFrom
     /// <summary>The host's keys. It skips those that the inventory has <paramref name="written"/>.</summary>
     private IEnumerable<YamlEntry> Read(HostList list, Entry host, YamlScalar key, Options options, YamlNode? written)
     {
-        if (host.Key != key.Text && options.ContainsKey("group"))
+        if (options.ContainsKey("group"))
             yield return Entry("ansible_name", new YamlScalar(key.Span, host.Key, plain: false));
         if (
             (written as YamlMapping)?["zone"] is null
