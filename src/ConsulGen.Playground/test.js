@@ -69,9 +69,15 @@ async function placeCursorAfter(text) {
   await page.keyboard.press('End');
 }
 
-test('the first page shows a mistake and a generated file', async () => {
+async function assertDiagramInView() {
+  await page.locator('#preview img').waitFor();
+  const { y, height } = await page.locator('#preview img').boundingBox();
+  assert.ok(y > 0 && height > 150 && y + height < page.viewportSize().height, `From ${y} to ${y + height}`);
+}
+
+test('the first page shows the diagram and a mistake', async () => {
   await page.locator('#finding-list').getByText('leave-on-terminate-server').waitFor();
-  await page.locator('#preview').getByText('bootstrap_expect = 3').waitFor();
+  await assertDiagramInView();
   if (process.env.CONSULGEN_ACCEPT) await page.screenshot({ path: join(repository, 'docs/playground.png') });
 });
 
@@ -116,7 +122,7 @@ test('a mistake is reported while you type', async (t) => {
   else assert.fail(result);
 });
 
-for (const name of ['ha-lb', 'production', 'multi-dc'])
+for (const name of ['ha-lb', 'production', 'apps'])
   test(`the ZIP of ${name} has the files that the command line writes`, async (t) => {
     await choose(name);
     await page.click('#files-tab');
@@ -191,7 +197,7 @@ test('a link can carry a plan', async () => {
   const other = await page.context().newPage();
   await other.goto(await page.evaluate(() => navigator.clipboard.readText()));
   await other.locator('#plan').getByText('Nothing changes.').waitFor();
-  await other.locator('#old-name').getByText('the old inventory of the link').waitFor({ state: 'attached' });
+  await other.locator('#old-name').getByText('the old inventory').waitFor({ state: 'attached' });
   await other.close();
 });
 
@@ -203,6 +209,11 @@ test('the plan has the order of a change', async () => {
   await page.keyboard.press('Enter');
   await page.keyboard.type('"server[4:5]": { address: "10.0.0.[4:5]" }');
   await page.locator('#plan').getByText('Add server4, server5, one at a time').waitFor();
+});
+
+test('an example opens as a plan, with its command', async () => {
+  await page.selectOption('#example', 'next');
+  await page.locator('#plan pre').getByText('consulgen_prune=server1').waitFor();
 });
 
 test('a link opens the same inventory, and its text is never HTML', async () => {
@@ -279,6 +290,7 @@ test('the editor completes and explains keys', async () => {
 test('a phone needs no sideways scrolling', async () => {
   await choose('prod');
   await page.setViewportSize({ width: 360, height: 740 });
+  await assertDiagramInView();
   for (const tab of ['findings', 'files', 'topology', 'plan']) {
     await page.click(`#${tab}-tab`);
     await page.locator(`#${tab}`).waitFor();

@@ -22,23 +22,6 @@ const firstOf = (files) => files.find((file) => /\/rootfs\/.*\.(hcl|json)$/.test
 /** A path that can break after each directory. */
 const breakable = (path) => path.split('/').flatMap((part, i) => (i ? ['/', element('wbr'), part] : [part]));
 
-/** Shows one file below the findings, so that a visitor sees at once what ConsulGen writes. */
-export async function showPreview(panel, bundle, openFiles) {
-  if (!bundle.files.length) {
-    panel.replaceChildren();
-    return;
-  }
-
-  const file = firstOf(bundle.files);
-  const text = await call('Read', file.path, file.part);
-  panel.replaceChildren(
-    element('h2', {}, `ConsulGen writes ${bundle.files.length} files for this cluster. One of them:`),
-    element('p', {}, element('code', {}, ...breakable(file.path))),
-    element('pre', { tabIndex: 0 }, text),
-    element('button', { type: 'button', onclick: openFiles }, 'Show all files'),
-  );
-}
-
 export class Files {
   #panel;
   #path = '';

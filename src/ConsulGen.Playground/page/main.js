@@ -1,3 +1,4 @@
+import apps from '../../../inventories/apps.yml';
 import haLb from '../../../inventories/ha-lb.yml';
 import multiDc from '../../../inventories/multi-dc.yml';
 import oneHost from '../../../inventories/one-host.yml';
@@ -6,7 +7,7 @@ import supervisor from '../../../inventories/supervisor.yml';
 import { byId, element } from './dom.js';
 import { applyFix, createEditor, jumpTo, setText, showFindings } from './editor.js';
 import { call } from './engine.js';
-import { Files, showPreview } from './files.js';
+import { Files } from './files.js';
 import { findingItem } from './findings.js';
 import * as links from './links.js';
 import { showPlan } from './plan.js';
@@ -16,11 +17,14 @@ import { setUpTabs } from './tabs.js';
 // The documentation shows this page below its own title.
 document.documentElement.classList.toggle('embedded', window.top !== window);
 
+/** The title, the inventory, and for a plan, the inventory that the cluster runs. */
 const examples = {
   prod: ['First example', prod],
+  next: ['A plan: replace a server', prod.replaceAll('[1:3]', '[2:4]'), prod],
+  apps: ['Apps: Nomad, Vault, Traefik', apps],
   'one-host': ['One host', oneHost],
   'ha-lb': ['Servers behind a load balancer', haLb],
-  production: ['Production: TLS, ACLs, backups', production],
+  production: ['Production: TLS, ACLs, alerts', production],
   'multi-dc': ['Three datacenters', multiDc],
   supervisor: ['Supervisor instead of systemd', supervisor],
 };
@@ -108,24 +112,25 @@ function showLater(pause = PAUSE) {
 async function show() {
   // After a failure, ConsulGen has no inventory until the next check.
   if (hasFailed) return;
+  if (tab === 'findings') await showDiagram(byId('preview'));
   const shown = (bundle ??= await call('Build'));
   byId('files-tab').querySelector('.count').textContent = shown.files.length || '';
-  await showPreview(byId('preview'), shown, () => byId('files-tab').click());
   if (tab === 'files') await files.show(shown);
-  if (tab === 'topology') await showTopology();
+  if (tab === 'topology') await showDiagram(byId('topology'));
   if (tab === 'plan') showPlan(byId('plan-result'), await call('Plan', name, oldEditor.state.doc.toString()));
   if (!isPrepared) await call('Prepare');
   isPrepared = true;
 }
 
-/** As an image, which runs no scripts. */
-async function showTopology() {
-  const panel = byId('topology');
+/** As an image, which runs no scripts. While the text isn't valid YAML, the last diagram stays. */
+async function showDiagram(panel) {
   const svg = await call('Draw');
+  if (!svg) return;
   const former = panel.querySelector('img')?.src;
   const image = element('img', { alt: 'Datacenters with their hosts and connections' });
   image.src = URL.createObjectURL(new Blob([svg], { type: 'image/svg+xml' }));
-  panel.replaceChildren(svg ? image : element('p', {}, 'The inventory is not valid YAML.'));
+  await image.decode();
+  panel.replaceChildren(image);
   if (former) URL.revokeObjectURL(former);
 }
 
@@ -134,7 +139,7 @@ function open(newName, text, old = text) {
   name = newName;
   byId('example').value = examples[name]?.[1] === text ? name : '';
   setText(oldEditor, old);
-  byId('old-name').textContent = old === text ? 'the inventory before your changes' : 'the old inventory of the link';
+  byId('old-name').textContent = old === text ? 'the inventory before your changes' : 'the old inventory';
   setText(editor, text);
   // The editor was empty and doesn't report a change.
   if (!text) check();
@@ -159,7 +164,9 @@ byId('example').append(
 byId('example').addEventListener('change', ({ target }) => {
   history.replaceState(null, '', location.pathname);
   byId('shared').textContent = '';
-  open(target.value, examples[target.value][1]);
+  const [, text, old] = examples[target.value];
+  open(target.value, text, old);
+  if (old) byId('plan-tab').click();
 });
 byId('share').addEventListener('click', async () => {
   byId('shared').textContent = '';
@@ -174,7 +181,7 @@ byId('share').addEventListener('click', async () => {
 });
 setUpTabs(document.querySelector('[role=tablist]'), (shown) => {
   tab = shown;
-  if (tab !== 'findings') showLater(0);
+  if (bundle || tab !== 'findings') showLater(0);
 });
 addEventListener('hashchange', openLink);
 if (!(await openLink())) open('prod', prod);

@@ -35,7 +35,7 @@ title 'first start'
 succeeds ./prepare staging --new-cluster
 succeeds ./deploy staging -e consulgen_new_cluster=true
 commit
-[[ ! $(git grep -l -e s3cr3t -e 'PRIVATE KEY-') ]]
+if git grep -l -e s3cr3t -e '^-----BEGIN.*PRIVATE'; then exit 1; fi
 
 sed -i '/^web1/a web2 ansible_host=10.1.1.2' ansible/staging.ini
 task 'add a client'
