@@ -41,7 +41,7 @@ internal sealed partial class Baseline
         try
         {
             using var document = JsonDocument.Parse(
-                Encoding.UTF8.GetString(InputFile.Read(path, MaxBytes).Bytes).TrimStart('\ufeff')
+                Encoding.UTF8.GetString(InputFile.Read(path, MaxBytes)).TrimStart('\ufeff')
             );
             var format = document.RootElement.GetProperty("format").GetInt32();
             if (format is not (1 or FormatVersion))

@@ -25,7 +25,9 @@ internal static class BaseInventory
             .Where(InventoryInput.IsPartOfDirectory)
             .Select(file => Path.Join(directory, Path.GetFileName(file)))
             .Order(StringComparer.Ordinal);
-        var candidates = others.Where(Path.Exists).Concat(siblings).DistinctBy(LinkPolicy.NameOf);
+        // A pipe can be read only once.
+        var named = others.Where(other => Directory.Exists(other) || (File.Exists(other) && InputFile.IsFile(other)));
+        var candidates = named.Concat(siblings).DistinctBy(LinkPolicy.NameOf);
         var children = candidates.SelectMany(Compile).Where(c => Extends(c.Inventory, path)).ToList();
         var found = children.FindAll(child =>
             !child.Inventory.IsIncomplete || !children.Exists(other => Extends(other.Inventory, child.Path))

@@ -16,16 +16,17 @@ internal sealed class GitRevision(string revision)
     {
         if (Read(path) is not var (isDirectory, bytes))
             return null;
-        var files = isDirectory
-            ? List(path).Where(InventoryInput.IsPartOfDirectory).Select(f => Path.Join(path, f))
-            : [];
-        List<SourceText> sources = isDirectory ? [.. files.Select(ReadFile)] : [ToSource(path, bytes)];
+        List<string> files = isDirectory ? [.. List(path).Select(f => Path.Join(path, f))] : [];
+        List<SourceText> sources = isDirectory
+            ? [.. files.Where(InventoryInput.IsPartOfDirectory).Select(ReadFile)]
+            : [ToSource(path, bytes)];
         if (sources.Count == 0)
             return null;
         var name = isDirectory
             ? Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
             : Path.GetFileNameWithoutExtension(path);
-        return Compilation.Run(sources, name, read: (file, _) => ReadReferenced(file, RootOf(path)));
+        var json = InventoryInput.JsonFilesAmong(files);
+        return Compilation.Run(sources, name, read: (file, _) => ReadReferenced(file, RootOf(path)), expected: json);
     }
 
     public static bool IsPattern(string path) => path.AsSpan().ContainsAny('*', '?');

@@ -97,7 +97,7 @@ internal sealed class ImportInput
             return false;
         try
         {
-            var text = InputFile.Decode(path, InputFile.Read(path, MaxBytesOfOtherFile).Bytes);
+            var text = InputFile.Decode(path, InputFile.Read(path, MaxBytesOfOtherFile));
             return ImportResult.MentionsAgent(text) || $"{path} {text}".Contains("consul", StringComparison.Ordinal);
         }
         catch (InputException)
@@ -130,7 +130,7 @@ internal sealed class ImportInput
 
     private void Add(string path)
     {
-        var source = new SourceText(path, InputFile.Decode(path, InputFile.Read(path, Limits.Bytes).Bytes));
+        var source = new SourceText(path, InputFile.Decode(path, InputFile.Read(path, Limits.Bytes)));
         _files.Add(source);
         _characters += source.Text.Length;
     }

@@ -9,20 +9,17 @@ internal static class InputFile
     /// <summary>Standard input, and pipes from <c>&lt;(…)</c>. They always have a writer.</summary>
     private static readonly string[] DescriptorPaths = ["/dev/fd/", "/proc/self/fd/", "/dev/stdin"];
 
-    /// <param name="IsFile">False if the content can be read only once.</param>
-    public readonly record struct Content(byte[] Bytes, bool IsFile);
-
     /// <param name="isLinkChecked">Whether the caller has checked where links lead.</param>
     /// <exception cref="InputException">It can't be read, is not a file, is a link to another place, or is larger than
     /// the limit.</exception>
-    public static Content Read(string path, int maxBytes, bool isLinkChecked = false)
+    public static byte[] Read(string path, int maxBytes, bool isLinkChecked = false)
     {
         try
         {
             if (isLinkChecked || !Array.Exists(DescriptorPaths, h => path.StartsWith(h, StringComparison.Ordinal)))
                 CheckIsFile(path, isLinkChecked);
             using var stream = File.OpenRead(path);
-            return new Content(ReadBytes(path, stream, maxBytes), stream.CanSeek);
+            return ReadBytes(path, stream, maxBytes);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {

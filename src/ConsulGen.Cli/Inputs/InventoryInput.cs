@@ -17,7 +17,7 @@ internal static class InventoryInput
     /// <param name="Reader">Reads the files that it names.</param>
     public sealed record Read(IReadOnlyList<SourceText> Sources, string Name, FileReader Reader)
     {
-        /// <summary>The JSON files of a directory, without their text.</summary>
+        /// <summary>Empty unless the inventory is a directory.</summary>
         public IReadOnlyList<SourceText> JsonFiles { get; init; } = [];
 
         public Compilation Compile(Profile profile = Profile.Default, bool lint = true) =>
@@ -50,6 +50,14 @@ internal static class InventoryInput
     public static bool IsPartOfDirectory(string file) =>
         Path.GetExtension(file) is ".yml" or ".yaml" && !Path.GetFileName(file).StartsWith('.');
 
+    /// <summary>Without their text, which can contain secrets.</summary>
+    public static List<SourceText> JsonFilesAmong(IEnumerable<string> files) =>
+        [
+            .. files
+                .Where(file => Path.GetExtension(file) == ".json" && !Path.GetFileName(file).StartsWith('.'))
+                .Select(file => new SourceText(file.Replace('\\', '/'), "")),
+        ];
+
     private static Read FromDirectory(string path, CliContext context)
     {
         string[] files;
@@ -64,7 +72,6 @@ internal static class InventoryInput
         }
 
         var visible = files
-            .Where(f => !Path.GetFileName(f).StartsWith('.'))
             .Where(f => context.CustomFile is null || LinkPolicy.NameOf(f) != LinkPolicy.NameOf(context.CustomFile))
             .Order(StringComparer.Ordinal)
             .ToList();
@@ -85,11 +92,7 @@ internal static class InventoryInput
         }
 
         var name = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
-        var json = visible.Where(file => Path.GetExtension(file) == ".json");
-        return new Read(sources, name, Reader(path, context))
-        {
-            JsonFiles = [.. json.Select(file => new SourceText(file.Replace('\\', '/'), ""))],
-        };
+        return new Read(sources, name, Reader(path, context)) { JsonFiles = JsonFilesAmong(visible) };
     }
 
     /// <param name="home">The inventory's directory.</param>
@@ -110,7 +113,7 @@ internal static class InventoryInput
 
     private static SourceText ReadFile(string path, int maxBytes, CliContext context, bool isLinkChecked = false) =>
         context.BeforeRead(path)
-        ?? new(path.Replace('\\', '/'), InputFile.Decode(path, InputFile.Read(path, maxBytes, isLinkChecked).Bytes));
+        ?? new(path.Replace('\\', '/'), InputFile.Decode(path, InputFile.Read(path, maxBytes, isLinkChecked)));
 
     private static string ReadStandardInput(CliContext context)
     {

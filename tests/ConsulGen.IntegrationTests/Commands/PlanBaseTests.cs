@@ -19,7 +19,9 @@ public sealed class PlanBaseTests : IDisposable
         _repository.Write("prod/hosts.yml", Hosts);
         File.CreateSymbolicLink(_repository["prod/security.yml"], "../shared/security.yml");
         _repository.Write(".gitattributes", "shared export-ignore\n");
+        _repository.Write("prod/unused.json", "{}");
         Commit();
+        Assert.DoesNotContain("unused-file", Plan(0, "prod"), StringComparison.Ordinal);
         Assert.StartsWith("Nothing changes.", Plan(0, "prod"), StringComparison.Ordinal);
 
         _repository.Write("shared/security.yml", "gossip: null\n");
