@@ -392,7 +392,7 @@ list_program() {
 # --- An agent that ran before ConsulGen ---
 
 find_old_service() { # sets old_pid, old_manager and old_service to what runs the agent with our data
-    local path file
+    local path file command configs
     for path in $(grep -lszx agent /proc/[0-9]*/cmdline || true); do
         for file in "${path%/*}"/fd/*; do
             [[ ! $file -ef $data_dir/serf/local.snapshot ]] || old_pid=${path//[!0-9]/}
@@ -400,7 +400,10 @@ find_old_service() { # sets old_pid, old_manager and old_service to what runs th
     done
     if [[ ! $old_pid ]]; then # It is stopped, but its unit would start it at the next boot.
         for file in /etc/systemd/system/*.wants/*.service; do
-            grep -qsE "^ExecStart=.*consul.* agent .*[ =\"]$config_dir/?([\" ]|\$)" "$file" || continue
+            grep -qs consul "$file" || continue
+            command=$(systemctl show -p ExecStart -- "${file##*/}" | grep 'consul.* agent ') || continue
+            mapfile -t configs < <(grep -oE 'config-(dir|file)[= ][^ ]+' <<<"$command" | sed 's/^[^= ]*.//')
+            grep -rqsE "data[-_]dir[\" =:]+$data_dir/?[\" ]" -- - "${configs[@]}" <<<"$command" || continue
             old_manager=systemd old_service=$(basename "$file" .service)
         done
         return 0

@@ -44,7 +44,12 @@ internal static class Assumptions
     }
 
     /// <summary>Gives every host a release, and reports where it comes from.</summary>
-    public static ImmutableArray<ImportedHost> AddReleases(ImmutableArray<ImportedHost> hosts, FindingBag findings)
+    /// <param name="given">The release that the user has named, if any.</param>
+    public static ImmutableArray<ImportedHost> AddReleases(
+        ImmutableArray<ImportedHost> hosts,
+        FindingBag findings,
+        ConsulVersion? given = null
+    )
     {
         if (hosts.All(HasRelease))
             return hosts;
@@ -56,7 +61,7 @@ internal static class Assumptions
             .Distinct()
             .Where(v => unknown.All(h => HasAllKeys(v, h)))
             .ToList();
-        var release = known.Count > 0 ? known.Max() : NewestPossibleRelease(hosts);
+        var release = given ?? (known.Count > 0 ? known.Max() : NewestPossibleRelease(hosts));
         findings.Add(
             known.Count > 0 ? ImportRules.Assumed : ImportRules.Todo,
             SourceSpan.None,

@@ -30,7 +30,14 @@ public sealed class ImportResult
     /// <summary>The secrets that the files contain.</summary>
     public IReadOnlySet<string> Secrets { get; private init; } = ImmutableHashSet<string>.Empty;
 
-    private Dictionary<SecretValue, string> Values { get; init; } = [];
+    /// <inheritdoc cref="SecretReferences.Values"/>
+    internal Dictionary<SecretValue, string> Values { get; private init; } = [];
+
+    /// <inheritdoc cref="SecretReferences.Sources"/>
+    internal MapValue Sources { get; private init; } = MapValue.Empty;
+
+    /// <summary>The notes, one for each position.</summary>
+    internal IReadOnlyList<Finding> Findings { get; private init; } = [];
 
     public int Hosts => Agents.Length;
 
@@ -65,7 +72,10 @@ public sealed class ImportResult
             findings
         );
         if (hosts.IsEmpty)
-            return new ImportResult(files, hosts, "", ImportNote.FromFindings(findings), count);
+            return new ImportResult(files, hosts, "", ImportNote.FromFindings(findings), count)
+            {
+                Findings = findings.Findings,
+            };
 
         // Assumptions must not count as differences to another inventory.
         var known = hosts;
@@ -77,6 +87,8 @@ public sealed class ImportResult
         {
             Secrets = reader.Secrets.Texts,
             Values = reader.Secrets.Values,
+            Sources = reader.Secrets.Sources,
+            Findings = findings.Findings,
         };
     }
 

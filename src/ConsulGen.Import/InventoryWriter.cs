@@ -3,11 +3,11 @@ namespace ConsulGen.Import;
 /// <summary>Writes the inventory of imported hosts.</summary>
 internal static class InventoryWriter
 {
-    /// <param name="secrets">The source of each secret on the host, by name.</param>
+    /// <param name="secrets">The inventory's block with this name.</param>
     public static string Write(
         ImmutableArray<ImportedHost> hosts,
         Federation federation,
-        IReadOnlyDictionary<string, (string Kind, string Source)> secrets,
+        MapValue secrets,
         string comment
     )
     {
@@ -16,26 +16,23 @@ internal static class InventoryWriter
         var top = new List<(string Key, Value Value)>(InventoryTree.Create(hosts, levels));
         var behind = top.FindIndex(b => b.Key == "consul") + 1;
         if (federation != Federation.Wan)
-            top.Insert(
-                behind,
-                ("federation", ScalarValue.From(federation == Federation.None ? "none" : "mesh_gateways"))
-            );
+            top.Insert(behind, ("federation", ScalarValue.From(NameOf(federation))));
         if (hosts.Where(h => h.IsServer).GroupBy(h => h.Datacenter).Any(s => HasEvenVoters([.. s])))
         {
             var reason = ScalarValue.From("the imported cluster already runs with these servers");
             top.Insert(behind, ("lint", MapValue.InOrder(("ignore", MapValue.InOrder(("even-server-count", reason))))));
         }
 
-        var sources = secrets.Select(s =>
-            (s.Key, (Value)MapValue.InOrder((s.Value.Kind, ScalarValue.From(s.Value.Source))))
-        );
-        if (secrets.Count > 0)
-            top.Insert(behind, ("secrets", MapValue.InOrder(sources)));
+        if (!secrets.IsEmpty)
+            top.Insert(behind, ("secrets", secrets));
         if (hosts.Any(h => h.Found.Host is null))
             top.Insert(0, ("imported", ScalarValue.From(true)));
         var root = MapValue.InOrder(top.Prepend(("consulgen", ScalarValue.From(1))));
         return YamlWriter.Write(Written(root), comment, forEditing: true);
     }
+
+    public static string NameOf(Federation federation) =>
+        federation == Federation.MeshGateways ? "mesh_gateways" : federation.ToString().ToLowerInvariant();
 
     /// <summary>False if servers are missing from the import, or if some may not vote.</summary>
     private static bool HasEvenVoters(List<ImportedHost> servers) =>

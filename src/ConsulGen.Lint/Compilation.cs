@@ -31,6 +31,9 @@ public sealed record Compilation
     /// <summary>The positions of secrets in the inventory. Reports don't show their text.</summary>
     public IReadOnlySet<SourceSpan> SecretSpans { get; private init; } = ImmutableHashSet<SourceSpan>.Empty;
 
+    /// <summary>Whether its files are those of agents. These can have secrets at other positions too.</summary>
+    public bool IsOfAgentFiles { get; private init; }
+
     private SecretFinder? Secrets { get; init; }
 
     private FileReader? Reader { get; init; }
@@ -107,14 +110,7 @@ public sealed record Compilation
         var shown = all.Where(f =>
                 !f.Rule.StartsWith("unused-", StringComparison.Ordinal) || !input.Bases.Contains(f.Span.Source!)
             )
-            .Select(f =>
-                f with
-                {
-                    Message = secrets.Hide(f.Message),
-                    Help = f.Help is null ? null : secrets.Hide(f.Help),
-                    Fix = f.Fix is { } fix && IsAllowed(fix) ? fix : null,
-                }
-            );
+            .Select(f => Hide(f, secrets) with { Fix = f.Fix is { } fix && IsAllowed(fix) ? fix : null });
         return input with
         {
             Findings = [.. shown],
@@ -128,6 +124,49 @@ public sealed record Compilation
         // A list of hosts is masked, and another program writes it.
         bool IsAllowed(Fix fix) => yaml.Contains(fix.Span.Source!) && !secrets.MayContainSecret(fix.Span, fix.Text);
     }
+
+    /// <summary>Lints an inventory that was put together from agents' files, and has their positions.</summary>
+    /// <param name="root">Null if no agent could be read.</param>
+    /// <param name="findings">From reading the files.</param>
+    /// <param name="skipped">Rules that don't apply.</param>
+    public static Compilation ForAgentFiles(
+        YamlMapping? root,
+        IReadOnlyCollection<SourceText> files,
+        FindingBag findings,
+        IReadOnlySet<string> skipped,
+        Profile profile
+    )
+    {
+        var input = new Compilation { Sources = [.. files], Files = [.. files], IsOfAgentFiles = true };
+        if (root is null || Read(root, "agents", findings) is not var (secrets, inventory, topology))
+            return input with { Findings = FinishUnreadable(findings, profile) };
+        Linter.Run(topology, findings);
+        var comments =
+            from file in files
+            from line in Enumerable.Range(1, file.LineCount)
+            let start = file.Line(line).IndexOf("# " + Suppressions.Mark, StringComparison.Ordinal)
+            where start >= 0
+            select new SourceSpan(file, line, start + 1, file.Line(line).Length - start);
+        var shown = Linter
+            .Finish(findings, new LintSettings(profile), Suppressions.Read(comments, findings))
+            .Where(f => !skipped.Contains(f.Rule))
+            .Select(f => Hide(f, secrets) with { Fix = null });
+        return input with
+        {
+            Findings = [.. shown],
+            Inventory = inventory,
+            Topology = topology,
+            SecretSpans = secrets.Spans,
+            Secrets = secrets,
+        };
+    }
+
+    private static Finding Hide(Finding finding, SecretFinder secrets) =>
+        finding with
+        {
+            Message = secrets.Hide(finding.Message),
+            Help = finding.Help is null ? null : secrets.Hide(finding.Help),
+        };
 
     /// <summary>Compiles the inventory again, with the default profile, after changes to some of its files.</summary>
     /// <param name="edit">Gets each of <see cref="Files"/>, and returns it if it stays the same.</param>

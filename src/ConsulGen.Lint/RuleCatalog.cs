@@ -209,6 +209,7 @@ public static class RuleCatalog
     /// <summary>Findings from reading the inventory, without a rule class. An error prevents the build.</summary>
     public static readonly ImmutableArray<RuleDescriptor> InventoryRules =
     [
+        InventoryRule(ConfigText.SyntaxRule, "An agent's file is not valid HCL or JSON for Consul"),
         InventoryRule("duplicate-key", "A key is defined twice"),
         InventoryRule("forbidden-character", "A character can break configuration files"),
         InventoryRule(AclRuleReader.Rule, "Consul would reject or ignore an ACL rule"),

@@ -11,9 +11,14 @@ internal sealed partial class RulePage(string path) : ExamplePage(path)
     /// <summary>The headings, without comments in code blocks.</summary>
     public IEnumerable<string> Headings => CodeBlock().Replace(Text, "").Split('\n').Where(l => l.StartsWith('#'));
 
-    public string Bad => Block("Bad", "yaml");
+    public string Bad => Block("Bad", Language);
 
-    public string Good => Block("Good", "yaml");
+    public string Good => Block("Good", Language);
+
+    /// <summary>Whether its examples are an agent's files, and not inventories.</summary>
+    public bool IsAboutAgentFiles => Section("Bad").Contains("```hcl", StringComparison.Ordinal);
+
+    private string Language => IsAboutAgentFiles ? "hcl" : "yaml";
 
     public static RulePage Of(string rule)
     {

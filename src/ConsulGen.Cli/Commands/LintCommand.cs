@@ -4,8 +4,9 @@ namespace ConsulGen.Cli;
 
 [Example("consulgen lint prod.yml")]
 [Example("consulgen lint prod.yml --profile production --fail-on warning")]
+[Example("consulgen lint consul.d")]
 [CommandGroup("Build")]
-[Verb("lint", HelpText = "Find mistakes in an inventory.")]
+[Verb("lint", HelpText = "Find mistakes in an inventory, or in a directory of agents' files.")]
 internal sealed class LintOptions : CommonOptions
 {
     [Value(
@@ -21,6 +22,9 @@ internal sealed class LintOptions : CommonOptions
 
     [Option("fix", HelpText = "Fix what has only one solution, and report the rest.")]
     public bool Fix { get; set; }
+
+    [Option("consul-version", MetaValue = "VERSION", HelpText = "The release that reads a directory of agents' files.")]
+    public string? ConsulVersion { get; set; }
 
     [Option("baseline", MetaValue = "FILE", HelpText = "Hide findings that are in this file.")]
     public string? Baseline { get; set; }
@@ -101,9 +105,14 @@ internal static class LintCommand
         {
             try
             {
-                foreach (var found in BaseInventory.Resolve(path, options.Inventories, context, options.Profile))
-                    if (done.Add(LinkPolicy.NameOf(found.Path)))
-                        action(found.Inventory);
+                if (AgentFilesInput.IsAgentDirectory(path, context))
+                    action(AgentFilesInput.Lint(path, options, context));
+                else if (options.ConsulVersion is not null)
+                    throw new InputException($"--consul-version is for agents' files. In {path}, set consul.version.");
+                else
+                    foreach (var found in BaseInventory.Resolve(path, options.Inventories, context, options.Profile))
+                        if (done.Add(LinkPolicy.NameOf(found.Path)))
+                            action(found.Inventory);
             }
             catch (InputException e)
             {

@@ -87,7 +87,7 @@ internal static class SecretsCommand
         if (options.NewCluster && topology.IsImported)
             throw new InputException(
                 "The inventory has `imported: true`, so its cluster already runs. Take over its secrets with "
-                    + "--from DIRECTORY."
+                    + "--from DIRECTORY. If it has never had any, remove that line first."
             );
         if (topology.RequiredSecrets.IsEmpty && (options.Rotate ?? options.DropPrevious) is null)
         {

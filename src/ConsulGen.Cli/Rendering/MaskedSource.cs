@@ -10,7 +10,7 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
     /// </summary>
     private const int MaxLines = 50;
 
-    private readonly bool _isUnreadable = compilations.Any(c => c.Topology is null);
+    private readonly bool _hasUnknownSecrets = compilations.Any(c => c.Topology is null || c.IsOfAgentFiles);
     private readonly ILookup<(SourceText? Source, int Line), SourceSpan> _secrets = compilations
         .SelectMany(c => c.SecretSpans)
         .ToLookup(s => (s.Source, s.Line));
@@ -34,8 +34,8 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
     {
         if (span.Source?.Line(span.Line) is not { } line)
             return null;
-        if (_isUnreadable)
-            return MayHoldSecret().IsMatch(line) ? null : line;
+        if (_hasUnknownSecrets && (MayHoldSecret().IsMatch(line) || SecretNames.ContainsSecret(line)))
+            return null;
         if (IsBelowSecret(span))
             return new string('*', line.Length);
         if (!_secrets.Contains((span.Source, span.Line)))
@@ -79,7 +79,7 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
     private static int Indent(string line) => line.Length - line.AsSpan().TrimStart().Length;
 
     /// <summary>
-    /// If the text isn't valid YAML, secrets can't be located. Lines that may contain one are hidden.
+    /// If the text isn't valid YAML, not all secrets can be located. Lines that may contain one are hidden.
     /// </summary>
     [GeneratedRegex(
         "encrypt|token|secret|master|value|password|key|[A-Za-z0-9+/=-]{20,}",

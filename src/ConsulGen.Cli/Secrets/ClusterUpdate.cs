@@ -158,12 +158,12 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     {
         var command = Shell.Line("consulgen", "secrets", run.Options.Inventory, "-o", run.Options.Output);
         var lacks = source is null ? $"{store.Directory} lacks" : $"{store.Directory} and {source.Directory} lack";
-        var mayBeNew =
-            store.Index is null && !run.IsImported && required.Datacenters.Any(d => d.Servers.Any(s => s.IsManaged));
+        var create = run.IsImported ? "remove `imported: true` first." : $"create them: {command} --new-cluster";
+        var mayBeNew = store.Index is null && required.Datacenters.Any(d => d.Servers.Any(s => s.IsManaged));
         return $"{lacks}: {string.Join(", ", _missing)}.\n"
             + $"  If the cluster already runs, put its secrets into files with these names: {command} --from DIRECTORY"
             + (source is not null && _missing.Contains(ManagementToken) ? $"\n  {TokenHelp}" : "")
-            + (mayBeNew ? $"\n  If it never ran with them, create them: {command} --new-cluster" : "");
+            + (mayBeNew ? $"\n  If it never ran with them, {create}" : "");
     }
 
     /// <summary>Deletes the certificates and tokens that no host needs. Other secrets may be the last copy.</summary>

@@ -405,7 +405,7 @@ public static partial class SecretNames
             return true;
         if (text.Contains(" -", StringComparison.Ordinal) && Any(Argument(), text, IsOption))
             return true;
-        if (text.Contains(" -", StringComparison.Ordinal) && HasPasswordOption(text))
+        if (text.Contains(' ', StringComparison.Ordinal) && HasPasswordOption(text))
             return true;
         if (text.Contains(": ", StringComparison.Ordinal) && Any(Header(), text, IsName))
             return true;
@@ -414,7 +414,7 @@ public static partial class SecretNames
 
     private static bool HasPasswordOption(string line)
     {
-        var words = line.Split([' ', '\t', '\n', '"', '\'', '(', '`'], StringSplitOptions.RemoveEmptyEntries);
+        var words = line.Split([' ', '\t', '\n', '"', '\'', '(', '`', '[', ','], StringSplitOptions.RemoveEmptyEntries);
         return words.Zip(FindArguments(words)).Any(w => w.Second && !w.First.AsSpan().ContainsAny("$%{"));
     }
 

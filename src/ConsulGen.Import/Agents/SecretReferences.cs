@@ -21,10 +21,11 @@ internal sealed class SecretReferences(FindingBag findings)
 
     private delegate Value Change(string name, ScalarValue secret);
 
-    /// <summary>
-    /// The source of each secret, by name: <c>env</c> and a variable, or <c>file</c> and a path on the host.
-    /// </summary>
-    public IReadOnlyDictionary<string, (string Kind, string Source)> Sources => _sources;
+    /// <summary>The inventory's block <c>secrets</c>.</summary>
+    public MapValue Sources =>
+        MapValue.InOrder(
+            _sources.Select(s => (s.Key, (Value)MapValue.InOrder((s.Value.Kind, ScalarValue.From(s.Value.Source)))))
+        );
 
     /// <summary>Adds an existing reference. Its path can contain the host's name.</summary>
     public void AddSource(string name, string kind, string source, string host)

@@ -100,8 +100,9 @@ public sealed class CollectedHost
     private static string Resolve(MapValue agent, string path) =>
         ImportPath.Combine(path.StartsWith('/') ? "/" : agent.Text("directory") ?? "/", path);
 
+    /// <summary>A host must not get the files of another one, which can have more powerful tokens.</summary>
     private SourceText? FindFile(string path) =>
-        ImportPath.Combine(_root, path) is var saved
+        ImportPath.Combine(_root, path) is var saved && StandardDirectories.IsBelow(saved, _root)
             ? _directories[ImportPath.ParentOf(saved)].FirstOrDefault(f => f.Path == saved)
             : null;
 

@@ -69,9 +69,8 @@ internal sealed class ConfigDecoder(FindingBag findings)
         findings.Add(
             ConfigText.FormRule,
             blocks.Span,
-            $"The file has {blocks.Items.Length} blocks `{key.Name}`, but Consul accepts only one. The inventory has "
-                + "one.",
-            null
+            $"The file has {blocks.Items.Length} blocks `{key.Name}`, but Consul accepts only one.",
+            "Merge them."
         );
         return blocks.Items.Aggregate(MapValue.Empty, (joined, block) =>
             Merge.Maps(joined, Decode((MapValue)block, prefix))
@@ -104,7 +103,7 @@ internal sealed class ConfigDecoder(FindingBag findings)
             findings.Add(
                 ConfigText.FormRule,
                 scalar.Span,
-                $"`{key.Name}` has the wrong type: Consul expects {key.Type}. The inventory has the right one.",
+                $"`{key.Name}` has the wrong type: Consul expects {key.Type}.",
                 null
             );
         return typed;
@@ -125,11 +124,11 @@ internal sealed class ConfigDecoder(FindingBag findings)
             .Replace(".*", "", StringComparison.Ordinal);
         var close = Suggestion.For(entry.Key, AgentKeys.Instance.GetChildren(prefix).Select(k => k.Name));
         findings.Add(
-            ImportRules.NotCarriedOver,
+            ImportRules.UnknownKey,
             entry.KeySpan,
             $"Consul has no key `{TruncatedText.Truncate(name)}`.",
             ReplacedKeys.ReplacementFor(name)
-                ?? (close is null ? null : $"If you mean `{close}`, add it to the inventory.")
+                ?? (close is null ? null : $"Did you mean `{close}`?")
         );
     }
 }

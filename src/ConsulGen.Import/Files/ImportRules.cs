@@ -8,6 +8,9 @@ public static class ImportRules
     /// <summary>A setting that the inventory doesn't contain.</summary>
     public const string NotCarriedOver = "not-carried-over";
 
+    /// <summary>A key that Consul doesn't have. The lint rule has the same name.</summary>
+    public const string UnknownKey = "unknown-agent-key";
+
     /// <summary>An unknown value or unread configuration. Lint reports it until the user deletes its comment.</summary>
     public const string Todo = "todo";
 

@@ -84,6 +84,8 @@ internal static partial class UnitReader
     {
         ImmutableArray<SourceText> files = [source, .. dropIns];
         var lines = MergeDirectives(files);
+        if (name?.Split('@') is [_, var instance])
+            lines = lines.ConvertAll(l => l with { Text = Instance().Replace(l.Text, _ => instance) });
         var start = lines.FindLast(l => l.Setting is ("ExecStart", { Length: > 0 }));
         var variables = Variables(lines.Select(l => l.Setting!.Value), fileAt);
         if (
@@ -163,7 +165,8 @@ internal static partial class UnitReader
             )
                 continue;
             // Commands can name the old files, and have passwords. Only a template unit has an instance.
-            if (key.StartsWith("Exec", StringComparison.Ordinal) || values.Exists(Instance().IsMatch))
+            var isCommand = key.StartsWith("Exec", StringComparison.Ordinal);
+            if (isCommand || key == "SetCredential" || values.Exists(Instance().IsMatch))
             {
                 ReportDropped(key, span, findings);
                 continue;

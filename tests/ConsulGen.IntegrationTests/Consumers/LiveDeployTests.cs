@@ -41,6 +41,14 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulUpgrade]
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
 
+    [LabTheory("supervisord")]
+    [ConsulSince("1.7.3", "supervisor")]
+    [ConsulSince("1.21.4", "mixed")]
+    [ConsulSince("1.21.4", "package")]
+    [ConsulSince("1.21.4", "zip")]
+    public void a_running_cluster_is_taken_over_by_the_guide(string version, string layout) =>
+        Run("take-over", version, $"VERSION={version} LAYOUT={layout}", inventoryName: "take-over");
+
     /// <summary>With the bundle's own Ansible inventory.</summary>
     [LabTheory("supervisord")]
     [ConsulSince("1.1.0", "two-agents")]

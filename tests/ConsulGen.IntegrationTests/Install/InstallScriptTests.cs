@@ -105,7 +105,11 @@ public sealed class InstallScriptTests : IDisposable
         string[] old = ["/etc/consul.d/.hidden.json", Config, "/etc/consul.d/server.json"];
         foreach (var path in old.Append("/etc/consul.d/consul.env").Append("/opt/consul/serf/local.snapshot"))
             _host.Write(path, "old");
-        Assert.Contains("would remove /etc/consul.d/server.json", _host.Install("--dry-run").Out);
+        Assert.Contains(
+            "would remove /etc/consul.d/server.json",
+            _host.Install("--dry-run").Out,
+            StringComparison.Ordinal
+        );
 
         Assert.Equal(0, _host.Install().ExitCode);
 

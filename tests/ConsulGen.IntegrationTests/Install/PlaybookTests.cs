@@ -28,9 +28,11 @@ public sealed class PlaybookTests : IDisposable
     [ConsumerFact("ansible-lint", "bash")]
     public void it_passes_the_strictest_profile_of_ansible_lint()
     {
+        _directory.Write("prod/collect.yml", Tool.Run("import", "--playbook").Out);
+
         var ran = Run.Program(
             "ansible-lint",
-            ["--offline", "--nocolor", "--strict", "--profile", "production", "deploy/site.yml"],
+            ["--offline", "--nocolor", "--strict", "--profile", "production", "deploy/site.yml", "collect.yml"],
             directory: _directory["prod"],
             minutes: 10,
             environment: [("HOME", _directory.Path), ("LC_ALL", "C.UTF-8")]

@@ -26,11 +26,12 @@ public sealed class TakeoverTests : IDisposable
     private void Edit(string pattern, string replacement) =>
         _scratch.Write("prod.yml", Regex.Replace(Read("prod.yml"), pattern, replacement));
 
-    /// <summary>Imports and builds. Copied files don't show the release, so that is the only to-do.</summary>
-    private ProgramResult Import(string version = "1.21.4")
+    /// <summary>Imports and builds. Copied files don't show the release.</summary>
+    /// <param name="todo">The pattern of another to-do that the user resolves.</param>
+    private ProgramResult Import(string version = "1.21.4", string todo = "^$")
     {
         var import = Consulgen("import", "old", "-o", "prod.yml");
-        Edit("# consulgen:todo .* Consul version .*", "");
+        Edit("# consulgen:todo .* Consul version .*|" + todo, "");
         Edit(@"version: [\d.]+", "version: " + version);
         Build();
         return import;
@@ -57,17 +58,25 @@ public sealed class TakeoverTests : IDisposable
         _scratch.Write("old/s1/lib/systemd/system/consul.service", Unit + "SupplementaryGroups=ssl-cert");
         Import();
         const string NewUnit = "output/prod/hosts/dc1/s1/rootfs/etc/systemd/system/consul.service";
-        Assert.Contains("SupplementaryGroups=ssl-cert", Read(NewUnit));
+        Assert.Contains("SupplementaryGroups=ssl-cert", Read(NewUnit), StringComparison.Ordinal);
         Assert.DoesNotMatch("Protect|Capabilit", Read(NewUnit));
-        Assert.Contains("install=external", Read("output/prod/hosts/dc1/s1/install.conf"));
+        Assert.Contains("install=external", Read("output/prod/hosts/dc1/s1/install.conf"), StringComparison.Ordinal);
         Assert.Equal(new ProgramResult(0, "", ""), Verify());
 
         Edit("sandbox: false", "sandbox: true");
         Build();
-        Assert.DoesNotContain("Capabilit", Read(NewUnit));
-        Assert.Contains("systemd.Service.ProtectSystem is not set in the files", Verify().Out);
+        Assert.DoesNotContain("Capabilit", Read(NewUnit), StringComparison.Ordinal);
+        Assert.Contains(
+            "systemd.Service.ProtectSystem is not set in the files",
+            Verify().Out,
+            StringComparison.Ordinal
+        );
         Edit("user: root", "user: consul");
-        Assert.Contains("systemd.Service.CapabilityBoundingSet is not set in the files", Verify().Out);
+        Assert.Contains(
+            "systemd.Service.CapabilityBoundingSet is not set in the files",
+            Verify().Out,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -80,16 +89,24 @@ public sealed class TakeoverTests : IDisposable
         _scratch.Write("old/s1/a.hcl", Server + tls);
         Import(version);
         Assert.Equal(new ProgramResult(0, "", ""), Verify());
-        Assert.DoesNotContain("source=", Read("output/prod/hosts/dc1/s1/install.conf"));
+        Assert.DoesNotContain("source=", Read("output/prod/hosts/dc1/s1/install.conf"), StringComparison.Ordinal);
     }
 
     [Fact]
     public void nothing_leads_to_a_new_cluster()
     {
         _scratch.Write("old/s1/a.hcl", $"{Server}encrypt = \"{Key}\"");
-        Assert.EndsWith("consulgen secrets prod.yml -o secrets/prod --from old\n", Import().Error);
+        Assert.EndsWith(
+            "consulgen secrets prod.yml -o secrets/prod --from old\n",
+            Import().Error,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotMatch("new-cluster|new_cluster=", Read("output/prod/README.md"));
-        Assert.DoesNotContain("--new-cluster", Consulgen("secrets", "prod.yml", "-o", "secrets").Error);
+        Assert.DoesNotContain(
+            "--new-cluster",
+            Consulgen("secrets", "prod.yml", "-o", "secrets").Error,
+            StringComparison.Ordinal
+        );
         Assert.Equal(2, Consulgen("secrets", "prod.yml", "-o", "secrets", "--new-cluster").ExitCode);
     }
 
@@ -114,7 +131,7 @@ public sealed class TakeoverTests : IDisposable
 
         Assert.Equal((Key + "\n", "no-uuid\n"), (Read("secrets/gossip.key"), Read("secrets/management.token")));
         Assert.Matches("\"dc1.c1.agent\": \"two\",\\s+\"dc1.s1.agent\": \"one\"", Read("secrets/tokens.json"));
-        Assert.Contains("\"redis_password\": \"three\"", Read("secrets/values.json"));
+        Assert.Contains("\"redis_password\": \"three\"", Read("secrets/values.json"), StringComparison.Ordinal);
         Assert.Equal(new ProgramResult(0, "", ""), Consulgen("secrets", "prod.yml", "-o", "secrets", "--quiet"));
     }
 
@@ -129,7 +146,7 @@ public sealed class TakeoverTests : IDisposable
         Consulgen("import", "old", "-o", "prod.yml");
         Edit("(?m)^.*(consulgen:todo|CONSUL_GOSSIP_KEY_2).*$|_2|retry_join: null", "");
         var result = Consulgen("secrets", "prod.yml", "-o", "secrets", "--from", "old");
-        Assert.Contains("have different values for gossip.key", result.Error);
+        Assert.Contains("have different values for gossip.key", result.Error, StringComparison.Ordinal);
         Assert.False(File.Exists(_scratch["secrets/gossip.key"]));
     }
 
@@ -161,6 +178,97 @@ public sealed class TakeoverTests : IDisposable
     }
 
     [Fact]
+    public void servers_that_were_joined_by_hand_build()
+    {
+        const string Unit = "[Service]\nExecStart=/usr/local/bin/consul agent -ui -config-dir /etc/consul\n"
+            + "KillSignal=SIGINT\nRestart=on-failure\nRestartSec=5";
+        for (var n = 1; n <= 3; n++)
+        {
+            _scratch.Write($"old/node{n}/lib/systemd/system/consul-server.service", Unit);
+            _scratch.Write(
+                $"old/node{n}/etc/consul/server.json",
+                $$"""
+                { "data_dir": "/data/consul/data", "log_file": "/data/consul/log/consul.log", "node_name": "node{{n}}",
+                  "server": true, "bootstrap_expect": 3, "client_addr": "0.0.0.0", "advertise_addr": "172.16.0.{{n}}" }
+                """
+            );
+        }
+
+        Import("1.8.4");
+    }
+
+    [Fact]
+    public void agents_that_are_only_command_lines_build()
+    {
+        const string Flags = "-data-dir=/tmp/consul -enable-script-checks=true -config-dir=/etc/consul.d";
+        _scratch.Write("old/n1/run", $"consul agent -server -bootstrap-expect=1 -node=one -bind=172.20.20.10 {Flags}");
+        _scratch.Write("old/n2/run", $"consul agent -node=two -bind=172.20.20.11 {Flags}");
+        Import("1.1.0", "# consulgen:todo .* missing from the import.*");
+    }
+
+    [Fact]
+    public void servers_under_supervisor_build()
+    {
+        for (var n = 1; n <= 3; n++)
+        {
+            _scratch.Write(
+                $"old/s{n}/etc/supervisord.d/consul.ini",
+                "[program:consul]\ncommand=/opt/app/consul/consul agent -server -data-dir=/data/data/consul/ "
+                    + $"-node=192e168e1e{n} -bind=192.168.1.{n} -bootstrap-expect=3 -config-dir=/opt/app/consul/config/"
+                    + "\nprocess_name=%(program_name)s\nautorestart=true ; always\nuser=root ; risky\nstopsignal=QUIT"
+            );
+            _scratch.Write(
+                $"old/s{n}/opt/app/consul/config/auth.hcl",
+                "{ \"acl\": { \"enabled\": true, // on\n \"tokens\": { \"master\": \"no-uuid\" } } }"
+            );
+            _scratch.Write($"old/s{n}/opt/app/consul/config/ha.hcl", "retry_join = [\"192.168.1.1\"] # others");
+        }
+
+        Import("1.7.3");
+        TakeOverSecrets();
+        Assert.Equal(new ProgramResult(0, "", ""), Verify());
+    }
+
+    [Fact]
+    public void servers_on_one_machine_build()
+    {
+        for (var n = 1; n <= 3; n++)
+        {
+            _scratch.Write(
+                $"old/lib/systemd/system/consul-server{n}.service",
+                $"[Service]\nUser=consul\nExecStart=/usr/local/bin/consul agent -config-dir=/data/consul/s{n}/config"
+            );
+            _scratch.Write(
+                $"old/data/consul/s{n}/config/config.json",
+                $$"""
+                { "node_name": "s{{n}}", "bind_addr": "10.0.0.1", "data_dir": "/data/consul/s{{n}}/data",
+                  "server": true, "bootstrap_expect": 3, "encrypt": "{{Key}}",
+                  "retry_join": ["10.0.0.1:18301", "10.0.0.1:28301", "10.0.0.1:38301"],
+                  "ports": { "http": {{n}}8500, "dns": {{n}}8600, "serf_lan": {{n}}8301, "serf_wan": {{n}}8302,
+                    "server": {{n}}8300, "grpc": {{n}}8400 },
+                  "acl": { "enabled": true, "default_policy": "deny", "tokens": { "master": "a", "agent": "a" } } }
+                """
+            );
+        }
+
+        Import("1.6.0");
+        TakeOverSecrets();
+        Assert.Equal(new ProgramResult(0, "", ""), Verify());
+    }
+
+    [Fact]
+    public void a_collected_host_gets_no_file_of_another()
+    {
+        _scratch.Write($"old/s1/{CollectedHost.FactsFile}", "{}");
+        _scratch.Write("old/s1/rootfs/a.hcl", "log_level = \"marker\"");
+        _scratch.Write(
+            $"old/c1/{CollectedHost.FactsFile}",
+            """{ "agents": [{ "args": ["consul", "agent", "-config-file=/../../s1/rootfs/a.hcl"] }] }"""
+        );
+        Assert.DoesNotContain("marker", Consulgen("import", "old").Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void agents_of_another_cluster_stop_the_build()
     {
         foreach (var (name, address) in new[] { ("prod1", "10.0.0.1"), ("staging1", "10.9.0.1") })
@@ -171,6 +279,10 @@ public sealed class TakeoverTests : IDisposable
                   "args": ["consul", "agent", "-server", "-data-dir=/srv/consul"] }] }
                 """
             );
-        Assert.Contains("consulgen:todo prod1 doesn't know staging1 as members", Consulgen("import", "old").Out);
+        Assert.Contains(
+            "consulgen:todo prod1 doesn't know staging1 as members",
+            Consulgen("import", "old").Out,
+            StringComparison.Ordinal
+        );
     }
 }

@@ -48,7 +48,7 @@ public sealed class RulePageTests
     public void the_bad_example_reports_what_the_page_says(string rule)
     {
         var page = RulePage.Of(rule);
-        var findings = Inputs.Findings(page.Bad);
+        var findings = page.IsAboutAgentFiles ? Lint(page.Bad).Findings : Inputs.Findings(page.Bad);
 
         var reported = RulePage.Render(findings);
         if (Accepts)
@@ -65,11 +65,15 @@ public sealed class RulePageTests
     [MemberData(nameof(Rules))]
     public void the_good_example_reports_nothing_and_gives_a_bundle(string rule)
     {
-        var compilation = RulePage.Compile(RulePage.Of(rule).Good);
+        var page = RulePage.Of(rule);
+        var compilation = page.IsAboutAgentFiles ? Lint(page.Good) : RulePage.Compile(page.Good);
 
         Assert.Equal("", RulePage.Render(compilation.Findings));
         Assert.NotNull(compilation.Build());
     }
+
+    private static Compilation Lint(string hcl) =>
+        AgentLinter.Run(ImportResult.FromFiles([new SourceText("consul.d/a.hcl", hcl)]), null, Profile.Default)!;
 
     [Fact]
     public void every_page_belongs_to_a_rule()

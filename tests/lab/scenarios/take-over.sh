@@ -1,13 +1,14 @@
-# shellcheck shell=bash source=common.sh
+# shellcheck shell=bash source=common.sh disable=SC2016 # hosts expand their commands
 # Installs the cluster $LAYOUT without ConsulGen, and takes it over with the commands of docs/take-over.md.
-# Start it with take-over.yml. $VERSION is the release. With $NEXT, the cluster is upgraded afterwards.
+# Start it with take-over.yml. The layouts are package, supervisor, zip and mixed. $VERSION is the release, 1.12 or
+# later for zip. With $NEXT, the cluster is upgraded afterwards.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 guide=${BASH_SOURCE[0]%/*}/../../../docs/take-over.md
 servers=(server1 server2 server3) hosts=(server1 server2 server3 web1) agents=4
 consul=$HOME/consul/$VERSION/consul
 key=$("$consul" keygen)
 join='retry_join = ["192.168.1.1", "192.168.1.2", "192.168.1.3"]'
-mkdir "$HOME"/{team,secrets,pki}
+mkdir "$HOME"/{team,secrets,pki} && touch "$output"
 
 put() { on "$1" "install -D ${3:--m 644} /dev/stdin $2"; } # HOST PATH [OPTIONS OF install]
 address() { cat "$LAB/run/$1.address"; }
@@ -93,6 +94,7 @@ END
             <<<"acl { tokens { agent = \"$token\", default = \"$token\" } }"
         on "$host" 'systemctl reload consul'
     done
+    on web1 'systemctl restart consul'
     eventually has_web
 }
 
@@ -168,7 +170,7 @@ install_mixed() {
     agents=5
     for host in "${hosts[@]}"; do
         put "$host" /usr/local/bin/consul '-m 755' <"$consul"
-        put "$host" /etc/consul/common.hcl <<<"$join"$'\n'"bind_addr = \"$(address "$host")\""
+        put "$host" /etc/consul/common.hcl <<<"${join//\",/:8301\",}"$'\n'"bind_addr = \"$(address "$host")\""
         put "$host" /opt/start '-m 755' <<<$'#!/bin/sh\ncd /etc && consul agent -server -bootstrap-expect 3 \\
             -data-dir /var/lib/consul -config-dir consul'
     done
@@ -194,15 +196,40 @@ list_secrets() { # as the cluster has them, with the IDs of nodes and what agent
     local host path
     api server1 catalog/nodes | json 'sorted((n["Node"], n["ID"], n["Address"]) for n in json.load(sys.stdin))'
     for path in acl/tokens acl/policies; do api server1 $path 2>&1 || true; done
-    { api server1 operator/keyring 2>/dev/null || echo []; } | json '{k for p in json.load(sys.stdin) for k in p["Keys"]}'
+    { api server1 operator/keyring 2>/dev/null || echo '[]'; } |
+        json '{k for p in json.load(sys.stdin) for k in p["Keys"]}'
     for host in "${hosts[@]}"; do
-        on "$host" 'find /etc/{consul*,pki/consul} -name "agent.*" -o -name ca.pem 2>/dev/null | xargs -r ls -li --full-time
+        on "$host" 'find /etc/{consul*,pki/consul} -name "agent.*" -o -name ca.pem 2>/dev/null | xargs -r stat -c %n:%Z
             grep -rhoE "[0-9a-f-]{36}|xiaopaluliu\w+" /etc/consul* /opt/app/consul/config 2>/dev/null | sort -u'
     done
 }
 
 list_processes() { for host in "${hosts[@]}"; do processes "$host" | sed "s/^/$host /" || true; done; }
 has_all_processes() { [[ $(list_processes | wc -l) == "$agents" ]]; }
+
+try_agent_without_unit() {
+    title 'an agent that somebody started by hand'
+    on server2 'systemctl stop consul && (setsid /opt/start &>/dev/null </dev/null &)'
+    eventually on server2 'consul members'
+    fails 'has no unit or supervisor program of its own' bash -c "${commands[4]}" </dev/null
+    on server2 'kill $(pgrep -x consul) && while pgrep -x consul >/dev/null; do sleep 1; done; systemctl start consul'
+    eventually on server2 'consul kv put key value'
+}
+
+try_rollback() { # HOST...
+    local host files='find /etc/{consul*,systemd/system,supervisor} -xtype f | sort | xargs cksum'
+    title 'the new agent does not start'
+    echo '{ extends: prod.yml, name: prod, systemd: { Service: { ExecStartPre: /bin/false } },
+      supervisor: { directory: /nothing } }' >broken.yml
+    succeeds consulgen build broken.yml -o broken
+    for host; do
+        on "$host" "$files" >"$HOME/files"
+        fails 'the old files are back' bash -c "${commands[5]/output/broken} --limit $host" </dev/null
+        on "$host" "$files" | diff "$HOME/files" -
+        eventually on "$host" 'curl -sf localhost:8500/v1/status/leader | grep 8300'
+    done
+    list_processes >"$HOME/processes.before"
+}
 
 title "install $LAYOUT"
 "install_$LAYOUT"
@@ -221,7 +248,7 @@ if [[ $LAYOUT == mixed ]]; then
     fails 'fatal: [bastion]' bash -c "${commands[0]}" </dev/null # It can't be its own bastion.
     on server2 'mv /root/deploy /etc/sudoers.d'
     succeeds consulgen import collected
-    says "bastion/consulgen-facts.json" 'Failed to connect' 'sudo password' 'dc1 has members that'
+    says "bastion/consulgen-facts.json" 'Failed to connect' 'server2/consulgen-facts.json' 'dc1 has members that'
 fi
 sed -i "s/^bastion .*/& ansible_ssh_common_args=''/" ../hosts.ini # a host without Consul
 for i in "${!commands[@]}"; do
@@ -230,12 +257,16 @@ for i in "${!commands[@]}"; do
     ANSIBLE_VERBOSITY=$((i ? 0 : 4)) succeeds bash -c "${commands[i]}" </dev/null
     cp "$output" "$HOME/output.$i"
     ((i == 5)) || list_processes | cmp - "$HOME/processes.before"
-    if ((i == 1)); then consulgen import collected -o prod.yml --verify &>"$HOME/verify" || true; fi
+    case $LAYOUT:$i in
+        *:1) consulgen import collected -o prod.yml --verify &>"$HOME/verify" || [[ $LAYOUT == @(zip|mixed) ]] ;;
+        package:3) try_rollback web1 ;;
+        mixed:3) try_agent_without_unit; try_rollback server2 server3 web1 ;;
+    esac
 done
 
 title 'no output has a secret, and only the user can read what was collected'
 [[ ! $(find collected -perm /077) ]]
-{ echo "$key" && grep -rhoE '[0-9a-f-]{36}|xiaopaluliu\w+' collected/*/rootfs || true; } >"$HOME/values"
+{ echo "$key"; grep -rhoE '[0-9a-f-]{36}|xiaopaluliu\w+' collected/*/rootfs || true; } >"$HOME/values"
 [[ ! $(cat "$HOME"/output.? "$HOME/verify" prod.yml | grep -Ff "$HOME/values" -e '@file L' || true) ]]
 
 title 'no secret has changed, and no write is lost'
@@ -262,6 +293,7 @@ stop "${hosts[-1]}" && start "${hosts[-1]}"
 eventually has_all_processes
 eventually is_healthy
 has_all_processes
+[[ $LAYOUT != mixed ]] || on web1 '[[ ! $(find /etc/systemd/system -type l -name "consul@*") ]]'
 [[ $LAYOUT != zip ]] || eventually on web1 'rm /srv/checked && sleep 2 && [[ -e /srv/checked ]]'
 
 if [[ $LAYOUT == package ]]; then

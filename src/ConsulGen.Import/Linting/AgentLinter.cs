@@ -1,0 +1,153 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// Lints agents' own files. It gives the rules an inventory without inheritance, in which every value has the position
+/// that it has in those files.
+/// </summary>
+public sealed class AgentLinter
+{
+    /// <summary>These rules are about inventories, or about files that ConsulGen writes.</summary>
+    private static readonly ImmutableHashSet<string> OfInventories =
+    [
+        "agent-uses-system-directory",
+        "forbidden-character",
+        "invalid-path",
+        "plaintext-secret",
+        "unused-secret",
+    ];
+
+    /// <summary>These rules need all servers of a cluster.</summary>
+    private static readonly ImmutableHashSet<string> OfClusters =
+    [
+        "auto-encrypt-refused",
+        "bootstrap-expect-count",
+        "even-server-count",
+        "min-quorum-count",
+        "no-servers",
+        "single-server",
+        "unknown-primary-datacenter",
+    ];
+
+    private static readonly ImmutableHashSet<string> OfAddresses = ["datacenter-not-joined", "retry-join-unreachable"];
+
+    private readonly ImportResult _import;
+
+    private AgentLinter(ImportResult import) => _import = import;
+
+    /// <param name="release">For agents whose files don't show one. Null for the newest that has their keys.</param>
+    /// <returns>Null if the files have neither an agent nor a syntax error.</returns>
+    public static Compilation? Run(ImportResult import, ConsulVersion? release, Profile profile)
+    {
+        var (findings, skippedFiles) = (new FindingBag(), new FindingBag());
+        foreach (var file in FindSkippedFiles(import))
+            ConfigFile.ReadKnown(file, skippedFiles);
+        var all = import.Findings.Concat(skippedFiles.Findings).ToList();
+        foreach (var found in all)
+            if (found.Rule is ConfigText.SyntaxRule or ConfigText.FormRule)
+                findings.Add(ConfigText.SyntaxRule, found.Span, found.Message, found.Help);
+            else if (found.Rule is ImportRules.UnknownKey or Limits.Rule)
+                findings.Add(found.Rule, found.Span, found.Message, found.Help);
+        if (import.Hosts == 0 && findings.Findings.Count == 0)
+            return null;
+
+        var hosts = Assumptions.AddReleases(import.Agents, new FindingBag(), release);
+        var skipped = OfInventories;
+        // A file with a syntax error can hide a server.
+        if (hosts.Length == 1 || !hosts.Any(h => h.IsServer) || all.Exists(f => f.Rule == ConfigText.SyntaxRule))
+            skipped = skipped.Union(OfClusters).Union(OfAddresses);
+        if (!hosts.All(h => Address.IsIP(h.Address)))
+            skipped = skipped.Union(OfAddresses);
+        if (release is null && import.Agents.Any(h => h.Consul["version"] is null))
+            skipped = skipped.Add("known-bad-release");
+        var root = hosts.IsEmpty ? null : new AgentLinter(import).CreateInventory(hosts);
+        return Compilation.ForAgentFiles(root, import.Files, findings, skipped, profile);
+    }
+
+    /// <summary>Import skips what doesn't look like an agent's file. Consul reads all in its directory.</summary>
+    private static IEnumerable<SourceText> FindSkippedFiles(ImportResult import)
+    {
+        var read = import.Agents.SelectMany(h => h.Found.Files).Select(f => f.Path).ToHashSet(StringComparer.Ordinal);
+        var directories = import.Agents.SelectMany(h => h.Found.Files.Select(f => f.DirectoryPath).Distinct());
+        var own = directories.CountBy(d => d).Where(d => d.Value == 1).Select(d => d.Key).ToHashSet();
+        // A syntax error beside a dollar sign looks like a template.
+        var todos = import.Findings.Where(f => f.Rule == ImportRules.Todo).Select(f => f.Span.Path).ToHashSet();
+        return import.Files.Where(f =>
+            AgentCommand.IsConfigFile(f.Path)
+            && !read.Contains(f.Path)
+            && Path.GetFileName(f.Path) != CollectedHost.FactsFile
+            && (own.Contains(ImportPath.ParentOf(f.Path)) || todos.Contains(f.Path))
+        );
+    }
+
+    private static YamlMapping Map(SourceSpan span, params IEnumerable<(string Key, YamlNode Value)> entries) =>
+        new(span, [.. entries.Select(e => new YamlEntry(Text(e.Value.Span, e.Key), e.Value))]);
+
+    private static YamlScalar Text(SourceSpan span, string text) => new(span, text, plain: false);
+
+    private YamlMapping CreateInventory(ImmutableArray<ImportedHost> hosts)
+    {
+        var (span, federation) = (hosts[0].Span, Assumptions.InferFederation(hosts));
+        var datacenters = hosts
+            .Zip(DerivedValues.Without(hosts, federation), (host, rest) => (Host: host, Node: CreateHost(host, rest)))
+            .GroupBy(h => h.Host.Datacenter)
+            .Select(datacenter => (datacenter.Key, Nest(datacenter.GroupBy(h => h.Host.IsServer).Select(CreateRole))));
+        return Map(
+            span,
+            ("federation", Text(span, InventoryWriter.NameOf(federation))),
+            ("secrets", Convert(_import.Sources, span)),
+            ("datacenters", Nest(datacenters))
+        );
+
+        static (string, YamlNode) CreateRole(IGrouping<bool, (ImportedHost Host, YamlMapping Node)> role) =>
+            (
+                role.Key ? "servers" : "clients",
+                Nest(("hosts", Nest(role.Select(h => (h.Host.Name, (YamlNode)h.Node)))))
+            );
+
+        static YamlNode Nest(params IEnumerable<(string Key, YamlNode Value)> entries) =>
+            Map(entries.First().Value.Span, entries);
+    }
+
+    /// <param name="shortened">Has a null for each derived key that the host's files lack.</param>
+    private YamlMapping CreateHost(ImportedHost host, MapValue shortened)
+    {
+        var agent = MapValue.Sorted(host.Agent.Entries.Concat(shortened.Entries.Where(e => host.Agent[e.Key] is null)));
+        var address = host.Agent["advertise_addr"] ?? host.Agent["bind_addr"];
+        return Map(
+            host.Span,
+            ("address", Text(address?.Span ?? host.Span, host.Address)),
+            ("managed", new YamlScalar(host.Span, host.IsWindows ? "false" : "true", plain: true)),
+            ("consul", Convert(host.Consul, host.Span)),
+            ("agent", Convert(agent, host.Span)),
+            ("services", Convert(host.Services, host.Span))
+        );
+    }
+
+    /// <param name="around">The position for values that have none.</param>
+    private YamlNode Convert(Value value, SourceSpan around)
+    {
+        var span = value.Span.Exists ? value.Span : around;
+        return value switch
+        {
+            // Rules compare gossip keys, and check the form of tokens.
+            SecretValue secret => _import.Values.TryGetValue(secret, out var text)
+                ? Text(span, text.Replace("${", "$${", StringComparison.Ordinal))
+                : Map(span, ("secret", Text(span, secret.Name))),
+            ScalarValue scalar => new YamlScalar(
+                span,
+                $"{EscapedPlaceholders.Escape(scalar)}",
+                plain: scalar.Kind != ScalarKind.String
+            ),
+            ListValue list => new YamlSequence(span, [.. list.Items.Select(item => Convert(item, span))]),
+            _ => new YamlMapping(
+                span,
+                [
+                    .. ((MapValue)value).Entries.Select(e => new YamlEntry(
+                        Text(e.KeySpan.Exists ? e.KeySpan : span, e.Key),
+                        Convert(e.Value, span)
+                    )),
+                ]
+            ),
+        };
+    }
+}

@@ -1,0 +1,97 @@
+namespace ConsulGen.Tests.Commands;
+
+/// <summary><c>lint</c> on a directory with agents' own files.</summary>
+[Collection(CurrentDirectory.Name)]
+public sealed class LintAgentFilesTests : IDisposable
+{
+    private const string Key = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
+
+    private readonly ScratchDirectory _scratch = new();
+
+    public LintAgentFilesTests()
+    {
+        for (var n = 1; n <= 3; n++)
+            _scratch.Write(
+                $"hosts/s{n}/consul.hcl",
+                $"""
+                node_name = "s{n}" bind_addr = "10.0.0.{n}" data_dir = "/opt/consul"
+                server = true bootstrap_expect = 3 retry_join = ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
+                encrypt = "{Key}"
+                """
+            );
+    }
+
+    public void Dispose() => _scratch.Dispose();
+
+    private ProgramResult Lint(params string[] arguments) =>
+        CurrentDirectory.Run(_scratch.Path, ["lint", "--consul-version", "1.21.4", .. arguments]);
+
+    [Theory]
+    [InlineData("hosts", "3 hosts")]
+    [InlineData("hosts/s2", "1 host")]
+    public void right_files_pass(string directory, string hosts) =>
+        Assert.EndsWith($"OK: {hosts}, no problems.\n", Lint(directory).Error, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("x.hcl", "\nports { http = 8600 }", "2:16: error port-collision")]
+    [InlineData("x.hcl", "\n\nlog_levle = \"warn\"", "3:1: error unknown-agent-key")]
+    [InlineData("x.hcl", "ports { http = \"many\" }", "1:16: error wrong-type")]
+    [InlineData("x.hcl", "service {\n name = \"a\"\n check { tcp = \"a:1\" } }", "3:10: error check-without-interval")]
+    [InlineData("x.json", "{ \"service\": { \"name\": \"a\" \n\"port\": 1 } }", "2:1: error config-syntax")]
+    [InlineData("x.hcl", "check { args = [\"$HOME\"\n", "2:1: error config-syntax")]
+    [InlineData("x.hcl", "encrypt = \"AAAAAAAAAAAAAAAAAAAAAA==\"", "1:11: error gossip-key-differs")]
+    public void findings_are_at_their_own_lines(string file, string text, string finding)
+    {
+        _scratch.Write("hosts/s2/" + file, text);
+        var result = Lint("hosts");
+        Assert.Contains($"hosts/s2/{file}:{finding}", result.Out, StringComparison.Ordinal);
+        Assert.Equal(1, result.ExitCode);
+    }
+
+    [Theory]
+    [InlineData("text")]
+    [InlineData("json")]
+    [InlineData("sarif")]
+    [InlineData("github")]
+    [InlineData("gitlab")]
+    [InlineData("junit")]
+    public void no_format_shows_a_secret(string format)
+    {
+        _scratch.Write("hosts/s1/a.json", """{ "acl": { "tokens": { "agent": "marker" } }, "colour": 1 }""");
+        _scratch.Write("hosts/s1/b.json", """{ "acl": { "tokens": { "agent": "marker-2" } }, "colour": 1 }""");
+        _scratch.Write("hosts/s2/a.hcl", """check { name = "a", args = ["redis-cli", "-a", "marker"] }""");
+        _scratch.Write("hosts/s3/a.hcl", """check { args = ["redis-cli", "-a", "marker"] ]""");
+        var result = Lint("hosts", "--format", format);
+        Assert.Contains("unknown-agent-key", result.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("marker", result.Out + result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void a_comment_or_a_baseline_hides_a_finding()
+    {
+        _scratch.Write("hosts/s1/x.hcl", "# consulgen:ignore deprecated-agent-key we know\nui = true");
+        Assert.Equal("", Lint("hosts").Out);
+        _scratch.Write("hosts/s2/x.hcl", "colour = 1");
+        Lint("hosts", "--baseline", "known.json", "--write-baseline");
+        Assert.Equal((1, 0), (Lint("hosts").ExitCode, Lint("hosts", "--baseline", "known.json").ExitCode));
+    }
+
+    [Fact]
+    public void the_release_decides_which_keys_exist()
+    {
+        _scratch.Write("hosts/s1/x.hcl", "ui_config { enabled = true }");
+        Assert.Equal(0, Lint("hosts").ExitCode);
+        Assert.Contains(
+            "x.hcl:1:1: error agent-key-version",
+            CurrentDirectory.Run(_scratch.Path, "lint", "hosts", "--consul-version", "1.7.3").Out,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void a_directory_without_agents_and_a_fix_are_wrong_usage()
+    {
+        _scratch.Write("other/notes.txt", "");
+        Assert.Equal((2, 2), (Lint("other").ExitCode, Lint("hosts", "--fix").ExitCode));
+    }
+}
