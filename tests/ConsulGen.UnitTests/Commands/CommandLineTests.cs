@@ -66,7 +66,6 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("help of an unknown verb", "help", "frobnicate")]
     [InlineData("no such shell", "completion", "tcsh")]
     [InlineData("unknown option", "lint", "--no-such-option", "x.yml")]
-    [InlineData("no inventory", "build")]
     [InlineData("no such file", "lint", "/no/such/file.yml")]
     [InlineData("no such format", "lint", "--format", "xml", "/no/such/file.yml")]
     [InlineData("no such rule", "explain", "even-servers")]

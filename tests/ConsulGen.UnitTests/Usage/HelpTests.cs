@@ -50,6 +50,16 @@ public sealed class HelpTests : IDisposable
         );
 
     [Fact]
+    public void build_without_an_inventory_is_wrong_usage()
+    {
+        var result = CurrentDirectory.Run(_directory.Path, "build");
+
+        Assert.Equal((2, ""), (result.ExitCode, result.Out));
+        Assert.Contains("inventory.yml", result.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("   at ", result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void secrets_of_a_missing_inventory_lead_to_the_default_one()
     {
         CurrentDirectory.Run(_directory.Path, "init");
