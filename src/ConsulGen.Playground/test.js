@@ -71,7 +71,7 @@ async function placeCursorAfter(text) {
 
 async function assertDiagramInView() {
   await page.locator('#preview img').waitFor();
-  const { y, height } = await page.locator('#preview img').boundingBox();
+  const { y, height } = await page.locator('#preview').boundingBox();
   assert.ok(y > 0 && height > 150 && y + height < page.viewportSize().height, `From ${y} to ${y + height}`);
 }
 
