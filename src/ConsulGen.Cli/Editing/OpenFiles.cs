@@ -91,7 +91,7 @@ internal sealed class OpenFiles(CliContext context)
         Has(file, "consulgen:")
         && !Has(file, "datacenters:")
         && !Has(file, "extends:")
-        && !all.Any(other => Has(other, "extends:") && other.Text.Contains(Path.GetFileName(file.Path)));
+        && !all.Any(o => Has(o, "extends:") && o.Text.Contains(Path.GetFileName(file.Path), StringComparison.Ordinal));
 
     private static bool Has(SourceText source, string key) =>
         source.Text.StartsWith(key, StringComparison.Ordinal)

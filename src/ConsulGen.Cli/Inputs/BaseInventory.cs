@@ -42,7 +42,8 @@ internal static class BaseInventory
             try
             {
                 var input = InventoryInput.From(candidate, context);
-                return input.Sources.Any(s => s.Text.Contains("extends")) ? [(candidate, input.Compile(profile))] : [];
+                var mayExtend = input.Sources.Any(s => s.Text.Contains("extends", StringComparison.Ordinal));
+                return mayExtend ? [(candidate, input.Compile(profile))] : [];
             }
             catch (InputException)
             {

@@ -99,7 +99,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Equal("", Plan(0, "envs/*.yml"));
 
         _repository.Write("root.yml", "agent: { log_level: WARN }");
-        _repository.Write("envs/prod.json", servers.Replace("s3", "s4").Replace("0.3", "0.4"));
+        _repository.Write("envs/prod.json", servers.Replace('3', '4'));
         var plan = Plan(3, "envs/*.yml");
         Assert.Contains("log_level", plan, StringComparison.Ordinal);
         Assert.Contains("consulgen_prune=s3", plan, StringComparison.Ordinal);

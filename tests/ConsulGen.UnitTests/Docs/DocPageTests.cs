@@ -64,7 +64,11 @@ public sealed partial class DocPageTests
     {
         var index = DocPage.Text("docs/README.md");
         Assert.All(DocPage.All.Except(["README.md", "docs/README.md"]), page =>
-            Assert.Contains($"]({Path.GetRelativePath("docs", page).Replace('\\', '/')})", index)
+            Assert.Contains(
+                $"]({Path.GetRelativePath("docs", page).Replace('\\', '/')})",
+                index,
+                StringComparison.Ordinal
+            )
         );
     }
 

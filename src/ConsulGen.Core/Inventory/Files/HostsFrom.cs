@@ -176,7 +176,7 @@ public sealed class HostsFrom
             && options.GetValueOrDefault("zone")?.Text is { } zoneVariable
             && list.Variable(host.Value, zoneVariable) is { } zone
         )
-            yield return Entry("zone", Check("zone", zoneVariable, zone, text => !text.Contains('{')));
+            yield return Entry("zone", Check("zone", zoneVariable, zone, text => !text.AsSpan().Contains('{')));
         if ((written as YamlMapping)?["address"] is not null)
             yield break;
         var chosen = options.GetValueOrDefault("address")?.Text;
@@ -185,7 +185,7 @@ public sealed class HostsFrom
         // Without the variable, Ansible connects to the name. One without a dot is often only an alias of SSH.
         yield return Entry(
             "address",
-            address is null && chosen is null && host.Key.Contains('.') && Address.IsValid(host.Key)
+            address is null && chosen is null && host.Key.AsSpan().Contains('.') && Address.IsValid(host.Key)
                 ? new YamlScalar(key.Span, host.Key, plain: false)
                 : Check("address", variable, address, Address.IsValid)
         );
@@ -199,7 +199,8 @@ public sealed class HostsFrom
             {
                 null => "is missing",
                 MapValue map when map["__ansible_vault"] is not null => "is encrypted with Ansible Vault",
-                ScalarValue text when text.Text.Contains("{{") => "is a template, which the export doesn't render",
+                ScalarValue text when text.Text.Contains("{{", StringComparison.Ordinal) =>
+                    "is a template, which the export doesn't render",
                 _ => $"is not a valid {what}",
             };
             _findings.Add(
