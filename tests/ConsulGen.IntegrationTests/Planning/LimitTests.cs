@@ -1,5 +1,3 @@
-using System.Text.RegularExpressions;
-
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>The <c>--limit</c> in the plan's command.</summary>
