@@ -114,7 +114,8 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
                 value = words[++i];
             if (name is "config-dir" or "config-file")
                 paths.Add(WithoutDoubleSlashes(value ?? "").TrimEnd('/'));
-            else if (name == "hcl" && ConfigText.Read(new SourceText(span.Path, value ?? ""), findings) is { } fragment)
+            // It is HCL even if the command is in a JSON file.
+            else if (name == "hcl" && ConfigText.Read(new($"{span.Path} -hcl", value ?? ""), findings) is { } fragment)
                 values.Add(new ConfigDecoder(findings).Decode(fragment, ""));
             else if (key is not null)
                 (key.Type == "list<string>" ? lists : values).Add(decoder.Decode(At(key, value ?? "true", span), ""));

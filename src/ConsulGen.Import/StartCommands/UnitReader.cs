@@ -174,9 +174,9 @@ internal static partial class UnitReader
 
             if (values.RemoveAll(SecretNames.ContainsSecret) > 0)
                 findings.Add(
-                    ImportRules.NotCarriedOver,
+                    ImportRules.Todo,
                     span,
-                    "The environment of this unit contains a secret.",
+                    "The environment of this unit contains a secret, which the new unit lacks.",
                     "Put it into an `EnvironmentFile` on the host."
                 );
             if (values.Count > 0)

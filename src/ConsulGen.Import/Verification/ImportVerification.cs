@@ -202,6 +202,10 @@ public sealed class ImportVerification
         var files = host.Found.Files.Select(f => f.Source);
         if (host.Found.Host is not null)
             files = files.Concat(_imported.Where(f => f.Path == host.Found.Location.Host + "/secrets.json"));
+        var args = CollectedHost.Texts(host.Found.Facts["args"]);
+        var fragments = args.Zip(args.Skip(1))
+            .Select(a => a.First is "-hcl" or "--hcl" ? a.Second : a.Second.Split("-hcl=", 2).ElementAtOrDefault(1));
+        files = files.Concat(fragments.OfType<string>().Select(text => new SourceText("-hcl", text)));
         // Each host can have its own value for a variable.
         var start = host.Found.Launch?.Source.Path ?? "";
         var nearestFirst = _imported.OrderByDescending(f => f.Path.AsSpan().CommonPrefixLength(start));
@@ -210,7 +214,7 @@ public sealed class ImportVerification
             files,
             CommandText.Extract(host.Found.Launch),
             dropIns.Concat(nearestFirst),
-            host.Found.IsRunning ? Shell.Line(CollectedHost.Texts(host.Found.Facts["args"])) : null
+            host.Found.IsRunning ? Shell.Line(args) : null
         );
     }
 
