@@ -36,7 +36,7 @@ public class InstallTests
             openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 \
                 -subj /CN=server.dc1.consul \
                 -addext subjectAltName=DNS:server.dc1.consul,DNS:localhost,IP:127.0.0.1 -keyout agent-key.pem \
-                    -out agent.pem 2>/dev/null
+                -out agent.pem 2>/dev/null
             cp agent.pem ca.pem
             cd /root
             for bundle in good quiet unreachable; do cp -r secrets/rootfs "$bundle/hosts/dc1/server1"; done
@@ -135,7 +135,7 @@ public class InstallTests
 
     /// <summary>The new program accepts the configuration, but does not run.</summary>
     [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
-    [ConsulRelease("1.10.11")]
+    [ConsulRelease("1.21.4")]
     public void a_failed_upgrade_restores_the_link_to_the_old_program(string version)
     {
         var said = SystemdMachine.Tell(
@@ -143,27 +143,27 @@ public class InstallTests
             Functions
                 + """
                 mkdir /opt/bin
-                cp /usr/local/bin/consul /opt/bin/consul-1.10.11
+                cp /usr/local/bin/consul /opt/bin/consul-1.21.4
                 install old | tail -n 1
                 install new --restart
-                printf '%s\n' '#!/bin/bash' 'echo Consul v1.11.11; [[ $1 != agent ]]' >/opt/bin/consul-1.11.11
-                chmod 755 /opt/bin/consul-1.11.11
+                printf '%s\n' '#!/bin/bash' 'echo Consul v1.22.2; [[ $1 != agent ]]' >/opt/bin/consul-1.22.2
+                chmod 755 /opt/bin/consul-1.22.2
                 install new | tail -n 1
                 install new --restart | tail -n 1
                 readlink /opt/bin/consul
                 systemctl is-active consul
                 """,
-            ("old", Inventory("1.10.11, binary: /opt/bin/consul", "systemd", SystemdMachine.Address)),
-            ("new", Inventory("1.11.11, binary: /opt/bin/consul", "systemd", SystemdMachine.Address))
+            ("old", Inventory("1.21.4, binary: /opt/bin/consul", "systemd", SystemdMachine.Address)),
+            ("new", Inventory("1.22.2, binary: /opt/bin/consul", "systemd", SystemdMachine.Address))
         );
 
         Assert.Equal(
             """
             server1: 3 files changed, consul started
-            server1: copy Consul 1.11.11 to /opt/bin/consul-1.11.11 first
+            server1: copy Consul 1.22.2 to /opt/bin/consul-1.22.2 first
             server1: 1 file would be changed, consul needs a restart
             server1: the old files are back
-            consul-1.10.11
+            consul-1.21.4
             active
 
             """,

@@ -18,8 +18,17 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.7.3", "refusals")]
     [ConsulSince("1.7.3", "separate")]
     [ConsulSince("1.7.3", "team")]
+    [ConsulSince("1.7.3", "unmanaged")]
     [ConsulSince("1.8.4", "chain")]
     public void the_playbook_keeps_its_promise(string version, string scenario) => Run(scenario, version);
+
+    [LabTheory("faketime")]
+    [ConsulSince("1.7.3")]
+    public void expired_certificates_are_replaced(string version) => Run("expired", version);
+
+    [LabTheory("ufw")]
+    [ConsulSince("1.7.3")]
+    public void ufw_follows_the_members(string version) => Run("ufw", version);
 
     [LabTheory]
     [ConsulSince("1.7.3")]

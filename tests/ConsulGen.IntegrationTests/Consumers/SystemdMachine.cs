@@ -19,14 +19,10 @@ internal static class SystemdMachine
         Directory.CreateDirectory(directory["bundles"]);
         foreach (var (name, inventory) in bundles)
         {
-            var built = Tool.Run(
-                "build",
-                directory.Write(name + ".yml", inventory),
-                "-o",
-                directory["bundles"],
-                "--quiet"
-            );
+            // All are versions of one cluster, because a host refuses the files of another.
+            var built = Tool.Run("build", directory.Write("prod.yml", inventory), "-o", directory["new"], "--quiet");
             Assert.True(built.ExitCode == 0, built.Out + built.Error);
+            Directory.Move(directory["new/prod"], directory["bundles/" + name]);
         }
 
         directory.Write("story", story);
