@@ -200,16 +200,18 @@ load_firewall() {
     describe_firewall >"$keep/$unit.firewall"
 }
 
-start_helpers() { # PATH...: restarts the units that read these files, and those that don't run
+describe_failure() { echo "$1 failed: $(journalctl -u "$1" -n 8 -o cat --no-pager)"; } # UNIT
+
+start_helpers() { # PATH...: restarts the units that read these files, and those that don't run. Prints what failed.
     local name path
     [[ ! -d /run/systemd/system ]] || systemctl daemon-reload
     while read -r name path; do
         [[ $name && (" $* " == *" $path "* || ${units[$name]-}) ]] || continue
         if [[ $name == "$unit-firewall.service" ]]; then
-            load_firewall || return
+            load_firewall
         else
-            systemctl enable --quiet "$name" 2>/dev/null && systemctl restart "$name" || return
-        fi
+            systemctl enable --quiet "$name" && systemctl restart "$name"
+        fi >/dev/null 2>&1 || { describe_failure "$name" && return 1; }
     done <<<"${conf[helper]-}"
 }
 
@@ -774,7 +776,7 @@ write_record() { # PENDING ACTION
 }
 
 apply() { # ACTION PENDING-ACTION
-    local path
+    local path failure
     keep_old_program
     [[ ! ${old_files[*]} ]] || keep_old_files
     save
@@ -792,7 +794,7 @@ apply() { # ACTION PENDING-ACTION
             systemctl enable --quiet "$service"
         fi
         unset "units[$service.service]"
-        start_helpers "${changed[@]}" || fail "a unit beside $service failed: $(systemctl --failed --no-legend --plain)"
+        failure=$(start_helpers "${changed[@]}") || fail "$failure"
     fi
     if [[ $1 ]] && ! tell "${1/#start/restart}"; then
         [[ ! $answer ]] || fail "$service did not $1. $answer"
@@ -819,8 +821,7 @@ prove_backup() { # A server that isn't the leader may succeed without saving any
     if [[ $manager == supervisor ]]; then
         output=$("${conf[backup]}" 2>&1) || fail "the backup failed: $output"
     else
-        systemctl start "$unit-backup.service" 2>/dev/null ||
-            fail "the backup failed: $(journalctl -u "$unit-backup.service" -n 8 -o cat --no-pager)"
+        systemctl start "$unit-backup.service" 2>/dev/null || fail "$(describe_failure "$unit-backup.service")"
     fi
     : >"$keep/$unit.backup"
 }
@@ -986,7 +987,7 @@ if [[ $firewall_only ]]; then
     changed=("$rules")
     validate
     write_files
-    load_firewall || fail "the firewall failed: $(journalctl -u "$unit-firewall.service" -n 8 -o cat --no-pager)"
+    load_firewall || fail "$(describe_failure "$unit-firewall.service")"
     exit
 fi
 

@@ -54,7 +54,7 @@ public class InstallTests
             look 'wrong address'
             openssl ecparam -name prime256v1 -genkey -noout \
                 -out good/hosts/dc1/server1/rootfs/etc/consul.d/tls/agent-key.pem 2>/dev/null
-            install good | grep -o -e 'Reload config failed' -e 'the old files are back'
+            install good | grep -o -e 'Failed reloading tls configuration' -e 'the old files are back'
             look 'wrong key'
             install quiet | tail -n 1
             install quiet --restart | tail -n 1
@@ -72,7 +72,7 @@ public class InstallTests
             server1: 9 files changed, consul started
             the old files are back
             wrong address: active, old files, new process
-            Reload config failed
+            Failed reloading tls configuration
             the old files are back
             wrong key: active, old files, same process
             server1: 1 file would be changed, consul needs a restart
