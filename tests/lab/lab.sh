@@ -41,7 +41,8 @@ prepare() {
     local new=''
     [[ -e $HOME/secrets ]] || new=--new-cluster
     consulgen build "$INVENTORY" -o "$HOME/bundles" --quiet && cd "$HOME"/bundles/* && start_hosts || return
-    consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet $new >/dev/null && mkdir -p "$HOME/secrets" || return
+    consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet $new >/dev/null || return
+    install -d -m 700 "$HOME/secrets"
     [[ -e $HOME/mirror ]] || copy_programs
 }
 

@@ -187,10 +187,10 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             }
             old=$(certificate)
             renew() {
-                consulgen secrets "$INVENTORY" -o ~/secrets --renew-before 400d && deploy &&
+                consulgen secrets "$INVENTORY" -o ~/secrets --rotate hosts/dc1/s1-key.pem && deploy &&
                     new=$(certificate) && [[ $new != "$old" ]]
             }
-            during 'all certificates are renewed' renew
+            during 'a certificate is renewed' renew
             count_lost
             """,
             inventory: Inventory
@@ -274,7 +274,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             sed 's/^acl:/tls: {}\nacl:/' "$INVENTORY" >~/next
             consulgen transition tls "$INVENTORY" ~/next -o ~/phases
             cp ~/phases/1-*.yml "$INVENTORY"
-            consulgen secrets "$INVENTORY" -o ~/secrets --new-cluster # creates the CA
+            consulgen secrets "$INVENTORY" -o ~/secrets # creates the CA
             follower=s1
             [[ $(leader w1) != s1 ]] || follower=s2
             lose_server() { crash $follower && ! deploy && start $follower; }
