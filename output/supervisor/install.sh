@@ -34,7 +34,6 @@ declare -A kinds=() sources=() attributes=() # by path: what the host must have
 declare -A ids=() units=()
 paths=() changed=() removed=() problems=() # problems are differences that aren't files
 node=install.sh
-old_files=() # of an agent that we take over
 process='' # "PID:START" of the service, if it runs
 answer=''  # of Consul to a reload
 need=none  # what the running service needs: none, reload or restart
@@ -456,9 +455,6 @@ list_old_files() { # Consul would merge them with ours, or they would start it i
     for path in "${old[@]#"$root"}"; do
         [[ ${kinds[$path]-} || -d $root$path ]] || removed+=("$path")
     done
-    for path in "${changed[@]}" "${removed[@]}"; do
-        [[ ! -e $root$path || ${kinds[$path]-} == link ]] || old_files+=("$path")
-    done
     if [[ $old_manager/$old_service != "$manager/$service" ]]; then
         add_problem "$old_service of $old_manager stops for good"
     fi
@@ -476,7 +472,12 @@ compare_directives() { # FILE...: only names, because values can be secrets
     done
 }
 
-keep_old_files() {
+keep_old_files() { # at the first run: all that it replaces or removes, also without a running agent
+    local path old_files=()
+    for path in "${changed[@]}" "${removed[@]}"; do
+        [[ ! -e $root$path || ${kinds[$path]-} == link ]] || old_files+=("$path")
+    done
+    [[ ${old_files[*]} ]] || return 0
     tar -C "$root/" --format=posix -cf "$work/before" "${old_files[@]/#/.}"
     mv --backup=numbered "$work/before" "$keep/$unit.before.tar"
     report old_files "${keep#"$root"}/$unit.before.tar" "$node: its old files are in $keep/$unit.before.tar"
@@ -700,6 +701,9 @@ save() { # the old files, and a list of what else a rollback must know
     local path old=(./var/lib/consulgen ".$list")
     printf '%s\n' "process=$process" "manager=$old_manager" "service=$old_service" "new_manager=$manager" \
         "new_service=$service" "data_dir=$old_data_dir" "new_data_dir=$data_dir" >"$root$list"
+    if [[ $managed && ! $process && $old_manager == systemd ]] && systemctl is-enabled "$old_service" &>/dev/null; then
+        echo is_enabled=1 >>"$root$list"
+    fi
     for path in "${changed[@]}" "${removed[@]}" "${record#"$root"}" "${old_record#"$root"}"; do
         if [[ -e $root$path || -L $root$path ]]; then old+=(".$path"); else echo "new=$path" >>"$root$list"; fi
     done
@@ -725,6 +729,7 @@ roll_back() { # to the old files, and to the service as it was with them
     if [[ $managed ]]; then
         manager=${saved[manager]} service=${saved[service]}
         start_helpers "${old[@]#.}" &>/dev/null || true
+        [[ ! ${saved[is_enabled]-} ]] || systemctl enable "$service" &>/dev/null || true
         find_process
         [[ $process != "${saved[process]}" ]] || action=reload
         [[ ! ${saved[process]} ]] || tell $action || echo "$node: $service does not run with the old files either" >&2
@@ -778,7 +783,7 @@ write_record() { # PENDING ACTION
 apply() { # ACTION PENDING-ACTION
     local path failure
     keep_old_program
-    [[ ! ${old_files[*]} ]] || keep_old_files
+    [[ ${installed[node]-} ]] || keep_old_files
     save
     if [[ $is_moving || $keyring == reset ]] && [[ $managed && $old_manager != @(nginx|none) ]]; then
         manager=$old_manager service=$old_service control disable &>/dev/null || true

@@ -120,10 +120,10 @@ class Scheduling(Case):
     def batches(self):
         return [[host.name for host in batch] for batch in self.schedule().list_batches()]
 
-    def test_a_reload_goes_to_one_client_and_then_to_all_others(self):
+    def test_a_reload_goes_to_one_server_and_then_to_all_others(self):
         self.set_action("reload", *NAMES)
         self.assertEqual(self.titles(), [])
-        self.assertEqual(self.batches(), [["web1"], ["web2", "server1", "server2", "server3"]])
+        self.assertEqual(self.batches(), [["server1"], ["server2", "server3", "web1", "web2"]])
 
     def test_a_server_without_a_leader_reloads_alone_and_first(self):
         self.set_action("reload", "server2", "server3")
@@ -134,7 +134,7 @@ class Scheduling(Case):
         self.set_action("reload", *NAMES)
         self.bundle.hosts["dc1/server3"].machine = self.bundle.hosts["dc1/server2"].machine
         with mock.patch.object(bundles, "match_machines", return_value=dict(zip(self.bundle.hosts, NAMES))):
-            self.assertEqual(self.batches(), [["web1"], ["web2", "server1", "server2", "server3"]])
+            self.assertEqual(self.batches(), [["server1"], ["server2", "server3", "web1", "web2"]])
 
     def test_a_removed_home_names_its_hosts_unless_it_is_another_teams(self):
         record = records.Record("dc0", "old", bundles.Member("client", "old", "10.0.9.9"), "consul", "old")

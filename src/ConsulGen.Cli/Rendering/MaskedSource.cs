@@ -15,6 +15,14 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
         .SelectMany(c => c.SecretSpans)
         .ToLookup(s => (s.Source, s.Line));
 
+    /// <summary>Lines of agents' files that weren't understood, so that any value in them can be a secret.</summary>
+    private readonly HashSet<(SourceText? Source, int Line)> _unreadLines =
+    [
+        .. from finding in compilations.Where(c => c.IsOfAgentFiles).SelectMany(c => c.Findings)
+        where finding.Rule is ConfigText.SyntaxRule or "unknown-agent-key"
+        select (finding.Span.Source, finding.Span.Line),
+    ];
+
     private (SourceText? Source, int Line, string? Text)? _last;
 
     /// <summary>
@@ -38,6 +46,8 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
             return null;
         if (IsBelowSecret(span))
             return new string('*', line.Length);
+        if (_unreadLines.Contains((span.Source, span.Line)))
+            line = Quoted().Replace(line, m => m.Groups["key"].Success ? m.Value : new string('*', m.Length));
         if (!_secrets.Contains((span.Source, span.Line)))
             return line;
         var masked = line.ToCharArray();
@@ -86,4 +96,8 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
     )]
     private static partial Regex MayHoldSecret();
+
+    /// <summary>Text in quotes. If it is a key, the group has its colon or equals sign.</summary>
+    [GeneratedRegex(@"""(?>[^""\\]+|\\.)*""?(?<key>\s*[:=])?")]
+    private static partial Regex Quoted();
 }

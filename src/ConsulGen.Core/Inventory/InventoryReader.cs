@@ -323,6 +323,7 @@ public sealed class InventoryReader
                             + $"{(sources.Count == 0 ? "no source" : "several sources")}, but needs exactly one.",
                         "Set only one of these keys: `env: MY_SECRET` to read the value from an environment variable, "
                             + "`command: [program, argument]`, or `file: /path/on/the/host`."
+                            + (sources.Count > 1 ? " To replace the source in a base, set that key to `null`." : "")
                     );
                 // Still register a literal value, so that no report shows it.
                 secrets[key.Text] = definition["value"] is YamlScalar literal

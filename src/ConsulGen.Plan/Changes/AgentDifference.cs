@@ -256,6 +256,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                 ("config_dir", install.ConfigDir),
                 ("config_format", install.Json ? "json" : "hcl"),
                 ("group", install.Group),
+                ("sandbox", install.HasSandbox || install.Supervisor ? null : "false"),
                 ("service_manager", install.ServiceManager),
                 ("unit", install.Unit),
                 ("unit_dir", install.UnitDir),

@@ -31,7 +31,7 @@ internal static class TopologyDifference
         var datacenters = names.Select(n => new DatacenterChange(n, Find(old, n), Find(next, n), [.. byDatacenter[n]]));
         return new TopologyChange(old, next, [.. datacenters], agents)
         {
-            LoadBalancers = LoadBalancers(old, next, firewalls),
+            LoadBalancers = LoadBalancers(old, next, firewalls, withFiles),
         };
     }
 
@@ -52,7 +52,8 @@ internal static class TopologyDifference
     private static ImmutableArray<LoadBalancerChange> LoadBalancers(
         Topology old,
         Topology next,
-        FirewallDifference firewalls
+        FirewallDifference firewalls,
+        bool withFiles
     )
     {
         var before = old
@@ -62,19 +63,28 @@ internal static class TopologyDifference
         foreach (var balancer in next.LoadBalancers)
             changes.Add(
                 before.Remove(balancer.BundlePath, out var former)
-                    ? new(
-                        former,
-                        balancer,
-                        With(
-                            Compare(Describe(former, old), Describe(balancer, next)),
-                            firewalls.Compare(former, balancer)
-                        )
-                    )
+                    ? new(former, balancer, With(FindKeys(former, balancer), firewalls.Compare(former, balancer)))
                     : new(null, balancer, [])
             );
         changes.AddRange(before.Values.Select(b => new LoadBalancerChange(b, null, [])));
         return StableOrder.Sort(changes, (a, b) => Compare(a.Balancer, b.Balancer));
+
+        // Its files also depend on other hosts: on the peers of its address, and on how its backends answer.
+        List<KeyChange> FindKeys(LoadBalancer former, LoadBalancer balancer)
+        {
+            var keys = Compare(Describe(former, old), Describe(balancer, next)).ToList();
+            return keys.Count == 0 && withFiles && balancer.IsManaged
+                ? [.. Compare(ProxyFiles(former, old), ProxyFiles(balancer, next))]
+                : keys;
+        }
     }
+
+    private static MapValue ProxyFiles(LoadBalancer balancer, Topology topology) =>
+        MapValue.Derived(
+            from file in BundleBuilder.PlacedFiles(balancer, topology, withCustomFiles: false)
+            where file.Path.Split('/') is ["", "etc", "nginx" or "haproxy" or "keepalived", ..]
+            select ("files." + file.Path, (Value)ScalarValue.From("checksum " + file.Content.Hash[..8]))
+        );
 
     private static IEnumerable<KeyChange> Compare(MapValue before, MapValue after) =>
         before

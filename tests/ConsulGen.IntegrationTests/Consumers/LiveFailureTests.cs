@@ -187,7 +187,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             }
             old=$(certificate)
             renew() {
-                consulgen secrets "$INVENTORY" -o ~/secrets --rotate hosts/dc1/s1-key.pem && deploy &&
+                consulgen secrets "$INVENTORY" -o ~/secrets --rotate s1 && deploy &&
                     new=$(certificate) && [[ $new != "$old" ]]
             }
             during 'a certificate is renewed' renew

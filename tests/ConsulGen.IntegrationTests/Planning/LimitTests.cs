@@ -42,6 +42,26 @@ public sealed class LimitTests
         Assert.Equal(limit is not null, deployment.Commands[^1].Contains("--limit", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void it_has_hosts_that_change_only_in_their_unit_or_through_a_peer()
+    {
+        const string old = """
+            agent: { client_addr: 0.0.0.0 }
+            datacenters:
+              dc1:
+                servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+                clients: { hosts: { web: { address: 10.0.1.1 } } }
+                load_balancers:
+                  vip: 10.0.2.100
+                  listeners: { servers: [http] }
+                  hosts: { "lb[1:2]": { address: "10.0.2.[1:2]" } }
+            """;
+        var next = old.Replace("[1:2]", "[1:3]", StringComparison.Ordinal)
+            .Replace("10.0.1.1", "10.0.1.1, consul: { sandbox: false }", StringComparison.Ordinal);
+
+        Assert.Equal(@"~(web|lb[1-3]|10.0.1.1|10.0.2.[1-3])(\.|$)", RiskPage.Plan(old, next).Deployment!.Limit);
+    }
+
     /// <summary>The playbook compares files, and the plan compares keys.</summary>
     [Fact]
     public void it_has_every_host_whose_files_differ()

@@ -61,6 +61,8 @@ public sealed class LintAgentFilesTests : IDisposable
         _scratch.Write("hosts/s1/b.json", """{ "acl": { "tokens": { "agent": "marker-2" } }, "colour": 1 }""");
         _scratch.Write("hosts/s2/a.hcl", """check { name = "a", args = ["redis-cli", "-a", "marker"] }""");
         _scratch.Write("hosts/s3/a.hcl", """check { args = ["redis-cli", "-a", "marker"] ]""");
+        _scratch.Write("hosts/s2/b.hcl", "acl { tokens {\nagnet = \"marker\"\n} }");
+        _scratch.Write("hosts/s3/b.json", "{ \"acl\": { \"tokens\": {\n\"agent\": \"marker\" \"dns\": \"x\"\n} } }");
         var result = Lint("hosts", "--format", format);
         Assert.Contains("unknown-agent-key", result.Out, StringComparison.Ordinal);
         Assert.DoesNotContain("marker", result.Out + result.Error, StringComparison.Ordinal);

@@ -14,7 +14,7 @@ cp "$INVENTORY" "$HOME/good.yml"
 check='check { name = "script", args = ["true"], interval = "1s" }'
 edit "s|^gossip:|files: { script: { dest: /etc/consul.d/script.hcl, text: '$check' } }\n&|"
 fails 'Scripts are disabled' deploy
-says 'web1: consul did not reload' 'the old files are back' && never_says 'web2: .*reload'
+says 'server1: consul did not reload' 'the old files are back' && never_says 'web2: .*reload'
 cp "$HOME/good.yml" "$INVENTORY"
 succeeds deploy
 

@@ -571,8 +571,8 @@ class Schedule:
             if host.key not in self.changed_earlier:
                 machines.setdefault(host.machine, []).append(host)
         reloading = [hosts for hosts in machines.values() if all(map(self.only_reloads, hosts))]
-        # One machine tries the change, if possible a client that reloads. Then all others follow at once.
-        reloading.sort(key=lambda hosts: (self.action_of(hosts[0]) != "reload", hosts[0].role == "server"))
+        # One machine tries the change: a server, because their change may be another one. Then all others follow.
+        reloading.sort(key=lambda hosts: (hosts[0].role != "server", self.action_of(hosts[0]) != "reload"))
         batches = reloading[:1] + [[host for hosts in reloading[1:] for host in hosts]]
         clients = [hosts[0] for hosts in machines.values() if len(hosts) == 1 and hosts[0].role == "client"]
         batches.append([host for host in clients if self.action_of(host) == "start"])

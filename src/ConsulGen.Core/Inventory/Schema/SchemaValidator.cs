@@ -376,6 +376,7 @@ public static class SchemaValidator
             if (
                 !scalar.Plain
                 && (type & (JsonObjectType.Integer | JsonObjectType.Boolean | JsonObjectType.Number)) != 0
+                && (bool.TryParse(scalar.Text, out _) || scalar.Text.Any(char.IsAsciiDigit))
             )
                 return "Remove the quotes.";
             return IsDuration(schema) && scalar.Text.Length is > 0 and < 10 && scalar.Text.All(char.IsAsciiDigit)
