@@ -57,6 +57,12 @@ public sealed class HostsFromTests : IDisposable
     [InlineData("hosts_from: { file: t.json, output: web }", "w1=10.0.1.1")]
     [InlineData("hosts_from: { file: t.json, output: vms, address: ip }", "w1=10.0.1.1")]
     [InlineData("hosts_from: { file: map.json }", "w1=10.0.1.1 w2=10.0.1.2")]
+    [InlineData("hosts_from: { file: map.json }, hosts: { 'w[1:2]': { zone: z } }", "w1=10.0.1.1z w2=10.0.1.2z")]
+    [InlineData(
+        "hosts_from: { file: map.json }, hosts: { 'w[2:3]': { address: '10.0.2.[2:3]' } }",
+        "w1=10.0.1.1 w2=10.0.2.2 w3=10.0.2.3"
+    )]
+    [InlineData("hosts_from: { file: map.json }, hosts: { 'w[1:2]': null, x: { address: 10.0.1.7 } }", "x=10.0.1.7")]
     public void selects_hosts(string clients, string expected)
     {
         var compilation = Compile(clients);

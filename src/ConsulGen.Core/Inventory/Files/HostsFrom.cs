@@ -58,22 +58,25 @@ public sealed class HostsFrom
         )
             return group;
         var own = group["hosts"] as YamlMapping ?? new YamlMapping(at, []);
-        var overrides = own.Entries.ToDictionary(e => e.Key.Text, e => e.Value, StringComparer.Ordinal);
         var isShort = options.GetValueOrDefault("short_names")?.Text.ToLowerInvariant() == "true";
+        var selected = Select(list, options, at).ConvertAll(host => (Host: host, Key: KeyOf(host)));
+        own = new YamlOverride().SplitRanges(own, new(at, [.. selected.Select(h => new YamlEntry(h.Key, h.Key))]));
+        var overrides = own.Entries.ToLookup(e => e.Key.Text, e => e.Value, StringComparer.Ordinal);
         var hosts = new List<YamlEntry>();
-        foreach (var host in Select(list, options, at))
+        foreach (var (host, key) in selected)
         {
-            var text = isShort && !Address.IsIP(host.Key) ? host.Key.Split('.')[0] : host.Key;
-            var key = new YamlScalar(list.Use(host.KeySpan), text, plain: false);
-            var written = overrides.GetValueOrDefault(text);
+            var written = overrides[key.Text].LastOrDefault();
             if (written is { IsNull: true })
                 hosts.Add(new YamlEntry(key, written));
-            else if (!own.Excluded.Contains(text) && Take(key, name, path))
+            else if (!own.Excluded.Contains(key.Text) && Take(key, name, path))
                 hosts.Add(new(key, new YamlMapping(key.Span, [.. Read(list, host, key, options, written)])));
         }
 
         var merged = new YamlOverride().ApplyToHosts(new YamlMapping(at, [.. hosts]), own);
         return group.With([.. group.Entries.Where(e => e.Key.Text != "hosts"), Entry("hosts", merged)]);
+
+        YamlScalar KeyOf(Entry host) =>
+            new(list.Use(host.KeySpan), isShort && !Address.IsIP(host.Key) ? host.Key.Split('.')[0] : host.Key, false);
     }
 
     private HostList? Open(SourceSpan at, Options options)

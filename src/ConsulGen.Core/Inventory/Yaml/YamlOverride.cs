@@ -32,6 +32,7 @@ internal sealed class YamlOverride
             entries[entry.Key.Text] = entry;
         var ignored = lower.Duplicates.AddRange(upper.Duplicates).ToBuilder();
         var excluded = lower.Excluded.Union(upper.Excluded).ToBuilder();
+        upper = section == Section.Hosts ? SplitRanges(upper, lower) : upper;
         if (section == Section.Hosts)
             foreach (var host in FindInRanges(lower, [.. upper.Entries.Select(e => e.Key.Text).Except(entries.Keys)]))
                 if (excluded.Add(host.Key.Text))
@@ -89,6 +90,25 @@ internal sealed class YamlOverride
             (Section.Setting, _) when !AclDefinitions.Keys.Contains(key) => Section.Setting,
             _ => Section.Other,
         };
+
+    /// <summary>Gives each member of a range an entry of its own, if the range has a host of the base.</summary>
+    public YamlMapping SplitRanges(YamlMapping upper, YamlMapping lower)
+    {
+        var known = lower.Entries.Select(e => e.Key.Text).ToHashSet(StringComparer.Ordinal);
+        return upper.With([.. upper.Entries.SelectMany(Split)]);
+
+        IEnumerable<YamlEntry> Split(YamlEntry entry)
+        {
+            if (known.Contains(entry.Key.Text) || HostRange.Parse(entry.Key.Text) is not { } range)
+                return [entry];
+            HashSet<string> names = [];
+            for (var i = 0; i < range.Count && --_remainingSteps > 0; i++)
+                names.Add(range[i]);
+            var overlaps = names.Overlaps(known) || FindInRanges(lower, names).Any();
+            List<YamlEntry> members = overlaps ? [.. FindInRanges(upper.With([entry]), names)] : [];
+            return overlaps && members.Count == range.Count ? members : [entry];
+        }
+    }
 
     /// <summary>The hosts with these names that are members of a range, each as an entry of its own.</summary>
     private IEnumerable<YamlEntry> FindInRanges(YamlMapping hosts, HashSet<string> names)
