@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Follows docs/environments.md with its own files and scripts. It starts with environments.yml.
-# shellcheck source=tests/lab/scenarios/common.sh
+# shellcheck source=common.sh
 source "${BASH_SOURCE[0]%/*}/common.sh"
 guide=${BASH_SOURCE[0]%/*}/../../../docs/environments.md
 
@@ -59,6 +59,7 @@ title 'rotate the gossip key'
 old=$(on web1 'cat /opt/consul/serf/local.keyring')
 succeeds ./prepare staging --rotate gossip.key
 succeeds ./deploy staging
+commit
 succeeds ./prepare staging --drop-previous gossip.key
 [[ $(on web1 'cat /opt/consul/serf/local.keyring') != *"${old//[][]/}"* ]]
 

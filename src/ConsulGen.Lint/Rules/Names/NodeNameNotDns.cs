@@ -14,7 +14,9 @@ internal sealed class NodeNameNotDns()
                 report(
                     agent.SpanOf(agent.Config["node_name"]),
                     $"DNS can't find this node, because its name {problem}.",
-                    "Rename the node. Use up to 63 letters, digits and hyphens."
+                    agent.NodeName == agent.AnsibleName && agent.NodeName.Contains('.', StringComparison.Ordinal)
+                        ? "Rename the node. If its name comes from `hosts_from`, add `short_names: true` there."
+                        : "Rename the node. Use up to 63 letters, digits and hyphens."
                 );
     }
 }
