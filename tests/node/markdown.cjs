@@ -20,7 +20,7 @@ function part(token) {
     case 'list':
       return [['list', ...token.items.map((item) => parts(item.tokens))]];
     case 'table':
-      return [['table', token.header.map((cell) => parts(cell.tokens)), ...token.rows.map((row) => row.map((cell) => parts(cell.tokens)))]];
+      return [['table', ...[token.header, ...token.rows].map((row) => row.map((cell) => parts(cell.tokens)))]];
     default:
       return [[token.type, ...parts(token.tokens ?? [])]];
   }
