@@ -52,6 +52,10 @@ public sealed record Compilation
             || (!inventory.HasName && Findings.Any(f => f.Rule.Split('-') is ["missing", "key"] or ["undefined", ..]))
         );
 
+    /// <summary>Loads the tables that <see cref="Run"/> would load on first use. Thread-safe.</summary>
+    public static void LoadTables() =>
+        _ = (LevelKey.All, new InventorySchema(), AgentKeys.Instance, RuleCatalog.All, KnownIssue.All);
+
     /// <param name="sources">At least one file, in the order of their names.</param>
     /// <param name="defaultName">The bundle's name if the inventory has none.</param>
     /// <param name="read">Reads the files that the inventory names. Without it, templates and policies are skipped.

@@ -8,12 +8,6 @@ public static class Linter
     /// </summary>
     private const int MaxPerSpan = 3;
 
-    /// <summary>
-    /// With fewer agents, starting a second thread takes longer than the rules. With 10,000, it saves a third of the
-    /// time.
-    /// </summary>
-    private const int WorthThreads = 200;
-
     private const string UnusedSuppression = "unused-suppression";
 
     public static void Run(Topology topology, FindingBag findings)
@@ -31,7 +25,7 @@ public static class Linter
                 .Except(ofKeys)
                 .Select(i => (Action)(() => rules[i].Check(topology, ReportOf(i)))),
         ];
-        ParallelWork.For(work.Length, i => work[i](), topology.Agents.Length < WorthThreads ? work.Length : 1);
+        ParallelWork.For(work.Length, i => work[i](), portion: 1);
         foreach (var bag in found)
             findings.Add(bag);
 

@@ -46,6 +46,7 @@ internal static class BuildCommand
         if (options.Format is not (Hosts or Compose))
             return context.RefuseFormat(options.Format, Hosts, Compose);
         context.Progress.Begin("Checking the inventory");
+        _ = Task.Run(BundleBuilder.LoadTemplates);
         return BaseInventory
             .Resolve(options.Inventory, [], context, options.Profile)
             .Max(found => Build(found.Inventory, options, context));

@@ -4,6 +4,8 @@ namespace ConsulGen.Cli;
 /// <param name="directory">Doesn't need to exist.</param>
 internal sealed class LinkFreeDirectory(string directory)
 {
+    private const int BufferSize = 4096;
+
     // With a relative path, each access would need the current directory first.
     private readonly string _directory = Path.GetFullPath(directory);
 
@@ -15,7 +17,7 @@ internal sealed class LinkFreeDirectory(string directory)
             var previous = "";
             foreach (var file in files)
             {
-                if (!RelativePath.ParentsExcept(file.Path, previous).All(IsDirectory) || !Holds(file))
+                if (RelativePath.ParentsExcept(file.Path, previous).Any(IsLink) || !Holds(file))
                     return false;
                 previous = file.Path;
             }
@@ -35,9 +37,25 @@ internal sealed class LinkFreeDirectory(string directory)
             && FileContent.HasModeOf(entry.Mode, file.Executable)
             && entry.Length == file.Content.Bytes.Length
             // An empty file can be a pipe, where reading would wait.
-            && (entry.Length == 0 || file.Content.Bytes.SequenceEqual(File.ReadAllBytes(path)));
+            && (entry.Length == 0 || HasContent(path, file.Content.Bytes));
     }
 
-    private bool IsDirectory(string path) =>
-        DirectoryListing.EntryAt(Path.Join(_directory, path)).Kind == EntryKind.Directory;
+    private bool IsLink(string path) =>
+        Directory.ResolveLinkTarget(Path.Join(_directory, path), returnFinalTarget: false) is not null;
+
+    /// <param name="expected">As long as the file.</param>
+    private static bool HasContent(string path, ReadOnlySpan<byte> expected)
+    {
+        Span<byte> buffer = stackalloc byte[BufferSize];
+        using var file = File.OpenHandle(path);
+        for (var offset = 0; offset < expected.Length;)
+        {
+            var read = RandomAccess.Read(file, buffer, offset);
+            if (read == 0 || !expected[offset..].StartsWith(buffer[..read]))
+                return false;
+            offset += read;
+        }
+
+        return true;
+    }
 }

@@ -40,15 +40,13 @@ public sealed record BundleIndex(ImmutableArray<BundleEntry> Files, BundleFile M
     /// <summary>The part number of the manifest, which belongs to none.</summary>
     public const int PartOfManifest = -1;
 
+    /// <summary>Even a small bundle is worth a second thread, because the files of no host take half its time.</summary>
+    private const int MaxPortions = 128;
+
     public static BundleIndex Create(Bundle bundle, Action<IReadOnlyList<BundleFile>>? look)
     {
         var partEntries = new BundleEntry[bundle.Parts][];
-        ParallelWork.For(partEntries.Length, part =>
-        {
-            var files = bundle.Part(part);
-            look?.Invoke(files);
-            partEntries[part] = [.. files.Select(f => new BundleEntry(f.Path, f.Content.Hash, f.Executable, part))];
-        });
+        ParallelWork.For(partEntries.Length, AddPart, portion: 1 + (partEntries.Length / MaxPortions));
 
         var files = ImmutableArray.CreateBuilder<BundleEntry>(partEntries.Sum(m => m.Length) + 1);
         foreach (var part in partEntries)
@@ -60,6 +58,13 @@ public sealed record BundleIndex(ImmutableArray<BundleEntry> Files, BundleFile M
             at++;
         files.Insert(at, new BundleEntry(manifest.Path, manifest.Content.Hash, manifest.Executable, PartOfManifest));
         return new BundleIndex(files.MoveToImmutable(), manifest);
+
+        void AddPart(int part)
+        {
+            var files = bundle.Part(part);
+            look?.Invoke(files);
+            partEntries[part] = [.. files.Select(f => new BundleEntry(f.Path, f.Content.Hash, f.Executable, part))];
+        }
     }
 
     private static void CheckOrder(ImmutableArray<BundleEntry>.Builder files)

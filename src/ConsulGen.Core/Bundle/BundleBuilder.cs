@@ -5,6 +5,10 @@ public static class BundleBuilder
 {
     private const string Hosts = "hosts/";
 
+    /// <summary>Parses the usual templates, which takes a fifth of a small build. Thread-safe.</summary>
+    public static void LoadTemplates() =>
+        _ = (TemplateSet.LoadBuiltIn("README.md"), TemplateSet.LoadBuiltIn("consul.service"), TemplateModels.Default);
+
     public static Bundle Build(Topology topology) => Build(topology, SharedFiles);
 
     /// <summary>The bundle for containers on one machine. Null if there are no servers.</summary>

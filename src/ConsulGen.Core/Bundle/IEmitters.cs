@@ -58,5 +58,5 @@ internal static class GeneratedComment
 /// <summary>Scripts that are the same in every bundle.</summary>
 internal static class ScriptText
 {
-    public static Content Load(string name) => new(Resources.Text("emitters/" + name));
+    public static Content Load(string name) => new(Resources.Bytes("emitters/" + name));
 }

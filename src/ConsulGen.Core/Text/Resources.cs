@@ -15,5 +15,13 @@ public static class Resources
         return reader.ReadToEnd();
     }
 
+    public static byte[] Bytes(string name)
+    {
+        using var stream = Open(name);
+        var bytes = new byte[stream.Length];
+        stream.ReadExactly(bytes);
+        return bytes;
+    }
+
     public static IEnumerable<string> Names => typeof(Resources).Assembly.GetManifestResourceNames();
 }

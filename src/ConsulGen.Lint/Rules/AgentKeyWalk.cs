@@ -126,7 +126,7 @@ public static class AgentKeyWalk
     {
         for (var i = 0; i < map.Entries.Length; i++)
         {
-            ref readonly var entry = ref map.Entries.ItemRef(i);
+            var entry = map.Entries[i];
             var same =
                 i < walked?.Entries.Length && walked.Entries[i].Key == entry.Key ? walked.Entries[i].Value : null;
             if (ReferenceEquals(entry.Value, same))

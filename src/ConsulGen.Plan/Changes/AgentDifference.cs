@@ -174,11 +174,11 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                 i == old.Entries.Length ? 1
                 : j == next.Entries.Length ? -1
                 : string.CompareOrdinal(old.Entries[i].Key, next.Entries[j].Key);
-            var before = order <= 0 ? old.Entries[i++] : default;
-            var after = order >= 0 ? next.Entries[j++] : default;
+            var before = order <= 0 ? old.Entries[i++] : null;
+            var after = order >= 0 ? next.Entries[j++] : null;
             // Most values are equal, and need no path.
-            if (!IsSame(before.Value, after.Value))
-                Collect(prefix + (order <= 0 ? before.Key : after.Key), before.Value, after.Value, pairs);
+            if (!IsSame(before?.Value, after?.Value))
+                Collect(prefix + (before ?? after)!.Key, before?.Value, after?.Value, pairs);
         }
     }
 

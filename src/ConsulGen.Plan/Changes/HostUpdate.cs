@@ -47,7 +47,7 @@ internal static class HostUpdates
             return HostUpdate.Restart;
         if (keys.All(k => IsBesideConsul(k.Path, next)))
             return HostUpdate.Files;
-        return ValueComparison.AreEqual(RestartSettings.Select(old, before), RestartSettings.Select(next, after))
+        return RestartHash.Compute(old, before) == RestartHash.Compute(next, after)
             ? HostUpdate.Reload
             : HostUpdate.Restart;
     }

@@ -219,7 +219,7 @@ internal sealed partial class SecurityBlockEdit
                             level,
                             tokens,
                             "tokens",
-                            tokens.Entries.MinBy(e => (e.KeySpan.Line, e.KeySpan.Column))
+                            tokens.Entries.MinBy(e => (e.KeySpan.Line, e.KeySpan.Column))!
                         ).InsertBefore(token, "null")
                     );
             }

@@ -10,7 +10,7 @@ internal sealed class DeployEmitter : ITopologyEmitter
         [
             .. from name in Resources.Names
             where name.StartsWith("deploy/", StringComparison.Ordinal)
-            select new BundleFile(name, Resources.Text(name), executable: name == "deploy/pack.py"),
+            select new BundleFile(name, new Content(Resources.Bytes(name)), Executable: name == "deploy/pack.py"),
         ]
     );
 

@@ -14,6 +14,7 @@ internal sealed class DatacenterDiagram
     private const int MaxZones = 8;
 
     private readonly Datacenter _datacenter;
+    private readonly AlikeAgents _alike;
     private readonly DiagramIds _ids;
     private readonly bool _hasZones;
     private readonly Dictionary<Agent, string> _nodeOf = new(ReferenceEqualityComparer.Instance);
@@ -23,16 +24,17 @@ internal sealed class DatacenterDiagram
 
     private readonly string _id;
 
-    private DatacenterDiagram(Datacenter datacenter, string id)
+    private DatacenterDiagram(Datacenter datacenter, AlikeAgents alike, string id)
     {
         _datacenter = datacenter;
+        _alike = alike;
         _id = id;
         _ids = new DiagramIds(id);
         _hasZones = Zones().Length is > 0 and <= MaxZones;
     }
 
-    public static DatacenterBox Draw(Datacenter datacenter, string? primary, string id) =>
-        new DatacenterDiagram(datacenter, id).Build(primary);
+    public static DatacenterBox Draw(Datacenter datacenter, AlikeAgents alike, string? primary, string id) =>
+        new DatacenterDiagram(datacenter, alike, id).Build(primary);
 
     private DatacenterBox Build(string? primary)
     {
@@ -76,20 +78,21 @@ internal sealed class DatacenterDiagram
         var groups =
             servers.Length <= MaxServers
                 ? servers.Select(s => new List<Agent> { s })
-                : AgentGroups.Create(servers, MaxServers, _hasZones);
+                : AgentGroups.Create(servers, _alike, MaxServers, _hasZones);
         Add(groups, _servers);
         // With a single node, there is no other end for an arrow.
         if (servers.Length > 1 && _servers is [var only])
             _servers[0] = only with { Node = only.Node with { Lines = [.. only.Node.Lines, .. RaftLabel()] } };
     }
 
-    private void AddClients() => Add(AgentGroups.Create(_datacenter.Clients, MaxClientGroups, _hasZones), _clients);
+    private void AddClients() =>
+        Add(AgentGroups.Create(_datacenter.Clients, _alike, MaxClientGroups, _hasZones), _clients);
 
     private void Add(IEnumerable<List<Agent>> groups, List<(string? Zone, DiagramNode Node)> nodes)
     {
         foreach (var agents in groups)
         {
-            var node = HostLabels.Node(_ids.Next('n'), agents, saysZone: !_hasZones);
+            var node = HostLabels.Node(_ids.Next('n'), agents, _alike, saysZone: !_hasZones);
             nodes.Add((_hasZones ? agents[0].Zone : null, node));
             foreach (var agent in agents)
                 _nodeOf[agent] = node.Id;
@@ -187,26 +190,32 @@ internal sealed class DatacenterDiagram
 /// </summary>
 internal static class AgentGroups
 {
-    private static readonly ImmutableArray<Func<Agent, (string?, ConsulVersion?, string, string)>> Keys =
+    private static readonly ImmutableArray<Func<Traits, Traits>> Keys =
     [
-        a => (a.Zone, a.Version, PortLabels.KeyOf(a), string.Join('\n', a.Services.Select(s => s.Name))),
-        a => (a.Zone, a.Version, PortLabels.KeyOf(a), ""),
-        a => (a.Zone, a.Version, "", ""),
-        a => (a.Zone, null, "", ""),
+        traits => traits,
+        traits => traits with { Services = "" },
+        traits => traits with { Services = "", Ports = "" },
+        _ => new Traits(null, "", ""),
     ];
 
     /// <param name="maxGroups">The largest number of groups, unless there are more zones.</param>
     /// <param name="byZone">Whether agents of different zones are in different groups.</param>
-    public static List<List<Agent>> Create(IReadOnlyCollection<Agent> agents, int maxGroups, bool byZone)
+    public static List<List<Agent>> Create(ImmutableArray<Agent> agents, AlikeAgents alike, int maxGroups, bool byZone)
     {
         var groups = new List<List<Agent>>();
         foreach (var key in Keys)
         {
-            groups = [.. agents.GroupBy(a => byZone ? key(a) : key(a) with { Item1 = null }).Select(g => g.ToList())];
+            var same = agents.GroupBy(a => (byZone ? a.Zone : null, key(alike.Share(a, FindTraits))));
+            groups = [.. same.Select(group => group.ToList())];
             if (groups.Count <= maxGroups)
                 break;
         }
 
         return groups;
     }
+
+    private static Traits FindTraits(Agent agent) =>
+        new(agent.Version, PortLabels.KeyOf(agent), string.Join('\n', agent.Services.Select(s => s.Name)));
+
+    private sealed record Traits(ConsulVersion? Version, string Ports, string Services);
 }

@@ -5,7 +5,7 @@ internal static class HostLabels
 {
     private const int MaxNames = 3;
 
-    public static DiagramNode Node(string id, IReadOnlyList<Agent> agents, bool saysZone)
+    public static DiagramNode Node(string id, IReadOnlyList<Agent> agents, AlikeAgents alike, bool saysZone)
     {
         var (first, isOne) = (agents[0], agents.Count == 1);
         var kind = first.IsServer ? NodeKind.Server : NodeKind.Client;
@@ -21,8 +21,9 @@ internal static class HostLabels
             lines.Add(zones);
         if (DescribeUnmanaged(agents) is { } others)
             lines.Add(others);
-        lines.AddRange(PortLabels.LinesOf(agents));
-        if (Services(agents) is { } services)
+        List<Agent> distinct = [.. agents.DistinctBy(a => (object?)alike.GroupOf(a) ?? a.BundlePath)];
+        lines.AddRange(PortLabels.LinesOf(distinct));
+        if (Services(distinct) is { } services)
             lines.Add(services);
         return new DiagramNode(
             id,

@@ -114,7 +114,7 @@ internal static class DiagramBuilder
         var primary = topology.Datacenters.Length > 1 ? PrimaryDatacenter.NameIn(topology) : null;
         ImmutableArray<DatacenterBox> boxes =
         [
-            .. topology.Datacenters.Select(d => DatacenterDiagram.Draw(d, primary, ids.Next('d'))),
+            .. topology.Datacenters.Select(d => DatacenterDiagram.Draw(d, topology.Alike, primary, ids.Next('d'))),
         ];
         var boxOf = boxes.ToDictionary(b => b.Name, b => b.Id, StringComparer.Ordinal);
         var flows = Wan(topology, boxOf, ids).ToList();

@@ -27,12 +27,7 @@ internal static class InstallConf
         .. Enumerable.Range(0, 0xa0).Select(c => (char)c).Where(char.IsControl),
     ]);
 
-    public static StringBuilder Create(
-        Agent agent,
-        Topology topology,
-        SecretsTemplate hidden,
-        IReadOnlyList<HostFile> files
-    )
+    public static StringBuilder Create(Agent agent, Topology topology, SecretsTemplate hidden, List<HostFile> files)
     {
         var (install, copies) = (agent.Install, topology.RequiredSecrets.For(agent));
         var common = topology.Alike.Share(agent, a => new CommonLines(a));
@@ -45,9 +40,9 @@ internal static class InstallConf
         Set(text, "key", api?.Client?.Key);
         // The API starts last.
         Set(text, "listens", api is { Socket: null } ? api.Address.Split(':')[^1] : $"{agent.Ports.SerfLan.Number}");
-        Set(text, "restart_hash", RestartHash(agent, topology));
+        Set(text, "restart_hash", RestartHash.Compute(agent, topology));
         var backup = $"/usr/local/sbin/{install.Unit}-backup";
-        Set(text, "backup", files.Any(f => f.Path == backup) ? backup : null);
+        Set(text, "backup", files.Exists(f => f.Path == backup) ? backup : null);
         Set(text, "backup_dir", agent.ActiveBackup?.Dir);
         text.Append(common.Encryption);
         SetTokens(text, agent, topology);
@@ -57,12 +52,7 @@ internal static class InstallConf
             Set(text, "app_file", $"{app.Name} {action} {file.Path}");
 
         var secrets = hidden.Names.ConvertAll(name => agent.Secrets[name]);
-        var needed = common
-            .RequiredFiles.Concat(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
-            .Concat(copies.Select(c => c.Path).OfType<string>())
-            .Distinct(StringComparer.Ordinal)
-            .Where(path => !files.Any(f => f.Path == path));
-        foreach (var path in needed)
+        foreach (var path in FindSecretFiles(common.RequiredFiles, secrets, copies, files))
             Set(
                 text,
                 "secret_file",
@@ -80,6 +70,29 @@ internal static class InstallConf
         return text;
     }
 
+    /// <summary>The files that the agent reads and the bundle doesn't have, without duplicates.</summary>
+    private static List<string> FindSecretFiles(
+        string[] required,
+        List<SecretDefinition> secrets,
+        IReadOnlyList<SecretCopy> copies,
+        List<HostFile> files
+    )
+    {
+        var paths = new List<string>();
+        Array.ForEach(required, Add);
+        foreach (var secret in secrets)
+            Add(secret.Source == SecretSource.File ? secret.Text : null);
+        foreach (var copy in copies)
+            Add(copy.Path);
+        return paths;
+
+        void Add(string? path)
+        {
+            if (path is not null && !paths.Contains(path) && !files.Exists(f => f.Path == path))
+                paths.Add(path);
+        }
+    }
+
     private static void SetTokens(StringBuilder text, Agent agent, Topology topology)
     {
         if ((agent.Acl.TokenFor("agent") ?? agent.Acl.DefaultToken) is SecretValue token)
@@ -92,7 +105,7 @@ internal static class InstallConf
         }
     }
 
-    public static StringBuilder Create(LoadBalancer balancer, Topology topology, IReadOnlyList<HostFile> files)
+    public static StringBuilder Create(LoadBalancer balancer, Topology topology, List<HostFile> files)
     {
         var copies = topology.RequiredSecrets.For(balancer);
         var text = Head(balancer, topology, "load_balancer", balancer.Software, new FirewallUnit(balancer).Unit);
@@ -126,7 +139,7 @@ internal static class InstallConf
         return text;
     }
 
-    private static void Files(StringBuilder text, Host host, IReadOnlyList<HostFile> files)
+    private static void Files(StringBuilder text, Host host, List<HostFile> files)
     {
         foreach (var file in files)
             Set(text, "file", string.Join(' ', file.Mode, file.Owner, file.Group, file.Path));
@@ -137,7 +150,7 @@ internal static class InstallConf
                 Set(text, "helper", $"{helper} {file.Path}");
         if (host.Firewall is not { Tool: var tool })
             return;
-        var policy = files.FirstOrDefault(f => f.Path.StartsWith("/etc/firewalld/policies/", StringComparison.Ordinal));
+        var policy = files.Find(f => f.Path.StartsWith("/etc/firewalld/policies/", StringComparison.Ordinal));
         var name = tool switch
         {
             FirewallTool.Firewalld => Path.GetFileNameWithoutExtension(policy?.Path),
@@ -173,17 +186,6 @@ internal static class InstallConf
         // A path with a line break cannot be written, so install.sh does not look for that file.
         if (value is not null && !value.ContainsAny(Controls))
             text.Append(name).Append('=').Line(value);
-    }
-
-    /// <summary>
-    /// Stays the same as long as a reload is enough. Turning TLS or gossip encryption on or off needs a restart,
-    /// whatever its keys are. Another gossip key needs none, because the keyring is rotated.
-    /// </summary>
-    private static string RestartHash(Agent agent, Topology topology)
-    {
-        var settings = (MapValue)SecretsTemplate.ReplaceSecretsWithNames(RestartSettings.Select(agent, topology));
-        var text = JsonWriter.Write(settings);
-        return new Content($"{text}TLS: {agent.Tls.IsOn}, gossip key: {agent.Gossip.HasKey}").Hash;
     }
 
     /// <summary>What is the same for <see cref="AlikeAgents"/>.</summary>

@@ -97,6 +97,9 @@ public sealed class TemplateSet
                 .Select(r => (r.Key, (Value)ScalarValue.From(new Content(r.Value.Source.Text).Hash[..8])))
         );
 
+    /// <summary>Parses each template once.</summary>
+    internal static Template LoadBuiltIn(string name) => Parsed.GetOrAdd(name, ParseBuiltIn);
+
     internal bool IsReplaced(string name) => _replacements.ContainsKey(name);
 
     /// <param name="escape">How values are printed in the file's syntax, such as <see cref="Escapes.Word"/>.</param>
@@ -105,7 +108,7 @@ public sealed class TemplateSet
     {
         if (_replacements.TryGetValue(name, out var replacement))
             return Render(name, replacement, escape, model);
-        var (text, problems) = Parsed.GetOrAdd(name, ParseBuiltIn).Render(model, escape, limits: null);
+        var (text, problems) = LoadBuiltIn(name).Render(model, escape, limits: null);
         return problems is [var first, ..] ? throw new InvalidOperationException($"{name}: {first.Message}") : text;
     }
 

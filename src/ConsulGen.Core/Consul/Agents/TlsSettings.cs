@@ -32,7 +32,7 @@ public readonly struct TlsSettings(Agent agent)
     {
         get
         {
-            foreach (ref readonly var entry in agent.Config.Entries.AsSpan())
+            foreach (var entry in agent.Config.Entries)
                 if (
                     entry.Key
                     is "ca_file"

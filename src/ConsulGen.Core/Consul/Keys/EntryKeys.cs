@@ -60,7 +60,7 @@ public sealed class EntryKeys
 
     /// <summary>The value of a key in any spelling. Empty if it is missing.</summary>
     public static string Text(MapValue entry, string key) =>
-        entry.Entries.FirstOrDefault(e => IsSpelling(e.Key, key)).Value
+        entry.Entries.FirstOrDefault(e => IsSpelling(e.Key, key))?.Value
             is ScalarValue { Kind: not ScalarKind.Null } scalar
             ? scalar.Text
             : "";

@@ -25,7 +25,7 @@ public sealed class MapValue : Value
     {
         Entries = entries;
         _isSorted = isSorted;
-        foreach (ref readonly var entry in entries.AsSpan())
+        foreach (var entry in entries)
         {
             _keyBits |= HashToBits(entry.Key);
             HasPlaceholders |= entry.Value.HasPlaceholders;
@@ -73,7 +73,7 @@ public sealed class MapValue : Value
     public static MapValue Derived(params IEnumerable<(string Key, Value Value)> entries) =>
         Sorted(ToEntries(entries), Origin.Derived);
 
-    /// <summary>The value is null if the key is missing.</summary>
+    /// <summary>Null if the key is missing.</summary>
     public Entry? Find(string key)
     {
         var at = IndexOf(key);
@@ -111,7 +111,7 @@ public sealed class MapValue : Value
         if (removed == 0)
             return this;
         var kept = ImmutableArray.CreateBuilder<Entry>(Math.Max(0, Entries.Length - removed));
-        foreach (ref readonly var entry in Entries.AsSpan())
+        foreach (var entry in Entries)
             if (!keys.Contains(entry.Key))
                 kept.Add(entry);
         return new MapValue(kept.DrainToImmutable(), _isSorted) { Origin = Origin };
@@ -123,17 +123,17 @@ public sealed class MapValue : Value
     /// <param name="state">Is passed to the function, which saves a closure for each map.</param>
     public MapValue Select<T>(T state, Func<Entry, T, Value> change)
     {
-        Entry[]? changed = null;
+        ImmutableArray<Entry>.Builder? changed = null;
         for (var i = 0; i < Entries.Length; i++)
         {
             var value = change(Entries[i], state);
             if (ReferenceEquals(value, Entries[i].Value))
                 continue;
-            changed ??= [.. Entries];
+            changed ??= Entries.ToBuilder();
             changed[i] = changed[i] with { Value = value };
         }
 
-        return changed is null ? this : new MapValue([.. changed], _isSorted) { Origin = Origin };
+        return changed is null ? this : new MapValue(changed.DrainToImmutable(), _isSorted) { Origin = Origin };
     }
 
     /// <summary>Two of 64 bits. A shift uses only the lowest 6 bits of its count.</summary>

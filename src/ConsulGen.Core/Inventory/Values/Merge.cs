@@ -38,8 +38,7 @@ public static class Merge
             }
             else
             {
-                ref readonly var upper = ref above[i++];
-                ref readonly var lower = ref under[j++];
+                var (upper, lower) = (above[i++], under[j++]);
                 merged[k] = (upper.Value, lower.Value) switch
                 {
                     (MapValue a, MapValue b) => lower with { Value = Maps(a, b) },

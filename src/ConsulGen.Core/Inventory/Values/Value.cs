@@ -126,7 +126,8 @@ public sealed class SecretValue(string name) : Value
         };
 }
 
-public readonly record struct Entry(string Key, SourceSpan KeySpan, Value Value);
+/// <summary>A key of a map. It is a class, so that the maps of many hosts share the entries that they inherit.</summary>
+public sealed record Entry(string Key, SourceSpan KeySpan, Value Value);
 
 /// <summary>Compares values without their origins.</summary>
 public static class ValueComparison
@@ -159,7 +160,7 @@ public static class ValueComparison
     {
         if (a.Entries.Length != b.Entries.Length)
             return false;
-        foreach (ref readonly var entry in a.Entries.AsSpan())
+        foreach (var entry in a.Entries)
             if (!AreEqual(entry.Value, b[entry.Key], secrets))
                 return false;
         return true;

@@ -2,7 +2,7 @@ namespace ConsulGen.Core;
 
 /// <summary>
 /// Agent keys that follow from the topology, such as join lists. They are defaults: the inventory can override or
-/// remove them. Agents share join lists.
+/// remove them. Agents share join lists, and entries with the same value.
 /// </summary>
 internal sealed class DerivedKeys(
     ImmutableArray<DerivedKeys.Member> servers,
@@ -20,6 +20,7 @@ internal sealed class DerivedKeys(
     private const int EnoughToJoin = 64;
 
     private readonly List<Entry> _keys = [];
+    private readonly Dictionary<string, Entry> _lastEntries = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ScalarValue> _names = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Datacenter, int SerfLan, bool ForServers), ListValue> _joins = [];
     private readonly Dictionary<(string Datacenter, int SerfWan), Value?> _wanJoins = [];
@@ -82,7 +83,12 @@ internal sealed class DerivedKeys(
             ? MapValue.Sorted([.. _keys], Origin.Derived)
             : Merge.Maps([.. _keys], declared);
 
-        void Add(string key, Value value) => _keys.Add(new Entry(key, SourceSpan.None, value));
+        void Add(string key, Value value)
+        {
+            if (!_lastEntries.TryGetValue(key, out var entry) || entry.Value != value)
+                _lastEntries[key] = entry = new Entry(key, SourceSpan.None, value);
+            _keys.Add(entry);
+        }
     }
 
     private static readonly ScalarValue DataDir = ScalarValue.From("/opt/consul");

@@ -85,7 +85,7 @@ internal sealed class CaConfigRange()
     {
         var other = key.Replace("_", "", StringComparison.Ordinal);
         var found = config[key]
-            ?? config.Entries.FirstOrDefault(e => e.Key.Equals(other, StringComparison.OrdinalIgnoreCase)).Value;
+            ?? config.Entries.FirstOrDefault(e => e.Key.Equals(other, StringComparison.OrdinalIgnoreCase))?.Value;
         return found is ScalarValue { Kind: not ScalarKind.Null, HasPlaceholders: false, Text.Length: > 0 } value
             ? value
             : null;

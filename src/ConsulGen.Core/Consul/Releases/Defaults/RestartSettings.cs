@@ -35,16 +35,6 @@ public static class RestartSettings
         "ui_dir",
     ];
 
-    /// <summary>Of the agent's whole configuration except the gossip key, which changes in the keyring.</summary>
-    public static MapValue Select(Agent agent, Topology topology)
-    {
-        var common = topology.Alike.Share(agent, a =>
-            new CommonPart(Select(a, a.Config.Without(AlikeAgents.OwnKeys.AsSpan()).Without("encrypt")))
-        );
-        var own = MapValue.Sorted(agent.Config.Entries.RemoveAll(e => !AlikeAgents.OwnKeys.Contains(e.Key)));
-        return Merge.Maps(common.Settings, Select(agent, own));
-    }
-
     /// <param name="config">The agent's configuration, or a part of it.</param>
     public static MapValue Select(Agent agent, MapValue config)
     {
@@ -118,6 +108,4 @@ public static class RestartSettings
                 && (agent.Version >= key.ReloadableSince || !key.AppliesToRole(agent.IsServer))
             )
         );
-
-    private sealed record CommonPart(MapValue Settings);
 }

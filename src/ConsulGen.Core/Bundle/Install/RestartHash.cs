@@ -1,0 +1,30 @@
+namespace ConsulGen.Core;
+
+/// <summary>
+/// A hash of an agent's <see cref="RestartSettings"/>. If it changes, <c>install.sh</c> restarts the agent, and the
+/// plan says so.
+/// </summary>
+public static class RestartHash
+{
+    /// <summary>In lower-case hex.</summary>
+    public static string Compute(Agent agent, Topology topology)
+    {
+        var own = MapValue.Sorted(AlikeAgents.OwnKeys.Select(agent.Config.Find).OfType<Entry>());
+        return new Content(topology.Alike.Share(agent, HashCommonPart).Hash + Describe(agent, own)).Hash;
+    }
+
+    /// <summary>
+    /// Turning TLS or gossip encryption on or off needs a restart, whatever its keys are. Another gossip key needs
+    /// none, because the keyring is rotated.
+    /// </summary>
+    private static CommonPart HashCommonPart(Agent agent)
+    {
+        var settings = Describe(agent, agent.Config.Without([.. AlikeAgents.OwnKeys, "encrypt"]));
+        return new(new Content($"{settings}TLS: {agent.Tls.IsOn}, gossip key: {agent.Gossip.HasKey}").Hash);
+    }
+
+    private static string Describe(Agent agent, MapValue config) =>
+        JsonWriter.Write((MapValue)SecretsTemplate.ReplaceSecretsWithNames(RestartSettings.Select(agent, config)));
+
+    private sealed record CommonPart(string Hash);
+}
