@@ -145,7 +145,8 @@ internal static class SecretsCommand
     private static void PrintNextSteps(SecretsRun run, Topology topology, CliContext context)
     {
         var options = run.Options;
-        if (run.Changes.Count > 0)
+        var forgotten = run.Clusters.SelectMany(c => c.Dropped).Count(reference => !IsKeptInCluster(reference));
+        if (run.Changes.Count > forgotten)
         {
             string[] deploy =
             [
@@ -176,6 +177,10 @@ internal static class SecretsCommand
             }
         }
     }
+
+    /// <summary>Whether the cluster accepts a secret's previous value until it is dropped and deployed.</summary>
+    private static bool IsKeptInCluster(string reference) =>
+        SecretStore.FileOf(reference) is SecretFiles.Ca or SecretFiles.Tokens or SecretFiles.ManagementToken;
 
     /// <summary>What the previous value of a rotated secret still does.</summary>
     private static string Effect(string reference) =>

@@ -38,7 +38,11 @@ public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
                 if (survey is not null && FindUnchanged(place, survey, force) is { } changes)
                     return changes;
                 Directory.CreateDirectory(outputDirectory);
-                using var buildLock = BuildLock.Take(place);
+                using var buildLock =
+                    LockFile.TryTake(place.Lock)
+                    ?? throw new BundleWriteException(
+                        $"Another build is writing {place.DirectoryPath}. Try again when it has finished."
+                    );
                 place.Recover();
                 try
                 {

@@ -13,7 +13,7 @@ internal sealed class SecretsDirectory : IDisposable
     private const UnixFileMode Others = (UnixFileMode)0b000_111_111;
 
     private readonly string _path;
-    private readonly FileStream _lock;
+    private readonly LockFile _lock;
     private bool _isNewAndEmpty;
 
     /// <summary>Opens or creates the directory.</summary>
@@ -33,13 +33,9 @@ internal sealed class SecretsDirectory : IDisposable
                 $"Other users can open {path}. Add --vault-password-file, or run: {Shell.Line("chmod", "700", path)}"
             );
 
-        _lock = new FileStream(PathOf(".lock"), NewFile(FileMode.OpenOrCreate));
-        if (!NativeMethods.TryLock(_lock.SafeFileHandle))
-        {
-            _lock.Dispose();
-            throw new SecretsException($"Another run of consulgen is using {path}. Try again when it has finished.");
-        }
-
+        _lock =
+            LockFile.TryTake(PathOf(".lock"))
+            ?? throw new SecretsException($"Another run of consulgen is using {path}. Try again when it has finished.");
         DeleteStaged();
         WasInterrupted = Directory.Exists(PathOf(Committed));
         if (WasInterrupted)
@@ -72,10 +68,16 @@ internal sealed class SecretsDirectory : IDisposable
 
     public void Dispose()
     {
-        // Another run may have got the lock before this one, and filled the directory.
-        if (_isNewAndEmpty && Directory.GetFileSystemEntries(_path).Length == 1)
-            Directory.Delete(_path, recursive: true);
         _lock.Dispose();
+        try
+        {
+            if (_isNewAndEmpty)
+                Directory.Delete(_path);
+        }
+        catch (IOException)
+        {
+            // Another run has put its lock or its secrets there.
+        }
     }
 
     private void Stage(string path, string text)
@@ -83,7 +85,7 @@ internal sealed class SecretsDirectory : IDisposable
         RelativePath.Check(path);
         var target = PathOf($"{Staged}/{path}");
         CreateDirectory(Path.GetDirectoryName(target)!);
-        using var file = new FileStream(target, NewFile(FileMode.CreateNew));
+        using var file = new FileStream(target, NewFile());
         file.Write(Encoding.UTF8.GetBytes(text));
         // Secrets that can't be created again must survive a power failure.
         file.Flush(flushToDisk: !path.Contains("hosts/", StringComparison.Ordinal));
@@ -116,11 +118,11 @@ internal sealed class SecretsDirectory : IDisposable
             Directory.Delete(PathOf(Staged), recursive: true);
     }
 
-    private static FileStreamOptions NewFile(FileMode mode)
+    private static FileStreamOptions NewFile()
     {
         var options = new FileStreamOptions
         {
-            Mode = mode,
+            Mode = FileMode.CreateNew,
             Access = FileAccess.ReadWrite,
             Share = FileShare.ReadWrite,
             BufferSize = 0,

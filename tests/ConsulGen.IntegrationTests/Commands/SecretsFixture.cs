@@ -106,9 +106,7 @@ public abstract partial class SecretsFixture : IDisposable
                 Directory.Exists(directory ??= Keys)
                     ? Directory.GetFiles(directory, "*", SearchOption.AllDirectories)
                     : []
-            )
-                .Where(f => Path.GetFileName(f) != ".lock")
-                .ToDictionary(f => Path.GetRelativePath(directory, f), File.ReadAllText),
+            ).ToDictionary(f => Path.GetRelativePath(directory, f), File.ReadAllText),
             StringComparer.Ordinal
         );
 

@@ -99,7 +99,8 @@ public sealed class SecretsRotationTests : SecretsFixture
         Says("isn't finished", Fail(Secured, "--rotate", name));
 
         var files = Files();
-        Succeed(Secured, "--drop-previous", name);
+        var asksToDeploy = Succeed(Secured, "--drop-previous", name).Error.Contains("Next,", StringComparison.Ordinal);
+        Assert.Equal(reference.Contains("token", StringComparison.Ordinal), asksToDeploy);
         Assert.Equal(["index.json", "previous.json"], ChangedSince(files));
         Says("has no previous value", Fail(Secured, "--drop-previous", name));
     }

@@ -312,6 +312,19 @@ public sealed class SecretsTests : SecretsFixture
         Says("Another run of consulgen", second.Error);
     }
 
+    [MachineFact(Needs.Linux)]
+    public void its_lock_is_gone_afterwards_and_never_follows_a_link()
+    {
+        Succeed(Secured, "--new-cluster");
+        Assert.DoesNotContain(".lock", Files().Keys);
+
+        File.CreateSymbolicLink(Path.Join(Keys, ".lock"), Scratch.Write("other", "mine"));
+        var second = Secrets(Secured);
+        Assert.Equal(2, second.ExitCode);
+        Says("is a symbolic link", second.Error);
+        Assert.Equal("mine", File.ReadAllText(Scratch["other"]));
+    }
+
     [Fact]
     public void no_secret_gets_into_a_bundle()
     {

@@ -105,6 +105,27 @@ public class InstallTests
 
     [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
     [ConsulSince("1.10.11")]
+    public void a_stopped_agent_stays_enabled_if_its_start_fails(string version)
+    {
+        var said = SystemdMachine.Tell(
+            version,
+            Functions
+                + """
+                install good >/dev/null
+                systemctl stop consul
+                install unreachable | tail -n 1
+                systemctl is-active consul
+                systemctl is-enabled consul
+                """,
+            ("good", Inventory(version, "systemd", SystemdMachine.Address)),
+            ("unreachable", Inventory(version, "systemd", SystemdMachine.Address, ", bind_addr: 10.79.0.99"))
+        );
+
+        Assert.Matches("^server1: the old files are back\n(inactive|failed)\nenabled\n$", said);
+    }
+
+    [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
+    [ConsulSince("1.10.11")]
     public void refuses_files_of_another_machine(string version)
     {
         var said = SystemdMachine.Tell(

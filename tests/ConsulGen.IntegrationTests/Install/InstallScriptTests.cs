@@ -120,6 +120,17 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     [ConsumerFact("bash")]
+    public void archives_a_file_that_it_replaces_although_no_agent_ran()
+    {
+        _host.Write(Config, "old");
+
+        Assert.Equal(0, _host.Install().ExitCode);
+
+        var archive = _host.Root + "/var/lib/consulgen/consul.before.tar";
+        Assert.Equal("old", Run.Program("tar", ["-xOf", archive]).Out);
+    }
+
+    [ConsumerFact("bash")]
     public void removes_only_what_it_installed_and_no_longer_has()
     {
         const string Service = "/etc/consul.d/service-web.hcl";

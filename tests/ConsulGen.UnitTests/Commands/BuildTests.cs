@@ -120,6 +120,13 @@ public sealed class BuildTests : IDisposable
     }
 
     [Fact]
+    public void a_mapping_that_a_file_has_twice_must_be_merged()
+    {
+        var lint = Tool.Run("lint", _scratch.Write("a.yml", Small + "\nconsul: { user: agent }\n"));
+        Assert.Contains("help: Merge the two into one mapping", lint.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void files_with_different_names_are_not_merged()
     {
         _scratch.Write("inv/a.yml", Small);

@@ -79,12 +79,16 @@ public static class YamlMerge
 
 internal static class DuplicateKey
 {
+    public const string RemoveHelp = "Remove one of them.";
+
+    public const string MergeHelp = "Merge the two into one mapping, or rename one of them.";
+
     /// <param name="more">The number of other duplicate keys in this file.</param>
     public static void Report(
         FindingBag findings,
         YamlScalar key,
         SourceSpan first,
-        string help = "Remove one of them.",
+        string help = RemoveHelp,
         int more = 0
     ) =>
         findings.Add(

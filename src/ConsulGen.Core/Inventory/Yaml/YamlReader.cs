@@ -247,7 +247,8 @@ public sealed class YamlReader
                 keys = _entries.Skip(start).ToDictionary(e => e.Key.Text, e => e.Key, StringComparer.Ordinal);
             if (First(key.Text) is { } first)
             {
-                DuplicateKey.Report(_findings, key, first.Span);
+                var help = value is YamlMapping ? DuplicateKey.MergeHelp : DuplicateKey.RemoveHelp;
+                DuplicateKey.Report(_findings, key, first.Span, help);
                 (duplicates ??= ImmutableArray.CreateBuilder<YamlEntry>()).Add(new YamlEntry(key, value));
                 continue;
             }
