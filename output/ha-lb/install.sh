@@ -109,9 +109,14 @@ control() { # pid|log|stop|disable|reload|restart
         *:pid) systemctl show -p MainPID --value "$service" ;;
         *:log) journalctl -u "$service" --since -10min -o cat --no-pager ;;
         *:disable) systemctl disable --now "$service" ;;
-        *:restart) systemctl unmask "$service" && systemctl enable "$service" && systemctl restart "$service" ;;
+        *:restart) enable_service && systemctl restart "$service" ;;
         *) systemctl "$1" "$service" ;;
     esac
+}
+
+enable_service() { # Each of the two commands makes systemd read all units again.
+    [[ $(systemctl is-enabled "$service" 2>/dev/null) != enabled ]] || return 0
+    systemctl unmask --quiet "$service" && systemctl enable --quiet "$service"
 }
 
 has_manager() {
@@ -166,7 +171,7 @@ tell() { # reload|restart: false if the service doesn't run well afterwards
     # An agent that waits for its first certificate listens only later.
     until is_listening || [[ ! -d /proc/${started%:*} || ! $started ]]; do
         ((SECONDS < deadline)) || { [[ $role != load_balancer ]] && break; } || return
-        sleep 0.2
+        sleep 0.1
     done
     sleep 1
     find_process
@@ -549,9 +554,10 @@ require_for() { # PATH: what the service needs because this file changes
     case $1 in
         */initial-management.json) [[ -e $root$1 ]] || require restart ;;
         */"$unit.service" | */supervisor*/"$unit".*)
-            # Comments make no difference, and neither does an edit that the service never had.
+            # Comments and the check before a start make no difference. Neither does an edit that the service never had.
             [[ $root$1 -nt $old_record && ${installed[unit_hash]-} == "$(hash_unit)" ]] ||
-                diff -qBI '^[#;]' "${sources[$1]-/dev/null}" "$root$1" &>/dev/null || require restart
+                diff -qB -I '^[#;]' -I ^AssertFileNotEmpty= "${sources[$1]-/dev/null}" "$root$1" &>/dev/null ||
+                require restart
             ;;
         */secrets.json)
             require reload
@@ -794,10 +800,7 @@ apply() { # ACTION PENDING-ACTION
     [[ ! $managed || $old_manager/$old_service == "$manager/$service" ]] || forget_service
     write_files
     if [[ $managed && $start ]]; then
-        if [[ ${units[$service.service]-} ]]; then
-            systemctl unmask --quiet "$service"
-            systemctl enable --quiet "$service"
-        fi
+        [[ ! ${units[$service.service]-} ]] || enable_service
         unset "units[$service.service]"
         failure=$(start_helpers "${changed[@]}") || fail "$failure"
     fi

@@ -54,12 +54,11 @@ internal static class HostLimit
         return hosts;
     }
 
-    /// <summary>
-    /// Such as <c>web[12][0-9]|db</c>. A dot also stands for a colon, at which Ansible would split the pattern.
-    /// </summary>
+    /// <summary>Such as <c>web[12][0-9]|db</c>. Ansible would split the pattern at a colon.</summary>
     private static string Alternatives(IEnumerable<string> names)
     {
-        var parts = names.Select(name => (Start: name.Replace(':', '.'), End: "")).Distinct().ToList();
+        var escaped = names.Select(name => Regex.Escape(name).Replace(":", @"\x3a", StringComparison.Ordinal));
+        var parts = escaped.Select(name => (Start: name, End: "")).Distinct().ToList();
         while (parts.Exists(part => EndsWithDigit(part.Start)))
             parts =
             [

@@ -18,6 +18,15 @@ public static class HostServiceFiles
         && AreEqual(Programs.Emit(old, before.Templates), Programs.Emit(next, after.Templates));
 
     /// <summary>
+    /// The directives of the agent's systemd unit, by names such as <c>Service.LimitNOFILE</c>. Some follow from keys
+    /// that Consul reloads, but <c>install.sh</c> restarts the agent if one of them changes.
+    /// </summary>
+    public static MapValue DirectivesOf(Agent agent, Topology topology) =>
+        topology.Templates == TemplateSet.BuiltIn
+            ? topology.Alike.Share(agent, a => ReadDirectives(a, topology.Templates)).Values
+            : ReadDirectives(agent, topology.Templates).Values;
+
+    /// <summary>
     /// The keys whose files differ, with their old and new values. These can be equal.
     /// </summary>
     public static IEnumerable<(string Key, string? Old, string? New)> Compare(
@@ -39,6 +48,21 @@ public static class HostServiceFiles
             ? null
             : (Describe(old.Firewall), Describe(next.Firewall));
 
+    /// <summary>Without the two that only name the host and its configuration file.</summary>
+    private static Directives ReadDirectives(Agent agent, TemplateSet templates)
+    {
+        var (section, found) = ("", new List<(string Name, string Text)>());
+        foreach (var line in Units.Emit(agent, templates).SelectMany(unit => unit.Content.Text.Split('\n')))
+            if (line is ['[', .. var name, ']'])
+                section = name;
+            else if (line.Split('=', 2) is [var key and not (['#' or ';', ..] or ""), var text])
+                found.Add(($"{section}.{key}", text));
+        var values = found
+            .GroupBy(directive => directive.Name, directive => directive.Text)
+            .Select(texts => (texts.Key, (Value)ScalarValue.From(string.Join(' ', texts))));
+        return new(MapValue.Derived(values).Without("Unit.AssertFileNotEmpty", "Unit.Description"));
+    }
+
     private static bool AreEqual(IEnumerable<HostFile> old, IEnumerable<HostFile> next) => old.SequenceEqual(next);
 
     private static string? Describe(Core.Backup? backup) =>
@@ -50,4 +74,6 @@ public static class HostServiceFiles
             );
 
     private static string? Describe(Core.Firewall? firewall) => firewall?.Tool.ToString().ToLowerInvariant();
+
+    private sealed record Directives(MapValue Values);
 }

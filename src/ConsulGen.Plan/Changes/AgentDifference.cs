@@ -71,13 +71,14 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         if (pairs.Exists(p => p.Path == "advertise_addr_wan"))
             pairs.RemoveAll(p => p.Path == "wan_address");
         var renames = TakeRenames(pairs, old, next);
-        return
+        List<KeyChange> keys =
         [
-            .. pairs
-                .Select(p => Judge(p.Path, p.Old, p.New))
-                .Concat(renames.Select(r => r.Rename.Change(r.Old, r.New, next, Judge)))
-                .OrderBy(k => k.Path, StringComparer.Ordinal),
+            .. pairs.Select(p => Judge(p.Path, p.Old, p.New)),
+            .. renames.Select(r => r.Rename.Change(r.Old, r.New, next, Judge)),
         ];
+        if (withFiles && next.IsManaged && keys.TrueForAll(k => k.Class < ChangeClass.Restart))
+            keys.AddRange(CompareUnits(old, next));
+        return [.. keys.OrderBy(k => k.Path, StringComparer.Ordinal)];
 
         void CollectText(string path, string? before, string? after)
         {
@@ -94,6 +95,16 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                     Note = "the same secret with another name",
                 }
                 : KeyEffects.Classify(path, before, after, old, next);
+    }
+
+    private IEnumerable<KeyChange> CompareUnits(Agent old, Agent next)
+    {
+        var pairs = new List<(string Path, Value? Old, Value? New)>();
+        var before = HostServiceFiles.DirectivesOf(old, oldTopology);
+        Collect("systemd.", before, HostServiceFiles.DirectivesOf(next, newTopology), pairs);
+        return pairs.Select(p =>
+            new KeyChange(p.Path, p.Old, p.New, ChangeClass.Restart) { Note = "the other changes need this" }
+        );
     }
 
     private static ListValue? CertificateNamesOf(Agent agent, Topology topology) =>

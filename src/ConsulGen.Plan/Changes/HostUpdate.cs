@@ -40,12 +40,11 @@ internal static class HostUpdates
             return old is null ? HostUpdate.Add : HostUpdate.Remove;
         if (Identity(old) != Identity(next))
             return HostUpdate.Replace;
-        // These keys are in no file of the host.
-        if (keys.All(k => k is { Path: "zone" or "managed" or "consul.version", Class: ChangeClass.NoEffect }))
+        if (keys.All(k => k.IsInNoFile))
             return HostUpdate.None;
         if (keys.Any(k => k.Class >= ChangeClass.Restart))
             return HostUpdate.Restart;
-        if (keys.All(k => IsBesideConsul(k.Path, next)))
+        if (keys.All(k => k.IsInNoFile || IsBesideConsul(k.Path, next)))
             return HostUpdate.Files;
         return RestartHash.Compute(old, before) == RestartHash.Compute(next, after)
             ? HostUpdate.Reload
@@ -68,7 +67,7 @@ internal static class HostUpdates
         );
 
     private static bool IsBesideConsul(string path, Agent agent) =>
-        path is "backup" or "dns_forward" or "firewall" or "zone"
+        path is "backup" or "dns_forward" or "firewall"
         || path.StartsWith("apps.", StringComparison.Ordinal)
         || (
             path.StartsWith("files.", StringComparison.Ordinal)

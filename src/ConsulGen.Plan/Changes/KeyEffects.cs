@@ -8,6 +8,7 @@ namespace ConsulGen.Plan;
 public static class KeyEffects
 {
     private const string Tokens = "ACLs start or stop checking requests";
+    private const string ForAnsible = "only Ansible uses it";
     private const string InRaft = "the running cluster reads it from Raft";
     private const string CaInRaft = "the running service mesh reads it from Raft";
 
@@ -23,6 +24,7 @@ public static class KeyEffects
         ("acl_datacenter", ChangeClass.NotInPlace, ChangeClass.Restart, "the old primary's ACLs are lost"),
         ("acl_default_policy", ChangeClass.Procedure, ChangeClass.Restart, Tokens),
         ("advertise_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
+        ("ansible_name", ChangeClass.NoEffect, ChangeClass.NoEffect, ForAnsible),
         ("autopilot", ChangeClass.NoEffect, ChangeClass.NoEffect, InRaft),
         ("bind_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
         ("backup", ChangeClass.NoEffect, ChangeClass.NoEffect, "Consul doesn't restart for this"),
@@ -57,6 +59,7 @@ public static class KeyEffects
         ("primary_datacenter", ChangeClass.NotInPlace, ChangeClass.Restart, "the old primary's ACLs are lost"),
         ("raft_logstore.backend", ChangeClass.Procedure, ChangeClass.NoEffect, "another format on disk"),
         ("server", ChangeClass.Procedure, ChangeClass.Procedure, "adds or removes a voter"),
+        ("ssh", ChangeClass.NoEffect, ChangeClass.NoEffect, ForAnsible),
         ("wan_address", ChangeClass.NoEffect, ChangeClass.NoEffect, "only Consul's own address keys matter"),
         ("zone", ChangeClass.NoEffect, ChangeClass.NoEffect, "agents don't read it"),
     ];

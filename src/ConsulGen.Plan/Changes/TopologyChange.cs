@@ -170,7 +170,7 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
     public HostUpdate Update =>
         Old is null ? HostUpdate.Add
         : New is null ? HostUpdate.Remove
-        : Keys.IsEmpty ? HostUpdate.None
+        : Keys.All(k => k.IsInNoFile) ? HostUpdate.None
         : Keys.All(k => k.Class == ChangeClass.NoEffect) ? HostUpdate.Files
         : HostUpdate.Reload;
 }
@@ -182,6 +182,11 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
 /// <param name="New">Null if it is removed.</param>
 public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass Class)
 {
+    /// <summary>Whether no file on the host has the key, so that the playbook changes nothing there.</summary>
+    public bool IsInNoFile =>
+        Class == ChangeClass.NoEffect
+        && Path.Split('.') is ["ansible_name" or "managed" or "ssh" or "zone", ..] or ["consul", "version"];
+
     /// <summary>
     /// True if the effective value stays, for example if only its key is renamed or a default is written down.
     /// </summary>

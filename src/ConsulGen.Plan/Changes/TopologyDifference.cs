@@ -92,7 +92,11 @@ internal static class TopologyDifference
             .Union(after.Entries.Select(e => e.Key), StringComparer.Ordinal)
             .Order(StringComparer.Ordinal)
             .Where(k => !ValueComparison.AreEqual(before[k], after[k]))
-            .Select(k => new KeyChange(k, before[k], after[k], ChangeClass.Reload));
+            .Select(k =>
+                k is "ansible_name" or "ssh"
+                    ? new KeyChange(k, before[k], after[k], ChangeClass.NoEffect) { Note = KeyEffects.Known(k)?.Note }
+                    : new KeyChange(k, before[k], after[k], ChangeClass.Reload)
+            );
 
     private static List<string> Neighbors(LoadBalancer balancer, Topology topology) =>
         [

@@ -124,6 +124,27 @@ public class InstallTests
         Assert.Matches("^server1: the old files are back\n(inactive|failed)\nenabled\n$", said);
     }
 
+    /// <summary>As the plan says, although the unit names the file.</summary>
+    [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
+    [ConsulSince("1.10.11")]
+    public void another_format_of_the_configuration_needs_only_a_reload(string version)
+    {
+        var said = SystemdMachine.Tell(
+            version,
+            Functions
+                + """
+                install hcl >/dev/null
+                install json | tail -n 1
+                install json
+                systemctl restart consul && systemctl is-active consul
+                """,
+            ("hcl", Inventory(version, "systemd", SystemdMachine.Address)),
+            ("json", Inventory(version, "systemd, config_format: json", SystemdMachine.Address))
+        );
+
+        Assert.Equal("server1: 3 files changed, consul reloaded\nserver1: nothing to do\nactive\n", said);
+    }
+
     [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
     [ConsulSince("1.10.11")]
     public void refuses_files_of_another_machine(string version)

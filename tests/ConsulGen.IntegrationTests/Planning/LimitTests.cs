@@ -23,14 +23,14 @@ public sealed class LimitTests
     private const string Reload = ", agent: { log_level: debug }";
 
     [Theory]
-    [InlineData("db:", "web2: { address: 10.0.1.2 }\n        db:", @"~(web2|10.0.1.2)(\.|$)")]
+    [InlineData("db:", "web2: { address: 10.0.1.2 }\n        db:", @"~(web2|10\.0\.1\.2)(\.|$)")]
     [InlineData(
         "db:",
         "\"a[8:31]\": { address: \"10.0.2.[8:31]\" }\n        db:",
-        @"~(a[89]|a[12][0-9]|a3[01]|10.0.2.[89]|10.0.2.[12][0-9]|10.0.2.3[01])(\.|$)"
+        @"~(a[89]|a[12][0-9]|a3[01]|10\.0\.2\.[89]|10\.0\.2\.[12][0-9]|10\.0\.2\.3[01])(\.|$)"
     )]
     [InlineData("shop-db", "shop-db" + Reload, "shop-db")]
-    [InlineData("billing/: read", "billing/: write", @"~(server1.dc[12]|10.0.0.1|10.1.0.1)(\.|$)")]
+    [InlineData("billing/: read", "billing/: write", @"~(server1\.dc[12]|10\.0\.0\.1|10\.1\.0\.1)(\.|$)")]
     [InlineData("gossip:", "agent: { log_level: debug }\ngossip:", null)]
     [InlineData("web1: { address: 10.0.1.1", "web2: { address: 10.0.1.2", null)]
     [InlineData("billing:", "shipping:", null)]
@@ -59,7 +59,7 @@ public sealed class LimitTests
         var next = old.Replace("[1:2]", "[1:3]", StringComparison.Ordinal)
             .Replace("10.0.1.1", "10.0.1.1, consul: { sandbox: false }", StringComparison.Ordinal);
 
-        Assert.Equal(@"~(web|lb[1-3]|10.0.1.1|10.0.2.[1-3])(\.|$)", RiskPage.Plan(old, next).Deployment!.Limit);
+        Assert.Equal(@"~(web|lb[1-3]|10\.0\.1\.1|10\.0\.2\.[1-3])(\.|$)", RiskPage.Plan(old, next).Deployment!.Limit);
     }
 
     /// <summary>The playbook compares files, and the plan compares keys.</summary>
@@ -95,23 +95,42 @@ public sealed class LimitTests
     }
 
     [ConsumerFact("ansible")]
+    public void ansible_finds_a_host_by_its_ipv6_address()
+    {
+        const string old = """
+            datacenters:
+              dc1:
+                servers: { hosts: { server: { address: "fd00::1" } } }
+                clients: { hosts: { web: { address: "fd00::1:2" } } }
+            """;
+        var next = old.Replace("1:2\"", "1:2\"" + Reload, StringComparison.Ordinal);
+
+        Assert.Equal(["fd00::1:2"], ListHosts(old, next, ["fd00::1", "fd00::1:2", "fd00::1a2"]));
+    }
+
+    [ConsumerFact("ansible")]
     public void ansible_finds_these_hosts_under_each_name_that_the_playbook_accepts()
     {
         var next = Old.Replace("10.0.1.1 }", "10.0.1.1" + Reload + " }", StringComparison.Ordinal)
             .Replace("shop-db", "shop-db" + Reload, StringComparison.Ordinal)
             .Replace("db:", "\"app[7:9]\": { address: \"10.0.2.[7:9]\" }\n        db:", StringComparison.Ordinal);
         string[] wanted = ["web1", "web1.example.org", "10.0.1.1", "app7", "app8.example.org", "10.0.2.9", "shop-db"];
-        string[] others = ["web10", "web1-old", "10.0.1.10", "app6", "db", "server1", "myweb1"];
-        using var directory = new ScratchDirectory();
-        var hosts = directory.Write("hosts.ini", string.Join('\n', [.. wanted, .. others]));
+        string[] others = ["web10", "web1-old", "10.0.1.10", "10.0.101.7", "app6", "db", "server1", "myweb1"];
 
+        Assert.Equal(wanted.Order(), ListHosts(Old, next, [.. wanted, .. others]));
+    }
+
+    /// <summary>Those of an Ansible inventory that are within the plan's limit, in order.</summary>
+    private static IEnumerable<string> ListHosts(string old, string next, string[] inventory)
+    {
+        using var directory = new ScratchDirectory();
+        var hosts = directory.Write("hosts.ini", string.Join('\n', inventory));
         var ran = Run.Program(
             "ansible",
-            ["all", "-i", hosts, "--list-hosts", "--limit", RiskPage.Plan(Old, next).Deployment!.Limit!],
+            ["all", "-i", hosts, "--list-hosts", "--limit", RiskPage.Plan(old, next).Deployment!.Limit!],
             environment: [("HOME", directory.Path), ("LC_ALL", "C.UTF-8")]
         );
-
         Assert.Equal((0, ""), (ran.ExitCode, ran.Error));
-        Assert.Equal(wanted.Order(), ran.Out.Trim().Split('\n').Skip(1).Select(line => line.Trim()).Order());
+        return ran.Out.Trim().Split('\n').Skip(1).Select(line => line.Trim()).Order();
     }
 }

@@ -52,6 +52,27 @@ public class ScheduleTests
                     );
     }
 
+    [Theory]
+    [InlineData("ssh: { user: deploy }")]
+    [InlineData("ansible_name: ${node_name}.example.org")]
+    [InlineData("zone: a")]
+    public void a_key_that_is_in_no_file_of_a_host_changes_no_host(string line)
+    {
+        const string old = """
+            agent: { client_addr: 0.0.0.0 }
+            datacenters:
+              dc1:
+                servers: { hosts: { server: { address: 10.0.0.1 } } }
+                load_balancers: { listeners: { servers: [http] }, hosts: { lb: { address: 10.0.2.1 } } }
+            """;
+
+        var plan = RiskPage.Plan(old, $"{line}\n{old}");
+
+        Assert.Empty(plan.Errors);
+        Assert.All(plan.Change.Hosts, host => Assert.Equal(HostUpdate.None, host.Update));
+        Assert.Empty(PlanText.Order(plan));
+    }
+
     [Fact]
     public void servers_restart_before_a_datacenter_becomes_too_small()
     {

@@ -100,7 +100,7 @@ public class ConfigTextTests
     [Fact]
     public void knows_the_place_of_keys_and_values()
     {
-        var ports = Read("a.hcl", "a = 1\nports {\n  http = 8500\n}").Find("ports") ?? default;
+        var ports = Read("a.hcl", "a = 1\nports {\n  http = 8500\n}").Find("ports")!;
         var http = Assert.Single(((MapValue)ports.Value).Entries);
         Assert.Equal((2, 1, 5), (ports.KeySpan.Line, ports.KeySpan.Column, ports.KeySpan.Length));
         Assert.Equal((3, 3, 4), (http.KeySpan.Line, http.KeySpan.Column, http.KeySpan.Length));

@@ -132,7 +132,8 @@ class Task:
         if self.run.settings["is_check"] and ("installed" in report or "takeover" in report):
             removal = "{} goes into an archive" if "takeover" in report else "{}"
             details = report.get("change", []) + [removal.format(path) for path in report.get("remove", [])] + details
-        self.show(f"{host.name}: {report['summary'][0]}" + (f" ({'; '.join(details)})" if details else ""))
+        start = "" if self.run.settings["is_check"] else "before: "
+        self.show(f"{host.name}: {report['summary'][0]}" + (f" ({start}{'; '.join(details)})" if details else ""))
         self.diff += report.get("diff", [])
 
     def decide(self):
@@ -300,14 +301,15 @@ class Task:
         lines, hosts = set(self.run.logged("app")), {}
         for need, app, name in (line.split(" ") for line in sorted(lines)):
             if need != "reload" or f"restart {app} {name}" not in lines:
-                hosts.setdefault((need, app), []).append(name)
+                hosts.setdefault(need, {}).setdefault(app, []).append(name)
         texts = {
-            "reload": "Reload {} on {}, because its files have changed.",
-            "restart": "Start or restart {} on {}, because its files have changed.",
             "user": "Create the user of {} on {}, and run the playbook again. Until then, only root has its token.",
+            "restart": "Start or restart {} on {}, because its files have changed.",
+            "reload": "Reload {} on {}, because its files have changed.",
         }
-        for (need, app), names in hosts.items():
-            self.run.log("pending", texts[need].format(app, list_names(names)))
+        for need, text in texts.items():
+            for app, names in hosts.get(need, {}).items():
+                self.run.log("pending", text.format(app, list_names(names)))
         for datacenter in self.schedule.datacenters:
             for name, method in self.run.load(f"waiting {datacenter}", {}).items():
                 self.run.log(

@@ -316,10 +316,11 @@ class Steps:
         options, has_token = schedule.options_of(host), schedule.needs_initial_token(host)
         restarts = True
         if is_gated and host.role == "server" and host.has_service:
-            preview = run_installer(
-                self.task.connection, self.task.pack(host, has_token), ["--dry-run", "--restart", *options]
-            )
-            restarts = preview.get("action") in (["restart"], ["start"])
+            if schedule.action_of(host) != "restart":  # It may need one by now, or for the management token.
+                preview = run_installer(
+                    self.task.connection, self.task.pack(host, has_token), ["--dry-run", "--restart", *options]
+                )
+                restarts = preview.get("action") in (["restart"], ["start"])
             if restarts:
                 self._await_quorum_without(host.member)
                 self._hand_over_leadership()
