@@ -105,6 +105,7 @@ public sealed class LiveMonitoringTests
 
             sed 's/^agent:/tls: { https: true }\n&/' "$INVENTORY" >~/next
             consulgen transition tls "$INVENTORY" ~/next -o ~/tls-phases
+            rmdir ~/secrets # The cluster gets its first ones, which needs --new-cluster.
             for phase in ~/tls-phases/*.yml; do change_to $phase; done
 
             sleep 16
