@@ -40,7 +40,7 @@ public sealed record BundleIndex(ImmutableArray<BundleEntry> Files, BundleFile M
     /// <summary>The part number of the manifest, which belongs to none.</summary>
     public const int PartOfManifest = -1;
 
-    /// <summary>Even a small bundle is worth a second thread, because the files of no host take half its time.</summary>
+    /// <summary>A small bundle is worth a second thread too, because its shared files take half its time.</summary>
     private const int MaxPortions = 128;
 
     public static BundleIndex Create(Bundle bundle, Action<IReadOnlyList<BundleFile>>? look)

@@ -126,7 +126,7 @@ public sealed class SecretValue(string name) : Value
         };
 }
 
-/// <summary>A key of a map. It is a class, so that the maps of many hosts share the entries that they inherit.</summary>
+/// <summary>A key of a map. It is a class, so that many hosts share the entries that they inherit.</summary>
 public sealed record Entry(string Key, SourceSpan KeySpan, Value Value);
 
 /// <summary>Compares values without their origins.</summary>
