@@ -21,7 +21,7 @@ public static class HostServiceFiles
     /// The directives of the agent's systemd unit, by names such as <c>Service.LimitNOFILE</c>. Some follow from keys
     /// that Consul reloads, but <c>install.sh</c> restarts the agent if one of them changes.
     /// </summary>
-    public static MapValue DirectivesOf(Agent agent, Topology topology) =>
+    public static MapValue ListDirectives(Agent agent, Topology topology) =>
         topology.Templates == TemplateSet.BuiltIn
             ? topology.Alike.Share(agent, a => ReadDirectives(a, topology.Templates)).Values
             : ReadDirectives(agent, topology.Templates).Values;

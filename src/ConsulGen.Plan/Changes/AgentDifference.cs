@@ -100,10 +100,10 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
     private IEnumerable<KeyChange> CompareUnits(Agent old, Agent next)
     {
         var pairs = new List<(string Path, Value? Old, Value? New)>();
-        var before = HostServiceFiles.DirectivesOf(old, oldTopology);
-        Collect("systemd.", before, HostServiceFiles.DirectivesOf(next, newTopology), pairs);
+        var before = HostServiceFiles.ListDirectives(old, oldTopology);
+        Collect("systemd.", before, HostServiceFiles.ListDirectives(next, newTopology), pairs);
         return pairs.Select(p =>
-            new KeyChange(p.Path, p.Old, p.New, ChangeClass.Restart) { Note = "the other changes need this" }
+            new KeyChange(p.Path, p.Old, p.New, ChangeClass.Restart) { Note = "follows from the other changes" }
         );
     }
 

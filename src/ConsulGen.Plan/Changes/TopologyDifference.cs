@@ -73,8 +73,8 @@ internal static class TopologyDifference
         List<KeyChange> FindKeys(LoadBalancer former, LoadBalancer balancer)
         {
             var keys = Compare(Describe(former, old), Describe(balancer, next)).ToList();
-            return keys.Count == 0 && withFiles && balancer.IsManaged
-                ? [.. Compare(ProxyFiles(former, old), ProxyFiles(balancer, next))]
+            return keys.TrueForAll(k => k.IsInNoFile) && withFiles && balancer.IsManaged
+                ? [.. keys, .. Compare(ProxyFiles(former, old), ProxyFiles(balancer, next))]
                 : keys;
         }
     }

@@ -60,6 +60,9 @@ public sealed class LimitTests
             .Replace("10.0.1.1", "10.0.1.1, consul: { sandbox: false }", StringComparison.Ordinal);
 
         Assert.Equal(@"~(web|lb[1-3]|10\.0\.1\.1|10\.0\.2\.[1-3])(\.|$)", RiskPage.Plan(old, next).Deployment!.Limit);
+        // A key that only Ansible uses must not hide the change.
+        var balancers = RiskPage.Plan(old, "ssh: { user: deploy }\n" + next).Change.LoadBalancers;
+        Assert.Equal([HostUpdate.Reload, HostUpdate.Reload, HostUpdate.Add], balancers.Select(b => b.Update));
     }
 
     /// <summary>The playbook compares files, and the plan compares keys.</summary>

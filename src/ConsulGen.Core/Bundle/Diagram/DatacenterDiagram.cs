@@ -190,12 +190,12 @@ internal sealed class DatacenterDiagram
 /// </summary>
 internal static class AgentGroups
 {
-    private static readonly ImmutableArray<Func<Traits, Traits>> Keys =
+    private static readonly ImmutableArray<Func<GroupKey, GroupKey>> Simplifications =
     [
-        traits => traits,
-        traits => traits with { Services = "" },
-        traits => traits with { Services = "", Ports = "" },
-        _ => new Traits(null, "", ""),
+        key => key,
+        key => key with { Services = "" },
+        key => key with { Services = "", Ports = "" },
+        _ => new GroupKey(null, "", ""),
     ];
 
     /// <param name="maxGroups">The largest number of groups, unless there are more zones.</param>
@@ -203,9 +203,9 @@ internal static class AgentGroups
     public static List<List<Agent>> Create(ImmutableArray<Agent> agents, AlikeAgents alike, int maxGroups, bool byZone)
     {
         var groups = new List<List<Agent>>();
-        foreach (var key in Keys)
+        foreach (var simplify in Simplifications)
         {
-            var same = agents.GroupBy(a => (byZone ? a.Zone : null, key(alike.Share(a, FindTraits))));
+            var same = agents.GroupBy(a => (byZone ? a.Zone : null, simplify(alike.Share(a, CreateKey))));
             groups = [.. same.Select(group => group.ToList())];
             if (groups.Count <= maxGroups)
                 break;
@@ -214,8 +214,8 @@ internal static class AgentGroups
         return groups;
     }
 
-    private static Traits FindTraits(Agent agent) =>
+    private static GroupKey CreateKey(Agent agent) =>
         new(agent.Version, PortLabels.KeyOf(agent), string.Join('\n', agent.Services.Select(s => s.Name)));
 
-    private sealed record Traits(ConsulVersion? Version, string Ports, string Services);
+    private sealed record GroupKey(ConsulVersion? Version, string Ports, string Services);
 }
