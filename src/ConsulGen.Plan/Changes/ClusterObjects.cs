@@ -120,18 +120,12 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         var definitions = acl.Definitions;
         var roles = definitions.Roles.Select(r => AclToken.FromGrant(r.Name, r)).ToDictionary(r => r.Name);
         AclToken[] anonymous = definitions.Anonymous is { } grant ? [AclToken.FromGrant(grant.Name, grant)] : [];
-        var owners = new Dictionary<string, Agent?>(StringComparer.Ordinal);
+        var owners = ObjectOwners.FindPolicyOwners(acl);
         foreach (var token in acl.Tokens.Concat(anonymous))
         {
-            var owner =
-                token.Users is [var (agent, _)] && token.Name.Contains(agent.Name, StringComparison.Ordinal)
-                    ? agent
-                    : null;
-            foreach (var policy in token.Policies)
-                if (IsOwnPolicy(policy, token))
-                    owners[policy] = owner;
             if (skipped.Contains(token))
                 continue;
+            var owner = ObjectOwners.FindOwner(token);
             var nodes = token.NodeIdentities.Select(n => $"node \"{n.NodeName}\": write");
             var rights = nodes.Concat(RightsOf(token)).Distinct();
             yield return new ClusterObject(Token, acl.Primary, token.Name, "token:" + token.Name)
@@ -146,7 +140,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             yield return new ClusterObject(Policy, acl.Primary, policy.Name, "policy:" + policy.Name)
             {
                 IsDerived = !policy.Span.Exists,
-                Owner = policy.Span.Exists ? null : owners.GetValueOrDefault(policy.Name),
+                Owner = owners.GetValueOrDefault(policy.Name),
                 Rights = [.. rules[policy.Name]],
                 Body = Description(policy.Span.Exists ? policy.Purpose : ""),
             };
@@ -169,9 +163,6 @@ internal sealed partial class ClusterObjects(TopologyChange change)
                 .SelectMany(policy => rules.GetValueOrDefault(policy) ?? [])
                 .Distinct();
     }
-
-    private static bool IsOwnPolicy(string policy, AclToken token) =>
-        policy.StartsWith(token.App is { } app ? $"app-{app.Name}-" : "agent-", StringComparison.Ordinal);
 
     private static string NameOwnNode(string right, Agent owner) =>
         right.Split($" \"{owner.NodeName}\"") is [("agent" or "node" or "session") and var resource, var access]

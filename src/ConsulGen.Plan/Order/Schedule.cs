@@ -127,8 +127,9 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
                 .GroupBy(a => a.Datacenter)
         )
         {
-            var batches = RestartBatches.Create(change.Datacenter(restarting.Key)!.New!.Clients, restarting, c => c);
-            Add(new Stage(StageAction.Restart, [.. batches.SelectMany(b => b)]) { Batches = batches.Length });
+            var numbers = RestartBatches.Assign(change.Datacenter(restarting.Key)!.New!);
+            var batches = restarting.GroupBy(client => numbers[client.Name]).OrderBy(batch => batch.Key).ToList();
+            Add(new Stage(StageAction.Restart, [.. batches.SelectMany(b => b)]) { Batches = batches.Count });
         }
     }
 

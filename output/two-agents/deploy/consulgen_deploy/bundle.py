@@ -1,4 +1,4 @@
-"""What the bundle says: deploy/cluster.json, cluster/ and each host's install.conf."""
+"""What the bundle says: deploy/contract.json, cluster/ and each host's install.conf."""
 
 import functools
 import hashlib
@@ -32,6 +32,8 @@ class Host:
     role: str
     address: str
     machine: str  # the same for hosts that share an operating system
+    identity: str = ""
+    batch: int = 0
     node: str = ""
     gossip_port: int = 0
     raft: str = ""
@@ -101,10 +103,10 @@ class Cluster:
 class Bundle:
     def __init__(self, root):
         self.root = Path(root)
-        data = json.loads((self.root / "deploy/cluster.json").read_text("utf-8"))
+        data = json.loads((self.root / "deploy/contract.json").read_text("utf-8"))
         self.name = data["name"]
         self.accepted_risks = data["accepted_risks"]
-        self.releases = data["releases"]
+        self.releases = data["versions"]
         self.clusters = [Cluster(**cluster) for cluster in data["clusters"]]
         hosts = [
             Host(**host, directory=self.root / "hosts" / host["datacenter"] / host["name"]) for host in data["hosts"]

@@ -18,7 +18,8 @@ internal sealed class ClusterEmitter : ITopologyEmitter
                 $"cluster/{acl.Primary}/policies/{policy.Name}.hcl",
                 $"# {GeneratedComment.Text}\n{policy.Rules}"
             );
-        var policies = acl.Policies.Select(p => (p.Name, (JsonNode?)JsonLines.Map(("description", p.Purpose))));
+        var owners = ObjectOwners.FindPolicyOwners(acl);
+        var policies = acl.Policies.Select(p => (p.Name, (JsonNode?)Describe(p, owners.GetValueOrDefault(p.Name))));
         var tokens = acl.Tokens.Select(t => (t.Name, (JsonNode?)Describe(t, ClusterSecrets.Locate(t))));
         var definitions = acl.Definitions;
         List<(string, string)> parts = [("policies", JsonLines.Format(policies)), ("tokens", JsonLines.Format(tokens))];
@@ -30,6 +31,11 @@ internal sealed class ClusterEmitter : ITopologyEmitter
         foreach (var (datacenter, name, _, body) in definitions.AuthMethods)
             yield return new BundleFile($"cluster/{datacenter}/auth-methods/{name}.json", JsonWriter.Write(body));
     }
+
+    private static string? DescribeOwner(Agent? owner) => owner is null ? null : $"{owner.Datacenter}/{owner.Name}";
+
+    private static JsonObject Describe(AclPolicy policy, Agent? owner) =>
+        JsonLines.Map(("description", policy.Purpose), ("owner", DescribeOwner(owner)));
 
     private static JsonObject Describe(AclGrant grant)
     {
@@ -43,7 +49,9 @@ internal sealed class ClusterEmitter : ITopologyEmitter
 
     private static JsonObject Describe(AclToken token, SecretLocation location)
     {
-        var description = ClusterDescription.Describe(location)!;
+        var description = ContractWriter.Describe(location)!;
+        if (DescribeOwner(ObjectOwners.FindOwner(token)) is { } owner)
+            description["owner"] = owner;
         description["policies"] = JsonLines.List(token.Policies);
         if (!token.Roles.IsEmpty)
             description["roles"] = JsonLines.List(token.Roles);

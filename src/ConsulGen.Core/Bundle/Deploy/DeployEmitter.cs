@@ -2,7 +2,7 @@ namespace ConsulGen.Core;
 
 /// <summary>
 /// <c>deploy/</c>: the playbook with its plugins, which are the same in every bundle, and their data. The code is in
-/// <c>playbook/</c> beside this file.
+/// <c>src/ConsulGen.Deploy</c>.
 /// </summary>
 internal sealed class DeployEmitter : ITopologyEmitter
 {
@@ -20,7 +20,7 @@ internal sealed class DeployEmitter : ITopologyEmitter
             [
                 .. Playbook.Value,
                 new("deploy/.gitignore", "__pycache__/\n"),
-                new("deploy/cluster.json", ClusterDescription.Write(topology)),
+                new("deploy/contract.json", ContractWriter.Write(topology)),
                 new("deploy/inventory.yml", FallbackInventory.Write(topology.Managed)),
             ]
             : [];
