@@ -75,7 +75,7 @@ class Host:
 def check_files(host):
     root, sources = root_of(host.machine), dict(reversed(line.split(" ")) for line in host.all("source"))
     for line in host.all("file") + host.all("secret_file") + host.all("directory"):
-        mode, owner, group, path = line.split(" ", 3)
+        (mode, owner, group, *_), path = line.split(" "), line[line.index("/") :]
         expect(f"{host.node}: {path}", on(host.machine, f"stat -c '%04a %U %G' {path}"), f"{mode} {owner} {group}")
         file, installed = host.path / f"rootfs{path}", Path(root + path)
         if "rootfs" + path in sources or file.is_file():
@@ -86,7 +86,7 @@ def check_files(host):
             expect(f"{host.node}: {path} has other content", installed.exists() and installed.read_text() == wanted)
     if host.role == "load_balancer":
         return
-    known = {line.split(" ", 3)[3] for line in host.all("file") + host.all("secret_file")}
+    known = {line.split(" ", 4)[4] for line in host.all("file") + host.all("secret_file")}
     found = {path[len(root) :] for path in glob.glob(f"{root}/etc/{host.unit}-apps/*/*")}
     expect(f"{host.node}: files of old apps", found - known, set())
     if (host.path / "secrets.json").exists():
@@ -98,13 +98,13 @@ def check_files(host):
             )
         expect(f"{host.node} has other secrets", Path(f"{root}{host.config_dir}/secrets.json").read_text() == wanted)
     found = {os.path.basename(path) for path in glob.glob(f"{root}{host.config_dir}/*.*") if "foreign" not in path}
-    known = [line.split(" ", 3)[3] for line in host.all("file") + host.all("secret_file")]
+    known = [line.split(" ", 4)[4] for line in host.all("file") + host.all("secret_file")]
     expect(f"{host.node}: old files", found - {os.path.basename(path) for path in known} - {"secrets.json"}, set())
 
 
 def check_units(host):
     service = host.service_manager if host.role == "load_balancer" else host.unit
-    units = [line.split(" ")[0] for line in host.all("helper") if "sysctl" not in line]
+    units = [line.split(" ")[0] for line in host.all("extra_unit") if "sysctl" not in line]
     units = [unit for unit in units if "firewall" not in unit or host.firewall == "nftables"]
     if host.service_manager == "supervisor":
         pid = on(host.machine, f"supervisorctl pid {service}")

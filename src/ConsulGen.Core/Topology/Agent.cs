@@ -70,7 +70,8 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     {
         get
         {
-            var directory = (Supervisor.Text("conf_dir") ?? "/etc/supervisor/conf.d").TrimEnd('/');
+            var standard = IsRedHat ? "/etc/supervisord.d" : "/etc/supervisor/conf.d";
+            var directory = (Supervisor.Text("conf_dir") ?? standard).TrimEnd('/');
             var ending = directory.EndsWith("/supervisord.d", StringComparison.Ordinal) ? "ini" : "conf";
             return $"{directory}/{Install.Unit}.{ending}";
         }
@@ -103,6 +104,14 @@ public sealed record ConsulInstall(ConsulVersion Version)
     /// The command for root: the name of <see cref="Binary"/> if it is in the usual <c>PATH</c>, or its path.
     /// </summary>
     public string Command => Binary is "/usr/local/bin/consul" or "/usr/bin/consul" ? "consul" : Binary;
+
+    /// <summary>
+    /// The directory for generated scripts. If <see cref="Binary"/> is in /opt or /var, /usr may be read-only.
+    /// </summary>
+    public string ScriptDir =>
+        Binary.Split('/') is [_, "opt" or "srv" or "var", _, ..] ? Binary[..Binary.LastIndexOf('/')] : "/usr/local/sbin";
+
+    public string BackupScript => $"{ScriptDir}/{Unit}-backup";
 
     public string ConfigDir { get; init; } = "/etc/consul.d";
 

@@ -43,6 +43,11 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>For the bundle's own Ansible inventory. Null if SSH chooses it.</summary>
     public string? SshUser => Settings.Map("ssh").Text("user");
 
+    /// <summary><c>debian</c> or <c>redhat</c>: whose paths the host's packages use. Null means Debian's.</summary>
+    public string? OsFamily => Settings.Text("os_family");
+
+    public bool IsRedHat => OsFamily == "redhat";
+
     /// <summary>Null without a firewall.</summary>
     public Firewall? Firewall { get; init; }
 

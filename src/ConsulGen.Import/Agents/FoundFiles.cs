@@ -103,11 +103,11 @@ internal sealed class FoundFiles
         var directory = ImportPath.ParentOf(conf.Path);
         var template = _files[directory + "/secrets.json"].FirstOrDefault();
         var host = _hosts[directory] = BundledHost.Read(conf, template, _findings);
-        if (host.Helpers.Length > 0)
+        if (host.ExtraUnits.Length > 0)
             ReportSkipped(
                 conf,
-                $"Import doesn't read {string.Join(", ", host.Helpers.Select(h => TruncatedText.Truncate(h)))}, which "
-                    + "this bundle installs too.",
+                $"Import doesn't read {string.Join(", ", host.ExtraUnits.Select(u => TruncatedText.Truncate(u)))}, "
+                    + "which this bundle installs too.",
                 "Add `backup`, `dns_forward` and `firewall` as in the inventory of the bundle."
             );
         if (host.Role == "load_balancer")

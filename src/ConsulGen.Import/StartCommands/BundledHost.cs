@@ -12,7 +12,7 @@ public sealed record BundledHost(
 )
 {
     /// <summary>Units that run beside the agent, such as that of the backup.</summary>
-    public ImmutableArray<string> Helpers { get; private init; } = [];
+    public ImmutableArray<string> ExtraUnits { get; private init; } = [];
 
     public const string ConfPath = "/install.conf";
 
@@ -44,7 +44,7 @@ public sealed record BundledHost(
             ]
         )
         {
-            Helpers = [.. settings["helper"].Select(h => h.Split(' ')[0])],
+            ExtraUnits = [.. settings["extra_unit"].Select(h => h.Split(' ')[0])],
         };
     }
 

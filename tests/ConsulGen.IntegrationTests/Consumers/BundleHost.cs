@@ -98,7 +98,7 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
             directory.Write(secret.Length > 1 ? "rootfs" + secret[1] : "secrets/" + secret[0], Dummy(secret[0]));
         foreach (var app in Settings("app_file").Select(s => s.Split(' ')[0]))
             directory.Write("secrets/app:" + app, Dummy(app));
-        return Run.Program("bash", [Script, "--root", root, directory.Path]);
+        return Run.Program("bash", [Script, "apply", "--root", root, directory.Path]);
     }
 
     public void InstallInto(string root)

@@ -6,7 +6,8 @@ public class InstallTests
 {
     private const string Functions = """
         cd /root
-        install() { "$1/install.sh" "${@:2}" "$1/hosts/dc1/server1" 2>&1; } # BUNDLE [OPTION...]
+        install() { "$1/install.sh" apply "${@:2}" "$1/hosts/dc1/server1" 2>&1; } # BUNDLE [OPTION...]
+        run() { "$2/install.sh" "$1" "${@:3}" "$2/hosts/dc1/server1" 2>&1; } # SUBCOMMAND BUNDLE [OPTION...]
         process() { systemctl show -p MainPID --value consul; }
 
         """;
@@ -41,8 +42,9 @@ public class InstallTests
             cd /root
             for bundle in good quiet unreachable; do cp -r secrets/rootfs "$bundle/hosts/dc1/server1"; done
 
-            install unreachable | grep -o -e 'consul did not start' -e 'cannot assign requested address' \
-                -e 'the old files are back' | uniq
+            install unreachable >said
+            head -n 1 <(grep ^server1: said) | grep -o -e 'consul did not start' -e 'cannot assign requested address'
+            tail -n 1 said | grep -o 'the old files are back'
             echo "tables: $(nft list tables | wc -l)," \
                 "files: $(find /etc/consul.d /var/lib/consulgen /etc/nftables.d -type f 2>/dev/null | wc -l)"
 
@@ -90,7 +92,7 @@ public class InstallTests
                 Functions + story,
                 ("good", Inventory(version, "")),
                 ("quiet", Inventory(version, ", disable_update_check: true")),
-                ("unreachable", Inventory(version, ", bind_addr: 10.79.0.99"))
+                ("unreachable", Inventory(version, ", client_addr: 10.79.0.99"))
             );
 
         static string Inventory(string version, string agent) =>
@@ -118,7 +120,7 @@ public class InstallTests
                 systemctl is-enabled consul
                 """,
             ("good", Inventory(version, "systemd", SystemdMachine.Address)),
-            ("unreachable", Inventory(version, "systemd", SystemdMachine.Address, ", bind_addr: 10.79.0.99"))
+            ("unreachable", Inventory(version, "systemd", SystemdMachine.Address, ", client_addr: 10.79.0.99"))
         );
 
         Assert.Matches("^server1: the old files are back\n(inactive|failed)\nenabled\n$", said);
@@ -158,7 +160,7 @@ public class InstallTests
                 echo '10.79.0.1 web.example' >/etc/hosts
                 for address in 127.0.0.1 web.example; do
                     { cat conf; echo "address=$address"; } >other/hosts/dc1/server1/install.conf
-                    install other --dry-run | tail -n 1
+                    run check other | tail -n 1
                 done
                 """,
             ("other", Inventory(version, "systemd", "10.79.0.2"))
@@ -175,10 +177,12 @@ public class InstallTests
         );
     }
 
-    /// <summary>The new program accepts the configuration, but does not run.</summary>
+    /// <summary>
+    /// The new binary accepts the configuration, but does not run. Another minor version may have changed the data.
+    /// </summary>
     [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
     [ConsulRelease("1.21.4")]
-    public void a_failed_upgrade_restores_the_link_to_the_old_program(string version)
+    public void a_failed_upgrade_of_a_server_goes_back_only_within_a_minor_version(string version)
     {
         var said = SystemdMachine.Tell(
             version,
@@ -188,14 +192,22 @@ public class InstallTests
                 cp /usr/local/bin/consul /opt/bin/consul-1.21.4
                 install old | tail -n 1
                 install new --restart
-                printf '%s\n' '#!/bin/bash' 'echo Consul v1.22.2; [[ $1 != agent ]]' >/opt/bin/consul-1.22.2
-                chmod 755 /opt/bin/consul-1.22.2
+                for version in 1.21.5 1.22.2; do
+                    printf '%s\n' '#!/bin/bash' "echo Consul v$version; [[ \$1 != agent ]]" >/opt/bin/consul-$version
+                done
+                install new --restart
+                chmod 755 /opt/bin/consul-*
                 install new | tail -n 1
-                install new --restart | tail -n 1
+                install patch --restart | tail -n 1
                 readlink /opt/bin/consul
                 systemctl is-active consul
+                install new --restart --keep-rollback | tail -n 1
+                run rollback new | cut -d. -f1-3
+                readlink /opt/bin/consul
+                install old --restart | tail -n 1
                 """,
             ("old", Inventory("1.21.4, binary: /opt/bin/consul", "systemd", SystemdMachine.Address)),
+            ("patch", Inventory("1.21.5, binary: /opt/bin/consul", "systemd", SystemdMachine.Address)),
             ("new", Inventory("1.22.2, binary: /opt/bin/consul", "systemd", SystemdMachine.Address))
         );
 
@@ -203,13 +215,18 @@ public class InstallTests
             """
             server1: 3 files changed, consul started
             server1: copy Consul 1.22.2 to /opt/bin/consul-1.22.2 first
+            server1: /opt/bin/consul-1.22.2 doesn't run as Consul 1.22.2. `/opt/bin/consul-1.22.2 version` says: NOEXEC
             server1: 1 file would be changed, consul needs a restart
             server1: the old files are back
             consul-1.21.4
             active
+            server1: consul is down, and keeps Consul 1.22.2, which may have changed its data. Consul 1.21.4 ran before.
+            server1: consul is down, and keeps Consul 1.22.2, which may have changed its data
+            consul-1.22.2
+            server1: 1 file changed, consul started
 
             """,
-            said
+            Regex.Replace(Regex.Replace(said, "timeout: .*Permission denied", "NOEXEC"), " To go back.*", "")
         );
     }
 
@@ -244,7 +261,7 @@ public class InstallTests
                 """,
             ("good", Inventory(version, "supervisor", SystemdMachine.Address)),
             ("debug", Inventory(version, "supervisor", SystemdMachine.Address, ", log_level: DEBUG")),
-            ("unreachable", Inventory(version, "supervisor", SystemdMachine.Address, ", bind_addr: 10.79.0.99"))
+            ("unreachable", Inventory(version, "supervisor", SystemdMachine.Address, ", client_addr: 10.79.0.99"))
         );
 
         Assert.Equal(
@@ -255,6 +272,225 @@ public class InstallTests
             the old files are back
             server1: nothing to do
             consul
+
+            """,
+            said
+        );
+    }
+
+    /// <summary>The old package is gone, so only the operator can bring the server back.</summary>
+    [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
+    [ConsulRelease("1.21.4")]
+    public void a_failed_upgrade_of_a_package_names_the_version_to_install_again(string version)
+    {
+        const string External = ", install: external, binary: /opt/consul-bin";
+        var said = SystemdMachine.Tell(
+            version,
+            Functions
+                + """
+                upgrade() { # VERSION
+                    rm /opt/consul-bin
+                    printf '%s\n' '#!/bin/bash' "[[ \$1 != agent ]] || { echo '==> cannot load data'; exit 1; }" \
+                        "echo Consul v$1" >/opt/consul-bin
+                    chmod 755 /opt/consul-bin
+                    "$1/install.sh" apply --restart "$1/hosts/dc1/server1" 2>&1 >/dev/null | sed -n '1p; $p'
+                    cp --remove-destination /usr/local/bin/consul /opt/consul-bin
+                    install old | tail -n 1
+                }
+                cp /usr/local/bin/consul /opt/consul-bin
+                install old >/dev/null
+                upgrade 1.21.5
+                upgrade 1.22.2
+                """,
+            ("old", Inventory("1.21.4" + External, "systemd", SystemdMachine.Address)),
+            ("1.21.5", Inventory("1.21.5" + External, "systemd", SystemdMachine.Address)),
+            ("1.22.2", Inventory("1.22.2" + External, "systemd", SystemdMachine.Address))
+        );
+
+        const string Cause = "server1: consul did not restart: ==> cannot load data\n";
+        const string Repaired = ".*\nserver1: 0 files changed, consul started\n";
+        Assert.Matches(
+            $"^{Cause}.*but consul is down. Consul 1.21.4 ran before: install it again{Repaired}"
+                + $"{Cause}server1: consul is down.*install Consul 1.21.4 again.*snapshot{Repaired}$",
+            said
+        );
+    }
+
+    [NamespaceTheory("unshare", "mount", "pivot_root", "nft", "dnsmasq", SystemdMachine.Systemd, OfRoot = true)]
+    [ConsulSince("1.10.11")]
+    public void a_rollback_restores_the_units_beside_consul(string version)
+    {
+        var said = SystemdMachine.Tell(
+            version,
+            Functions
+                + """
+                look() {
+                    echo "$(getent hosts consul.service.consul | wc -l) name, $(nft list tables | wc -l) table," \
+                        "$(ip -o link | grep -c consul-dns) links, $(grep -c DEBUG /etc/consul.d/consul.hcl) debug"
+                }
+                printf '%s\n' '[Service]' 'ExecStart=/usr/sbin/dnsmasq -k -u root -R --conf-dir=/etc/dnsmasq.d' \
+                    '[Install]' 'WantedBy=multi-user.target' >/etc/systemd/system/dnsmasq.service
+                mkdir /etc/dnsmasq.d
+                echo 'hosts: dns' >/etc/nsswitch.conf
+                echo 'nameserver 192.0.2.1' >/etc/resolv.conf
+                install dnsmasq >/dev/null
+                until consul catalog services 2>/dev/null | grep -q consul; do sleep 0.2; done
+                run check dnsmasq --porcelain | grep -e ^broken -e ^action | cut -d' ' -f1-9
+                echo 'nameserver 127.0.0.1' >/etc/resolv.conf
+                run check dnsmasq
+                printf '%s\n' '#!/bin/sh' >/usr/local/bin/resolvectl # but its unit needs a running systemd-resolved
+                chmod 755 /usr/local/bin/resolvectl
+                install resolved | tail -n 1
+                look
+                install other --keep-rollback | tail -n 1
+                look
+                run rollback other
+                look
+                run rollback other
+                run check dnsmasq
+                """,
+            ("dnsmasq", Inventory(version, "systemd", SystemdMachine.Address) + "\ndns_forward: dnsmasq"),
+            ("resolved", Inventory(version, "systemd", SystemdMachine.Address) + "\ndns_forward: systemd-resolved"),
+            (
+                "other",
+                Inventory(version, "systemd", SystemdMachine.Address, ", log_level: DEBUG") + "\nfirewall: nftables"
+            )
+        );
+
+        Assert.Equal(
+            """
+            broken consul.service.consul doesn't resolve, because /etc/resolv.conf names 192.0.2.1 and
+            server1: nothing to do
+            server1: the old files are back
+            1 name, 0 table, 0 links, 0 debug
+            server1: 6 files changed, consul reloaded
+            0 name, 1 table, 0 links, 1 debug
+            server1: rolled back
+            1 name, 0 table, 0 links, 0 debug
+            server1: nothing to roll back
+            server1: nothing to do
+
+            """,
+            said
+        );
+    }
+
+    [NamespaceTheory("unshare", "mount", "pivot_root", "setpriv", SystemdMachine.Systemd, OfRoot = true)]
+    [ConsulRelease("1.21.4")]
+    public void what_the_agent_really_runs_with_is_compared(string version)
+    {
+        const string Acl =
+            ", acl: { enabled: true, enable_token_persistence: true, tokens: { default: anonymous } }";
+        var inventory =
+            Inventory(version + ", binary: /opt/bin/consul", "systemd", SystemdMachine.Address, Acl)
+            + "\nbackup: { every: 1h, token_file: /etc/token }\nlint: { ignore: { plaintext-secret: a test } }";
+        var said = SystemdMachine.Tell(
+            version,
+            Functions
+                + """
+                look() { run check "${1-good}" --porcelain --restart | grep -E '^(problem|needs|action|backup)'; }
+                copy() { cp --remove-destination /usr/local/bin/consul /opt/bin/consul-1.21.4; }
+                mkdir /opt/bin
+                copy
+                touch /etc/token
+                install good >/dev/null
+                until consul acl bootstrap >bootstrap 2>/dev/null; do sleep 0.2; done
+                export CONSUL_HTTP_TOKEN=$(sed -n 's/^SecretID: *//p' bootstrap)
+                echo "$CONSUL_HTTP_TOKEN" >/etc/token
+                install good --backup
+                for name in default dns; do consul acl set-agent-token $name "$CONSUL_HTTP_TOKEN" >/dev/null; done
+                look
+                install good | tail -n 1
+                grep -oE '"(default|dns)"' /opt/consul/acl-tokens.json
+                CONSUL_HTTP_TOKEN= consul acl token read -self | grep -o 'Anonymous Token'
+
+                copy
+                echo >>/opt/bin/consul-1.21.4
+                systemctl restart consul
+                look
+                install good --restart | cut -d. -f1-5
+                copy
+                echo /opt/bin/consul-1.21.4 >>/var/lib/consulgen/programs
+                install good --restart | tail -n 1
+                look
+                look unit
+                """,
+            ("good", inventory),
+            ("unit", inventory + "\nsystemd: { Service: { Nice: 1 } }")
+        );
+
+        Assert.Equal(
+            """
+            server1: nothing to do
+            problem a saved default token overrides the configured one
+            action reload
+            server1: 0 files changed, consul reloaded
+            "dns"
+            Anonymous Token
+            needs_program /opt/bin/consul-1.21.4
+            problem /opt/bin/consul-1.21.4 isn't the binary that ConsulGen installed
+            action restart
+            server1: copy Consul 1.21.4 to /opt/bin/consul-1.21.4 first
+            server1: 0 files changed, consul restarted
+            backup unproven
+            action restart
+
+            """,
+            said
+        );
+    }
+
+    /// <summary>Hides one program at a time, before a first start and before a change.</summary>
+    [NamespaceTheory("unshare", "mount", "pivot_root", "nft", SystemdMachine.Systemd, OfRoot = true)]
+    [ConsulSince("1.10.11")]
+    public void a_missing_program_is_named_before_any_change_or_makes_no_difference(string version)
+    {
+        var inventory = Inventory(version, "systemd", SystemdMachine.Address) + "\nfirewall: nftables\nbackup: {}";
+        var said = SystemdMachine.Tell(
+            version,
+            Functions
+                + """
+                # Every word of the script that is a program here. Only those can be found, except the hidden one.
+                mkdir all
+                for word in $(grep -v '^ *#' old/install.sh | grep -oE '[a-z][a-z0-9-]+' | sort -u); do
+                    ! path=$(type -P "$word") || ln -s "$path" all
+                done
+                sed -i 's|PATH="$PATH:[^"]*"||' {old,new}/install.sh
+                state() { find /etc /opt /var/lib/consulgen -printf '%p %C@\n' 2>&1 | sort; }
+                only() { PATH=/root/all /bin/bash "$2/install.sh" "$1" "${@:3}" "$2/hosts/dc1/server1" 2>&1; }
+                before=$(state) optional=()
+                for path in all/*; do
+                    name=${path#all/}
+                    mv "$path" hidden
+                    if [[ $(only check old --porcelain) != *"lacks $name. Install the package "* ]]; then
+                        optional+=("$path")
+                    elif [[ $(only apply old) != "server1: lacks $name. "* || $(state) != "$before" ]]; then
+                        echo "wrong without $name"
+                    else
+                        echo "$name" >>required
+                    fi
+                    mv hidden "$path"
+                done
+                grep -cxE 'flock|getent|groupadd|ip|nft|ss|tar|diff' required
+                rm "${optional[@]}"
+                only apply old | tail -n 1
+                only check new --diff | grep -e '^[+]log' -e 'not found'
+                only apply new --keep-rollback | tail -n 1
+                only rollback new
+                only remove old | grep -v 'its data is in'
+                """,
+            ("old", inventory),
+            ("new", inventory.Replace("data_dir:", "log_level: DEBUG, data_dir:", StringComparison.Ordinal))
+        );
+
+        Assert.Equal(
+            """
+            8
+            server1: 9 files changed, consul started
+            +log_level = "DEBUG"
+            server1: 1 file changed, consul reloaded
+            server1: rolled back
+            server1: removed
 
             """,
             said

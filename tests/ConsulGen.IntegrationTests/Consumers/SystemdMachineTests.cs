@@ -18,7 +18,7 @@ public class SystemdMachineTests
             version,
             """
             cd bundle
-            ./install.sh hosts/dc1/server1 | tail -n 1
+            ./install.sh apply hosts/dc1/server1 | tail -n 1
             systemctl is-active consul consul-firewall consul-backup.timer
             nft list table inet consul | grep -c 'dport.*8300.*drop'
             until consul kv put kept yes 2>/dev/null; do sleep 0.2; done
@@ -70,10 +70,10 @@ public class SystemdMachineTests
             }
             cp "$rules" right
             echo 'no rule' >>"$rules"
-            ./install.sh hosts/dc1/server1 2>&1 | head -n 1 | cut -d: -f1,2
+            ./install.sh apply hosts/dc1/server1 2>&1 | head -n 1 | cut -d: -f1,2
             closed 'broken file'
             cp right "$rules"
-            ./install.sh hosts/dc1/server1 | tail -n 1
+            ./install.sh apply hosts/dc1/server1 | tail -n 1
             closed installed
             echo 'flush ruleset' >/etc/nftables.conf
             systemctl start nftables
@@ -144,7 +144,7 @@ public class SystemdMachineTests
             done
             systemctl start dbus systemd-resolved
             resolvectl dns net0 10.80.0.1
-            bundle/install.sh bundle/hosts/dc1/server1 | tail -n 1
+            bundle/install.sh apply bundle/hosts/dc1/server1 | tail -n 1
             until consul kv put ready yes >/dev/null 2>&1; do sleep 0.2; done
             look() { resolvectl query --legend=no "$1" | sed 's/ *-- .*//'; }
             look consul.service.consul

@@ -58,8 +58,10 @@ internal sealed class ImageHost : IDisposable
         File.WriteAllText(Root + path, text);
     }
 
-    public ProgramResult Install(params string[] options) =>
-        Run.Program("bash", [Script, "--root", Root, .. options, HostDirectory]);
+    public ProgramResult Install(params string[] options) => Call("apply", options);
+
+    public ProgramResult Call(string subcommand, params string[] options) =>
+        Run.Program("bash", [Script, subcommand, "--root", Root, .. options, HostDirectory]);
 
     /// <summary>Kills only the script, after this time.</summary>
     public ProgramResult InstallAndKill(double seconds) =>
@@ -71,6 +73,7 @@ internal sealed class ImageHost : IDisposable
                 seconds.ToString("0.000", CultureInfo.InvariantCulture),
                 "bash",
                 Script,
+                "apply",
                 "--root",
                 Root,
                 HostDirectory,

@@ -89,13 +89,13 @@ public sealed class InstallScriptTests : IDisposable
         _host.Build(ImageHost.Inventory.Replace("port: 80", "port: 81", StringComparison.Ordinal));
         _host.AddSecret("secrets/gossip_key", "second-key\n");
 
-        var ran = _host.Install("--check");
+        var ran = _host.Call("check", "--diff");
 
         Assert.Equal(3, ran.ExitCode);
         Assert.Contains("-  port = 80\n+  port = 81\n", ran.Out, StringComparison.Ordinal);
         Assert.Contains($"would change {Secrets}\n", ran.Out, StringComparison.Ordinal);
         Assert.DoesNotContain("-key", ran.Out + ran.Error, StringComparison.Ordinal);
-        Assert.Equal(0, _host.Install("--dry-run").ExitCode);
+        Assert.DoesNotContain("port", _host.Call("check").Out, StringComparison.Ordinal);
         Assert.Equal(before, _host.Snapshot());
     }
 
@@ -107,7 +107,7 @@ public sealed class InstallScriptTests : IDisposable
             _host.Write(path, "old");
         Assert.Contains(
             "would remove /etc/consul.d/server.json",
-            _host.Install("--dry-run").Out,
+            _host.Call("check").Out,
             StringComparison.Ordinal
         );
 
@@ -181,13 +181,14 @@ public sealed class InstallScriptTests : IDisposable
     [ConsumerTheory("bash")]
     [InlineData("host=inventory/dc1/server1", "these are the secrets of inventory/dc1/server1")]
     [InlineData("cluster_id=2", "these secrets belong to another cluster")]
-    [InlineData("member=another address", "consul on this machine is another agent")]
-    public void refuses_what_was_packed_for_another_host_or_cluster(string identity, string error)
+    [InlineData("", "consul on this machine is another agent", "10.0.0.2")]
+    public void refuses_files_of_another_host_or_cluster(string identity, string error, string address = "10.0.0.1")
     {
-        _host.AddSecret("identity.conf", "host=inventory/dc1/web1\ncluster_id=1\nmember=first address\n");
+        _host.AddSecret("secrets.conf", "host=inventory/dc1/web1\ncluster_id=1\n");
         Assert.Equal(0, _host.Install().ExitCode);
         var before = _host.Snapshot();
-        _host.AddSecret("identity.conf", identity + "\n");
+        _host.AddSecret("secrets.conf", identity + "\n");
+        _host.Build(ImageHost.Inventory.Replace("10.0.0.1", address, StringComparison.Ordinal));
         _host.AddSecret("secrets/gossip_key", "second-key\n");
 
         var ran = _host.Install();
@@ -202,7 +203,7 @@ public sealed class InstallScriptTests : IDisposable
     {
         _host.Write(Config, "encrypt = \"old-key\"\n");
 
-        var ran = _host.Install("--check");
+        var ran = _host.Call("check", "--diff");
 
         Assert.Contains("replaces a file that ConsulGen didn't write", ran.Out, StringComparison.Ordinal);
         Assert.DoesNotContain("old-key", ran.Out + ran.Error, StringComparison.Ordinal);
@@ -215,7 +216,7 @@ public sealed class InstallScriptTests : IDisposable
         foreach (var file in new[] { "node-id", "serf/local.keyring", "acl-tokens.json", "foreign" })
             _host.Write("/opt/consul/" + file, "");
 
-        Assert.EndsWith("web1: removed\n", _host.Install("--remove").Out, StringComparison.Ordinal);
+        Assert.EndsWith("web1: removed\n", _host.Call("remove").Out, StringComparison.Ordinal);
 
         var left = Directory.GetFiles(_host.Root, "*", SearchOption.AllDirectories);
         Assert.Equal(
@@ -262,7 +263,7 @@ public sealed class InstallScriptTests : IDisposable
 
         var ran = Run.Program(
             "bash",
-            ["-c", Locked, "bash", _host.Root, _host.Script, "--root", _host.Root, _host.HostDirectory]
+            ["-c", Locked, "bash", _host.Root, _host.Script, "apply", "--root", _host.Root, _host.HostDirectory]
         );
 
         Assert.Equal(new ProgramResult(0, "web1: nothing to do\n", ""), ran);
@@ -270,6 +271,8 @@ public sealed class InstallScriptTests : IDisposable
 
     [ConsumerTheory("bash")]
     [InlineData("--wrong")]
+    [InlineData("--dry-run")]
+    [InlineData("--keyring")]
     [InlineData("--root")]
     [InlineData("/nowhere")]
     public void wrong_usage_is_explained(string option)
@@ -285,11 +288,11 @@ public sealed class InstallScriptTests : IDisposable
     {
         _host.Write("/usr/local/bin/consul", "");
         Assert.Equal(0, _host.Install().ExitCode);
-        Assert.Equal(0, _host.Install("--check").ExitCode);
+        Assert.Equal(0, _host.Call("check").ExitCode);
         // The archive of the old files. A run removes it when the service runs with the new ones.
         _host.Write("/var/lib/consulgen/consul.undo", "");
 
-        var ran = _host.Install("--check");
+        var ran = _host.Call("check");
 
         Assert.Equal((3, "the last run was interrupted\nweb1: 0 files would be changed\n"), (ran.ExitCode, ran.Out));
     }

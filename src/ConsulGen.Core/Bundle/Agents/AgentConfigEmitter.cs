@@ -10,7 +10,10 @@ internal sealed class AgentConfigEmitter : IAgentEmitter
         var text = path.EndsWith(".json", StringComparison.Ordinal)
             ? JsonWriter.Write(config)
             : HclWriter.Write(config, GeneratedComment.Text);
-        yield return new HostFile(path, new Content(text), "0640", "root", agent.Install.Group);
+        yield return new HostFile(path, new Content(text), "0640", "root", agent.Install.Group)
+        {
+            Effect = FileEffect.Reload,
+        };
     }
 }
 

@@ -17,13 +17,11 @@ internal sealed class ServiceEmitter : IAgentEmitter
             // Ids can differ only in case, which some file systems ignore.
             while (!names.Add(name))
                 name += "-";
-            yield return new HostFile(
-                $"{agent.Install.ConfigDir}/service-{name}.{(json ? "json" : "hcl")}",
-                new Content(text),
-                "0640",
-                "root",
-                agent.Install.Group
-            );
+            var path = $"{agent.Install.ConfigDir}/service-{name}.{(json ? "json" : "hcl")}";
+            yield return new HostFile(path, new Content(text), "0640", "root", agent.Install.Group)
+            {
+                Effect = FileEffect.Reload,
+            };
         }
     }
 }

@@ -17,7 +17,8 @@ internal sealed class SupervisorEmitter : IAgentEmitter
             ServiceTimes.Stop
         );
         var program = templates.Render("supervisor.conf", Supervisor.Value, model);
-        return [new HostFile(agent.SupervisorFile, Supervisor.Override(program, agent.Supervisor.Without("conf_dir")))];
+        program = Supervisor.Override(program, agent.Supervisor.Without("conf_dir"));
+        return [HostFile.CreateUnit(agent.SupervisorFile, program)];
     }
 }
 

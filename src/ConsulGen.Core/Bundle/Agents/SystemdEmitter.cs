@@ -11,7 +11,8 @@ internal sealed class SystemdEmitter : IAgentEmitter, ISharedEmitter
         if (!agent.Install.Systemd)
             return [];
         var unit = templates.Render("consul.service", Systemd.Argument, new SystemdModel(agent));
-        return [new($"{agent.Install.UnitDir}/{agent.Install.Unit}.service", Systemd.Override(unit, agent.Systemd))];
+        var path = $"{agent.Install.UnitDir}/{agent.Install.Unit}.service";
+        return [HostFile.CreateUnit(path, Systemd.Override(unit, agent.Systemd))];
     }
 }
 

@@ -16,7 +16,10 @@ internal sealed class BackupEmitter : IAgentEmitter
         {
             var unit = $"{agent.Install.UnitDir}/{model.Unit}-backup";
             yield return new HostFile(unit + ".service", templates.Render("backup.service", Systemd.Argument, model));
-            yield return new HostFile(unit + ".timer", templates.Render("backup.timer", Systemd.Argument, model));
+            yield return new HostFile(unit + ".timer", templates.Render("backup.timer", Systemd.Argument, model))
+            {
+                ExtraUnit = new($"{model.Unit}-backup.timer", ExtraUnitKind.Dedicated),
+            };
         }
         else if (agent.Install.Supervisor && model.CronTimes is not null)
         {
@@ -37,7 +40,7 @@ internal sealed class BackupModel(Agent agent, Backup backup, HttpApi api)
 
     public string Binary => agent.Install.Binary;
 
-    public string Script => $"/usr/local/sbin/{Unit}-backup";
+    public string Script => agent.Install.BackupScript;
 
     public string Dir => backup.Dir;
 

@@ -24,6 +24,6 @@ for i in "${!hosts[@]}"; do
         read_secret "$cluster" "$reference" >"$work/$target"
     done < <(sed -n 's/^source=//p' "$work/install.conf")
     [[ ! -e $cluster/management.token ]] || cp "$cluster/management.token" "$work" # Only servers install it.
-    ./install.sh --root "$root" "$work"
+    ./install.sh apply --root "$root" "$work"
 done
 "${compose[@]}" up -d

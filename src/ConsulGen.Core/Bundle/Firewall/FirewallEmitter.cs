@@ -26,15 +26,13 @@ internal sealed class FirewallEmitter : IHostEmitter, ISharedEmitter
             unit.Name,
             unit.Unit,
             unit.Service ?? (tool == FirewallTool.Firewalld ? "firewalld" : "ufw"),
-            tool switch
-            {
-                FirewallTool.Nftables => unit.RulesFile,
-                FirewallTool.Firewalld => $"/etc/firewalld/policies/{PolicyName(unit.Name)}.xml",
-                _ => unit.UfwScript,
-            }
+            Describe(host).RulesFile
         );
         var rules = topology.GetOrCreate(t => new FirewallRules(t)).Render(tool, hosts, model);
-        yield return new HostFile(model.RulesFile, rules, tool == FirewallTool.Ufw ? "0755" : "0644");
+        yield return new HostFile(model.RulesFile, rules, tool == FirewallTool.Ufw ? "0755" : "0644")
+        {
+            ExtraUnit = ExtraUnit.ForFirewall(host),
+        };
         yield return Render(unit.UnitFile, tool.ToString().ToLowerInvariant() + ".service");
         if (tool == FirewallTool.Nftables)
             yield return Render($"{unit.UnitDir}/nftables.service.d/{unit.Unit}.conf", "nftables-drop-in.conf");
@@ -43,6 +41,18 @@ internal sealed class FirewallEmitter : IHostEmitter, ISharedEmitter
 
         HostFile Render(string path, string name) =>
             new(path, topology.Templates.Render(name, Systemd.Argument, model));
+    }
+
+    /// <summary>The name of the host's rules in its firewall, and their file.</summary>
+    public static (string Name, string RulesFile) Describe(Host host)
+    {
+        var unit = new FirewallUnit(host);
+        return host.Firewall?.Tool switch
+        {
+            FirewallTool.Firewalld => (PolicyName(unit.Name), $"/etc/firewalld/policies/{PolicyName(unit.Name)}.xml"),
+            FirewallTool.Ufw => (unit.UfwMark, unit.UfwScript),
+            _ => (unit.Name, unit.RulesFile),
+        };
     }
 
     private static string PolicyName(string name) =>

@@ -12,7 +12,8 @@ internal sealed class HaproxyEmitter : ILoadBalancerEmitter
             ListenerModel.FromLoadBalancers(balancers),
             balancers.SelectMany(b => b.Listeners).SelectMany(l => l.Backends).Any(a => !Address.IsIP(a.Address))
         );
-        return [new HostFile("/etc/haproxy/haproxy.cfg", templates.Render("haproxy.cfg", Escapes.Word, model))];
+        var text = templates.Render("haproxy.cfg", Escapes.Word, model);
+        return [new HostFile("/etc/haproxy/haproxy.cfg", text) { Effect = FileEffect.Reload }];
     }
 }
 

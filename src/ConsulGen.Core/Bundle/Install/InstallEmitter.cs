@@ -6,15 +6,24 @@ namespace ConsulGen.Core;
 /// Writes <c>install.sh</c>, which is the same for all hosts. Each host's settings are in its <see
 /// cref="InstallConf"/>.
 /// </summary>
-internal sealed class InstallEmitter : ITopologyEmitter
+internal sealed partial class InstallEmitter : ITopologyEmitter
 {
-    private static readonly Lazy<Content> Script = new(() => ScriptText.Load("install.sh"));
+    private static readonly Lazy<Content> Script = new(JoinParts);
 
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
         if (topology.Managed.Hosts.Any())
             yield return new BundleFile("install.sh", Script.Value, Executable: true);
     }
+
+    /// <summary>Replaces each <c>source</c> line by that part, without its first line, which is for shellcheck.</summary>
+    private static Content JoinParts() =>
+        new(SourceLine().Replace(Read("install.sh"), line => Read(line.Groups[1].Value).Split('\n', 2)[1]));
+
+    private static string Read(string part) => Encoding.UTF8.GetString(Resources.Bytes("host/" + part));
+
+    [GeneratedRegex(@"^source .*/(\w+\.sh)""$", RegexOptions.Multiline)]
+    private static partial Regex SourceLine();
 }
 
 /// <summary>
@@ -41,12 +50,20 @@ internal static class InstallConf
         // The API starts last.
         Set(text, "listens", api is { Socket: null } ? api.Address.Split(':')[^1] : $"{agent.Ports.SerfLan.Number}");
         Set(text, "restart_hash", RestartHash.Compute(agent, topology));
-        var backup = $"/usr/local/sbin/{install.Unit}-backup";
-        Set(text, "backup", files.Exists(f => f.Path == backup) ? backup : null);
+        var unit = files.Find(f => f.UnitHash is not null);
+        Set(text, "unit_file", unit?.Path);
+        Set(text, "unit_hash", unit?.UnitHash);
+        Set(text, "backup", files.Exists(f => f.Path == install.BackupScript) ? install.BackupScript : null);
         Set(text, "backup_dir", agent.ActiveBackup?.Dir);
         text.Append(common.Encryption);
         SetTokens(text, agent, topology);
         text.Append(common.Directories);
+        if (DnsService.FromAgent(agent) is { } dns && agent.Resolver is not null)
+        {
+            var name = "consul.service." + DnsService.DomainOf(agent);
+            Set(text, "dns_forward", $"{agent.Resolver} {name} {dns.Address} {dns.Port}");
+        }
+
         Files(text, agent, files);
         foreach (var (app, file, action) in AppFile.ListFor(agent, topology))
             Set(text, "app_file", $"{app.Name} {action} {file.Path}");
@@ -58,9 +75,9 @@ internal static class InstallConf
                 "secret_file",
                 // The token of backups can read every other token, so the agent's user must not read it.
                 path == agent.ActiveBackup?.TokenFile && !secrets.Exists(s => s.Text == path)
-                    ? $"0600 root root {path}"
-                    : agent.Apps.Any(app => app.CaCopyOn(agent) == path) ? $"0644 root root {path}"
-                    : $"0640 root {install.Group} {path}"
+                    ? $"0600 root root reload {path}"
+                    : agent.Apps.Any(app => app.CaCopyOn(agent) == path) ? $"0644 root root none {path}"
+                    : $"0640 root {install.Group} reload {path}"
             );
         foreach (var secret in secrets)
             Set(text, "secret", secret.Source == SecretSource.File ? $"{secret.Name} {secret.Text}" : secret.Name);
@@ -113,7 +130,7 @@ internal static class InstallConf
             Set(text, "listens", port);
         Files(text, balancer, files);
         foreach (var copy in copies)
-            Set(text, "secret_file", $"0600 root root {copy.Path}");
+            Set(text, "secret_file", $"0600 root root reload {copy.Path}");
         Sources(text, copies);
         return text;
     }
@@ -134,6 +151,7 @@ internal static class InstallConf
         Set(text, "node", host.Name);
         Set(text, "address", host.Address);
         Set(text, "role", role);
+        Set(text, "identity", HostIdentity.FromHost(host).ToString());
         Set(text, "service_manager", manager);
         Set(text, "unit", unit);
         return text;
@@ -142,43 +160,21 @@ internal static class InstallConf
     private static void Files(StringBuilder text, Host host, List<HostFile> files)
     {
         foreach (var file in files)
-            Set(text, "file", string.Join(' ', file.Mode, file.Owner, file.Group, file.Path));
-        var firewall = new FirewallUnit(host);
-        string[] rules = host.Firewall is null ? [] : [firewall.RulesFile, firewall.UfwScript];
-        foreach (var file in files)
-            if (HelperOf(file.Path, host, rules) is { } helper)
-                Set(text, "helper", $"{helper} {file.Path}");
+        {
+            var effect = file.ExtraUnit?.Name ?? file.Effect.ToString().ToLowerInvariant();
+            Set(text, "file", string.Join(' ', file.Mode, file.Owner, file.Group, effect, file.Path));
+        }
+
+        foreach (var (name, kind) in files.Select(f => f.ExtraUnit).OfType<ExtraUnit>().Distinct())
+            Set(text, "extra_unit", $"{name} {kind.ToString().ToLowerInvariant()}");
+        foreach (var (name, value) in HostRequirements.List(host, files))
+            Set(text, name, value);
         if (host.Firewall is not { Tool: var tool })
             return;
-        var policy = files.Find(f => f.Path.StartsWith("/etc/firewalld/policies/", StringComparison.Ordinal));
-        var name = tool switch
-        {
-            FirewallTool.Firewalld => Path.GetFileNameWithoutExtension(policy?.Path),
-            FirewallTool.Ufw => firewall.UfwMark,
-            _ => firewall.Name,
-        };
+        var firewall = FirewallEmitter.Describe(host);
         Set(text, "firewall", tool.ToString().ToLowerInvariant());
-        Set(text, "firewall_name", name);
-    }
-
-    /// <summary>The unit beside Consul or the proxy that must restart when the file changes.</summary>
-    /// <param name="rules">The paths that the rules of nftables or ufw can have.</param>
-    private static string? HelperOf(string path, Host host, string[] rules)
-    {
-        if (host.Firewall is not null && (rules.Contains(path) || IsIn("/etc/firewalld/")))
-            return new FirewallUnit(host).Unit + "-firewall.service";
-        if (
-            path.EndsWith("-backup.timer", StringComparison.Ordinal)
-            || path.EndsWith("-dns.service", StringComparison.Ordinal)
-        )
-            return path[(path.LastIndexOf('/') + 1)..];
-        return IsIn("/etc/sysctl.d/") ? "systemd-sysctl.service"
-            : path == "/etc/keepalived/keepalived.conf" ? "keepalived.service"
-            : IsIn("/etc/dnsmasq.d/") ? "dnsmasq.service"
-            : IsIn("/etc/unbound/") ? "unbound.service"
-            : null;
-
-        bool IsIn(string directory) => path.StartsWith(directory, StringComparison.Ordinal);
+        Set(text, "firewall_name", firewall.Name);
+        Set(text, "firewall_rules", firewall.RulesFile);
     }
 
     private static void Set(StringBuilder text, string name, string? value)
@@ -206,6 +202,8 @@ internal static class InstallConf
             Set(Encryption, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);
             Set(Encryption, "gossip_key", agent.Config.Text("encrypt") is { Length: > 0 } key ? key : null);
             Set(Encryption, "ca_file", TlsFiles.UsedBy(agent).Cas.FirstOrDefault());
+            foreach (var (name, value) in HostRequirements.ListSecuritySettings(agent))
+                Set(Encryption, name, value);
             foreach (var (path, mode, owner, group) in AgentPaths.Directories(agent).Where(d => d.Mode.Length > 0))
                 Set(Directories, "directory", $"{mode} {owner} {group} {path}");
             RequiredFiles = [.. AgentFiles.RequiredFiles(agent).Select(f => f.Path)];

@@ -21,13 +21,19 @@ internal sealed class KeepalivedEmitter : IHostEmitter
         var script = new VipScriptModel(balancer.Address, VipPassword.FileOf(topology) ?? "", Address.IsIPv4(vip));
         return
         [
-            new("/etc/keepalived/keepalived.conf", templates.Render("keepalived.conf", Escapes.Word, model)),
+            new("/etc/keepalived/keepalived.conf", templates.Render("keepalived.conf", Escapes.Word, model))
+            {
+                ExtraUnit = ExtraUnit.Keepalived,
+            },
             new(
                 "/etc/systemd/system/keepalived.service.d/consul.conf",
                 templates.Render("keepalived-drop-in.conf", Systemd.Argument, script)
             ),
             new("/usr/local/sbin/consul-vip", templates.Render("keepalived-vip.sh", Shell.Quote, script), "0755"),
-            new("/etc/sysctl.d/60-consul-vip.conf", templates.Render("keepalived-sysctl.conf", Escapes.Word, script)),
+            new("/etc/sysctl.d/60-consul-vip.conf", templates.Render("keepalived-sysctl.conf", Escapes.Word, script))
+            {
+                ExtraUnit = ExtraUnit.Sysctl,
+            },
         ];
     }
 

@@ -22,16 +22,19 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
         var (unit, service) = (agent.Install.Unit, HostTools.ResolvedService(agent));
         var link = service.Length <= LongestLink ? service : $"dns-{new Content(service).Hash[..8]}";
         var model = new DnsForwardModel(unit, domains, dns.Address, dns.Port, link);
-        var (path, text) = resolver switch
+        var (path, template, reader) = resolver switch
         {
             HostTools.Resolved => (
                 $"{agent.Install.UnitDir}/{service}.service",
-                templates.Render("resolved.service", Systemd.Argument, model)
+                "resolved.service",
+                new ExtraUnit($"{service}.service", ExtraUnitKind.Dedicated)
             ),
-            "dnsmasq" => ($"/etc/dnsmasq.d/{unit}.conf", templates.Render("dnsmasq.conf", Escapes.Word, model)),
-            _ => ($"/etc/unbound/unbound.conf.d/{unit}.conf", templates.Render("unbound.conf", Escapes.Word, model)),
+            "dnsmasq" => ($"/etc/dnsmasq.d/{unit}.conf", "dnsmasq.conf", ExtraUnit.Dnsmasq),
+            _ when agent.IsRedHat => ($"/etc/unbound/conf.d/{unit}.conf", "unbound.conf", ExtraUnit.Unbound),
+            _ => ($"/etc/unbound/unbound.conf.d/{unit}.conf", "unbound.conf", ExtraUnit.Unbound),
         };
-        return [new HostFile(path, text)];
+        var text = templates.Render(template, resolver == HostTools.Resolved ? Systemd.Argument : Escapes.Word, model);
+        return [new HostFile(path, text) { ExtraUnit = reader }];
     }
 }
 

@@ -17,16 +17,25 @@ internal sealed partial class NginxEmitter : ILoadBalancerEmitter
         // nginx rejects an empty upstream. The rule listener-without-backend reports it.
         var listeners = ListenerModel.FromLoadBalancers(balancers).FindAll(l => l.Backends.Any());
         var model = new NginxModel(listeners, balancers.Length > 1);
+        var streams = Block().Replace(Render("nginx.conf"), b => Override(b, listeners));
         return
         [
-            new("/etc/nginx/stream.d/consul.conf", Block().Replace(Render("nginx.conf"), b => Override(b, listeners))),
-            // Debian includes this directory at the top of nginx.conf, after its own modules. conf.d is within `http`.
-            new("/etc/nginx/modules-enabled/90-consul-stream.conf", Render("nginx-include.conf")),
-            new("/etc/sysctl.d/60-consul-nginx.conf", Render("nginx-sysctl.conf")),
+            new("/etc/nginx/stream.d/consul.conf", streams) { Effect = FileEffect.Reload },
+            new(IncludeFile(balancers[0]), Render("nginx-include.conf")) { Effect = FileEffect.Reload },
+            new("/etc/sysctl.d/60-consul-nginx.conf", Render("nginx-sysctl.conf")) { ExtraUnit = ExtraUnit.Sysctl },
         ];
 
         string Render(string name) => templates.Render(name, Escapes.Word, model);
     }
+
+    /// <summary>
+    /// nginx.conf includes this directory at its top, while conf.d is within <c>http</c>. The name sorts after the files
+    /// that load modules.
+    /// </summary>
+    public static string IncludeFile(Host host) =>
+        host.IsRedHat
+            ? "/usr/share/nginx/modules/zz-consul-stream.conf"
+            : "/etc/nginx/modules-enabled/90-consul-stream.conf";
 
     /// <summary>Applies the inventory's directives to a listener's upstream, or to a server that uses it.</summary>
     private static string Override(Match block, List<ListenerModel> listeners)

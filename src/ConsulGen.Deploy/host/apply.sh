@@ -1,0 +1,247 @@
+# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
+# --- Changes ---
+
+# What Consul keeps in its data_dir. The directory can contain other things too.
+readonly DATA=(acl-tokens.json auto-config.json checkpoint-signature checks node-id proxy raft serf
+    server_metadata.json services)
+
+create_user() {
+    local id
+    [[ ${conf[user]-} && $EUID == 0 && -f $root/etc/passwd ]] || return 0
+    find_id group "${conf[group]}" id
+    if [[ ${conf[group]} != root && $id == 0 ]]; then groupadd --system --prefix "$root/" "${conf[group]}"; fi
+    find_id passwd "${conf[user]}" id
+    if [[ ${conf[user]} != root && $id == 0 ]]; then
+        useradd --system --prefix "$root/" --gid "${conf[group]}" --home-dir /nonexistent --no-create-home \
+            --shell /usr/sbin/nologin "${conf[user]}"
+    fi
+}
+
+# GNU's install gives new parents the mode 755, but others apply the umask. So they get an entry of their own.
+list_new_parents() {
+    local path parent
+    for path in "${paths[@]}"; do
+        parent=${path%/*}
+        while [[ $parent && ! -e $root$parent && ! ${kinds[$parent]-} ]]; do
+            add_path parent '' 755 root root none "$parent"
+            parent=${parent%/*}
+        done
+    done
+}
+
+create_directory() { # PATH
+    local mode uid gid above=$1 top='' as_owner=()
+    read -r mode uid gid <<<"${attributes[$1]}"
+    # Root follows no link that someone else could have put there: below such directories, act as the owner.
+    while above=${above%/*} && [[ $above && $EUID == 0 ]]; do
+        if [[ $(find -H "$root$above" -maxdepth 0 '(' ! -uid 0 -o -perm -2 ')' 2>/dev/null) ]]; then
+            top=$above as_owner=(setpriv --reuid "$uid" --regid "$gid" --clear-groups)
+        fi
+    done
+    if [[ $top && ${kinds[$1]} == parent ]]; then # What is below it creates it, as its owner.
+        kinds[$1]=unrecorded
+        return
+    fi
+    (umask 022 && cd "$root$top/" && "${as_owner[@]}" install -d -m "$mode" ".${1#"$top"}") ||
+        fail "cannot create $1${top:+ as its owner. Create it yourself: other users can write to $top}"
+    if [[ $EUID == 0 && ! $top ]]; then
+        chown "$uid:$gid" "$root$1"
+        if [[ -g $root$1 ]]; then chmod g-s "$root$1"; fi # It inherits that from its parent.
+    fi
+}
+
+create_directories() {
+    local path
+    while IFS= read -r path; do # Parents come first.
+        if [[ ${kinds[$path]} == @(directory|parent) ]]; then create_directory "$path"; fi
+    done < <(printf '%s\n' "${paths[@]}" | sort)
+}
+
+remove_empty_directories() { # LINES
+    local path
+    while IFS= read -r path; do
+        if [[ $path ]]; then rmdir "$root$path" 2>/dev/null || true; fi
+    done < <(sort -r <<<"$1")
+}
+
+move_data() { # FROM TO
+    local name
+    if [[ -e $root$1/serf && -e $root$2/serf ]]; then fail "$2 already has the data of an agent. Move it away."; fi
+    for name in "${DATA[@]}"; do
+        if [[ -e $root$1/$name ]]; then mv -T "$root$1/$name" "$root$2/$name"; fi
+    done
+}
+
+delete_saved_tokens() { # as the agent's user, who owns the directory
+    local uid gid as_owner=()
+    find_id passwd "${conf[user]}" uid
+    find_id group "${conf[group]}" gid
+    if [[ $EUID == 0 ]]; then as_owner=(setpriv --reuid "$uid" --regid "$gid" --clear-groups); fi
+    (cd "$root$data_dir" && "${as_owner[@]}" sed -Ei \
+        "s/\"(${conf[configured_token]//$'\n'/|})\": *\"[^\"]*\",?//g; s/, *\}/}/" acl-tokens.json)
+}
+
+keep_old_binary() { # Turns a regular file into a link to the same program, which a rollback can restore.
+    local old
+    [[ $binary && ${kinds[$binary]-} == link && -f $binary && ! -L $binary && ! $root ]] || return 0
+    old=$binary-$(version_of "$binary")
+    [[ $old != "$binary-$version" ]] || return 0 # It is a changed copy of the binary that we need.
+    ln -f "$binary" "$old"
+    ln -sfn "${old##*/}" "$binary"
+}
+
+write_files() {
+    local path mode uid gid
+    for path in "${changed[@]}"; do
+        if [[ ${kinds[$path]} == link ]]; then
+            ln -sfn "${sources[$path]}" "$root$path"
+            continue
+        fi
+        read -r mode uid gid <<<"${attributes[$path]}"
+        if [[ ! -d $root${path%/*} ]]; then (umask 022 && mkdir -p "$root${path%/*}"); fi
+        install -m "$mode" "${sources[$path]}" "$root$path"
+        if [[ $EUID == 0 ]]; then chown -h "$uid:$gid" "$root$path"; fi
+    done
+}
+
+write_record() { # [NAME=VALUE...]
+    local name path
+    if [[ ! $binary_checksum && ! $root && ${conf[install]-} != external && $binary -ef $binary-$version ]]; then
+        binary_checksum=$(checksum_of "$binary")
+    fi
+    {
+        for name in cluster datacenter node identity role service_manager unit binary version data_dir restart_hash \
+            unit_hash firewall firewall_name api ca cert key; do
+            echo "$name=${conf[$name]-}"
+        done
+        printf '%s\n' "cluster_id=${packed[cluster_id]-${installed[cluster_id]-}}" "process=$process" \
+            "has_gossip_key=${conf[gossip_key]+1}${conf[gossip_secret]+1}" "binary_checksum=$binary_checksum" "$@"
+        if [[ $binary && ! $root && $service_manager != none ]]; then echo "binary_stamp=$(stamp_of "$binary")"; fi
+        if [[ ${installed[had_data]-} ]] || has_raft_data "$data_dir"; then echo had_data=yes; fi
+        while IFS= read -r name; do
+            if [[ $name ]]; then echo "extra_unit=$name"; fi
+        done <<<"${conf[extra_unit]-}"
+        for path in "${paths[@]}"; do
+            case ${kinds[$path]} in
+                parent) echo "parent=$path" ;;
+                file | secret_file | generated) echo "file=${effects[$path]} $path" ;;
+            esac
+        done
+    } >"$work_dir/record"
+    mv "$work_dir/record" "$record"
+    if [[ $old_record != "$record" ]]; then rm -f "${old_record%state}"{state,firewall,backup,rollback}; fi
+}
+
+change_files() {
+    local path dropped_units
+    dropped_units=$(list_other_units "${installed[extra_unit]-}" "${conf[extra_unit]-}")
+    if is_moving || [[ ${option[keyring]} == reset ]]; then
+        if [[ $has_service_manager && $old_service_manager != @(nginx|none) ]]; then
+            with_old_service control disable &>/dev/null || true
+        fi
+    fi
+    if [[ $old_data_dir != "$data_dir" ]]; then move_data "$old_data_dir" "$data_dir"; fi
+    if [[ ${option[keyring]} == reset ]]; then rm -f "$root$data_dir"/serf/{local,remote}.keyring; fi
+    if old_data_dir=$data_dir has_saved_token; then delete_saved_tokens; fi
+    if changes_backup; then rm -f "$state_dir/$unit.backup"; fi
+    if [[ $has_service_manager ]]; then release_units dedicated "$dropped_units"; fi
+    for path in "${removed[@]}"; do give_back "$path"; done
+    if [[ $has_service_manager ]]; then
+        release_units shared "$dropped_units"
+        if [[ $old_service_manager/$old_service != "$service_manager/$service" ]]; then forget_service; fi
+    fi
+    keep_originals
+    write_files
+    if [[ ${removed[*]} ]]; then remove_empty_directories "${installed[parent]-}"; fi
+}
+
+start_extra_units() {
+    local name
+    if [[ ${stale_units[$service.service]-} ]]; then enable_service; fi
+    reload_systemd
+    while read -r name _; do
+        if [[ $name && ${stale_units[$name]-} ]]; then
+            start_extra_unit "$name" || fail "$(describe_unit_failure "$name")"
+        fi
+    done <<<"${conf[extra_unit]-}"
+    configure_selinux apply
+}
+
+# Another minor version can change a server's data so that the old one can't read it. From here on, nothing rolls back.
+commit_upgrade() {
+    local old_version=${running_version:-${installed[version]-}}
+    if [[ $old_version && ${old_version%.*} != "${version%.*}" ]] && has_raft_data "$data_dir"; then
+        upgraded_from=$old_version
+        write_record "pending=$process restart" "unfinished_upgrade_from=$upgraded_from"
+        rm -f "$undo" "$state_dir/$unit.rollback"
+    fi
+}
+
+apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
+    local started=$SECONDS notes=()
+    list_new_parents
+    keep_old_binary
+    if [[ ! ${installed[node]-} ]]; then archive_old_files; fi
+    save_undo
+    create_directories
+    change_files
+    if [[ $has_service_manager && ! ${option[no-start]-} ]]; then start_extra_units; fi
+    if [[ $1 ]]; then
+        commit_upgrade
+        if ! reload_or_restart "${1/#start/restart}" >"$work_dir/cause"; then
+            if [[ -s $work_dir/cause ]]; then fail "$service did not $1: $(<"$work_dir/cause")"; fi
+            fail "$service did not $1: $(describe_log "$(control log $((SECONDS - started + 1)))")"
+        fi
+    fi
+    if [[ $2 ]]; then notes+=("pending=$process $2"); fi
+    if [[ $upgraded_from && ${option[keep-rollback]-} ]]; then notes+=("upgraded_from=$upgraded_from"); fi
+    write_record "${notes[@]}"
+    if [[ ${option[keep-rollback]-} && -e $undo ]]; then
+        mv "$undo" "$state_dir/$unit.rollback"
+    else
+        rm -f "$undo" "$state_dir/$unit.rollback"
+    fi
+    upgraded_from=''
+}
+
+remove_host() {
+    local path aside others
+    if [[ $has_service_manager && $service_manager != nginx ]]; then
+        control disable &>/dev/null || true
+        find_process
+        [[ ! $process ]] || fail "$service did not stop"
+    fi
+    if [[ $has_service_manager ]]; then release_units dedicated "${installed[extra_unit]-}"; fi
+    while read -r _ path; do
+        if [[ $path ]]; then give_back "$path"; fi
+    done <<<"${installed[file]-}"
+    remove_empty_directories "${installed[parent]-}"
+    if [[ $has_service_manager ]]; then
+        release_units shared "${installed[extra_unit]-}"
+        forget_service
+        reload_systemd
+        unload_firewall "${installed[firewall]}" "${installed[firewall_name]}"
+    fi
+    if [[ $old_data_dir && -e $root$old_data_dir/serf ]]; then
+        aside=$(mktemp -d "$root$old_data_dir.removed-XXXXXX")
+        move_data "$old_data_dir" "${aside#"$root"}"
+        # These contain the gossip key and tokens.
+        rm -rf "$aside"/{serf/*.keyring,acl-tokens.json,auto-config.json,services,checks}
+        report data_moved "${aside#"$root"}" "$node: its data is in ${aside#"$root"}"
+    fi
+    rm -rf "${old_record%state}"{state,firewall,backup,rollback}
+    others=("$state_dir"/*.state)
+    if [[ ! ${others[*]} && ! ${conf[is_reused]-} ]]; then clean_machine; fi
+}
+
+clean_machine() { # Nothing needs Consul here any more. Snapshots stay, because they can be the last copy of the data.
+    local programs=() path link=$root${installed[binary]}
+    if [[ -e $state_dir/programs ]]; then mapfile -t programs <"$state_dir/programs"; fi
+    rm -f -- "${programs[@]/#/$root}" "$state_dir"/{programs,*.lock,*.deployment}
+    if [[ -L $link && ! -e $link ]]; then rm -f "$link"; fi
+    if [[ -d $state_dir/originals ]]; then
+        while IFS= read -rd '' path; do
+            if [[ ! -e $root/$path ]]; then give_back "/$path"; fi
+        done < <(find "$state_dir/originals" ! -type d -printf '%P\0')
+    fi
+}

@@ -1,0 +1,335 @@
+# shellcheck shell=bash disable=SC2004,SC2153,SC2034,SC2154 # common.sh declares the globals
+# --- The subcommands ---
+
+run_check() { compare_and_change preview; }
+
+run_apply() { compare_and_change ''; }
+
+compare_and_change() { # IS-PREVIEW
+    local is_preview=$1 action='' pending='' is_different count files=files would summary foreign=() path broken=''
+    find_current_state
+    if [[ ! $is_preview ]]; then create_user; fi
+    compare_host
+    find_foreign_files foreign
+    for path in "${foreign[@]}"; do report foreign "$path"; done
+
+    # action is what the service is told, and pending is what it would have to be told.
+    if [[ ! $has_service_manager ]]; then
+        if [[ ! $root && ${changed[*]}${removed[*]} ]]; then pending=restart; fi
+    elif [[ $process ]]; then
+        action=${required_action#none}
+    elif [[ ! ${option[no-start]-} ]]; then
+        action=start
+    fi
+    if [[ ${option[no-start]-} && $process ]]; then
+        if is_moving || [[ ${option[keyring]} == reset ]]; then
+            fail "$service must stop for this. Leave out --no-start."
+        fi
+        pending=$action action=''
+    elif [[ $action == restart && $role == server && ! ${option[restart]-} ]]; then
+        # A server keeps its old files until it may restart: it could crash meanwhile, and nobody would bring them back.
+        is_preview=preview pending=restart action=''
+    fi
+
+    is_different=${changed[*]}${removed[*]}${problems[*]}$action$pending
+    if [[ $is_different && ! $root ]]; then
+        validate_firewall
+        validate_ca
+        validate_configuration
+    fi
+    report_differences "$is_preview"
+    if [[ $is_different && ! $is_preview ]]; then apply_changes "$action" "$pending"; fi
+    report_backup "$is_preview"
+    if [[ $subcommand == check ]]; then
+        if [[ ${foreign[*]} ]]; then broken=$(list_security_overrides "${foreign[@]}"); fi
+        if [[ ! $is_different$broken && ${conf[dns_forward]-} ]]; then broken=$(list_dns_failure); fi
+        while IFS= read -r path; do
+            if [[ $path ]]; then report broken "$path" "$path"; fi
+        done <<<"$broken"
+    fi
+
+    if [[ $is_different ]]; then
+        count=$((${#changed[@]} + ${#removed[@]})) would=${is_preview:+would be }
+        if ((count == 1)); then files='file'; fi
+        report action "${action:-files}"
+        if [[ $pending ]]; then report pending "$pending"; fi
+        summary="$count $files ${would}changed${action:+, $service $would${action}ed}"
+        report_summary "$summary${pending:+, $service needs a $pending}"
+    elif [[ $broken ]]; then
+        report_summary 'needs a repair by hand'
+    else
+        report_summary 'nothing to do'
+    fi
+    if [[ $subcommand == check && $is_different$broken ]]; then exit 3; fi
+}
+
+run_rollback() {
+    if [[ ${installed[upgraded_from]-}${installed[unfinished_upgrade_from]-} && ! -e $state_dir/$unit.rollback ]]; then
+        fail "$(describe_upgrade "${installed[upgraded_from]-${installed[unfinished_upgrade_from]}}")"
+    elif [[ ! -e $state_dir/$unit.rollback ]] || has_other_host; then
+        report_summary 'nothing to roll back'
+        return
+    fi
+    mv "$state_dir/$unit.rollback" "$undo"
+    roll_back || exit 1
+    report_summary 'rolled back'
+}
+
+run_firewall() {
+    if has_other_host; then fail_for_other_host; fi
+    if [[ ! ${conf[firewall]-} ]]; then
+        report_summary 'no firewall'
+        return
+    fi
+    list_files
+    changed=("${conf[firewall_rules]}")
+    validate_firewall
+    write_files
+    if [[ ! $has_service_manager ]]; then
+        report_summary 'firewall rules installed'
+        return
+    fi
+    load_firewall 2>/dev/null || fail "$(describe_unit_failure "$unit-firewall.service")"
+    report_summary 'firewall rules loaded'
+}
+
+# The bundle no longer has the host for these two, so they work with the record.
+use_record() {
+    if [[ ! ${installed[node]-} ]] || { [[ ! ${option[force]-} ]] && has_other_host; }; then
+        report_summary 'not installed'
+        exit 0
+    fi
+    report installed "${installed[datacenter]}/${installed[node]}"
+    find_old_service_in_record
+    service_manager=$old_service_manager service=$old_service
+    find_service_manager
+}
+
+run_admit() { # Until a host leaves, new hosts must reach it.
+    use_record
+    conf[firewall]=${installed[firewall]} conf[firewall_name]=${installed[firewall_name]}
+    if [[ ! $has_service_manager || ! ${conf[firewall]} ]]; then
+        report_summary 'no firewall'
+        return
+    fi
+    load_firewall 2>/dev/null || fail "$(describe_unit_failure "$unit-firewall.service")"
+    report_summary 'firewall rules loaded'
+}
+
+run_remove() {
+    use_record
+    if [[ ${option[dry-run]-} ]]; then
+        report_summary 'would be removed'
+    else
+        remove_host
+        report_summary removed
+    fi
+}
+
+# --- What all subcommands share ---
+
+read_record() {
+    local file id
+    local -A other
+    if [[ ${packed[host]-} && ${packed[host]} != "${conf[cluster]}/${conf[datacenter]}/$node" ]]; then
+        fail "these are the secrets of ${packed[host]}. Nothing was changed."
+    fi
+    if [[ ! -e $record ]]; then # If the host gets another unit, the old one has its record.
+        for file in "$state_dir"/*.state; do
+            other=()
+            read_settings "$file" other
+            if [[ ${other[datacenter]-}/${other[node]-} == "${conf[datacenter]}/$node" ]]; then old_record=$file; fi
+        done
+    fi
+    read_settings "$old_record" installed
+    id=${installed[cluster_id]-}
+    if [[ ${option[force]-} ]]; then
+        return
+    elif [[ ${installed[cluster]-${conf[cluster]}} != "${conf[cluster]}" ]]; then
+        if [[ $subcommand != @(remove|admit) ]]; then
+            fail "this host belongs to the cluster ${installed[cluster]}, not to ${conf[cluster]}. Nothing was changed."
+        fi
+        installed=() # Another cluster has the machine now.
+    elif [[ $id && ${packed[cluster_id]-$id} != "$id" ]]; then
+        fail "these secrets belong to another cluster than this host. Nothing was changed."
+    fi
+}
+
+check_address() {
+    local address
+    [[ ! $root && ! ${option[force]-} && $subcommand != @(remove|admit) ]] || return 0
+    while read -r address _; do
+        if [[ $address == @(127.*|::1) || $(ip -o addr show to "$address") ]]; then return; fi
+    done < <(getent ahosts "${conf[address]}")
+    fail "this machine does not have the address ${conf[address]}. If the files are for it, use --force."
+}
+
+# An agent with another address, node name or role is another host too. The load balancers of a machine share files.
+has_other_host() {
+    [[ ${installed[node]-} ]] || return 1
+    [[ $role != load_balancer || ${installed[role]} != load_balancer ]] || return 1
+    [[ "${installed[datacenter]}/${installed[node]} ${installed[identity]-}" != \
+        "${conf[datacenter]}/$node ${conf[identity]}" ]]
+}
+
+fail_for_other_host() {
+    fail "$unit on this machine is another agent: ${installed[node]}. Remove it first: install.sh remove --force"
+}
+
+find_old_service_in_record() {
+    old_service_manager=${installed[service_manager]-$service_manager} old_data_dir=${installed[data_dir]-$data_dir}
+    old_service=${installed[unit]-$unit}
+    if [[ $role == load_balancer ]]; then old_service=$old_service_manager; fi
+}
+
+find_current_state() {
+    local node_id
+    report architecture "$HOSTTYPE"
+    if has_other_host; then
+        if [[ $subcommand != check || ! ${option[porcelain]-} ]]; then fail_for_other_host; fi
+        report occupant "${installed[datacenter]}/${installed[node]} ${installed[identity]-}"
+        old_record=/nonexistent installed=() is_occupied=1
+    fi
+    find_old_service_in_record
+    [[ ! $is_occupied ]] || return 0
+    if [[ ${installed[node]-} ]]; then
+        report installed "${installed[datacenter]}/${installed[node]}"
+    elif [[ $data_dir && -e $root$data_dir/serf ]]; then
+        is_takeover=1
+        report takeover yes
+        if [[ $subcommand == check ]]; then report_known_members; fi
+    fi
+    if [[ $has_service_manager && $is_takeover ]]; then
+        find_old_service
+    elif [[ $has_service_manager && $old_service_manager != none ]]; then
+        with_old_service find_process
+    fi
+    [[ $old_data_dir ]] || return 0
+    if has_raft_data "$old_data_dir" || [[ $role != server && -e $root$old_data_dir/serf ]]; then
+        report has_data yes
+    elif [[ ${installed[had_data]-} ]]; then
+        report had_data yes
+    fi
+    read_text "$root$old_data_dir/node-id" node_id
+    if [[ $node_id =~ ^[0-9a-fA-F-]{36} ]]; then report node_id "${BASH_REMATCH[0]}"; fi
+}
+
+lock_state() {
+    local output
+    state_dir=$root$STATE_DIR
+    record=$state_dir/$unit.state old_record=$record # what is installed
+    undo=$state_dir/$unit.undo                       # the old files, until the service runs with the new ones
+    work_dir=$state_dir/$unit.new                    # secrets.json, and a copy of the configuration to validate
+    if [[ ! -d $root/var/lib ]]; then (umask 022 && mkdir -p "$root/var/lib"); fi
+    # Only root can open and lock the directory. The run before this one may remove it.
+    until [[ /dev/fd/9 -ef $state_dir ]]; do
+        if [[ ! -d $state_dir ]]; then output=$(mkdir -p "$state_dir" 2>&1) || fail "$output"; fi
+        exec 9<"$state_dir" || continue
+        flock -w 300 9 || fail 'another install.sh is running on this machine'
+    done
+    trap 'finish $?' EXIT
+    trap 'fail "install.sh was interrupted"' HUP INT TERM
+    trap 'exit 1' PIPE
+    if [[ -e $work_dir ]]; then rm -rf "$work_dir"; fi
+    output=$(mkdir "$work_dir" 2>&1) || fail "$output"
+    exec 2>>"$work_dir/errors" # finish prints the errors of other programs, each with the host's name.
+}
+
+print_errors() {
+    local line
+    [[ -s $work_dir/errors ]] || return 0
+    while IFS= read -r line; do warn "$line"; done <"$work_dir/errors"
+    : >"$work_dir/errors"
+}
+
+finish() { # STATUS
+    local unfinished=${upgraded_from:-${installed[unfinished_upgrade_from]-}}
+    set +e
+    trap - EXIT
+    trap '' HUP INT TERM PIPE
+    print_errors
+    if [[ -e $undo && $subcommand == apply ]] && roll_back; then warn 'the old files are back'; fi
+    if [[ $1 != 0 && $subcommand == apply && $unfinished ]]; then warn "$(describe_upgrade "$unfinished")"; fi
+    print_errors
+    exec 2>&3
+    rm -rf "$work_dir"
+    if [[ -d $state_dir/originals ]]; then find "$state_dir/originals" -type d -empty -delete; fi
+    if [[ ! -e $record ]]; then
+        rm -f "$state_dir/$unit.firewall"
+        rmdir "$state_dir" 2>/dev/null
+    fi
+    exit "$1"
+}
+
+parse_arguments() {
+    local name allowed='root force porcelain'
+    subcommand=${1-}
+    case $subcommand in
+        check) allowed+=' restart repair keyring admit diff' ;;
+        apply) allowed+=' restart repair keyring admit no-start backup keep-rollback' ;;
+        firewall) allowed+=' admit' ;;
+        remove) allowed+=' dry-run' ;;
+        rollback | admit) ;;
+        *) fail 'name a subcommand: check, apply, rollback, firewall, admit or remove; see --help' 2 ;;
+    esac
+    while shift && (($#)); do
+        name=${1#--}
+        if [[ $1 == -* && " $allowed " != *" $name "* ]]; then
+            fail "$subcommand has no option ${1@Q}; see --help" 2
+        elif [[ $1 == --@(root|repair|keyring|admit) ]]; then
+            (($# > 1)) || fail "$1 needs a value" 2
+            option[$name]=$2
+            shift
+        elif [[ $1 == --* ]]; then
+            option[$name]=1
+        elif [[ $subcommand == admit && ! ${option[admit]+given} ]]; then
+            option[admit]=$1
+        elif [[ $host_dir ]]; then
+            fail 'one host at a time' 2
+        else
+            host_dir=$1
+        fi
+    done
+    [[ ${option[repair]-reload} == @(reload|restart) ]] || fail '--repair needs reload or restart' 2
+    [[ ${option[keyring]-keep} == @(keep|reset) ]] || fail '--keyring needs keep or reset' 2
+    if [[ ($subcommand == admit || ${option[admit]+given}) && ${option[admit]-} != +([0-9a-fA-F:.,/]) ]]; then
+        fail 'name the IP addresses to admit, such as 10.0.0.1,10.0.0.2' 2
+    fi
+    if [[ ${option[root]+given} ]]; then
+        [[ -d ${option[root]} ]] || fail '--root needs a directory' 2
+        root=$(cd "${option[root]}" && pwd -P)
+        root=${root%/}
+    fi
+}
+
+main() {
+    local script=${BASH_SOURCE[0]}
+    exec 3>&2
+    if ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] < 404)); then
+        echo "$HOSTNAME: lacks bash 4.4 or later. It has $BASH_VERSION." >&2
+        exit 1
+    elif contains --help "$@" || contains -h "$@"; then
+        sed -n '2,/^$/s/^# \{0,1\}//p' "$0"
+        exit 0
+    fi
+    parse_arguments "$@"
+    if [[ $script != */* ]]; then script=./$script; fi
+    host_dir=${host_dir:-${script%/*}}
+    [[ -r $host_dir/install.conf ]] || fail "$host_dir has no install.conf; name the directory of a host" 2
+    read_settings "$host_dir/install.conf" conf
+    read_settings "$host_dir/secrets.conf" packed
+    node=${conf[node]} role=${conf[role]} unit=${conf[unit]} service_manager=${conf[service_manager]} service=$unit
+    binary=${conf[binary]-} version=${conf[version]-} config_dir=${conf[config_dir]-} data_dir=${conf[data_dir]-}
+    if [[ $role == load_balancer ]]; then service=$service_manager; fi
+    [[ $root || $EUID == 0 ]] || fail 'run this as root'
+
+    find_service_manager
+    check_requirements
+    lock_state
+    if [[ -e $undo && $subcommand != check && ! ${option[dry-run]-} ]]; then # The last run was killed.
+        roll_back || true
+    fi
+    read_record
+    check_address
+    "run_$subcommand"
+}

@@ -1,0 +1,138 @@
+# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
+# --- What the machine must provide. Each list_ function prints a line for everything that is missing. ---
+
+list_missing_programs() {
+    local program package uid
+    local -A packages=([diff]=diffutils [find]=findutils [flock]=util-linux [grep]=grep [sed]=sed [tar]=tar)
+    for program in chmod chown cksum cp cut install ln mkdir mktemp mv od readlink realpath rm rmdir sha256sum sleep \
+        sort stat tail timeout tr uniq; do
+        packages[$program]=coreutils
+    done
+    if [[ ! $root ]]; then
+        packages+=([getent]='libc-bin or glibc-common' [ip]='iproute2 or iproute' [ss]='iproute2 or iproute'
+            [setpriv]=util-linux)
+    fi
+    if [[ ! $root && ! ${option[no-start]-} ]]; then
+        while read -r program package; do
+            if [[ $program ]]; then packages[$program]=$package; fi
+        done <<<"${conf[program]-}"
+    fi
+    if [[ ${conf[user]-root} != root && $EUID == 0 && -f $root/etc/passwd ]] && ! hash useradd groupadd; then
+        find_id passwd "${conf[user]}" uid
+        if [[ $uid == 0 ]]; then packages+=([useradd]='passwd or shadow-utils' [groupadd]='passwd or shadow-utils'); fi
+    fi
+    for program in "${!packages[@]}"; do
+        hash "$program" || echo "$program. Install the package ${packages[$program]}."
+    done
+} 2>/dev/null
+
+list_missing_service_manager() {
+    if [[ $root || ${option[no-start]-} || $service_manager == none ]] || is_service_manager_running; then
+        return
+    fi
+    local name=systemd
+    if [[ $service_manager == supervisor ]]; then name=supervisor; fi
+    echo "a running $name. Start it, or set consul.service_manager."
+}
+
+list_wrong_family() {
+    local text family id=$'\nID(_LIKE)?=[^\n]*'
+    [[ ${conf[os_family]-} ]] || return 0
+    read_text "$root/etc/os-release" text
+    if [[ $'\n'$text =~ $id(rhel|fedora|centos) ]]; then
+        family=redhat
+    elif [[ $'\n'$text =~ $id(debian|ubuntu) ]]; then
+        family=debian
+    fi
+    if [[ ${family-${conf[os_family]}} != "${conf[os_family]}" ]]; then
+        echo "the layout of ${conf[os_family]}. Set \`os_family: $family\` for this host in the inventory."
+    fi
+}
+
+list_read_only_directories() {
+    local path directory
+    while read -r _ _ _ _ path; do
+        [[ $path && ! -e $root$path ]] || continue
+        directory=${path%/*}
+        while [[ ! -e $root$directory/ ]]; do directory=${directory%/*}; done
+        if [[ $EUID == 0 && ! -w $root$directory/ ]]; then
+            echo "a writable ${directory:-/} for $path. Mount it read-write, or choose another path in the inventory."
+        fi
+    done <<<"${conf[file]-}"
+}
+
+list_missing_nginx_parts() { # only before the first installation, because it starts programs
+    local include=${conf[nginx_include]-} config directory
+    [[ $include && ! $root && ! -e $include && ! -e $host_dir/rootfs/etc/nginx/nginx.conf ]] || return 0
+    config=$(nginx -T 2>/dev/null) || return 0
+    directory=${include%/*}
+    if ! grep -qE "^[^#]*include[^;]*(${directory##*/}|stream\.d)/" <<<"$config"; then
+        echo "an include of $include in nginx.conf. Add \`include $directory/*.conf;\` at its top, or set os_family."
+    elif [[ $config != *ngx_stream_module* && "$(nginx -V 2>&1) " != *'--with-stream '* ]]; then
+        echo "nginx's stream module. Install the package libnginx-mod-stream or nginx-mod-stream."
+    fi
+}
+
+list_missing() {
+    list_missing_programs
+    [[ $subcommand == check || $subcommand == apply ]] || return 0
+    list_missing_service_manager
+    list_wrong_family
+    list_read_only_directories
+    list_missing_nginx_parts
+    if [[ ${conf[install]-} == external && ! $root && $service_manager != none && ! -e $binary ]]; then
+        echo "$binary. Install Consul $version, because the inventory has consul.install: external."
+    fi
+}
+
+check_requirements() { # before anything changes
+    local missing line
+    missing=$(list_missing)
+    [[ $missing ]] || return 0
+    if [[ $subcommand != check ]]; then
+        fail "lacks ${missing//$'\n'/$'\n'$node: lacks }"
+    fi
+    while IFS= read -r line; do report lacks "$line" "$node: lacks $line"; done <<<"$missing"
+    report_summary 'not compared'
+    exit 3
+}
+
+# --- SELinux: a confined proxy may not use Consul's ports by default ---
+
+list_selinux_commands() { # that are still required
+    local name protocol port labels
+    [[ ${conf[selinux_boolean]-} && ! $root ]] && selinuxenabled 2>/dev/null || return 0
+    for name in ${conf[selinux_boolean]}; do
+        if [[ $(getsebool "$name" 2>&1) != *'> on' ]]; then echo "setsebool -P $name on"; fi
+    done
+    [[ ${conf[selinux_port]-} ]] || return 0
+    labels=$(semanage port -l 2>/dev/null) || true
+    while read -r protocol port; do
+        if grep -qE "^http_port_t +$protocol .* $port(,|\$)" <<<"$labels"; then
+            continue
+        elif grep -qE " $protocol .* $port(,|\$)" <<<"$labels"; then
+            echo "semanage port -m -t http_port_t -p $protocol $port"
+        else
+            echo "semanage port -a -t http_port_t -p $protocol $port"
+        fi
+    done <<<"${conf[selinux_port]}"
+}
+
+configure_selinux() { # check|apply
+    local words
+    [[ ${conf[selinux_boolean]-} ]] || return 0
+    while read -ra words; do
+        # A port that has a label belongs to another service, which a new label could break.
+        if [[ ${words[2]} != -m ]] && hash "${words[0]}" 2>/dev/null; then
+            if [[ $1 == check ]]; then
+                add_problem "SELinux needs \`${words[*]}\`"
+                continue
+            elif "${words[@]}" &>/dev/null; then
+                continue
+            fi
+        elif [[ $1 == apply ]]; then
+            continue # The comparison has reported it.
+        fi
+        report manual "SELinux can block $service. Run \`${words[*]}\`." "$node: run \`${words[*]}\` for SELinux"
+    done < <(list_selinux_commands)
+}

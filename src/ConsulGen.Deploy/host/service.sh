@@ -1,0 +1,125 @@
+# shellcheck shell=bash disable=SC2004,SC2119,SC2120,SC2034,SC2154 # common.sh declares the globals
+# --- The service that runs Consul or the proxy: $service of $service_manager ---
+
+control() { # pid|stop|disable|reload|restart, or: log SECONDS
+    case $service_manager:$1 in
+        supervisor:pid) supervisorctl pid "$service" ;;
+        supervisor:log) supervisorctl tail -50000 "$service" ;;
+        supervisor:stop | supervisor:disable) supervisorctl stop "$service" ;;
+        supervisor:reload) supervisorctl signal HUP "$service" ;;
+        supervisor:restart)
+            supervisorctl stop "$service"
+            supervisorctl update "$service"
+            supervisorctl start "$service" || true
+            ;;
+        *:pid) systemctl show -p MainPID --value "$service" ;;
+        *:log) journalctl -u "$service" --since "-$2s" -o cat --no-pager ;;
+        *:disable) systemctl disable --now "$service" ;;
+        *:restart) enable_service && systemctl restart "$service" ;;
+        *) systemctl "$1" "$service" ;;
+    esac
+}
+
+with_old_service() { service_manager=$old_service_manager service=$old_service "$@"; } # COMMAND...
+
+enable_service() { # Each of the two commands makes systemd read all units again.
+    if [[ $(systemctl is-enabled "$service" 2>/dev/null) != enabled ]]; then
+        systemctl unmask --quiet "$service" && systemctl enable --quiet "$service"
+    fi
+}
+
+forget_service() { # whose files are gone
+    case $old_service_manager in
+        supervisor) supervisorctl update "$old_service" ;;
+        nginx) systemctl try-reload-or-restart nginx ;;
+    esac &>/dev/null || true
+}
+
+is_service_manager_running() {
+    case $service_manager in
+        supervisor) [[ $has_service_manager ]] || supervisorctl pid &>/dev/null ;;
+        none) false ;;
+        *) [[ -d /run/systemd/system ]] ;;
+    esac
+}
+
+find_service_manager() {
+    has_service_manager=''
+    if [[ ! $root ]] && is_service_manager_running; then has_service_manager=1; fi
+}
+
+find_process() { # [PID]
+    local pid fields
+    process=''
+    pid=${1:-$(control pid 2>/dev/null)} || true
+    if [[ $pid =~ ^[1-9][0-9]*$ ]] && read -ra fields 2>/dev/null <"/proc/$pid/stat"; then
+        process=$pid:${fields[21]}
+    fi
+}
+
+is_listening() {
+    local port sockets
+    for port in ${conf[listens]-}; do
+        sockets=$(ss -Hltnp "sport = :$port")
+        [[ $sockets ]] || return 1
+        # The main process of a proxy leaves its sockets to its workers.
+        [[ $role == load_balancer || $sockets == *"pid=${process%:*},"* ]] || return 1
+    done
+}
+
+# Through its API, Consul answers when it has loaded the files. With ACLs, no token on this host may ask for that.
+reload_through_api() {
+    [[ ${installed[api]-} && ! ${conf[agent_token]-} && -x $binary ]] || return 1
+    CONSUL_HTTP_ADDR=${installed[api]} CONSUL_CACERT=${installed[ca]} CONSUL_CLIENT_CERT=${installed[cert]} \
+        CONSUL_CLIENT_KEY=${installed[key]} timeout 60 "$binary" reload 2>&1
+}
+
+# After a signal, Consul says only in its log that it rejects new files, and goes on with the old ones.
+last_rejection() { control log 600 2>/dev/null | grep 'Reload config failed' | tail -n 1 || true; }
+
+reload_or_restart() { # reload|restart: false if the service doesn't run well afterwards. Prints why, if it knows.
+    local answer started rejection deadline=$((SECONDS + 30))
+    if [[ $1 == reload && $role != load_balancer ]] && is_listening; then
+        if answer=$(reload_through_api); then
+            return 0
+        elif [[ $answer == *'response code: 500'* ]]; then
+            echo "$answer"
+            return 1
+        fi
+    fi
+    rejection=$(last_rejection)
+    control "$1" &>/dev/null || return 1
+    find_process
+    started=$process
+    while [[ $started && -d /proc/${started%:*} ]] && ! is_listening; do
+        if ((SECONDS < deadline)); then
+            sleep 0.1
+        elif [[ $role == load_balancer ]]; then
+            echo "It doesn't listen on all of its ports: ${conf[listens]//$'\n'/, }."
+            return 1
+        else
+            break # An agent that waits for its first certificate listens only later.
+        fi
+    done
+    sleep 1
+    find_process
+    [[ $process && $process == "$started" && $(last_rejection) == @("$rejection"|) ]]
+}
+
+describe_log() { # LOG: first the line that says why a program failed, then the last lines
+    local pattern cause lines
+    lines=$(grep -vE '\[(INFO|DEBUG|TRACE)\]|^==> (Starting|Consul agent|Log data)|^ *$' <<<"$1") || true
+    # From the most to the least specific. The last lines are usually systemd's, and say only that it failed.
+    for pattern in 'Error starting|Reload config failed|^==> |^panic|\[emerg\]|Failed at step' \
+        '\[(ERROR|ERR|ALERT)\]' '^[^ ]*[^e]: |[Ee]rror' .; do
+        cause=$(grep -E "$pattern" <<<"$lines" | tail -n 1) || true
+        [[ ! $cause ]] || break
+    done
+    printf '%s\nIts log:\n%s\n' "${cause:-Its log is empty.}" "$(tail -n 20 <<<"$lines")"
+}
+
+version_of() { # PROGRAM: such as 1.21.4 or 1.21.4+ent. Empty if it isn't Consul.
+    timeout 60 "$1" version 2>/dev/null | sed -n '1s/^Consul v\{0,1\}\([0-9.]*\)[^+]*\(+ent\)\{0,1\}.*/\1\2/p' || true
+}
+
+checksum_of() { sha256sum <"$1" | cut -d' ' -f1; } # FILE
