@@ -2,6 +2,7 @@
 # Nomad, Vault and Traefik on top of Consul, and the rights of people and CI. docs/apps.md explains it.
 consulgen: 1
 name: apps
+deploy: { vendor: false }
 consul: { version: 2.0.4 }
 agent: { data_dir: /opt/consul }
 gossip: {}

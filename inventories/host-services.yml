@@ -3,6 +3,7 @@
 # Three servers, a client and two load balancers, with a firewall, backups, DNS forwarding and a virtual IP.
 consulgen: 1
 name: host-services
+deploy: { vendor: false }
 
 consul: { version: 2.0.4 }
 

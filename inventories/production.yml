@@ -4,6 +4,7 @@
 # keeps working if one zone fails. It passes `consulgen lint --profile production`.
 consulgen: 1
 name: production
+deploy: { vendor: false }
 
 consul: { version: 2.0.4 }
 

@@ -219,9 +219,4 @@ public sealed record Compilation
 
     /// <summary>Null if there are errors.</summary>
     public Bundle? Build() => Topology is null || HasErrors ? null : BundleBuilder.Build(Topology);
-
-    /// <summary>
-    /// The bundle for containers on one machine. Null if there are errors, or if no datacenter has servers.
-    /// </summary>
-    public Bundle? BuildForCompose() => Topology is null || HasErrors ? null : BundleBuilder.BuildForCompose(Topology);
 }

@@ -57,7 +57,9 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
         var hosts = change
             .Agents.Where(a => a.Update is HostUpdate.Remove or HostUpdate.Replace)
             .Select(a => (Host)a.Old!)
-            .Concat(change.LoadBalancers.Where(b => b.Update == HostUpdate.Remove).Select(b => b.Old!))
+            .Concat(
+                change.LoadBalancers.Where(b => b.Update is HostUpdate.Remove or HostUpdate.Replace).Select(b => b.Old!)
+            )
             .Where(h => h.IsManaged)
             .ToList();
         var paths = hosts.Select(h => h.BundlePath).ToHashSet(StringComparer.Ordinal);

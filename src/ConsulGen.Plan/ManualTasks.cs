@@ -93,8 +93,8 @@ internal static class ManualTasks
         foreach (var datacenter in change.Datacenters)
         {
             if (change.IsAbandoned(datacenter.Name))
-                yield return $"Stop the agents of {datacenter.Name}. The playbook can't see a separate cluster that "
-                    + "the inventory no longer has.";
+                yield return $"Stop the agents of {datacenter.Name}. A deployment can't find them, because no "
+                    + "server stays that has recorded them.";
             if (HasGateways(datacenter.New) && !HasGateways(datacenter.Old))
                 yield return $"Start Envoy for the mesh gateways of {datacenter.Name}, unless it runs. Other "
                     + "datacenters can't reach its servers before that.";

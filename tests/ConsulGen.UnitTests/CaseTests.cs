@@ -3,7 +3,7 @@ using System.IO.Enumeration;
 namespace ConsulGen.Tests;
 
 /// <summary>
-/// Each file in <c>Cases/lint</c>, <c>emit</c>, <c>compose</c>, <c>graph</c> and <c>plan</c> is a test. The
+/// Each file in <c>Cases/lint</c>, <c>emit</c>, <c>graph</c> and <c>plan</c> is a test. The
 /// <c>.verified.txt</c> next to it contains the expected result.
 /// </summary>
 public class CaseTests
@@ -13,8 +13,6 @@ public class CaseTests
     public static TheoryData<string> PlanCases => Cases.Names("plan");
 
     public static TheoryData<string> EmitCases => Cases.Names("emit");
-
-    public static TheoryData<string> ComposeCases => Cases.Names("compose");
 
     public static TheoryData<string> GraphCases => Cases.Names("graph");
 
@@ -90,15 +88,6 @@ public class CaseTests
         return Snapshot.CheckFiles(files.Where(file => patterns.Any(p => Matches(p, file.Path))), "emit/" + name);
 
         static bool Matches(string pattern, string path) => FileSystemName.MatchesSimpleExpression(pattern, path);
-    }
-
-    [Theory]
-    [MemberData(nameof(ComposeCases))]
-    public Task build_for_containers_writes_these_files(string name)
-    {
-        var bundle = Inputs.Compile(Cases.Inventory("compose", name), name).BuildForCompose();
-        Assert.NotNull(bundle);
-        return Snapshot.CheckFiles(bundle.Files.Where(f => f.Path is "compose.yml" or "README.md"), "compose/" + name);
     }
 
     [Theory]

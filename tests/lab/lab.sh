@@ -366,6 +366,8 @@ printf '%s\n' '[all:vars]' 'ansible_user=deploy' "ansible_ssh_common_args='-J de
 
 export INVENTORY=$HOME/${input##*/}
 cp -r -- "$input" "$INVENTORY"
+# Most examples leave out the playbook.
+[[ -d $INVENTORY ]] || sed -i '/^deploy: { vendor: false }$/d' "$INVENTORY"
 consulgen build "$INVENTORY" -o "$HOME/bundles" --quiet || exit
 cd "$HOME"/bundles/* || exit
 

@@ -4,7 +4,6 @@ namespace ConsulGen.Cli;
 
 [Example("consulgen build prod.yml")]
 [Example("consulgen build prod.yml --check")]
-[Example("consulgen build prod.yml --format compose")]
 [CommandGroup("Build")]
 [Verb("build", HelpText = "Check an inventory and write the files for every host.")]
 internal sealed class BuildOptions : CommonOptions
@@ -15,14 +14,6 @@ internal sealed class BuildOptions : CommonOptions
     [Option('o', "output", Default = "output", MetaValue = "DIR", HelpText = "Write the bundle to DIR/NAME.")]
     public string Output { get; set; } = "output";
 
-    [Choices(BuildCommand.Hosts, BuildCommand.Compose)]
-    [Option(
-        "format",
-        Default = BuildCommand.Hosts,
-        HelpText = "hosts, or compose to run the cluster in containers (DIR/NAME-compose)."
-    )]
-    public string Format { get; set; } = BuildCommand.Hosts;
-
     [Option("check", HelpText = "Write nothing. Exit with 1 if the bundle is out of date.")]
     public bool Check { get; set; }
 
@@ -32,10 +23,6 @@ internal sealed class BuildOptions : CommonOptions
 
 internal static class BuildCommand
 {
-    public const string Hosts = "hosts";
-
-    public const string Compose = "compose";
-
     public static int Run(BuildOptions options, CliContext context) =>
         options.Watch
             ? FileWatcher.Run([options.Inventory], context, watched => Build(options, watched))
@@ -43,8 +30,6 @@ internal static class BuildCommand
 
     private static int Build(BuildOptions options, CliContext context)
     {
-        if (options.Format is not (Hosts or Compose))
-            return context.RefuseFormat(options.Format, Hosts, Compose);
         context.Progress.Begin("Checking the inventory");
         _ = Task.Run(BundleBuilder.LoadTemplates);
         return BaseInventory
@@ -63,13 +48,8 @@ internal static class BuildCommand
         if (code != ExitCode.Ok)
             return code;
         // With --fail-on above error, the inventory can still have errors.
-        if ((options.Format == Hosts ? compilation.Build() : compilation.BuildForCompose()) is not { } bundle)
-        {
-            if (!compilation.HasErrors)
-                context.Error.WriteLine("consulgen: No datacenter has servers that can run in containers.");
+        if (compilation.Build() is not { } bundle)
             return ExitCode.GateFails;
-        }
-
         if (options.Output.Length == 0)
         {
             context.Error.WriteLine("consulgen: --output is empty. To write to this directory, use --output .");
@@ -93,7 +73,6 @@ internal static class BuildCommand
                 : $"{Target(options, bundle)} is out of date: "
                     + $"{Quantity.Format(changes.Changes.Length, "file differs", "files differ")}. Run: consulgen "
                     + $"build {options.Inventory}{(options.Output == "output" ? "" : $" -o {options.Output}")}"
-                    + (options.Format == Hosts ? "" : $" --format {options.Format}")
         );
         return changes.IsUpToDate ? ExitCode.Ok : ExitCode.GateFails;
     }

@@ -21,7 +21,7 @@ internal sealed class SecretsOptions : CommandOptions
     [Option("from", MetaValue = "DIR", HelpText = "Take over the secrets of a running cluster from this directory.")]
     public string? From { get; set; }
 
-    [Option("check", HelpText = "Read only public files. Exit with 1 if a secret is missing or expires soon.")]
+    [Option("check", HelpText = "Write nothing. Exit with 1 if a secret is missing, damaged or expires soon.")]
     public bool Check { get; set; }
 
     [Option("rotate", MetaValue = "NAME", HelpText = "Replace one secret: gossip.key, ca, a token or a host's key.")]

@@ -9,6 +9,20 @@ internal sealed class AnsibleVault(string passwordFile, ProgressLine progress)
 
     public static bool IsEncrypted(string text) => text.StartsWith("$ANSIBLE_VAULT;", StringComparison.Ordinal);
 
+    /// <summary>
+    /// Whether an encrypted file has all its parts in hex: a salt, an HMAC of 32 bytes, and whole AES blocks. Only the
+    /// password shows other damage. Source: "Ansible Vault payload format 1.1 - 1.2" in Ansible's documentation.
+    /// </summary>
+    public static bool IsComplete(string text)
+    {
+        var payload = string.Concat(text.Split('\n', StringSplitOptions.TrimEntries).Skip(1));
+        return payload.Length % 2 == 0
+            && payload.All(char.IsAsciiHexDigit)
+            && Encoding.ASCII.GetString(Convert.FromHexString(payload)).Split('\n') is [_, { Length: 64 }, var data]
+            && data.Length > 0
+            && data.Length % 32 == 0;
+    }
+
     /// <param name="file">For messages.</param>
     /// <exception cref="SecretsException">The password is wrong, or the file is damaged.</exception>
     public string Decrypt(string text, string file) => Run(text, file, "decrypt");

@@ -10,6 +10,7 @@ internal sealed class CertificateAuthority
     private const string Name = "Consul Agent CA";
     private const string ClientAuth = "1.3.6.1.5.5.7.3.2";
     private const string ServerAuth = "1.3.6.1.5.5.7.3.1";
+    private const string AnyUsage = "2.5.29.37.0";
     private const int ValidYears = 10;
     private const int SerialBytes = 16;
     private const int LongestCommonName = 64;
@@ -17,17 +18,27 @@ internal sealed class CertificateAuthority
     /// <summary>Clocks of hosts may be slow.</summary>
     private static readonly TimeSpan ClockDifference = TimeSpan.FromHours(1);
 
+    /// <summary>MD5 and SHA-1, with RSA or ECDSA. Go 1.18 and later reject them, except in a root.</summary>
+    private static readonly ImmutableArray<string> WeakSignatures =
+    [
+        "1.2.840.113549.1.1.4",
+        "1.2.840.113549.1.1.5",
+        "1.2.840.10045.4.1",
+    ];
+
+    private readonly string _path;
+
     /// <param name="files">Every CA that hosts trust. The one with the key issues, or else the first.</param>
     /// <param name="store">For messages.</param>
     /// <exception cref="SecretsException">The files don't belong together, or a certificate is no CA.</exception>
     public CertificateAuthority(PemFile files, SecretStore store)
     {
-        Files = files;
+        (Files, _path) = (files, store.Describe(SecretFiles.Ca));
         if (!files.Certificates.All(CanSign))
-            throw new SecretsException($"{store.Describe(SecretFiles.Ca)} contains a certificate that is not a CA.");
+            throw new SecretsException($"{_path} contains a certificate that is not a CA.");
         var issuer = files.Certificates.FirstOrDefault(c => files.Key?.Matches(c) ?? true)
             ?? throw store.Damaged(SecretFiles.CaKey, $"is not the key of a certificate in {SecretFiles.Ca}");
-        Chain = BuildChain([issuer]) is [_, ..] chain ? chain : [issuer];
+        Chain = BuildChain([issuer]) is (var chain, X509ChainStatusFlags.NoError) ? chain : [issuer];
     }
 
     public static TimeSpan CertificateLifetime { get; } = TimeSpan.FromDays(365);
@@ -61,7 +72,22 @@ internal sealed class CertificateAuthority
     }
 
     /// <summary>The new certificate, and intermediate ones for callers that trust only the root.</summary>
+    /// <exception cref="SecretsException">Consul would reject it, because of the limits of this CA.</exception>
     public ImmutableArray<X509Certificate2> Issue(RequiredCertificate required, PublicKey key, DateTimeOffset now)
+    {
+        if (Dates.Expires <= now)
+            throw Unusable("the CA has expired");
+        var certificates = Create(required, key, now);
+        return FindFault(certificates, required, now.UtcDateTime) is { } fault ? throw Unusable(fault) : certificates;
+
+        SecretsException Unusable(string reason) =>
+            new(
+                $"Consul would reject a certificate for {required.Holder} from the CA in {_path}, because {reason}. "
+                    + "Use another CA."
+            );
+    }
+
+    private ImmutableArray<X509Certificate2> Create(RequiredCertificate required, PublicKey key, DateTimeOffset now)
     {
         var common = required.Names[0].Split(':', 2)[1];
         var request = NewRequest(common[..Math.Min(common.Length, LongestCommonName)], key);
@@ -100,26 +126,54 @@ internal sealed class CertificateAuthority
 
     /// <summary>Why a host can't use its certificate, as in "it has expired". Null if it can.</summary>
     /// <param name="certificates">The host's certificate, and intermediate ones.</param>
+    /// <remarks>These are the checks of <c>Certificate.Verify</c> in Go's crypto/x509, which Consul uses.</remarks>
     public string? FindFault(ImmutableArray<X509Certificate2> certificates, RequiredCertificate required, DateTime now)
     {
-        var issuers = BuildChain(certificates).Skip(1);
+        var (chain, status) = BuildChain(certificates);
+        var issuers = status.HasFlag(X509ChainStatusFlags.NotSignatureValid) ? [] : chain.Skip(1);
         // While a CA is replaced, hosts trust two. Only the one whose key is here stays.
         if (!(Files.Key is { } key ? issuers.Take(1).Any(key.Matches) : issuers.Any(Files.Certificates.Contains)))
             return "another CA issued it";
         if (!HasNames(certificates[0], required))
             return "it doesn't have the host's names";
-        var usages = certificates[0].Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault();
+        if (status != X509ChainStatusFlags.NoError)
+            return Describe(status, required);
         string[] needed = required.Agent is { IsServer: true } ? [ClientAuth, ServerAuth] : [ClientAuth];
-        if (usages is not null && Array.Exists(needed, usage => usages.EnhancedKeyUsages[usage] is null))
+        if (!Allows(certificates[0], needed))
             return "its key usage doesn't allow TLS between agents";
-        var (notBefore, expires) = DatesOf(certificates);
+        if (!issuers.All(issuer => Allows(issuer, needed)))
+            return "the extended key usage of its CA doesn't allow both serverAuth and clientAuth";
+        if (chain.Except(Files.Certificates).Any(c => WeakSignatures.Contains(c.SignatureAlgorithm.Value!)))
+            return "it is signed with SHA-1 or MD5";
+        var (notBefore, expires) = DatesOf(chain);
         return expires <= now ? "it has expired"
             : notBefore > now ? "it isn't valid yet"
             : null;
     }
 
-    /// <summary>The first certificate and its issuers. Empty if a signature is wrong. Dates don't count.</summary>
-    private ImmutableArray<X509Certificate2> BuildChain(ImmutableArray<X509Certificate2> certificates)
+    private static string Describe(X509ChainStatusFlags status, RequiredCertificate required)
+    {
+        const X509ChainStatusFlags NameConstraints =
+            X509ChainStatusFlags.HasNotPermittedNameConstraint
+            | X509ChainStatusFlags.HasExcludedNameConstraint
+            | X509ChainStatusFlags.InvalidNameConstraints;
+        if ((status & NameConstraints) != 0)
+            return $"the name constraints of its CA don't allow all of {string.Join(", ", required.Names)}";
+        return status.HasFlag(X509ChainStatusFlags.InvalidBasicConstraints)
+            ? "its chain is longer than a CA allows, or has an issuer that is not a CA"
+            : $"its chain is invalid ({status})";
+    }
+
+    private static bool Allows(X509Certificate2 certificate, string[] usages) =>
+        certificate
+            .Extensions.OfType<X509EnhancedKeyUsageExtension>()
+            .Select(extension => extension.EnhancedKeyUsages)
+            .All(allowed => allowed[AnyUsage] is not null || usages.All(usage => allowed[usage] is not null));
+
+    /// <summary>The first certificate and its issuers, and what is wrong with them. Dates don't count.</summary>
+    private (ImmutableArray<X509Certificate2> Chain, X509ChainStatusFlags Status) BuildChain(
+        ImmutableArray<X509Certificate2> certificates
+    )
     {
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
@@ -127,10 +181,12 @@ internal sealed class CertificateAuthority
         chain.ChainPolicy.ExtraStore.AddRange(certificates[1..].ToArray());
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
-        // An intermediate CA is enough.
-        chain.ChainPolicy.VerificationFlags =
-            X509VerificationFlags.IgnoreNotTimeValid | X509VerificationFlags.AllowUnknownCertificateAuthority;
-        return chain.Build(certificates[0]) ? [.. chain.ChainElements.Select(e => e.Certificate)] : [];
+        // An intermediate CA is enough, and the caller has its own clock.
+        const X509ChainStatusFlags Ignored =
+            X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.NotTimeValid;
+        _ = chain.Build(certificates[0]);
+        var status = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
+        return ([.. chain.ChainElements.Select(e => e.Certificate)], status & ~Ignored);
     }
 
     /// <summary>

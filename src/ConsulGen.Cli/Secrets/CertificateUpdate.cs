@@ -166,7 +166,11 @@ internal sealed class CertificateUpdate(ClusterUpdate update)
             var next = offered.Certificates.IsEmpty ? CreateCa(PrivateKey.Create()) : offered;
             if (next.Key is null || next.Key.Pem == stored.Key?.Pem)
                 throw new SecretsException("--from needs the certificate and the key of another CA.");
-            _ = new CertificateAuthority(next, update.Source ?? _store);
+            // Find out now, and not after all hosts trust it, whether this CA can issue their certificates.
+            var nextCa = new CertificateAuthority(next, update.Source ?? _store);
+            var trialKey = PrivateKey.Create().PublicKey;
+            foreach (var required in update.Required.Certificates)
+                nextCa.Issue(required, trialKey, _now);
             _store.KeepPrevious(Ca, stored.Text);
             _store.Set(NextCaKey, next.Key.Pem);
             update.Report("created", "second CA", reason: "hosts will trust both, and keep their certificates");

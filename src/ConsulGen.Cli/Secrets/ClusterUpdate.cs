@@ -57,6 +57,8 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
         }
 
         store.CheckPrevious();
+        var retired = store.Entries.Keys.Where(reference => SecretStore.FileOf(reference) == Retired);
+        store.CheckFile(Retired, retired);
         var values = new SecretValues(this);
         foreach (var value in required.Values)
             run.Try(() => values.Update(value));
@@ -68,13 +70,15 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
         DeleteUnneeded();
     }
 
-    /// <summary>Like <see cref="Update"/> for <c>--check</c>. It reads only the index and certificates.</summary>
+    /// <summary>Like <see cref="Update"/> for <c>--check</c>. It needs only the index and certificates.</summary>
     public void Check()
     {
         if (store.Index is null)
             throw new SecretsException($"{store.Describe(SecretFiles.Index)} is missing.");
         foreach (var value in required.Values.Where(v => !store.Entries.ContainsKey(v.Reference)))
             run.Problems.Add($"{store.Describe(value.Reference)} is missing.");
+        foreach (var (file, references) in store.SecretFileReferences)
+            run.Try(() => store.CheckFile(file, references));
         if (!required.NeedsCa)
             return;
         var ca = new CertificateAuthority(ReadPublic(Ca), store);

@@ -38,14 +38,16 @@ internal sealed class SecretStore
     /// <summary>The index with all changes so far.</summary>
     public SortedDictionary<string, IndexEntry> Entries { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Secret files in the index that aren't encrypted on disk.</summary>
-    public IEnumerable<string> PlainFiles =>
+    /// <summary>The references in each file that isn't public. <c>previous.json</c> has none of its own.</summary>
+    public IEnumerable<(string File, IEnumerable<string> References)> SecretFileReferences =>
         Entries
             .Where(e => e.Value.Expires is null)
-            .Select(e => FileOf(e.Key))
-            .Append(SecretFiles.Previous)
-            .Distinct(StringComparer.Ordinal)
-            .Where(f => ReadFile(f) is { } text && !AnsibleVault.IsEncrypted(text));
+            .GroupBy(e => FileOf(e.Key), e => e.Key, (file, references) => (file, references))
+            .Append((SecretFiles.Previous, []));
+
+    /// <summary>Secret files in the index that aren't encrypted on disk.</summary>
+    public IEnumerable<string> PlainFiles =>
+        SecretFileReferences.Select(f => f.File).Where(f => ReadFile(f) is { } text && !AnsibleVault.IsEncrypted(text));
 
     public static string FileOf(string reference) => reference.Split('#')[0];
 
@@ -116,8 +118,39 @@ internal sealed class SecretStore
     {
         if (Entries.GetValueOrDefault(reference) is not { Previous: not null } entry)
             return;
-        Put($"{SecretFiles.Previous}#{reference}", null);
+        var previous = $"{SecretFiles.Previous}#{reference}";
+        // Without a deployment since the rotation, the cluster accepts only this token.
+        if (reference == SecretFiles.ManagementToken && Get(previous) is { } token)
+            Retire(token);
+        Put(previous, null);
         Entries[reference] = entry with { Previous = null };
+    }
+
+    /// <summary>Keeps a management token that a cluster or one of its backups can still have.</summary>
+    public void Retire(string token) => Set($"{SecretFiles.Retired}#{Hash(token)[..16]}", token);
+
+    /// <summary>
+    /// Checks a secret file against the index, without a password. It can be missing, as in a checkout with only the
+    /// public files.
+    /// </summary>
+    public void CheckFile(string file, IEnumerable<string> references)
+    {
+        if (ReadFile(file) is not { } text)
+            return;
+        if (_vault is null && AnsibleVault.IsEncrypted(text))
+        {
+            if (!AnsibleVault.IsComplete(text))
+                throw Damaged(file);
+        }
+        else if (file == SecretFiles.Previous)
+            CheckPrevious();
+        else if (!references.All(reference => ReadValue(reference) is { } value && Matches(reference, value)))
+            throw Damaged(file, text.Length == 0 ? "is empty" : $"is not the one in {SecretFiles.Index}");
+
+        string? ReadValue(string reference) =>
+            reference.EndsWith("-key.pem", StringComparison.Ordinal) && reference == file
+                ? PemFile.ReadKey(this, file).Pem
+                : Get(reference)?.TrimEnd('\r');
     }
 
     /// <summary>Checks that <c>previous.json</c> has exactly the values in the index.</summary>

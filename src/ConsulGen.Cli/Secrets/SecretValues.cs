@@ -43,7 +43,7 @@ internal sealed class SecretValues(ClusterUpdate update)
         var found = stored ?? offered?.Value;
         if (
             found is null
-            && required.Kind is not (SecretKind.Token or SecretKind.Given)
+            && required.Kind is not (SecretKind.Token or SecretKind.StateKey or SecretKind.Given)
             && !update.MayCreate(reference)
         )
             return;

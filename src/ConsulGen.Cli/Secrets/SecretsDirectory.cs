@@ -150,7 +150,7 @@ internal sealed class SecretsDirectory : IDisposable
     {
         for (var directory = path; directory is not null; directory = Path.GetDirectoryName(directory))
         {
-            var files = new[] { Manifest.FileName, "install.sh" };
+            var files = new[] { Manifest.FileName, "topology.svg" };
             if (Array.TrueForAll(files, f => File.Exists(Path.Join(directory, f))))
                 return directory;
         }

@@ -9,22 +9,12 @@ public static class BundleBuilder
     public static void LoadTemplates() =>
         _ = (TemplateSet.LoadBuiltIn("README.md"), TemplateSet.LoadBuiltIn("consul.service"), TemplateModels.Default);
 
-    public static Bundle Build(Topology topology) => Build(topology, SharedFiles);
-
-    /// <summary>The bundle for containers on one machine. Null if there are no servers.</summary>
-    public static Bundle? BuildForCompose(Topology topology) =>
-        ComposeTopology.Create(topology) is not { } rehearsal
-            ? null
-            : Build(rehearsal.Topology, t =>
-                EmitterCatalog.Compose.SelectMany(e => e.Emit(t)).Concat(ComposeEmitter.Emit(rehearsal, topology))
-            );
-
-    private static Bundle Build(Topology topology, Func<Topology, IEnumerable<BundleFile>> sharedFiles)
+    public static Bundle Build(Topology topology)
     {
         var hosts = topology.Managed.Hosts.OrderBy(h => h.BundlePath + "/", StringComparer.Ordinal).ToList();
         CheckDistinct(hosts.Select(h => h.BundlePath));
         // Creating these few files takes as long as those of all hosts, so do it only once.
-        var shared = new Lazy<List<BundleFile>>(() => InOrder([.. sharedFiles(topology)]));
+        var shared = new Lazy<List<BundleFile>>(() => InOrder([.. SharedFiles(topology)]));
         return new Bundle(topology.Name, hosts.Count + 2, part => part == 0
                 ? shared.Value.FindAll(f => string.CompareOrdinal(f.Path, Hosts) < 0)
             : part <= hosts.Count ? FilesOf(hosts[part - 1], topology)
@@ -102,7 +92,13 @@ public static class BundleBuilder
 
     /// <summary>The files that belong to no host, except the manifest.</summary>
     public static IEnumerable<BundleFile> SharedFiles(Topology topology) =>
-        EmitterCatalog.Topology.SelectMany(e => e.Emit(topology));
+        EmitterCatalog
+            .Topology.SelectMany(e => e.Emit(topology))
+            .Concat(topology.Deploy.Vendor ? EngineFiles(topology) : []);
+
+    /// <summary>The playbook and <c>install.sh</c>, also if the bundle leaves them out.</summary>
+    public static IEnumerable<BundleFile> EngineFiles(Topology topology) =>
+        EmitterCatalog.Engine.SelectMany(e => e.Emit(topology));
 
     /// <summary>Replaces secrets whose value is in the inventory.</summary>
     private static Host InlinePlaintextSecrets(Host host, Topology topology) =>

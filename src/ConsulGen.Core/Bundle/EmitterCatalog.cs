@@ -33,15 +33,12 @@ internal static class EmitterCatalog
         new PrometheusEmitter(),
         new AlertRulesEmitter(),
         new DashboardEmitter(),
-        new InstallEmitter(),
         new ReadmeEmitter(),
         new DeployEmitter(),
         new RecoveryEmitter(),
         new ClusterEmitter(),
     ];
 
-    /// <summary>Emitters for a Compose bundle, which needs no deployment or recovery, and has another README.</summary>
-    public static readonly ImmutableArray<ITopologyEmitter> Compose = Topology.RemoveAll(e =>
-        e is ReadmeEmitter or DeployEmitter or RecoveryEmitter
-    );
+    /// <summary>The code that is the same in every bundle, unless <c>deploy.vendor</c> leaves it out.</summary>
+    public static readonly ImmutableArray<ITopologyEmitter> Engine = [new InstallEmitter(), new PlaybookEmitter()];
 }

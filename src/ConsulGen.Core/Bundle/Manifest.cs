@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Reflection;
 
 namespace ConsulGen.Core;
 
@@ -16,6 +17,11 @@ public sealed record Manifest(IReadOnlyDictionary<string, Manifest.Item> Files)
 
     public const int FormatVersion = 1;
 
+    /// <summary>Such as <c>0.1.0</c>. With a commit, each build of ConsulGen would change all bundles.</summary>
+    private static readonly string ProgramVersion = typeof(Manifest)
+        .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
+        .InformationalVersion;
+
     /// <summary>The length of a file's line without its path, rounded up.</summary>
     private const int LineLength = 107;
 
@@ -28,7 +34,8 @@ public sealed record Manifest(IReadOnlyDictionary<string, Manifest.Item> Files)
     {
         // With 10,000 hosts, a string would need 30 MB.
         var bytes = new ArrayBufferWriter<byte>(files.Sum(f => f.Path.Length + LineLength) + 1024);
-        Append(string.Create(CultureInfo.InvariantCulture, $"{{\n  \"format\": {FormatVersion},\n  \"files\": {{\n"));
+        Append(string.Create(CultureInfo.InvariantCulture, $"{{\n  \"format\": {FormatVersion},\n"));
+        Append("  \"consulgen\": \"", ProgramVersion, "\",\n  \"files\": {\n");
         for (var i = 0; i < files.Count; i++)
         {
             var (path, hash, isExecutable, _) = files[i];

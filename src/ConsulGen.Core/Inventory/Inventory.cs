@@ -11,6 +11,8 @@ public sealed record Inventory(string Name)
     /// <summary>Whether the cluster ran before ConsulGen.</summary>
     public bool IsImported { get; init; }
 
+    public DeploySettings Deploy { get; init; } = new();
+
     public required Level Root { get; init; }
 
     /// <summary>In ordinal order of names.</summary>

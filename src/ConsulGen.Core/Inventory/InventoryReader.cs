@@ -30,6 +30,7 @@ public sealed class InventoryReader
         {
             HasName = root["name"] is YamlScalar { IsNull: false },
             IsImported = root["imported"] is YamlScalar flag && CoreSchema.Resolve(flag).Text == "true",
+            Deploy = DeploySettings.Read(_values.Map(root, "deploy", "inventory", ValueRules.Plain), _findings),
             Root = level,
             Datacenters = [.. ReadDatacenters(root, level).OrderBy(d => d.Name, StringComparer.Ordinal)],
             Federation = FederationChoice.Read(root),

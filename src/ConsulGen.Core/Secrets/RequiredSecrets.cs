@@ -68,6 +68,12 @@ public static class SecretFiles
 
     public const string Previous = "previous.json";
 
+    /// <summary>Dropped management tokens, by their hash. A cluster or a restored backup can still have one.</summary>
+    public const string Retired = "retired.json";
+
+    /// <summary>Signs the deployment state in the KV store. No host gets it.</summary>
+    public const string StateKey = "state.key";
+
     /// <summary>The key of a CA that hosts already trust, and that will replace the current one.</summary>
     public const string NextCaKey = "next-ca-key.pem";
 }
@@ -118,6 +124,9 @@ public enum SecretKind
     /// Eight characters: keepalived ignores the rest. Running load balancers keep the one that they have.
     /// </summary>
     Password,
+
+    /// <summary>A UUID. See <see cref="SecretFiles.StateKey"/>.</summary>
+    StateKey,
 
     /// <summary>Only the user knows it.</summary>
     Given,

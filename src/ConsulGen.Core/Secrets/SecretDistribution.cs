@@ -21,6 +21,9 @@ internal sealed class SecretDistribution
         foreach (var agent in agents)
             AddValues(agent);
         AddVipPassword();
+        var keepsStateInKv = topology.Deploy.Api is not null || !agents.Exists(a => a.IsServer && a.IsManaged);
+        if (keepsStateInKv && (NeedsCa || _values.Count > 0))
+            _values[SecretFiles.StateKey] = new RequiredValue(SecretKind.StateKey, SecretFiles.StateKey, null);
     }
 
     public bool NeedsCa { get; private set; }

@@ -34,8 +34,7 @@ public static class ForbiddenCharacters
 {
     /// <summary>
     /// A private-use character, which HCL 1 uses internally. Inventories can't contain it, so it marks places that are
-    /// replaced later and that no value can imitate: secrets in <c>secrets.json</c>, the description of a unit, and the
-    /// home directory in a Compose file.
+    /// replaced later and that no value can imitate: secrets in <c>secrets.json</c>, and the description of a unit.
     /// </summary>
     public const char Mark = '\ue123';
 

@@ -97,6 +97,11 @@ public sealed class Topology
     /// <inheritdoc cref="Inventory.IsImported"/>
     public bool IsImported { get; init; }
 
+    public DeploySettings Deploy { get; init; } = new();
+
+    /// <summary>Whether a deployment can reach anything: a managed host, or Consul's API.</summary>
+    public bool IsDeployable => Deploy.Api is not null || Hosts.Any(h => h.IsManaged);
+
     /// <summary>Null without Prometheus.</summary>
     public Monitoring? Monitoring { get; init; }
 
@@ -176,45 +181,6 @@ public sealed class Topology
     public T GetOrCreate<T>(Func<Topology, T> create)
         where T : class => (T)_derived.GetOrAdd(typeof(T), _ => create(this));
 
-    /// <summary>The topology with only these hosts, also behind load balancers, under another name.</summary>
-    public Topology WithOnlyHosts(Predicate<Host> isKept, string name) =>
-        Copy(
-            [
-                .. Datacenters
-                    .Select(d => new Datacenter(
-                        d.Name,
-                        d.Span,
-                        d.Servers.RemoveAll(s => !isKept(s)),
-                        d.Clients.RemoveAll(c => !isKept(c)),
-                        [
-                            .. d
-                                .LoadBalancers.Where(b => isKept(b))
-                                .Select(b =>
-                                    b with
-                                    {
-                                        Listeners =
-                                        [
-                                            .. b.Listeners.Select(l =>
-                                                l with
-                                                {
-                                                    Backends = l.Backends.RemoveAll(a => !isKept(a)),
-                                                }
-                                            ),
-                                        ],
-                                    }
-                                ),
-                        ]
-                    )
-                    {
-                        ServersSpan = d.ServersSpan,
-                        Networks = d.Networks,
-                        External = d.External.RemoveAll(s => !isKept(s.Agent)),
-                    })
-                    .Where(d => !d.Agents.IsEmpty),
-            ],
-            name: name
-        );
-
     private Topology OnlyManaged() =>
         Hosts.All(h => h.IsManaged)
             ? this
@@ -238,15 +204,15 @@ public sealed class Topology
         ImmutableArray<Datacenter> datacenters,
         IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>>? files = null,
         TemplateSet? templates = null,
-        string? name = null,
         AclDefinitions? acl = null
     ) =>
-        new(name ?? Name, datacenters)
+        new(Name, datacenters)
         {
             Federation = Federation,
             Secrets = Secrets,
             Monitoring = Monitoring,
             AcceptedRisks = AcceptedRisks,
+            Deploy = Deploy,
             IsImported = IsImported,
             ConfigEntries = ConfigEntries,
             CustomFiles = files ?? CustomFiles,

@@ -38,7 +38,7 @@ internal static class HostUpdates
         var (old, next, keys) = (change.Old, change.New, change.Keys);
         if (old is null || next is null)
             return old is null ? HostUpdate.Add : HostUpdate.Remove;
-        if (Identity(old) != Identity(next))
+        if (IsReplaced(old, next))
             return HostUpdate.Replace;
         if (keys.All(k => k.IsInNoFile))
             return HostUpdate.None;
@@ -51,20 +51,10 @@ internal static class HostUpdates
             : HostUpdate.Restart;
     }
 
-    /// <summary>
-    /// Gossip refuses a new address for a running name, and Consul refuses a new name for a running node ID: issues
-    /// 1580 and 6381 of hashicorp/consul.
-    /// </summary>
-    private static (string, string, string, string, bool, int, int) Identity(Agent agent) =>
-        (
-            agent.Datacenter,
-            agent.Name,
-            agent.NodeName,
-            agent.Address,
-            agent.IsServer,
-            agent.IsServer ? agent.Ports.Server.Number : 0,
-            agent.IsServer ? agent.Ports.SerfLan.Number : 0
-        );
+    /// <summary>The engine knows a host by its datacenter and name, and compares its identity.</summary>
+    public static bool IsReplaced(Host old, Host next) =>
+        (old.Datacenter, old.Name) != (next.Datacenter, next.Name)
+        || HostIdentity.FromHost(old) != HostIdentity.FromHost(next);
 
     private static bool IsBesideConsul(string path, Agent agent) =>
         path is "backup" or "dns_forward" or "firewall"

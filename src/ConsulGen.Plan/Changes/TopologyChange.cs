@@ -40,8 +40,13 @@ public sealed record TopologyChange(
             _ => false,
         };
 
-    /// <summary>Whether a datacenter is a separate cluster that only the old inventory has.</summary>
-    public bool IsAbandoned(string datacenter) => Old.AreSeparate && Datacenter(datacenter) is { New: null };
+    /// <summary>
+    /// Whether a deployment can't see a removed datacenter, because no server stays that has recorded it.
+    /// </summary>
+    public bool IsAbandoned(string datacenter) =>
+        Old.AreSeparate
+        && Datacenter(datacenter) is { New: null }
+        && !Datacenters.Any(d => d.KeptServers.Any(s => s is { Old.IsManaged: true, New.IsManaged: true }));
 
     public DatacenterChange? Datacenter(string name) => Datacenters.FirstOrDefault(d => d.Name == name);
 }
@@ -170,6 +175,7 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
     public HostUpdate Update =>
         Old is null ? HostUpdate.Add
         : New is null ? HostUpdate.Remove
+        : HostUpdates.IsReplaced(Old, New) ? HostUpdate.Replace
         : Keys.All(k => k.IsInNoFile) ? HostUpdate.None
         : Keys.All(k => k.Class == ChangeClass.NoEffect) ? HostUpdate.Files
         : HostUpdate.Reload;

@@ -61,7 +61,7 @@ internal sealed class PlanSimulator
 
             var starting = agents.ConvertAll(agent => changes[agent.BundlePath].First(a => a.New is not null));
             // All replaced clients leave before the first one starts again.
-            if (stage.Action == StageAction.Replace && !agents[0].IsServer)
+            if (stage.Action == StageAction.Replace && agents is [{ IsServer: false }, ..])
                 starting.ForEach(client => simulator.Stop(client.Old!));
             starting.ForEach(agent => simulator.Start(agent, isFirst: stage.Action == StageAction.Bootstrap));
         }

@@ -42,8 +42,10 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         foreach (var (update, action) in InPlace)
             Add(action, agents.Where(a => a.Update == update && !IsFirewallOnly(a.Keys)));
         ChangeClients(agents.Where(a => !a.Agent.IsServer));
-        foreach (var (update, action) in InPlace.Append((HostUpdate.Add, StageAction.Add)))
+        foreach (var (update, action) in InPlace)
             AddBalancers(action, update);
+        AddBalancers(StageAction.Replace, HostUpdate.Replace);
+        AddBalancers(StageAction.Add, HostUpdate.Add);
         AddIf(objects.Writes(ClusterObjects.ExternalService), StageAction.RegisterServices);
 
         var removed = change.Agents.Where(a => a.New is null && !change.IsAbandoned(a.Agent.Datacenter)).ToList();

@@ -67,6 +67,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         {
             HostUpdate.Add => $"new {role}, {HostNames.Short(hosts.Select(h => h.Host.Address).Distinct(), 3)}",
             HostUpdate.Remove => $"removed {role}",
+            HostUpdate.Replace when hosts[0].Host is LoadBalancer => $"replaced {role}: it moves to another machine",
             HostUpdate.Replace => $"replaced {role}: the old agent leaves, and a new one joins without its data",
             HostUpdate.Restart => "restart",
             HostUpdate.Reload => "reload, no restart",

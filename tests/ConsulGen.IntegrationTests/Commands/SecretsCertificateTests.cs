@@ -69,6 +69,81 @@ public sealed class SecretsCertificateTests : SecretsFixture
         Says(message, Fail(Secured, "--new-cluster"));
     }
 
+    [ConsumerTheory("openssl")]
+    [InlineData("nameConstraints=critical,permitted;DNS:example.org", "the name constraints of its CA")]
+    [InlineData("nameConstraints=excluded;IP:10.0.1.0/255.255.255.0", "the name constraints of its CA")]
+    [InlineData("extendedKeyUsage=serverAuth", "the extended key usage of its CA")]
+    [InlineData("extendedKeyUsage=clientAuth", "the extended key usage of its CA")]
+    [InlineData("1.2.3.4=critical,ASN1:NULL", "its chain is invalid")]
+    public void a_ca_whose_certificates_consul_would_reject_is_refused(string extension, string reason)
+    {
+        var company = CreateCa("company", extension);
+        Says(reason, Fail(Secured, "--new-cluster", "--from", company));
+        Succeed(Secured, "--new-cluster");
+        Says(reason, Fail(Secured, "--rotate", "ca", "--from", company));
+    }
+
+    [ConsumerTheory("openssl")]
+    [InlineData("basicConstraints=critical,CA:true,pathlen:0", "its chain is longer than a CA allows")]
+    [InlineData("nameConstraints=critical,permitted;DNS:example.org", "the name constraints of its CA")]
+    [InlineData("extendedKeyUsage=serverAuth", "the extended key usage of its CA")]
+    public void the_limits_of_a_root_apply_to_its_intermediate_ca(string extension, string reason)
+    {
+        var root = CreateCa("root", extension);
+        var company = CreateCa("company", "keyUsage=keyCertSign", "-CA", root + "/ca.pem", "-CAkey", root + "/ca-key.pem");
+        File.AppendAllText(company + "/ca.pem", File.ReadAllText(root + "/ca.pem"));
+        Says(reason, Fail(Secured, "--new-cluster", "--from", company));
+    }
+
+    [ConsumerFact("openssl")]
+    public void the_check_finds_a_host_that_the_ca_does_not_allow()
+    {
+        var company = CreateCa("company", "nameConstraints=permitted;IP:10.0.0.0/255.255.0.0,permitted;IP:127.0.0.1/255.0.0.0");
+        Succeed(Secured, "--new-cluster", "--from", company);
+        Succeed(Secured, "--check");
+        Says("name constraints", Fail(Edit(Secured, "10.0.1.[1:2]", "10.9.1.[1:2]")));
+    }
+
+    [Theory]
+    [InlineData("gossip.key")]
+    [InlineData("tokens.json")]
+    [InlineData("ca-key.pem")]
+    [InlineData("hosts/dc1/web1-key.pem")]
+    [InlineData("previous.json")]
+    public void the_check_finds_an_empty_or_damaged_file(string file)
+    {
+        Succeed(Secured, "--new-cluster");
+        Succeed(Secured, "--rotate", "gossip.key");
+        Succeed(Secured, "--check");
+        var text = Read(file);
+        foreach (var damaged in (string[])["", text[..(text.Length / 2)], "$ANSIBLE_VAULT;1.1;AES256\n3132"])
+        {
+            Write(file, damaged);
+            Says(file, Fail(Secured, "--check"));
+        }
+    }
+
+    /// <summary>Returns a directory for <c>--from</c>.</summary>
+    private string CreateCa(string name, string extension, params string[] options)
+    {
+        var directory = Path.GetDirectoryName(Scratch.Write(name + "/openssl.cnf", "[req]\ndistinguished_name=req\n"))!;
+        string[] constraints = extension.StartsWith("basic", StringComparison.Ordinal)
+            ? []
+            : ["-addext", "basicConstraints=critical,CA:true"];
+        var ran = Run.Program(
+            Programs.Path("openssl"),
+            [
+                .. "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 900 -subj".Split(' '),
+                "/CN=" + name,
+                .. (string[])["-config", directory + "/openssl.cnf", "-addext", extension, .. constraints],
+                .. (string[])["-keyout", directory + "/ca-key.pem", "-out", directory + "/ca.pem", .. options],
+            ]
+        );
+        Assert.True(ran.ExitCode == 0, ran.Error);
+        Now = DateTimeOffset.UtcNow.AddHours(2);
+        return directory;
+    }
+
     [Fact]
     public void your_own_ca_limits_certificates_until_you_replace_it()
     {

@@ -26,6 +26,33 @@ public sealed class SecretsRotationTests : SecretsFixture
 
     public static TheoryData<string> KindsOfFiles => [.. Kinds];
 
+    [Fact]
+    public void a_dropped_management_token_is_retired()
+    {
+        Succeed(Secured, "--new-cluster");
+        var dropped = new List<string>();
+        for (var i = 0; i < 2; i++)
+        {
+            dropped.Add(Read("management.token"));
+            Succeed(Secured, "--rotate", "management.token");
+            Says("isn't finished", Fail(Secured, "--rotate", "management.token"));
+            Succeed(Secured, "--drop-previous", "management.token");
+        }
+
+        Succeed(Secured);
+        Assert.Equal(dropped.Order(), JsonNode.Parse(Read("retired.json"))!.AsObject().Select(p => $"{p.Value}").Order());
+        Write("retired.json", "{}");
+        Says("retired.json", Fail(Secured));
+    }
+
+    [Fact]
+    public void only_a_cluster_with_its_state_in_the_kv_store_has_a_state_key()
+    {
+        Succeed(Secured, "--new-cluster");
+        Assert.DoesNotContain("state.key", Files().Keys);
+        Says("created     state.key", Succeed("deploy: { api: 'https://10.0.0.1:8501' }\n" + Secured).Out);
+    }
+
     [Theory]
     [MemberData(nameof(KindsOfFiles))]
     public void a_damaged_file_is_an_error_that_names_it(string file)
@@ -101,7 +128,8 @@ public sealed class SecretsRotationTests : SecretsFixture
         var files = Files();
         var asksToDeploy = Succeed(Secured, "--drop-previous", name).Error.Contains("Next,", StringComparison.Ordinal);
         Assert.Equal(reference.Contains("token", StringComparison.Ordinal), asksToDeploy);
-        Assert.Equal(["index.json", "previous.json"], ChangedSince(files));
+        string[] retired = name == "management.token" ? ["retired.json"] : [];
+        Assert.Equal(["index.json", "previous.json", .. retired], ChangedSince(files));
         Says("has no previous value", Fail(Secured, "--drop-previous", name));
     }
 

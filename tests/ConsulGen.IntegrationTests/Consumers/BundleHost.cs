@@ -24,9 +24,7 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
         Lazy<(ScratchDirectory DirectoryPath, ProgramResult Ran)>
     > Installations = new(StringComparer.Ordinal);
 
-    /// <summary>Without Compose bundles, which have the same files.</summary>
-    public static IReadOnlyList<string> Bundles { get; } =
-    [.. Children(Repository.PathOf("output")).Where(b => !b.EndsWith("-compose", StringComparison.Ordinal))];
+    public static IReadOnlyList<string> Bundles { get; } = [.. Children(Repository.PathOf("output"))];
 
     public static IReadOnlyList<BundleHost> All { get; } =
     [
@@ -43,7 +41,8 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
     /// <summary>Such as <c>BUNDLE/DATACENTER/NAME</c>, for theories.</summary>
     public string Key => $"{Bundle}/{Datacenter}/{Name}";
 
-    public string Script => Repository.PathOf($"output/{Bundle}/install.sh");
+    /// <summary>It is the same for all bundles, and only one example has it.</summary>
+    public string Script { get; } = Repository.PathOf("output/ha-lb/install.sh");
 
     public string Conf => Path.Join(DirectoryPath, "install.conf");
 

@@ -12,13 +12,7 @@ internal static class BundleReader
     /// <param name="key">An inventory key that these files need.</param>
     /// <param name="script">Reads the files in its arguments, and prints a line with the path for each that is
     /// refused.</param>
-    public static void Read(
-        string file,
-        string script,
-        string version = "",
-        string key = "",
-        Func<Compilation, Bundle?>? build = null
-    )
+    public static void Read(string file, string script, string version = "", string key = "")
     {
         var (failed, read) = (new List<string>(), 0);
         // Some files are rare, so the search for the first one takes longer. A hundred of a kind are enough.
@@ -31,7 +25,7 @@ internal static class BundleReader
             {
                 var text = HostileInventory.Text(seed, HostileInventory.ValueOf(seed), version, key);
                 var compilation = Compilation.Run([new SourceText("inventory.yml", text)], "inventory");
-                if ((build ?? (c => c.Build()))(compilation) is not { } bundle)
+                if (compilation.Build() is not { } bundle)
                     continue;
                 texts[seed] = text;
                 scratch.Write($"{seed}/text", HostileInventory.ValueOf(seed));

@@ -78,35 +78,4 @@ public sealed class TopologyReaderTests
             EOF
             """
         );
-
-    /// <summary>
-    /// Uses docker-compose's Python library, which is faster than a process for each file. An unset variable is only a
-    /// warning.
-    /// </summary>
-    [NamespaceTheory("python3:compose.config")]
-    [InlineData("compose.yml")]
-    public void compose_reads_special_characters_as_values(string file) =>
-        BundleReader.Read(
-            file,
-            $$"""
-            exec {{Programs.Find("python3:compose.config")}} -W ignore - "$@" <<'EOF'
-            import logging, os, sys
-            from compose.config import config
-            from compose.config.environment import Environment
-            def texts(node):
-                if isinstance(node, dict): node = [*node, *node.values()]
-                if isinstance(node, (list, tuple)): return [t for inner in node for t in texts(inner)]
-                return [str(node)]
-            for path in sys.argv[1:]:
-                logging.basicConfig(stream=sys.stdout, format=path + ': %(message)s', force=True)
-                text = open(os.path.dirname(path) + '/text', newline='').read()
-                try:
-                    read = config.load(config.find(os.path.dirname(path), [path], Environment({'HOME': '/root'})))
-                    for said in texts([read.services, read.volumes, read.networks]):
-                        assert 'zq' not in said or text in said, f'{said!r} has not {text!r}'
-                except Exception as problem: print(path + ':', repr(problem))
-            EOF
-            """,
-            build: c => c.BuildForCompose()
-        );
 }

@@ -112,7 +112,7 @@ public sealed class ReplacedTemplateTests : IDisposable
     [InlineData("haproxy.cfg", "a\n  {% if has_dns_names %}\n  {% fi %}\n", "3:", "fi")]
     [InlineData("haproxy.cfg", "a\n{{ listeners }}", "2:4", "is a mapping, not text")]
     [InlineData("alerts.yml", "groups: [", "1:1", "isn't valid YAML")]
-    [InlineData("compose-README.md", "{{ nme }}", "1:4", "Did you mean `name`?")]
+    [InlineData("README.md", "{{ nme }}", "1:4", "Did you mean `name`?")]
     public void a_mistake_is_one_finding_at_its_position(string name, string text, string position, string message)
     {
         var built = Build(name, text);

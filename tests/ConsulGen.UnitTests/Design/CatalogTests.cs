@@ -21,6 +21,7 @@ public class CatalogTests
             .Concat(EmitterCatalog.Hosts)
             .Concat(EmitterCatalog.LoadBalancers)
             .Concat(EmitterCatalog.Topology)
+            .Concat(EmitterCatalog.Engine)
             .Select(e => e.GetType());
         Assert.Equal(
             written.Select(t => t.Name).Order(StringComparer.Ordinal),

@@ -83,14 +83,23 @@ public class ExampleTests
     }
 
     [Fact]
-    public void builds_the_committed_bundle_for_containers()
+    public void only_one_example_has_the_engine()
     {
-        var bundle = Inputs.CompileFile(Repository.PathOf("inventories/ha-lb.yml")).BuildForCompose();
-        Assert.NotNull(bundle);
-        if (Repository.Accepts)
-            new BundleWriter(Repository.PathOf("output")).Write(bundle, force: true);
-        Assert.Empty(new BundleWriter(Repository.PathOf("output")).Compare(bundle).Changes);
+        var bundles = Directory.GetDirectories(Repository.PathOf("output"));
+        Assert.All(bundles, bundle => Assert.True(File.Exists($"{bundle}/deploy/contract.json")));
+        var withCode = bundles.Where(bundle =>
+            File.Exists($"{bundle}/install.sh")
+            || Directory.EnumerateFiles(bundle, "*.py", SearchOption.AllDirectories).Any()
+        );
+        Assert.Equal(["ha-lb"], withCode.Select(Path.GetFileName));
     }
+
+    [Fact]
+    public void the_manifest_names_the_version_without_a_commit() =>
+        Assert.Equal(
+            ProgramVersion.Number,
+            (string)JsonNode.Parse(File.ReadAllText(Repository.PathOf("output/ha-lb/manifest.json")))!["consulgen"]!
+        );
 
     [Theory]
     [InlineData("staging", 4)]
@@ -108,7 +117,6 @@ public class ExampleTests
                 .Inventories.Select(name =>
                     Inputs.Built(Inputs.CompileFile(Repository.PathOf($"inventories/{name}.yml"))).Name
                 )
-                .Append("ha-lb-compose")
                 .Order(StringComparer.Ordinal),
             Directory
                 .GetDirectories(Repository.PathOf("output"))

@@ -1,10 +1,7 @@
 namespace ConsulGen.Core;
 
-/// <summary>
-/// <c>deploy/</c>: the playbook with its plugins, which are the same in every bundle, and their data. The code is in
-/// <c>src/ConsulGen.Deploy</c>.
-/// </summary>
-internal sealed class DeployEmitter : ITopologyEmitter
+/// <summary>The playbook with its engine. Their source is <c>src/ConsulGen.Deploy</c>.</summary>
+internal sealed class PlaybookEmitter : ITopologyEmitter
 {
     private static readonly Lazy<ImmutableArray<BundleFile>> Playbook = new(() =>
         [
@@ -15,15 +12,19 @@ internal sealed class DeployEmitter : ITopologyEmitter
     );
 
     public IEnumerable<BundleFile> Emit(Topology topology) =>
-        topology.Managed.Hosts.Any()
-            ?
-            [
-                .. Playbook.Value,
-                new("deploy/.gitignore", "__pycache__/\n"),
-                new("deploy/contract.json", ContractWriter.Write(topology)),
-                new("deploy/inventory.yml", FallbackInventory.Write(topology.Managed)),
-            ]
-            : [];
+        topology.IsDeployable ? [.. Playbook.Value, new("deploy/.gitignore", "__pycache__/\n")] : [];
+}
+
+/// <summary>The data that the engine reads.</summary>
+internal sealed class DeployEmitter : ITopologyEmitter
+{
+    public IEnumerable<BundleFile> Emit(Topology topology)
+    {
+        if (topology.IsDeployable)
+            yield return new("deploy/contract.json", ContractWriter.Write(topology));
+        if (topology.Managed.Hosts.Any())
+            yield return new("deploy/inventory.yml", FallbackInventory.Write(topology.Managed));
+    }
 }
 
 /// <summary><c>deploy/inventory.yml</c>: an Ansible inventory for teams that have none.</summary>

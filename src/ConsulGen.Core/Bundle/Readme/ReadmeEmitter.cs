@@ -77,8 +77,11 @@ internal sealed class ReadmeModel(Topology topology)
 
     public bool HasSecrets => !_secrets.IsEmpty;
 
-    /// <summary>The usual directory of secrets.</summary>
-    public string Secrets => $"secrets/{Name}";
+    /// <summary>The directory of secrets.</summary>
+    public string Secrets => topology.Deploy.Secrets?.Text ?? $"secrets/{Name}";
+
+    /// <summary>Whether the bundle contains the playbook and <c>install.sh</c>.</summary>
+    public bool HasEngine => topology.Deploy.Vendor;
 
     /// <summary>The usual directory of the playbook.</summary>
     public string Deploy => $"output/{Name}/deploy";

@@ -12,7 +12,6 @@ namespace ConsulGen.Core;
 )]
 [JsonSerializable(typeof(AlertsModel))]
 [JsonSerializable(typeof(BackupModel))]
-[JsonSerializable(typeof(ComposeReadmeModel))]
 [JsonSerializable(typeof(DnsForwardModel))]
 [JsonSerializable(typeof(FirewallModel))]
 [JsonSerializable(typeof(FirewallUnitModel))]

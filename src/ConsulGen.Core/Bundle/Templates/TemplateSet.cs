@@ -82,9 +82,9 @@ public sealed class TemplateSet
         var found = new FindingBag();
         var copies = topology.Templates._replacements.ToDictionary(r => r.Key, r => r.Value with { });
         topology = topology.With(new TemplateSet(copies, found));
-        foreach (var bundle in (Bundle?[])[BundleBuilder.Build(topology), BundleBuilder.BuildForCompose(topology)])
-            for (var part = 0; part < bundle?.Parts; part++)
-                bundle.Part(part);
+        var bundle = BundleBuilder.Build(topology);
+        for (var part = 0; part < bundle.Parts; part++)
+            bundle.Part(part);
         findings.Add(found);
         return found.Findings.Count > 0;
     }

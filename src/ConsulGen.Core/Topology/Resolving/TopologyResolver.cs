@@ -105,6 +105,7 @@ public sealed class TopologyResolver
             Secrets = _inventory.Secrets,
             Monitoring = monitoring,
             AcceptedRisks = _inventory.Risks,
+            Deploy = _inventory.Deploy,
             IsImported = _inventory.IsImported,
             ConfigEntries = reported.Entries(_inventory),
         };

@@ -3,10 +3,6 @@ namespace ConsulGen.Core;
 /// <content>Raft, servers and datacenters.</content>
 public sealed partial class Feature
 {
-    /// <summary>The container image is hashicorp/consul. The older image consul ends with 1.15.</summary>
-    /// <remarks>CHANGELOG 1.15.0; Compose files that name hashicorp/consul:1.10.0.</remarks>
-    public static readonly Feature PublishersImage = new("1.10.0");
-
     /// <summary>Any raft_protocol but 3 is refused, on clients too.</summary>
     /// <remarks>docs, upgrade to specific versions, 1.9; run with 1.8.4 and 1.10.11.</remarks>
     public static readonly Feature RaftProtocolThreeOnly = new("1.9.0");

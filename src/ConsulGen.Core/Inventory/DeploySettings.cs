@@ -1,0 +1,45 @@
+namespace ConsulGen.Core;
+
+/// <summary>The inventory's <c>deploy</c>. Values that it doesn't set are null.</summary>
+/// <param name="Api">A URL with <c>https</c>, or with <c>http</c> on loopback.</param>
+/// <param name="Vendor">Whether the bundle contains the playbook and <c>install.sh</c>.</param>
+public sealed record DeploySettings(
+    ScalarValue? AnsibleInventory = null,
+    ScalarValue? Secrets = null,
+    string? Api = null,
+    bool Vendor = true
+)
+{
+    public static DeploySettings Read(MapValue map, FindingBag findings)
+    {
+        var api = map["api"] as ScalarValue;
+        if (api is not null && !IsSafeUrl(api.Text))
+            findings.Add(
+                "invalid-address",
+                api.Span,
+                "`deploy.api` must be an `https` URL without a user or a path. Only a loopback address can use `http`.",
+                "Write it like `https://consul.example.org:8501`."
+            );
+        return new DeploySettings(
+            ReadPath("ansible_inventory"),
+            ReadPath("secrets"),
+            api?.Text.TrimEnd('/'),
+            map["vendor"] is not ScalarValue { Text: "false" }
+        );
+
+        ScalarValue? ReadPath(string key) => map[key] is ScalarValue { Text.Length: > 0 } path ? path : null;
+    }
+
+    /// <summary>The path from the current directory, for a path that is relative to the file that sets it.</summary>
+    public static string? Resolve(ScalarValue? path) =>
+        path is null
+            ? null
+            : ReferencedFiles.Normalize(
+                Path.Combine(Path.GetDirectoryName(path.Span.Source?.Location) ?? "", path.Text)
+            );
+
+    private static bool IsSafeUrl(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url is { UserInfo: "", PathAndQuery: "/", Fragment: "" }
+        && url is { Scheme: "https" } or { Scheme: "http", IsLoopback: true };
+}
