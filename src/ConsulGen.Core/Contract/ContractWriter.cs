@@ -108,9 +108,18 @@ internal static class ContractWriter
             ("raft", identity.RaftAddress),
             ("votes", server is null || Voters.AlwaysVotes(server) ? null : false),
             ("security", server is null ? null : DescribePhases(server)),
+            ("checks", agent is null || !isListed ? null : DescribeChecks(agent)),
             ("services", isListed && services?.Any() is true ? JsonLines.List(services.Select(s => (JsonNode)s)) : null)
         );
     }
+
+    private static JsonObject? DescribeChecks(Agent agent)
+    {
+        var gates = CheckGate.FromAgent(agent).Select(gate => (gate.Service, (JsonNode?)Describe(gate)));
+        return JsonLines.Map(gates) is { Count: > 0 } checks ? checks : null;
+    }
+
+    private static JsonObject Describe(CheckGate gate) => JsonLines.Map(("hash", gate.Hash), ("seconds", gate.Seconds));
 
     /// <summary>The engine compares these with a running server's, and refuses to skip a phase.</summary>
     private static JsonObject DescribePhases(Agent server) =>

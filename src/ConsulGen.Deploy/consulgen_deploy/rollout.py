@@ -10,7 +10,7 @@ from .consul.acl import derive_accessor
 from .consul.api import call
 from .contract import Host
 from .deployment import Deployment
-from .errors import ApiError, DeployError
+from .errors import ApiError, DeployError, Unreachable
 from .health import HealthGate, note_health
 from .hosts.installer import Action, InstallOptions, Report, pack_host, run_installer
 from .needs import compute_hash, create_install_options, find_repair, is_started_by_us
@@ -76,6 +76,9 @@ def apply_files(run: Deployment, options: dict[Host, InstallOptions]) -> tuple[d
     for host, outcome in run.for_each(list(options), apply).items():
         if isinstance(outcome, DeployError):
             errors.append(f"{outcome}{describe_snapshot(run, host)}")
+            attempt = run.state.find_attempt(host)
+            if attempt and not isinstance(outcome, Unreachable):
+                attempt.is_rolled_back = True  # by install.sh
         elif outcome.is_pending and run.settings_of(host).has_service_manager:
             errors.append(f"{host.name} has changed during this run, and now needs a restart. Deploy again.")
         else:
@@ -115,7 +118,10 @@ def roll_back(run: Deployment, host: Host) -> str:
     attempt = run.state.find_attempt(host)
     if attempt is None or not attempt.was_member:
         return "It keeps the new files, because it didn't work before either."
-    reason = describe_unusable_secrets(run, host, run.state.find_record(host))
+    record = run.state.find_record(host)
+    if record and record.hash == compute_hash(run, host):
+        return "It keeps its files, because it has worked with them before."
+    reason = describe_unusable_secrets(run, host, record)
     if reason:
         return f"It keeps the new files, because {reason}."
     if host.is_server and is_required_for_quorum(run, host):

@@ -7,7 +7,7 @@ interrupt() { # LATEST SECOND [OPTION OF THE PLAYBOOK...]
     prepare
     playbook "${@:2}" &>"$output" &
     pid=$!
-    until grep -q 'Decide what' "$output"; do sleep 0.2; done
+    until grep -q 'Compare the cluster' "$output"; do sleep 0.2; done
     sleep "$seconds"
     pkill -KILL -f 'ansible-playbook -i' || true
     wait $pid || true

@@ -15,7 +15,7 @@ change 'first start'
 cp "$INVENTORY" "$HOME/first.yml"
 before=$(processes server1 server2 server3 web1)
 
-refuses "Ansible's inventory lacks server1" ansible-playbook -i other, deploy/site.yml
+refuses 'The Ansible inventory lacks server1' ansible-playbook -i other, deploy/site.yml
 refuses 'Permission denied' playbook -e ansible_user=nobody
 refuses 'consulgen_timeout must be a number' playbook -e consulgen_timeout=soon
 refuses "$PWD/nowhere, doesn't exist" playbook -e consulgen_secrets=nowhere
@@ -41,7 +41,7 @@ edit 's/^agent:/&\n  disable_coordinates: true/'
 prepare
 playbook &>"$HOME/first" &
 first=$!
-until grep -q 'Compare the host' "$HOME/first"; do sleep 0.2; done
+until grep -q '^> Take a snapshot' "$HOME/first"; do sleep 0.2; done
 fails 'is deploying' playbook
 says consulgen_take_lock
 wait $first
@@ -53,6 +53,6 @@ for server in server1 server2 server3; do
     rm -r "$LAB/$server"/{opt/consul,etc/consul.d,var/lib/consulgen} "$LAB/$server"/etc/systemd/system/*/consul.service
     start $server
 done
-fails 'docs/recover.md' deploy
+fails 'consulgen restore' deploy
 never_says 'changed=[1-9]'
 succeeds deploy -e consulgen_new_cluster=true

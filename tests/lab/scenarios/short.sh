@@ -18,10 +18,10 @@ says 'prod: nothing to do' && never_says 'changed=[1-9]'
 change 'rolling restart' 's/^agent:/&\n  disable_coordinates: true/'
 says '5 hosts changed' 'saved a snapshot' && never_says 'reloaded'
 
-title 'a client gets a service, and one server is all that it needs'
+title 'a client gets a service, and no other client is contacted'
 cp "$INVENTORY" "$HOME/deployed.yml"
 edit 's/web2: { address: 10.0.1.2/&, services: { api: { port: 80 } }/'
-logins() { for host in server2 server3 web1; do on $host 'journalctl -t sudo | wc -l'; done; }
+logins() { on web1 'journalctl -t sudo | wc -l'; }
 before=$(logins)
 follow_plan
 says '1 host changed' && [[ $(logins) == "$before" && $before != 0* ]]

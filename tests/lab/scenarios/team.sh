@@ -41,7 +41,7 @@ output=$HOME/output
 
 title 'other tags'
 succeeds run --skip-tags consul
-says greetings && never_says 'TASK .*(Compare|Decide)'
+says greetings && never_says 'TASK .*Compare'
 
 title 'a limit changes only its hosts, and removes nothing'
 edit 's/rack: a/rack: b/' '/web1:/d'

@@ -202,6 +202,7 @@ internal static class InstallConf
             Set(Encryption, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);
             Set(Encryption, "gossip_key", agent.Config.Text("encrypt") is { Length: > 0 } key ? key : null);
             Set(Encryption, "ca_file", TlsFiles.UsedBy(agent).Cas.FirstOrDefault());
+            SetRpcTls(agent);
             foreach (var (name, value) in HostRequirements.ListSecuritySettings(agent))
                 Set(Encryption, name, value);
             foreach (var (path, mode, owner, group) in AgentPaths.Directories(agent).Where(d => d.Mode.Length > 0))
@@ -216,6 +217,21 @@ internal static class InstallConf
         public StringBuilder Directories { get; } = new();
 
         public string[] RequiredFiles { get; }
+
+        /// <summary>The engine opens a connection to a server with these, to prove new certificates.</summary>
+        private void SetRpcTls(Agent agent)
+        {
+            var tls = agent.Tls;
+            if (tls.VerifyOutgoing(TlsSettings.Rpc) is null || tls.GetsCertificate)
+                return;
+            foreach (var name in (string[])["ca", "cert", "key"])
+                Set(Encryption, $"rpc_{name}", FindFile($"{name}_file") ?? FindFile($"{name}_path"));
+            var domain = DnsService.DomainOf(agent);
+            if (tls.VerifyServerHostname is not null)
+                Set(Encryption, "rpc_server_name", $"server.{agent.Datacenter.ToLowerInvariant()}.{domain}");
+
+            string? FindFile(string key) => (tls.Find(TlsSettings.Rpc, key)?.Value as ScalarValue)?.Text;
+        }
     }
 }
 
