@@ -5,8 +5,8 @@ name: apps
 deploy: { vendor: false }
 consul: { version: 2.0.4 }
 agent: { data_dir: /opt/consul }
-gossip: {}
-tls: {}
+gossip: true
+tls: true
 acl:
   policies:
     settings: { description: Change the settings of jobs, key_prefix: { settings/: write } }

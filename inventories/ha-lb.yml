@@ -66,4 +66,5 @@ prometheus:
 
 lint:
   ignore:
+    api-without-acl: this example keeps the settings of a cluster that ran without ACLs in a private network
     gossip-behind-proxy: agents from before the move to retry_join still make their first contact through lb1

@@ -15,9 +15,9 @@ agent:                                # for every agent, with Consul's own keys
   translate_wan_addrs: true           # other datacenters get the public addresses of dc3
 
 # `consulgen secrets` creates the gossip key, the certificates and the tokens.
-gossip: {}
+gossip: true
 tls: { https: true }
-acl: {}
+acl: true
 
 config_entries:                       # Consul copies them from dc1 to the others
   - { kind: service-defaults, name: web, protocol: http }

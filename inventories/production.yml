@@ -15,9 +15,9 @@ agent:                                # for every agent, with Consul's own keys
   ui_config: { enabled: true }
 
 # `consulgen secrets` creates the gossip key, the certificates and the tokens.
-gossip: {}
+gossip: true
 tls: { https: true }
-acl: {}
+acl: true
 
 services:                             # for every agent
   node-exporter:
@@ -51,7 +51,6 @@ datacenters:
 
 prometheus:
   scrape_agents: true
-  token_file: /etc/prometheus/consul.token
   jobs:
     node-exporter: { tag: metrics }
   alerts: true

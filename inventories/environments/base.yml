@@ -2,9 +2,9 @@
 # docs/environments.md explains it.
 consulgen: 1
 consul: { version: 2.0.4 }
-gossip: {}
-tls: {}
-acl: {}
+gossip: true
+tls: true
+acl: true
 datacenters:
   dc1:
     servers:

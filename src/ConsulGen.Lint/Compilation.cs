@@ -84,7 +84,8 @@ public sealed record Compilation
             Reader = read,
             DefaultName = defaultName,
         };
-        if (root is null || Read(root, defaultName, findings) is not var (secrets, inventory, topology))
+        var path = PathOf(sources, defaultName);
+        if (root is null || Read(root, defaultName, path, findings) is not var (secrets, inventory, topology))
             return input with { Findings = FinishUnreadable(findings, profile) };
         var settings = LintSettings.Read(inventory.Lint, profile, findings);
         TodoComments.Report(yaml, findings);
@@ -142,7 +143,7 @@ public sealed record Compilation
     )
     {
         var input = new Compilation { Sources = [.. files], Files = [.. files], IsOfAgentFiles = true };
-        if (root is null || Read(root, "agents", findings) is not var (secrets, inventory, topology))
+        if (root is null || Read(root, "agents", ".", findings) is not var (secrets, inventory, topology))
             return input with { Findings = FinishUnreadable(findings, profile) };
         Linter.Run(topology, findings);
         var comments =
@@ -164,6 +165,14 @@ public sealed record Compilation
             Secrets = secrets,
         };
     }
+
+    /// <inheritdoc cref="Inventory.Path"/>
+    private static string PathOf(IReadOnlyList<SourceText> sources, string defaultName) =>
+        sources is not [var only] ? "."
+        : Path.GetFileNameWithoutExtension(only.Path) == defaultName ? Path.GetFileName(only.Path)
+        // Standard input has neither a name nor an extension.
+        : Path.HasExtension(only.Path) ? "."
+        : "inventory.yml";
 
     private static Finding Hide(Finding finding, SecretFinder secrets) =>
         finding with
@@ -199,12 +208,13 @@ public sealed record Compilation
     private static (SecretFinder Secrets, Inventory Inventory, Topology Topology)? Read(
         YamlMapping root,
         string defaultName,
+        string path,
         FindingBag findings
     )
     {
         // The readers also accept invalid inventories, so all their findings are reported together.
         SchemaValidator.Validate(root, findings);
-        var inventory = InventoryReader.Read(root, defaultName, findings);
+        var inventory = InventoryReader.Read(root, defaultName, findings) with { Path = path };
         UnusedSettings.Check(inventory, findings);
         if (!TopologySize.Check(inventory, findings))
             return null;

@@ -23,6 +23,7 @@ internal static class ManualTasks
             select (timing.Value, $"{risk.Message} {risk.Help}"),
             .. ForManagementToken(change).Select(text => (Timing.Before, text)),
             .. ForGossipKey(change).Select(text => (Timing.Before, text)),
+            .. ForExternalBinaries(change).Select(text => (Timing.Before, text)),
             .. ForUnmanagedHosts(change),
             .. ForAgentsWithoutService(change),
             .. ForDatacenters(change).Select(text => (Timing.After, text)),
@@ -47,6 +48,15 @@ internal static class ManualTasks
         where agent.Key("encrypt") is { Old: SecretValue, New: SecretValue } && change.RotatesGossipKey(agent)
         group agent by change.New.RequiredSecrets.ClusterOf(agent.Agent).PathOf(SecretFiles.GossipKey) into cluster
         select $"If the new source has another gossip key, add `--rotate {cluster.Key}` to `consulgen secrets` once.";
+
+    /// <summary>With <c>install: external</c>, the playbook restarts agents, but doesn't replace the binary.</summary>
+    private static IEnumerable<string> ForExternalBinaries(TopologyChange change) =>
+        from agent in change.Agents
+        where agent is { Old: { } old, New: { IsManaged: true, Install.Method: ConsulInstall.External } next }
+            && old.Version != next.Version
+        group agent.Name by agent.Agent.Version into hosts
+        select $"Install the package of Consul {hosts.Key} on {HostNames.Short(hosts)} (`install: external`). "
+            + "Don't let it restart the agents.";
 
     /// <summary>Servers change before their clients, but leave after their replacements have joined.</summary>
     private static IEnumerable<(Timing, string)> ForUnmanagedHosts(TopologyChange change) =>

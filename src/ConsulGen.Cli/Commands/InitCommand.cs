@@ -7,8 +7,8 @@ namespace ConsulGen.Cli;
 [Verb("init", HelpText = "Create a commented inventory, by default with TLS and ACLs.")]
 internal sealed class InitOptions : CommandOptions
 {
-    [Value(0, MetaName = "DIR", Default = ".", HelpText = "Directory for inventory.yml. Default: this directory.")]
-    public string Directory { get; set; } = ".";
+    [Value(0, MetaName = "PATH", Default = ".", HelpText = "A .yml file, or a directory. Default: inventory.yml.")]
+    public string Path { get; set; } = ".";
 
     [PresetChoices]
     [Option(
@@ -58,13 +58,18 @@ internal static class InitCommand
             return ExitCode.Usage;
         }
 
-        LinkPolicy.Check(options.Directory);
-        var path = options.Directory == "." ? FileName : Path.Join(options.Directory, FileName);
+        var isFile = Path.GetExtension(options.Path) is ".yml" or ".yaml" && !Directory.Exists(options.Path);
+        var directory = isFile ? InventoryInput.DirectoryOf(options.Path) : options.Path;
+        LinkPolicy.Check(directory);
+        var path =
+            isFile ? options.Path
+            : directory == "." ? FileName
+            : Path.Join(directory, FileName);
         using var reader = new StreamReader(preset);
         var text = reader.ReadToEnd().Replace(VersionMark, VersionText, StringComparison.Ordinal);
         try
         {
-            Directory.CreateDirectory(options.Directory);
+            Directory.CreateDirectory(directory);
             using var file = new FileStream(path, FileMode.CreateNew);
             file.Write(Encoding.UTF8.GetBytes(text));
         }

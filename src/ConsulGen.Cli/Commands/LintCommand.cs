@@ -6,7 +6,7 @@ namespace ConsulGen.Cli;
 [Example("consulgen lint prod.yml --profile production --fail-on warning")]
 [Example("consulgen lint consul.d")]
 [CommandGroup("Build")]
-[Verb("lint", HelpText = "Find mistakes in an inventory, or in a directory of agents' files.")]
+[Verb("lint", HelpText = "Find mistakes in an inventory, or in agents' own files.")]
 internal sealed class LintOptions : CommonOptions
 {
     [Value(
@@ -23,7 +23,7 @@ internal sealed class LintOptions : CommonOptions
     [Option("fix", HelpText = "Fix what has only one solution, and report the rest.")]
     public bool Fix { get; set; }
 
-    [Option("consul-version", MetaValue = "VERSION", HelpText = "The release that reads a directory of agents' files.")]
+    [Option("consul-version", MetaValue = "VERSION", HelpText = "The release that reads the agents' own files.")]
     public string? ConsulVersion { get; set; }
 
     [Option("baseline", MetaValue = "FILE", HelpText = "Hide findings that are in this file.")]
@@ -105,7 +105,7 @@ internal static class LintCommand
         {
             try
             {
-                if (AgentFilesInput.IsAgentDirectory(path, context))
+                if (AgentFilesInput.Matches(path, context))
                     action(AgentFilesInput.Lint(path, options, context));
                 else if (options.ConsulVersion is not null)
                     throw new InputException($"--consul-version is for agents' files. In {path}, set consul.version.");

@@ -75,7 +75,7 @@ internal static class TransitionCommand
         return Report(old, phases, context);
     }
 
-    /// <summary>Prints the verdict of each phase.</summary>
+    /// <summary>Prints the verdict of each phase, and what blocks it.</summary>
     private static int Report(
         Compilation from,
         IReadOnlyList<(string Path, Compilation Phase)> phases,
@@ -85,8 +85,13 @@ internal static class TransitionCommand
         var code = ExitCode.Ok;
         foreach (var (path, phase) in phases)
         {
-            var verdict = Planner.CreatePlan(from, phase)?.Verdict ?? Verdict.Blocked;
+            var plan = Planner.CreatePlan(from, phase);
+            var verdict = plan?.Verdict ?? Verdict.Blocked;
             context.Out.WriteLine($"{path}  {PlanText.Describe(verdict)}");
+            foreach (var error in phase.Findings.Where(f => f.Severity == Severity.Error))
+                context.Out.WriteLine($"  {error.Rule}: {error.Message} {error.Help}");
+            foreach (var risk in plan?.Risks.Where(r => r.Severity == Severity.Error) ?? [])
+                context.Out.WriteLine($"  {risk.Rule}: {phase.WithoutSecrets($"{risk.Message} {risk.Help}")}");
             if (verdict == Verdict.Blocked)
                 code = ExitCode.GateFails;
             from = phase;

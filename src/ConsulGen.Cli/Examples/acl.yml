@@ -1,7 +1,7 @@
 consulgen: 1
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }
-acl: {}  # `consulgen secrets` creates the tokens
+acl: true  # `consulgen secrets` creates the tokens
 datacenters:
   dc1:
     servers:

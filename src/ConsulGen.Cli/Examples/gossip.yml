@@ -1,7 +1,7 @@
 consulgen: 1
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }
-gossip: {}  # `consulgen secrets` creates the key
+gossip: true  # `consulgen secrets` creates the key
 datacenters:
   dc1:
     servers:

@@ -1,6 +1,7 @@
 consulgen: 1
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, client_addr: 0.0.0.0 }
+acl: true
 datacenters:
   dc1:
     servers:

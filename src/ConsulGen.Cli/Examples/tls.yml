@@ -1,7 +1,7 @@
 consulgen: 1
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }
-tls: {}  # `consulgen secrets` creates the certificates
+tls: true  # `consulgen secrets` creates the certificates
 datacenters:
   dc1:
     servers:

@@ -1,10 +1,21 @@
 namespace ConsulGen.Cli;
 
-/// <summary>A directory that <c>lint</c> gets, with agents' own files instead of an inventory.</summary>
+/// <summary>Agents' own files, which <c>lint</c> gets instead of an inventory: a directory, or one file.</summary>
 internal static class AgentFilesInput
 {
     /// <summary>False for an inventory and for a bundle.</summary>
-    public static bool IsAgentDirectory(string path, CliContext context) =>
+    /// <exception cref="InputException">A JSON file can't be read.</exception>
+    public static bool Matches(string path, CliContext context) =>
+        !File.Exists(path)
+            ? IsAgentDirectory(path, context)
+            : Path.GetExtension(path) switch
+            {
+                ".hcl" => true,
+                ".json" => OtherFileFormat.IsAgentConfig(InventoryInput.From(path, context).Sources[0]),
+                _ => false,
+            };
+
+    private static bool IsAgentDirectory(string path, CliContext context) =>
         Directory.Exists(path)
         && !File.Exists(Path.Join(path, Manifest.FileName))
         && !Directory
@@ -25,7 +36,11 @@ internal static class AgentFilesInput
             throw new InputException(reason);
         var import = ImportResult.FromFiles(input.Files);
         var compilation = AgentLinter.Run(import, release, options.Profile)
-            ?? throw new InputException($"{path} has no *.yml or *.yaml files, and no files of agents.");
+            ?? throw new InputException(
+                File.Exists(path)
+                    ? $"{path} doesn't configure an agent by itself. Name its directory."
+                    : $"{path} has no *.yml or *.yaml files, and no files of agents."
+            );
         if (options.Fix)
             throw new InputException($"--fix changes only inventories, and {path} has agents' files.");
         foreach (var note in import.Notes.Where(n => n.Finding is { Rule: ImportRules.Todo, Span.Exists: true }))

@@ -8,11 +8,14 @@ consul:
 
 agent:                                # settings of all agents, with Consul's own keys
   data_dir: /opt/consul
-  client_addr: 0.0.0.0                # load balancers and Prometheus connect from other machines
+  client_addr: 0.0.0.0                # for HTTPS and DNS; plain HTTP stays local
   # All clients of a load balancer share its address.
   limits: { http_max_conns_per_client: 1000 }
 
-gossip: {}                            # encrypted; `consulgen secrets` creates the key
+# `consulgen secrets` creates the gossip key, the certificates and the tokens.
+gossip: true
+tls: { https: true }
+acl: true
 
 services:                             # services on every agent
   node-exporter:
@@ -33,7 +36,7 @@ datacenters:
       hosts:
         "client[1:2]": { address: "10.0.1.[1:2]" }
     load_balancers:
-      listeners: { clients: [http, dns] }
+      listeners: { clients: [https, dns] }
       hosts:
         "lb[1:2]": { address: "10.0.2.[1:2]" }
 

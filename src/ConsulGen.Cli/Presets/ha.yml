@@ -13,9 +13,10 @@ agent:                                # settings of all agents, with Consul's ow
   data_dir: /opt/consul
 
 # `consulgen secrets` creates the gossip key, the certificates and the tokens.
-gossip: {}
-tls: {}
-acl: {}
+gossip: true
+tls: true
+acl: true
+# ui: true                            # the web UI, over HTTPS on the servers
 
 # ssh: { user: deploy }               # a user with sudo, if you have no Ansible inventory
 

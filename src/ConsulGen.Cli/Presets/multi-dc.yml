@@ -12,9 +12,9 @@ agent:                                # settings of all agents, with Consul's ow
   translate_wan_addrs: true           # lookups from other datacenters return WAN addresses
 
 # `consulgen secrets` creates the gossip key, the certificates and the tokens.
-gossip: {}
-tls: {}
-acl: {}
+gossip: true
+tls: true
+acl: true
 # firewall: nftables                  # or firewalld, ufw
 
 datacenters:

@@ -11,9 +11,10 @@ agent:                                # settings of all agents, with Consul's ow
   client_addr: 0.0.0.0                # for HTTPS and DNS; plain HTTP stays local
 
 # `consulgen secrets` creates the gossip key, the certificates and the tokens.
-gossip: {}
+gossip: true
 tls: { https: true }
-acl: {}
+acl: true
+ui: true                              # the web UI, on the servers
 
 datacenters:
   dc1:
@@ -41,7 +42,6 @@ datacenters:
 
 prometheus:
   scrape_agents: true
-  token_file: /etc/prometheus/consul.token
   # alerts: true                      # alert rules; Consul 2.0.2 to 2.0.x lacks some of their metrics
   jobs:
     node-exporter: { tag: metrics }

@@ -12,6 +12,11 @@ lint:
 agent:
   data_dir: /opt/consul
 
+# `consulgen secrets` creates the gossip key, the certificates and the tokens.
+gossip: true
+tls: true
+acl: true
+
 datacenters:
   dc1:
     servers:

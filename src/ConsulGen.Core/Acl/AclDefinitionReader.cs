@@ -78,7 +78,8 @@ public sealed partial class AclDefinitionReader
     private void CheckReferences(Topology topology)
     {
         var definitions = topology.AclDefinitions;
-        var policies = definitions.Policies.Select(p => p.Name).Append(AclDefinitions.GlobalManagement).ToHashSet();
+        var policies = definitions.Policies.Select(p => p.Name).ToHashSet();
+        policies.UnionWith(AclDefinitions.BuiltInPolicies.Select(p => p.Name));
         var roles = definitions.Roles.Select(r => r.Name).ToHashSet();
         foreach (var grant in definitions.GrantsIn(topology))
         {
@@ -130,12 +131,20 @@ public sealed partial class AclDefinitionReader
     /// <summary>Consul compares names without case.</summary>
     private void CheckNames(string kind, IEnumerable<(string Name, SourceSpan Span)> names, IEnumerable<string> others)
     {
-        var taken = others.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var reserved = others.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var taken = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (name, span) in names)
         {
             var problem = $"`{TruncatedText.Truncate(name)}` can't be the name of this {kind}";
             if (!ValidName().IsMatch(name))
                 _findings.Add("invalid-name", span, problem + ".", "Use up to 128 letters, digits, `-` and `_`.");
+            else if (reserved.Contains(name))
+                _findings.Add(
+                    "invalid-name",
+                    span,
+                    $"{problem}, because it is reserved for a {kind} that Consul or ConsulGen creates.",
+                    "Use another name."
+                );
             else if (!taken.Add(name))
                 _findings.Add("invalid-name", span, $"{problem}, because another {kind} has it.", "Use another name.");
         }
@@ -159,6 +168,17 @@ public sealed partial class AclDefinitionReader
                 $"The auth method `{TruncatedText.Truncate(method.Name)}` needs Consul "
                     + $"{Feature.JwtAuthMethod.Since.General} or later, but {old!.Name} has {old.Version}.",
                 "Upgrade the servers first."
+            );
+        if (topology.Agents.FirstOrDefault(a => a.IsServer && !a.Version.Has(Feature.ReadOnlyPolicy)) is not { } server)
+            return;
+        var names = topology.AclDefinitions.GrantsIn(topology).SelectMany(grant => grant.Policies);
+        foreach (var name in names.Where(n => n.Text == AclDefinitions.GlobalReadOnly))
+            _findings.Add(
+                UndefinedRule,
+                name.Span,
+                $"{server.Name} runs Consul {server.Version}, which doesn't have the policy `{name.Text}`.",
+                $"Upgrade the servers to Consul {Feature.ReadOnlyPolicy.Since.General} or later. Or define your own "
+                    + "policy with `read` rules below `acl.policies`."
             );
     }
 

@@ -8,6 +8,16 @@ public sealed record AclDefinitions
 {
     public const string GlobalManagement = "global-management";
 
+    /// <summary>Needs <see cref="Feature.ReadOnlyPolicy"/>.</summary>
+    public const string GlobalReadOnly = "builtin/global-read-only";
+
+    /// <summary>The policies that Consul creates itself, with the access that each gives to everything.</summary>
+    public static readonly ImmutableArray<(string Name, string Access)> BuiltInPolicies =
+    [
+        (GlobalManagement, "write"),
+        (GlobalReadOnly, "read"),
+    ];
+
     /// <summary>The keys of <c>acl</c> that define objects. Levels don't inherit them.</summary>
     public static readonly ImmutableArray<string> Keys =
     [
@@ -30,6 +40,10 @@ public sealed record AclDefinitions
     public AclGrant? Anonymous { get; init; }
 
     public ImmutableArray<AuthMethod> AuthMethods { get; init; } = [];
+
+    /// <summary>The names of the policies of a grant and of its roles.</summary>
+    public IEnumerable<ScalarValue> PoliciesOf(AclGrant grant) =>
+        grant.Policies.Concat(Roles.Where(r => grant.Roles.Any(n => n.Text == r.Name)).SelectMany(r => r.Policies));
 
     /// <summary>Everything that names policies or roles, without duplicates from hosts that share an app.</summary>
     public IEnumerable<AclGrant> GrantsIn(Topology topology) =>

@@ -8,6 +8,9 @@ public sealed record Inventory(string Name)
     /// <summary>False if the inventory is named after its file.</summary>
     public bool HasName { get; init; }
 
+    /// <summary>How a command names the inventory in its own directory: the file's name, or a dot.</summary>
+    public string Path { get; init; } = "inventory.yml";
+
     /// <summary>Whether the cluster ran before ConsulGen.</summary>
     public bool IsImported { get; init; }
 

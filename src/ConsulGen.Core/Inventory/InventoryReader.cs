@@ -6,6 +6,11 @@ namespace ConsulGen.Core;
 /// </summary>
 public sealed class InventoryReader
 {
+    public const string UnusedGroupRule = "unused-group";
+
+    /// <summary>For each finding that a machine without a fixed name or address can cause.</summary>
+    internal const string NoPools = "Machines without fixed addresses (a `pool`) aren't supported yet.";
+
     private readonly FindingBag _findings;
     private readonly ValueReader _values;
     private Traits? _traits;
@@ -100,6 +105,7 @@ public sealed class InventoryReader
             map = new(map.Span, [.. map.Entries.Select(e => e.Key.Text == "acl" ? e with { Value = settings } : e)]);
         }
 
+        EmptyValues.Check(map, isRoot, _findings);
         var values = LevelKey.All.Select(key => _values.Setting(map, key, label)).OfType<Entry>();
         return new Level(label, parent, MapValue.Sorted(values));
     }
@@ -144,8 +150,8 @@ public sealed class InventoryReader
             var level = ReadLevel(map, "datacenter " + name, WithTraits(map, parent));
             var hosts = new List<HostEntry>();
             foreach (var role in Role.All)
-                if (map[role.Key] is YamlMapping groupMap)
-                    ReadGroup(groupMap, $"{role.Key} of {name}", level, role, hosts);
+                if (map.Entries.FirstOrDefault(e => e.Key.Text == role.Key) is (var roleKey, YamlMapping groupMap))
+                    ReadGroup(roleKey, groupMap, $"{role.Key} of {name}", level, role, hosts);
             var servers = map.Entries.FirstOrDefault(e => e.Key.Text == "servers").Key;
             yield return new DatacenterEntry(name, key.Span, StableOrder.Sort(hosts, Compare))
             {
@@ -181,16 +187,37 @@ public sealed class InventoryReader
     private static int Compare(HostEntry a, HostEntry b) =>
         a.Role != b.Role ? a.Role.Order.CompareTo(b.Role.Order) : NaturalOrder.Instance.Compare(a.Name, b.Name);
 
-    private void ReadGroup(YamlMapping map, string label, Level parent, Role role, List<HostEntry> hosts)
+    private void ReadGroup(
+        YamlScalar name,
+        YamlMapping map,
+        string label,
+        Level parent,
+        Role role,
+        List<HostEntry> hosts
+    )
     {
         var level = ReadLevel(map, label, WithTraits(map, parent));
+        var hasSettings = !level.Settings.IsEmpty || !ReferenceEquals(level.Parent, parent);
+        // A key that is unknown, or has another type, can be meant as the hosts. The schema check reports it.
+        if (hasSettings && map.Entries.All(IsSettingOrEmpty) && name.Text != Role.Server.Key)
+            _findings.Add(
+                UnusedGroupRule,
+                name.Span,
+                $"`{TruncatedText.Truncate(name.Text)}` has no hosts, so its settings and services have no effect.",
+                "Add its machines to `hosts`, or remove it. " + NoPools
+            );
         if (map["hosts"] is YamlMapping hostMap)
             foreach (var (key, value) in hostMap.Entries)
                 ReadHosts(key, value as YamlMapping, level, role, hosts, hostMap.Excluded);
         if (map["groups"] is YamlMapping groups)
             foreach (var (key, value) in groups.Entries)
                 if (value is YamlMapping group)
-                    ReadGroup(group, $"group {key.Text} of {label}", level, role, hosts);
+                    ReadGroup(key, group, $"group {key.Text} of {label}", level, role, hosts);
+
+        static bool IsSettingOrEmpty(YamlEntry entry) =>
+            entry.Key.Text is "hosts" or "groups"
+                ? entry.Value is YamlMapping { Entries: [] } or { IsNull: true }
+                : entry.Key.Text == "traits" || LevelKey.Find(entry.Key.Text) is not null;
     }
 
     private void ReadHosts(

@@ -5,6 +5,7 @@ namespace ConsulGen.Core;
 /// </summary>
 /// <param name="IsMap">Whether its value is a map, which is merged key by key into the inherited one.</param>
 /// <param name="IsPreset">Whether keys of the agent are derived from it.</param>
+/// <param name="IsSwitch">Whether <c>true</c> is short for an empty map, and <c>false</c> for null.</param>
 /// <param name="ShortFor">If the value is a single word, it stands for a map with this key.</param>
 /// <param name="UsedBy">The hosts that use it, or null for all. <c>unused-setting</c> reports the key at a level
 /// without such hosts, except at the top.</param>
@@ -16,6 +17,7 @@ public sealed record LevelKey(
     bool IsMap = true,
     ValueRules Rules = ValueRules.Plain,
     bool IsPreset = false,
+    bool IsSwitch = false,
     string? ShortFor = null,
     HostKinds? UsedBy = null,
     bool IsCopied = false
@@ -26,22 +28,23 @@ public sealed record LevelKey(
     /// <summary>The keys that have a reader in <c>Resolving</c>.</summary>
     private static readonly ImmutableArray<LevelKey> WithReader =
     [
-        new("acl", Rules: ValueRules.Secrets, IsPreset: true),
+        new("acl", Rules: ValueRules.Secrets, IsPreset: true, IsSwitch: true),
         new("agent", Rules: ValueRules.Lines | ValueRules.Secrets),
         new("apps", UsedBy: HostKinds.Agents),
-        new("backup"),
+        new("backup", IsSwitch: true),
         new("consul"),
         new("dns_forward", IsMap: false, UsedBy: HostKinds.Agents),
         new("files", Rules: ValueRules.Lines),
         new("firewall", ShortFor: FirewallTool),
-        new("gossip", Rules: ValueRules.Secrets, IsPreset: true),
+        new("gossip", Rules: ValueRules.Secrets, IsPreset: true, IsSwitch: true),
         new("listeners", UsedBy: HostKinds.LoadBalancers),
         new("managed", IsMap: false),
         new("port_offset", IsMap: false),
         new("port_set", IsMap: false),
         new("services", Rules: ValueRules.Lines | ValueRules.Secrets, UsedBy: HostKinds.Agents),
         new("software", IsMap: false, UsedBy: HostKinds.LoadBalancers),
-        new("tls", Rules: ValueRules.Secrets, IsPreset: true),
+        new("tls", Rules: ValueRules.Secrets, IsPreset: true, IsSwitch: true),
+        new("ui", IsPreset: true, IsSwitch: true, UsedBy: HostKinds.Agents),
         new("vars", Rules: ValueRules.Lines),
         new("vip", IsMap: false, UsedBy: HostKinds.LoadBalancers),
         new("zone", IsMap: false),
@@ -77,6 +80,17 @@ public sealed record LevelKey(
     }
 
     public static LevelKey? Find(string name) => All.FirstOrDefault(key => key.Name == name);
+
+    /// <summary>What a short form of the value stands for. Returns other values as they are.</summary>
+    internal YamlNode Expand(YamlNode value) =>
+        (value is YamlScalar word ? CoreSchema.Resolve(word) : default) switch
+        {
+            (ScalarKind.Null, _) => value,
+            (ScalarKind.Boolean, "true") when IsSwitch => new YamlMapping(value.Span, []),
+            (ScalarKind.Boolean, "false") when IsSwitch => new YamlScalar(value.Span, "null", plain: true),
+            _ when ShortFor is { } key => new YamlMapping(value.Span, [new(new(value.Span, key, plain: false), value)]),
+            _ => value,
+        };
 }
 
 /// <summary>Hosts by the programs that they run.</summary>

@@ -29,6 +29,11 @@ public static partial class OtherFileFormat
         return true;
     }
 
+    /// <summary>Whether a JSON file has only keys of a Consul agent, and can't be an inventory.</summary>
+    public static bool IsAgentConfig(SourceText source) =>
+        YamlReader.Read(source, new FindingBag()) is { } root
+        && Recognize(source.Text, [.. root.Entries.Select(e => e.Key.Text)], root) is (_, Import);
+
     private static (string? Format, string Help)? Recognize(string text, HashSet<string> keys, YamlMapping? root)
     {
         if (keys.Contains("apiVersion") && keys.Contains("kind"))

@@ -21,6 +21,15 @@ public static class UnusedSettings
                 below[level] = below.GetValueOrDefault(level) | kind;
         }
 
+        foreach (var (name, span, value) in below.Keys.SelectMany(level => level.Settings.Map("agent").Entries))
+            if (name is "acl" or "tls" && value is MapValue { IsEmpty: true })
+                findings.Add(
+                    "unused-setting",
+                    span,
+                    $"An empty `{name}` below `agent` turns nothing on.",
+                    $"Write `{name}: true` beside `agent`, not below it."
+                );
+
         // A trait is a level wherever it is used. Its setting is unused only if all of these levels don't use it.
         var settings = below
             .SelectMany(b => Settings(b.Key).Select(s => (s.Name, s.Span, s.Users, Level: b.Key, Below: b.Value)))
@@ -48,6 +57,10 @@ public static class UnusedSettings
                 yield return (name, span, users);
         if (level.Settings.Map("firewall").Find("allow") is { Value: MapValue { IsEmpty: false } } allow)
             yield return ("firewall.allow", allow.KeySpan, HostKinds.WithFirewall);
+        if (level.Settings.Find("firewall") is { Value: MapValue { IsEmpty: true } } firewall)
+            yield return ("firewall", firewall.KeySpan, HostKinds.WithFirewall);
+        if (level.Settings.Map("ui").Find("allow") is { Value.HoldsNull: false } networks)
+            yield return ("ui.allow", networks.KeySpan, HostKinds.WithFirewall);
     }
 
     private static string DescribeMissing(HostKinds users) =>

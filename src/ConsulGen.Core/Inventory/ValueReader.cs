@@ -52,16 +52,12 @@ public sealed class ValueReader(FindingBag findings)
     {
         if (level.Entries.FirstOrDefault(e => e.Key.Text == key.Name) is not { Key: { } name, Value: { } node })
             return null;
-        Value? value = node switch
+        Value? value = key.Expand(node) switch
         {
             YamlScalar scalar when !key.IsMap || CoreSchema.Resolve(scalar).Kind == ScalarKind.Null => Read(
                 scalar,
                 label,
                 key.Rules
-            ),
-            YamlScalar scalar when key.ShortFor is { } inner => MapValue.Sorted(
-                [new Entry(inner, scalar.Span, Read(scalar, label, key.Rules))],
-                new Origin(scalar.Span, label)
             ),
             YamlMapping map when key.IsPreset => MapValue.Sorted(
                 ReadMap(map, $"{key.Name} of {label}", key.Rules).Entries,

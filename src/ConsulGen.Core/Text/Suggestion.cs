@@ -42,6 +42,16 @@ public static class Suggestion
     }
 
     /// <summary>
+    /// Whether the name is one edit away from the suggestion, and from no other candidate. In a short name, one edit
+    /// can be another word.
+    /// </summary>
+    public static bool IsSure(string name, string? suggestion, IEnumerable<string> candidates) =>
+        suggestion is not null
+        && name.Length is >= 5 and <= 64
+        && char.IsAsciiLetter(name[^1])
+        && candidates.Where(c => Distance(name, c) <= 1).SequenceEqual([suggestion]);
+
+    /// <summary>
     /// The only candidate that starts with the name, such as <c>production</c> for <c>prod</c>. Otherwise, like
     /// <see cref="For"/>.
     /// </summary>

@@ -154,19 +154,19 @@ public sealed record ConsulInstall(ConsulVersion Version)
 }
 
 /// <summary>
-/// The inventory's <c>gossip</c>, <c>tls</c> and <c>acl</c> blocks for an agent. A block is null if it isn't set. An
-/// empty block means the defaults.
+/// The inventory's <c>gossip</c>, <c>tls</c>, <c>acl</c> and <c>ui</c> blocks for an agent. A block is null if it is
+/// off. An empty block means the defaults.
 /// </summary>
-public sealed record SecurityBlocks(MapValue? Gossip, MapValue? Tls, MapValue? Acl)
+public sealed record SecurityBlocks(MapValue? Gossip, MapValue? Tls, MapValue? Acl, MapValue? Ui)
 {
-    public static readonly SecurityBlocks None = new(null, null, null);
+    public static readonly SecurityBlocks None = new(null, null, null, null);
 
-    public bool AreUnset => Gossip is null && Tls is null && Acl is null;
+    public bool AreUnset => Gossip is null && Tls is null && Acl is null && Ui is null;
 
     /// <summary>Changes each block. Returns the same object if nothing changes.</summary>
     public SecurityBlocks Select(Func<MapValue, MapValue> change)
     {
-        var changed = new SecurityBlocks(Change(Gossip), Change(Tls), Change(Acl));
+        var changed = new SecurityBlocks(Change(Gossip), Change(Tls), Change(Acl), Change(Ui));
         return changed == this ? this : changed;
 
         MapValue? Change(MapValue? block) => block is null ? null : change(block);

@@ -167,6 +167,9 @@ public static class DefinitionKeys
     /// <summary>Whether the service has a proxy, is one, or supports the mesh natively.</summary>
     public static bool IsInMesh(MapValue service) => HasProxy(service) || service.Map("connect").Flag("native") is true;
 
+    public static bool HasTag(MapValue service, string tag) =>
+        service["tags"] is ListValue tags && tags.Items.OfType<ScalarValue>().Any(t => t.Text == tag);
+
     public static bool IsGateway(MapValue service) =>
         service.Text("kind") is "api-gateway" or "ingress-gateway" or "mesh-gateway" or "terminating-gateway";
 

@@ -25,6 +25,12 @@ public sealed record Backup(SourceSpan Span)
     /// <summary>Whether all servers save snapshots, not only the leader.</summary>
     public bool OnEveryServer { get; init; }
 
+    /// <summary>Adds the file for the token that ConsulGen creates, unless the inventory names one.</summary>
+    internal Backup WithDefaultToken(Agent agent) =>
+        TokenFile is null && agent.IsServer && agent.Acl.IsOn && agent.Version.Has(Feature.ChosenTokenSecrets)
+            ? this with { TokenFile = agent.Install.ConfigDir + "/backup.token" }
+            : this;
+
     /// <summary>The position of a key in the block, or of the block if the key isn't set.</summary>
     public SourceSpan SpanOf(string key) => Source[key]?.Span ?? Span;
 }

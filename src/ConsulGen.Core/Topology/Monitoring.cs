@@ -9,7 +9,7 @@ public sealed record Monitoring
 
     public SourceSpan AlertsSpan { get; init; }
 
-    /// <summary>The ACL token's path on the Prometheus machine, as written. Null if ACLs are off.</summary>
+    /// <summary>The ACL token's path on the Prometheus machine, with its placeholder. Null without a token.</summary>
     public string? TokenFile { get; init; }
 
     public SourceSpan TokenFileSpan { get; init; }
@@ -19,6 +19,8 @@ public sealed record Monitoring
 
     /// <summary>The CA of agents with HTTPS, on the Prometheus machine. Null if it isn't set.</summary>
     public string? CaFile { get; init; }
+
+    public SourceSpan CaFileSpan { get; init; }
 
     /// <summary>The client certificate and key for agents that require them, on the Prometheus machine.</summary>
     public (string Certificate, string Key)? Client { get; init; }
@@ -33,6 +35,12 @@ public sealed record Monitoring
 
     /// <summary>In ordinal order of names.</summary>
     public ImmutableArray<ScrapeJob> Jobs { get; init; } = [];
+
+    /// <summary>The address of an agent's port if Prometheus runs on the agent's host. Otherwise, null.</summary>
+    public string? LocalAddressOf(Agent agent, string port) =>
+        Addresses is [var only] && Address.Canonical(only) == agent.Address
+            ? Listening.LocalAddressOf(agent, port)
+            : null;
 }
 
 /// <param name="Tag">The job scrapes services with this tag.</param>

@@ -91,6 +91,12 @@ public sealed class Topology
             _ => null,
         };
 
+    /// <summary>Whether both are one value, also as two secrets with the same source.</summary>
+    public bool IsSameSecret(Value one, Value other) =>
+        ValueComparison.AreEqual(one, other, (a, b) =>
+            ClusterSecrets.DefinitionOf(a.Name, this).HasSameValue(ClusterSecrets.DefinitionOf(b.Name, this))
+        );
+
     /// <summary>The inventory's <c>risks</c>. The playbook doesn't stop for them.</summary>
     public ImmutableArray<RiskAcceptance> AcceptedRisks { get; init; } = [];
 
@@ -101,6 +107,9 @@ public sealed class Topology
 
     /// <summary>Whether a deployment can reach anything: a managed host, or Consul's API.</summary>
     public bool IsDeployable => Deploy.Api is not null || Hosts.Any(h => h.IsManaged);
+
+    /// <inheritdoc cref="Inventory.Path"/>
+    public string InventoryPath { get; init; } = "inventory.yml";
 
     /// <summary>Null without Prometheus.</summary>
     public Monitoring? Monitoring { get; init; }
@@ -214,6 +223,7 @@ public sealed class Topology
             AcceptedRisks = AcceptedRisks,
             Deploy = Deploy,
             IsImported = IsImported,
+            InventoryPath = InventoryPath,
             ConfigEntries = ConfigEntries,
             CustomFiles = files ?? CustomFiles,
             Templates = templates ?? Templates,

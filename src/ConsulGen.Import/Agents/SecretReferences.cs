@@ -9,6 +9,10 @@ internal sealed class SecretReferences(FindingBag findings)
     /// <summary>Without a source in the inventory, each host has its own value of this secret.</summary>
     private const string AgentToken = "agent_token";
 
+    /// <summary>If a token has several purposes, it is named after the first of these.</summary>
+    private static readonly string[] MainTokens =
+        ["initial_management_token", "master_token", "acl_master_token", AgentToken, "acl_agent_token"];
+
     /// <summary>The different values of each name, numbered from 1.</summary>
     private readonly Dictionary<string, Dictionary<string, int>> _texts = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, (string Kind, string Source)> _sources = new(StringComparer.Ordinal);
@@ -47,6 +51,8 @@ internal sealed class SecretReferences(FindingBag findings)
     /// <summary>Replaces the secrets in a map that was read before.</summary>
     public MapValue ReplaceIn(MapValue map, string prefix) => Walk(map, prefix, (name, secret) =>
         {
+            if (name.EndsWith("token", StringComparison.Ordinal))
+                name = MainTokens.FirstOrDefault(main => HasValue(main, secret.Text), name);
             var isOwn = name == AgentToken && _texts[name].Count > 1;
             var number = isOwn ? 1 : _texts[name][secret.Text];
             var full = number == 1 ? name : string.Create(CultureInfo.InvariantCulture, $"{name}_{number}");
@@ -69,6 +75,8 @@ internal sealed class SecretReferences(FindingBag findings)
             );
             return reference;
         });
+
+    private bool HasValue(string name, string text) => _texts.TryGetValue(name, out var all) && all.ContainsKey(text);
 
     private static MapValue Walk(MapValue map, string? prefix, Change change) =>
         map.Select(entry =>

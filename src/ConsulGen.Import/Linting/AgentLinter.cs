@@ -13,6 +13,7 @@ public sealed class AgentLinter
         "forbidden-character",
         "invalid-path",
         "plaintext-secret",
+        "system-trust-store",
         "unused-secret",
     ];
 
@@ -60,7 +61,8 @@ public sealed class AgentLinter
         if (release is null && import.Agents.Any(h => h.Consul["version"] is null))
             skipped = skipped.Add("known-bad-release");
         var root = hosts.IsEmpty ? null : new AgentLinter(import).CreateInventory(hosts);
-        return Compilation.ForAgentFiles(root, import.Files, findings, skipped, profile);
+        var compilation = Compilation.ForAgentFiles(root, import.Files, findings, skipped, profile);
+        return compilation with { Findings = AgentFileFindings.Adapt(compilation.Findings, hosts) };
     }
 
     /// <summary>Import skips what doesn't look like an agent's file. Consul reads all in its directory.</summary>
@@ -112,6 +114,8 @@ public sealed class AgentLinter
     private YamlMapping CreateHost(ImportedHost host, MapValue shortened)
     {
         var agent = MapValue.Sorted(host.Agent.Entries.Concat(shortened.Entries.Where(e => host.Agent[e.Key] is null)));
+        // Otherwise, the first datacenter would get a derived value that equals Consul's default.
+        agent = Merge.Maps(MapValue.Derived(("primary_datacenter", new ScalarValue(ScalarKind.Null, "null"))), agent);
         var address = host.Agent["advertise_addr"] ?? host.Agent["bind_addr"];
         return Map(
             host.Span,

@@ -34,7 +34,9 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
             if (i > 0 && words[i] == "agent" && IsConsul(words[i - 1]))
             {
                 ReportContainer(words[..i], span, findings);
-                return Read(words[i - 1].TrimStart(Prefixes), words[(i + 1)..], span, findings);
+                // After a program with the prefix @, systemd expects the name of the process.
+                var isRenamed = i == 2 && words[0].TakeWhile(Prefixes.Contains).Contains('@');
+                return Read(words[isRenamed ? 0 : i - 1].TrimStart(Prefixes), words[(i + 1)..], span, findings);
             }
 
             if (

@@ -5,13 +5,20 @@ public static class DnsLabel
 {
     private const int Longest = 63;
 
-    /// <summary>Why DNS can't find the name, such as "contains a space"; null if it can.</summary>
-    public static string? ProblemOf(string name)
+    /// <summary>A sentence about what goes wrong with the name in DNS. Null if nothing does.</summary>
+    /// <param name="subject">What has the name, such as "this node".</param>
+    /// <remarks>Consul itself answers for names with an underscore (tried with 1.7.3 and 1.21.4).</remarks>
+    public static string? DescribeProblem(string name, string subject)
     {
+        var missing = $"DNS can't find {subject}, because its name";
         foreach (var c in name.EnumerateRunes())
-            if (c.Value != '-' && !(c.IsAscii && Rune.IsLetterOrDigit(c)))
-                return c.Value == ' ' ? "contains a space" : $"contains `{c}`";
-        return name.Length > Longest ? "is longer than 63 characters" : null;
+            if (c.Value is not ('-' or '_') && !(c.IsAscii && Rune.IsLetterOrDigit(c)))
+                return c.Value == ' ' ? $"{missing} contains a space." : $"{missing} contains `{c}`.";
+        if (name.Length > Longest)
+            return $"{missing} is longer than 63 characters.";
+        return name.Contains('_', StringComparison.Ordinal)
+            ? $"Some DNS resolvers reject the name of {subject}, because it contains `_`."
+            : null;
     }
 }
 

@@ -241,10 +241,6 @@ public static class ServiceIssues
         ),
     ];
 
-    /// <summary>Whether a reload makes the checks of services critical until they run again.</summary>
-    public static bool ResetsChecksAtReload(Agent agent) =>
-        (HasCentralConfig(agent) ? ReloadWithCentralConfig : Reload).IsIn(agent.Version);
-
     /// <summary>Instead of such a timeout, Consul uses the interval or 10 seconds, whichever is shorter.</summary>
     private static bool HasLongTimeout(MapValue check) =>
         DefinitionKeys.IsSet(check, "http")

@@ -3,7 +3,7 @@ namespace ConsulGen.Lint;
 /// <summary>Finds keys that have another name in the agent's release.</summary>
 internal static class KeyRenames
 {
-    /// <summary>Keys with a new name in the same map and with the same meaning, by both names.</summary>
+    /// <summary>Keys with a new name and the same meaning. If both are in one map, by both names.</summary>
     private static readonly Dictionary<string, (AgentKey Old, AgentKey New)> Renamed = FindRenamed();
 
     /// <summary>
@@ -18,7 +18,7 @@ internal static class KeyRenames
         {
             if (NameFor(visit.Path, visit.Version) is not { } name)
                 return true;
-            if (name != visit.Entry.Key && visit.Rename(name) is { } fix)
+            if (name != visit.Entry.Key && Rename(visit, name) is { } fix)
                 renames[visit.Entry.KeySpan] = fix;
             else
                 refused.Add(visit.Entry.KeySpan);
@@ -29,10 +29,24 @@ internal static class KeyRenames
         return renames;
     }
 
-    /// <summary>The key's name in a release. Null if it has none.</summary>
+    /// <summary>A name such as <c>ui_config.enabled</c> moves the key into a new block.</summary>
+    private static Fix? Rename(AgentKeyWalk.Visit visit, string name)
+    {
+        if (name.Split('.') is not [var block, var inner])
+            return visit.Rename(name);
+        var (key, value) = (visit.Entry.KeySpan, visit.Entry.Value.Span);
+        return visit.Map[block] is null && visit.Entry.Value is ScalarValue && key.Line == value.Line
+            ? new Fix(
+                key with { Length = value.Column + value.Length - key.Column },
+                $"{block}: {{ {inner}: {value.Text} }}"
+            )
+            : null;
+    }
+
+    /// <summary>The key's name in a release, relative to the old key's map. Null if it has none.</summary>
     private static string? NameFor(string path, ConsulVersion version) =>
         !Renamed.TryGetValue(path, out var names) ? null
-        : names.New.IsKnownTo(version) ? names.New.Name
+        : names.New.IsKnownTo(version) ? names.New.Path[Parent(names.Old.Path).Length..]
         : names.Old.Name;
 
     private static Dictionary<string, (AgentKey, AgentKey)> FindRenamed()
@@ -41,12 +55,13 @@ internal static class KeyRenames
         foreach (var old in AgentKeys.Instance.With("replacement"))
             if (
                 old.Replacements is [{ Companions: [], Difference: null } only]
-                && Parent(only.Key) == Parent(old.Path)
+                && (Parent(only.Key) == Parent(old.Path) || Parent(only.Key) == "ui_config.")
                 && AgentKeys.Instance.Find(only.Key) is { } key
             )
             {
                 renamed.TryAdd(old.Path, (old, key));
-                renamed.TryAdd(key.Path, (old, key));
+                if (Parent(key.Path) == Parent(old.Path))
+                    renamed.TryAdd(key.Path, (old, key));
             }
 
         return renamed;

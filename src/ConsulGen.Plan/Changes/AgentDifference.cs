@@ -109,7 +109,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
     private static ListValue? CertificateNamesOf(Agent agent, Topology topology) =>
         topology.RequiredSecrets.ClusterOf(agent).FindCertificate(agent) is { } certificate
-            ? ListValue.From(certificate.Names.Select(name => name.Split(':', 2)[1]))
+            ? ListValue.From(certificate.Names.Select(name => name.Split(':', 2)[1]).Order(StringComparer.Ordinal))
             : null;
 
     private static bool IsUnitSetting(string path) =>

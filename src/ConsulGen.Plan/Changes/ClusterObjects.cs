@@ -116,7 +116,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     private static IEnumerable<ClusterObject> List(AclObjects acl, HashSet<AclToken> skipped)
     {
         var rules = acl.Policies.ToDictionary(p => p.Name, p => Rule().Matches(p.Rules).Select(Describe).ToList());
-        rules[AclDefinitions.GlobalManagement] = ["everything: write"];
+        foreach (var (name, access) in AclDefinitions.BuiltInPolicies)
+            rules[name] = ["everything: " + access];
         var definitions = acl.Definitions;
         var roles = definitions.Roles.Select(r => AclToken.FromGrant(r.Name, r)).ToDictionary(r => r.Name);
         AclToken[] anonymous = definitions.Anonymous is { } grant ? [AclToken.FromGrant(grant.Name, grant)] : [];

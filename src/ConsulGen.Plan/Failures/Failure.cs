@@ -132,6 +132,9 @@ public sealed record SmallestFailures(
     /// <summary>What messages call the voters.</summary>
     public string Noun { get; private init; } = "server";
 
+    /// <summary>Whether <see cref="Zones"/> is only an example, because as many other zones stop it too.</summary>
+    public bool AreZonesAlike { get; private init; }
+
     public static ImmutableArray<SmallestFailures> Find(Topology topology) =>
         [.. topology.AsRegistered().Datacenters.Select(Find)];
 
@@ -145,6 +148,7 @@ public sealed record SmallestFailures(
         var single = ServiceOutcome.Simulate(datacenter, _ => false).Where(s => s.All == 1).Select(s => s.Name);
         if (machines.Count >= enough)
             machines = [];
+        var sizes = voters.CountBy(s => s.Zone ?? "").Select(zone => zone.Value).Order().ToList();
         return new SmallestFailures(
             datacenter.Name,
             enough,
@@ -153,6 +157,7 @@ public sealed record SmallestFailures(
             [.. single]
         )
         {
+            AreZonesAlike = sizes.Count > zones.Count() && sizes.Take(zones.Count()).Sum() >= enough,
             Noun = quorum.VoterNoun(datacenter.Servers.Length),
         };
     }

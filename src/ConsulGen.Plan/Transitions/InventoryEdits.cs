@@ -267,6 +267,8 @@ internal sealed partial class SecurityBlockEdit
         var at = line.IndexOf(':', span.Column - 1 + span.Length) + 1;
         while (at > 0 && at < line.Length && line[at] == ' ')
             at++;
+        if (at > 0 && line.AsSpan(at).StartsWith("true", StringComparison.OrdinalIgnoreCase))
+            return new Fix(span with { Column = at + 1, Length = "true".Length }, $"{{ {string.Join(", ", keys)} }}");
         if (at > 0 && at < line.Length && line[at] == '{')
             return new Fix(
                 span with

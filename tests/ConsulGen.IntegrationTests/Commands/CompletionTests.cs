@@ -36,7 +36,7 @@ public sealed class CompletionTests : IDisposable
     [InlineData("build|-q|x.yml|inv")]
     [InlineData("inspect|--host|inv")]
     [InlineData("init|--preset|si", "single")]
-    [InlineData("init|inv", "inventories")]
+    [InlineData("init|inv", "inventories", "inventory one.yml")]
     [InlineData("explain|even", "even-server-count")]
     [InlineData("explain|even-server-count|even")]
     [InlineData("completion|z", "zsh")]

@@ -163,8 +163,8 @@ public sealed class SameMeaningTests
             else if (
                 key.Replacements.IsEmpty
                 && DefaultOf(key, topology) is { } standard
-                // That would turn off what the `acl` block turns on, and its objects would have no effect.
-                && !(key.Path == "acl.enabled" && inventory["acl"] is JsonObject acl && HasAclObjects(acl))
+                // That would turn off what `acl`, `tls` or `ui` turns on.
+                && !topology.Agents.Any(a => a.DeclaredConfig.At(key.Path.Split('.')) is not null)
                 && !key.Path.Contains('[', StringComparison.Ordinal)
                 && !key.Path.StartsWith("service.", StringComparison.Ordinal)
                 && !key.Path.StartsWith("check.", StringComparison.Ordinal)
@@ -180,8 +180,6 @@ public sealed class SameMeaningTests
             }
         }
     }
-
-    private static bool HasAclObjects(JsonObject acl) => acl.ContainsKey("policies") || acl.ContainsKey("api_tokens");
 
     /// <summary>Null if the default differs between the releases in use, or if it is unknown.</summary>
     private static string? DefaultOf(AgentKey key, Topology topology) =>

@@ -27,7 +27,10 @@ public class DeterminismTests
     {
         var expected = Build(name);
         for (var seed = 1; seed <= 5; seed++)
-            AssertEqual(expected, Inputs.Built(Inputs.Compile(Shuffle(name, new Random(seed)))));
+        {
+            var shuffled = new SourceText(name + ".yml", Shuffle(name, new Random(seed)));
+            AssertEqual(expected, Inputs.Built(Compilation.Run([shuffled], name)));
+        }
     }
 
     [Fact]

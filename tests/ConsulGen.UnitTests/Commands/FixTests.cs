@@ -15,6 +15,9 @@ public sealed class FixTests : IDisposable
 
     [Theory]
     [InlineData("agent: { Log_Level: INFO }", "agent: { log_level: INFO }")]
+    [InlineData("agent: { log_levl: INFO }", "agent: { log_level: INFO }")]
+    [InlineData("gosip: yes", "gossip: true")]
+    [InlineData("agent:\n  ui: true  # why\n", "agent:\n  ui_config: { enabled: true }  # why\n")]
     [InlineData("agent: { \"Log_Level\": INFO }", "agent: { \"log_level\": INFO }")]
     [InlineData("agent:\n  'Log_Level' : INFO  # why\n", "agent:\n  'log_level' : INFO  # why\n")]
     [InlineData(
@@ -53,15 +56,25 @@ public sealed class FixTests : IDisposable
         );
     }
 
+    [Fact]
+    public void fixes_a_misspelled_key_of_a_host()
+    {
+        var path = _scratch.Write("x.yml", Inventory("").Replace("address", "adress", StringComparison.Ordinal));
+        Tool.Run("lint", path, "--fix");
+        Assert.Equal(Inventory(""), File.ReadAllText(path));
+    }
+
     [Theory]
     [InlineData("several levels of a file", "agent: { log_Level: INFO, log_level: WARN }")]
     [InlineData("two spellings of one", "agent: { Log_Level: INFO, LOG_LEVEL: WARN }")]
-    [InlineData("no case of a known key", "agent: { bind_adr: 10.0.0.1 }")]
+    [InlineData("two mistakes in a key", "agent: { bnd_adr: 10.0.0.1 }")]
+    [InlineData("as close to two keys", "agent: { ports: { serf_an: 8301 } }")]
+    [InlineData("a short key", "agent: { ports: { htt: 8500 } }")]
     [InlineData(
         "both names",
         "agent: { acl: { tokens: { master: { secret: t }, initial_management: { secret: t } } } }"
     )]
-    [InlineData("a key that moves", "agent: { ui: true }")]
+    [InlineData("a block that exists", "agent: { ui: true, ui_config: { content_path: /consul/ } }")]
     [InlineData("more than a new name", "agent: { acl_datacenter: dc1 }")]
     [InlineData("no unit, so no duration", "agent: { retry_interval: 30 }")]
     [InlineData("a list of who knows how many", "agent: { retry_join: \"10.0.0.1 10.0.0.2\" }")]
@@ -160,7 +173,7 @@ public sealed class FixTests : IDisposable
     {
         var path = _scratch.Write("x.yml", Cases.Inventory("lint", "forty-mistakes"));
         var before = File.ReadAllLines(path);
-        Assert.Contains(": fixed 6 problems\n", Tool.Run("lint", path, "--fix").Error, StringComparison.Ordinal);
+        Assert.Contains(": fixed 8 problems\n", Tool.Run("lint", path, "--fix").Error, StringComparison.Ordinal);
         var changed = File.ReadAllLines(path)
             .Zip(before)
             .Where(l => l.First != l.Second)
@@ -170,9 +183,11 @@ public sealed class FixTests : IDisposable
                 "vars: { site: fra }",
                 "config_format: hcl",
                 "log_file: /opt/consul/log/",
+                "ui_config: { enabled: true }",
                 "leave_on_terminate: true",
                 "node_meta: { rack: \"12\" }",
                 "default_policy: deny,",
+                "s3: { address: 10.0.0.3 }",
             ],
             changed
         );

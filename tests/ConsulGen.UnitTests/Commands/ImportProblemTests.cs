@@ -46,6 +46,24 @@ public class ImportProblemTests
     public void a_complete_import_builds() =>
         Assert.NotNull(Import(("a.hcl", Server)).WithKnownRelease.Compilation.Build());
 
+    [Fact]
+    public void one_token_with_several_purposes_is_one_secret()
+    {
+        const string Token = "\"5f0c1a6e-3b7d-4c58-9e21-7a4d8b6f0c33\"";
+        var tokens = $"tokens {{ initial_management = {Token} agent = {Token} default = {Token} }}";
+        var import = Import(("a.hcl", $"{Server}acl {{ enabled = true default_policy = \"deny\" {tokens} }}"));
+        Assert.Equal(["initial_management_token"], import.Compilation.Topology!.Secrets.Keys);
+        Assert.Contains(import.Compilation.Findings, f => f.Rule == "default-token-manages");
+    }
+
+    [Fact]
+    public void a_unit_that_names_its_process_keeps_its_binary()
+    {
+        const string Unit = "[Service]\nExecStart=@/opt/consul/bin/consul consul agent -config-dir=/etc/consul.d\n";
+        var import = Import(("etc/consul.d/a.hcl", Server), ("etc/systemd/system/consul.service", Unit));
+        Assert.Equal("/opt/consul/bin/consul", import["oak"].Install.Binary);
+    }
+
     [Theory]
     [InlineData("node_name", "real name of server")]
     [InlineData("bind_addr", "address of oak")]

@@ -29,6 +29,7 @@ public sealed class LintAgentFilesTests : IDisposable
     [Theory]
     [InlineData("hosts", "3 hosts")]
     [InlineData("hosts/s2", "1 host")]
+    [InlineData("hosts/s2/consul.hcl", "1 host")]
     public void right_files_pass(string directory, string hosts) =>
         Assert.EndsWith($"OK: {hosts}, no problems.\n", Lint(directory).Error, StringComparison.Ordinal);
 
@@ -46,6 +47,41 @@ public sealed class LintAgentFilesTests : IDisposable
         var result = Lint("hosts");
         Assert.Contains($"hosts/s2/{file}:{finding}", result.Out, StringComparison.Ordinal);
         Assert.Equal(1, result.ExitCode);
+    }
+
+    [Fact]
+    public void one_json_file_is_an_agent()
+    {
+        _scratch.Write("agent.json", """{ "server": true, "data_dir": "/opt/consul", "log_level": "LOUD" }""");
+        Assert.Contains("error unknown-log-level", Lint("agent.json").Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void a_mistake_of_all_hosts_is_reported_once_with_help_for_their_files()
+    {
+        for (var n = 1; n <= 3; n++)
+            _scratch.Write(
+                $"hosts/s{n}/x.hcl",
+                "client_addr = \"0.0.0.0\"\nservices { name = \"a_b\" }\nservices { name = \"c_d\" }"
+            );
+        var result = Lint("hosts", "--profile", "production");
+        Assert.Single(result.Lines, line => line.Contains("api-without-acl", StringComparison.Ordinal));
+        Assert.Equal(2, result.Lines.Count(line => line.Contains("service-name-not-dns", StringComparison.Ordinal)));
+        Assert.Contains("The same applies to hosts/s2/x.hcl and 1 other file.", result.Out, StringComparison.Ordinal);
+        Assert.DoesNotMatch("inventory|ConsulGen|`acl: true`", result.Out);
+    }
+
+    [Fact]
+    public void datacenters_without_a_primary_get_none_from_consulgen()
+    {
+        for (var n = 1; n <= 3; n++)
+            _scratch.Write(
+                $"hosts/s{n}/x.hcl",
+                $"datacenter = \"dc{n}\" retry_join_wan = [\"10.0.0.{(n % 3) + 1}\"] connect {{ enabled = true }}"
+            );
+        var result = Lint("hosts");
+        Assert.Contains("Each datacenter is its own primary", result.Out, StringComparison.Ordinal);
+        Assert.DoesNotMatch("ConsulGen|has `dc1`", result.Out);
     }
 
     [Theory]

@@ -58,13 +58,13 @@ public sealed class ProfileTests : IDisposable
         const string Open =
             "consul: { version: 1.21.4 }\nagent: { client_addr: 0.0.0.0 }\nsecrets: { old: { env: OLD } }\n"
             + ThreeZones;
-        Assert.Equal(("", 0), (Tool.RunWith(Open, "lint", "-").Out, Tool.RunWith(Open, "lint", "-").ExitCode));
+        Assert.Equal("api-without-acl", Assert.Single(Inputs.Findings(Open)).Rule);
         var found = Tool.RunWith(Open, "lint", "-", "--profile", "production");
         Assert.Equal(1, found.ExitCode);
         Says("2:23: error api-unencrypted", "Set `tls: { https: true }`");
         Says("3:24: warning unused-secret", "Use the secret, or remove it");
-        Says("4:16: error acl-off", "Set `acl: { default_policy: deny }`");
-        Says("4:16: error gossip-unencrypted", "Set `gossip: {}`");
+        Says("4:16: error acl-off", "Set `acl: true`");
+        Says("4:16: error gossip-unencrypted", "Set `gossip: true`");
         Says("4:16: error rpc-unencrypted", "Set `tls: { verify: full }`");
 
         const string Secured =

@@ -44,6 +44,15 @@ public sealed class TransitionTests : IDisposable
         return Snapshot.CheckFiles(files.Prepend(new BundleFile("(the terminal)", shown)), "transition/" + name);
     }
 
+    [Fact]
+    public void a_blocked_phase_says_why()
+    {
+        var old = _scratch.Write("old.yml", Hosts);
+        var next = _scratch.Write("new.yml", "tls: true\nacl: true\n" + Hosts);
+        var result = Tool.Run("transition", "tls", old, next, "-o", _scratch["out"]);
+        Assert.Matches("  blocked\n  acl-enforced: ", result.Out);
+    }
+
     private string LastPhase() =>
         Directory
             .GetFileSystemEntries(_scratch["out"])

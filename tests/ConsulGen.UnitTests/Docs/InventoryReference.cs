@@ -21,6 +21,7 @@ internal static partial class InventoryReference
         "gossip",
         "tls",
         "acl",
+        "ui",
         "service",
         "check",
         "port_set",

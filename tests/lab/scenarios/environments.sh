@@ -41,7 +41,7 @@ sed -i '/^web1/a web2 ansible_host=10.1.1.2' ansible/staging.ini
 task 'add a client'
 
 on web1 'useradd billing' && on web2 'useradd billing'
-sed -i -e 's/^acl: {}/acl: { policies: { billing: { key_prefix: { billing\/: write } } } }/' \
+sed -i -e 's/^acl: true/acl: { policies: { billing: { key_prefix: { billing\/: write } } } }/' \
     -e '$a\          apps: { billing: { user: billing, policies: [billing] } }' base.yml
 task 'add an app'
 on web1 "$(grep '^sudo -u billing' "$guide")"

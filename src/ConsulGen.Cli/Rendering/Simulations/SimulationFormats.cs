@@ -46,13 +46,18 @@ internal sealed class SimulationTextFormat : ISimulationFormat
 
             output.WriteLine(
                 $"{failure.Datacenter}: unavailable if any {Fail(failure)}"
-                    + DescribeJointFailure("zone", failure.Zones)
+                    + DescribeZones(failure)
                     + DescribeJointFailure("machine", failure.Machines)
             );
             if (!failure.SingleInstances.IsEmpty)
                 output.WriteLine($"  services with only one instance: {string.Join(", ", failure.SingleInstances)}");
         }
     }
+
+    private static string DescribeZones(SmallestFailures failure) =>
+        failure.AreZonesAlike
+            ? ", or any " + (failure.Zones is [_] ? "zone" : Quantity.Format(failure.Zones.Length, "zone"))
+            : DescribeJointFailure("zone", failure.Zones);
 
     private static string DescribeJointFailure(string what, ImmutableArray<string> names) =>
         names switch

@@ -19,6 +19,7 @@ internal sealed class SystemdEmitter : IAgentEmitter, ISharedEmitter
 internal sealed class SystemdModel(Agent agent)
 {
     private const string Run = "/run/";
+    private const string TmpDir = "TMPDIR=";
 
     private static readonly string[] Temporary = ["/tmp", "/var/tmp"];
     private static readonly string[] Homes = ["/home", "/root", "/run/user"];
@@ -69,9 +70,24 @@ internal sealed class SystemdModel(Agent agent)
     /// <summary>Whether it has a port below 1024.</summary>
     public bool HasPrivilegedPort => PortName.All.Any(name => agent.Ports[name.Name].Number is > 0 and < 1024);
 
+    /// <summary>
+    /// Servers write each snapshot to TMPDIR first (hashicorp/consul issue 3997). The directory can be shared, so we
+    /// don't create it or change its owner. /tmp and /var/tmp are writable anyway.
+    /// </summary>
+    public IEnumerable<string> TemporaryDirectories =>
+        from entry in agent.Systemd.Map("Service").Entries
+        where entry.Key == "Environment"
+        from line in OverrideValues.Read(entry)
+        from word in line.Replace("\"", "", StringComparison.Ordinal).Split(' ', '\'')
+        where word.StartsWith(TmpDir, StringComparison.Ordinal)
+        let path = word[TmpDir.Length..].TrimEnd('/')
+        where NamePatterns.IsAbsolutePath(path) && !Temporary.Contains(path)
+        select path;
+
     private bool Uses(string[] directories) =>
         _read
             .Concat(_written)
+            .Concat(TemporaryDirectories)
             .Append(ConfigDir)
             .Any(path => Array.Exists(directories, top => StandardDirectories.IsBelow(path, top)));
 }

@@ -3,6 +3,7 @@ options:
   user: { default: postgres }
   scope: { pattern: "[A-Za-z][A-Za-z0-9_.-]*", expected: the name of the Patroni cluster }
   namespace: { default: service, pattern: "[\\w.-]+(/[\\w.-]+)*", expected: a key prefix without a slash at its ends }
+  register_service: { default: true, pattern: "true|false", expected: true or false }
 group_by: scope
 holds_lock: true
 needs:
@@ -17,5 +18,7 @@ policy: |
   key_prefix "{{ namespace }}/{{ scope }}/" { policy = "write" }
   # Without it, Patroni gets no session, and no member becomes the primary.
   session "{{ node_name }}" { policy = "write" }
+  {% if register_service != false and register_service != "false" %}
   # Without it, the database works, but is missing in the catalog and in DNS. Patroni logs no error.
   service "{{ scope | downcase | replace: '_', '-' | replace: '.', '-' }}" { policy = "write" }
+  {% endif %}

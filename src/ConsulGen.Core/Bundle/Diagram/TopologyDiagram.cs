@@ -168,7 +168,7 @@ internal static class DiagramBuilder
                     ? "agents " + agents
                     : ""
             );
-        if (!monitoring.Jobs.IsEmpty && ServiceDiscovery.FindEndpoints(datacenter) is [var first, ..] asked)
+        if (!monitoring.Jobs.IsEmpty && ServiceDiscovery.FindEndpoints(datacenter, monitoring) is [var first, ..] asked)
             lines.Add(
                 $"{(first.Host is LoadBalancer ? "load balancers" : "servers")} "
                     + PortLabels.Join(

@@ -72,7 +72,7 @@ internal sealed class AlertsModel(Topology topology)
             yield return [("job", job.Text("job_name") ?? "")];
         // Other programs can register the services of these jobs, so there may be none yet.
         foreach (var job in monitoring.Jobs)
-            if (topology.Agents.Any(a => a.Services.Any(s => PrometheusEmitter.HasTag(s.Definition, job.Tag))))
+            if (topology.Agents.Any(a => a.Services.Any(s => DefinitionKeys.HasTag(s.Definition, job.Tag))))
                 yield return [("job", job.Name)];
     }
 

@@ -87,7 +87,7 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
             AddToken(job, group.Key.Token);
             if (port == "https")
                 AddTls(job, agents, monitoring);
-            job.Add(("static_configs", new ListValue([.. agents.Select(a => Target(a, port))])));
+            job.Add(("static_configs", new ListValue([.. agents.Select(a => Target(a, port, monitoring))])));
             // Names of jobs must be unique, but alert rules expect the same one.
             if (name != AgentJob)
                 job.Add(
@@ -118,7 +118,8 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
             .Agents.Where(a =>
                 a is { IsServer: true, ActiveBackup: not null, Address.Length: > 0 }
                 && !a.Services.Any(s =>
-                    s.Definition.Number("port") == NodeExporter && monitoring.Jobs.Any(j => HasTag(s.Definition, j.Tag))
+                    s.Definition.Number("port") == NodeExporter
+                    && monitoring.Jobs.Any(j => DefinitionKeys.HasTag(s.Definition, j.Tag))
                 )
             )
             .ToList();
@@ -139,12 +140,14 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
         );
     }
 
-    public static bool HasTag(MapValue service, string tag) =>
-        service["tags"] is ListValue tags && tags.Items.OfType<ScalarValue>().Any(t => t.Text == tag);
+    private static string EndpointOf(Agent agent, string port, Monitoring monitoring) =>
+        Listening.IsLocalOnly(agent, port) && monitoring.LocalAddressOf(agent, port) is { } local
+            ? Address.WithPort(local, agent.Ports[port])
+            : Listening.EndpointFromOutside(agent, port);
 
-    private static MapValue Target(Agent agent, string port) =>
+    private static MapValue Target(Agent agent, string port, Monitoring monitoring) =>
         MapValue.InOrder(
-            ("targets", ListValue.From([Listening.EndpointFromOutside(agent, port)])),
+            ("targets", ListValue.From([EndpointOf(agent, port, monitoring)])),
             (
                 "labels",
                 MapValue.InOrder([
@@ -195,9 +198,7 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
     private static bool HasSidecars(Topology topology, string tag) =>
         topology.Definitions.Any(d =>
             d.Services.Any(s =>
-                s.At("connect", "sidecar_service") is MapValue or ListValue
-                && s["tags"] is ListValue tags
-                && tags.Items.OfType<ScalarValue>().Any(t => t.Text == tag)
+                s.At("connect", "sidecar_service") is MapValue or ListValue && DefinitionKeys.HasTag(s, tag)
             )
         );
 
@@ -208,7 +209,8 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
     private static IEnumerable<ConsulEndpoint> Discoveries(Datacenter datacenter, Monitoring monitoring)
     {
         // Load balancers with a shared address count once.
-        foreach (var asked in ServiceDiscovery.FindEndpoints(datacenter).DistinctBy(d => (d.Address, d.Port)))
+        var endpoints = ServiceDiscovery.FindEndpoints(datacenter, monitoring);
+        foreach (var asked in endpoints.DistinctBy(d => (d.Address, d.Port)))
         {
             var access = new List<(string, Value)>(2);
             AddToken(access, ScrapeToken.FileFor(monitoring, datacenter.Agents.FirstOrDefault()));

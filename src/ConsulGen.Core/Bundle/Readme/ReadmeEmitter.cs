@@ -83,6 +83,13 @@ internal sealed class ReadmeModel(Topology topology)
     /// <summary>Whether the bundle contains the playbook and <c>install.sh</c>.</summary>
     public bool HasEngine => topology.Deploy.Vendor;
 
+    /// <inheritdoc cref="Core.Inventory.Path"/>
+    public string Inventory => topology.InventoryPath;
+
+    /// <summary>The first agent's web UI in each datacenter that has one.</summary>
+    public IEnumerable<string> UiUrls =>
+        topology.Datacenters.SelectMany(d => d.Agents.Select(WebUi.UrlOf).OfType<string>().Take(1));
+
     /// <summary>The usual directory of the playbook.</summary>
     public string Deploy => $"output/{Name}/deploy";
 

@@ -43,7 +43,8 @@ public readonly struct AclSettings(Agent agent)
     public Value? DefaultToken => TokenFor("default");
 
     /// <summary>Whether the agent has a token to copy ACLs from the primary datacenter.</summary>
-    public bool HasReplicationToken => HasDefaultToken || TokenFor("replication") is not null;
+    /// <remarks>The default token doesn't replace it (agent/token/store.go).</remarks>
+    public bool HasReplicationToken => TokenFor("replication") is not null;
 
     /// <summary>The token for a purpose, in either spelling. Null if it isn't set.</summary>
     /// <param name="purpose">A key of <c>acl.tokens</c>.</param>

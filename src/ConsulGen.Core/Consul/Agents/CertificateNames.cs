@@ -23,10 +23,8 @@ public static class CertificateNames
         if (agent.IsServer && agent.Mesh.FederatesThroughGateways)
             Add($"{agent.NodeName}.server.{datacenter}.{domain}");
         Add(agent.NodeName);
-        // DNS can't find a node whose name contains a dot.
-        if (!agent.NodeName.Contains('.', StringComparison.Ordinal))
-            foreach (var zone in DnsService.DomainsOf(agent))
-                Add($"{agent.NodeName}.node.{datacenter}.{zone}");
+        foreach (var zone in DnsService.DomainsOf(agent))
+            Add($"{agent.NodeName}.node.{datacenter}.{zone}");
         Add(agent.Address);
         Add(agent.WanAddress);
         foreach (var key in AddressKeys)

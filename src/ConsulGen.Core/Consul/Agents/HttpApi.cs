@@ -61,21 +61,6 @@ public sealed record HttpApi
         yield return ("CONSUL_CLIENT_KEY", key);
     }
 
-    /// <summary>The arguments with which curl requests a path, such as <c>/v1/status/leader</c>.</summary>
-    public IEnumerable<string> Curl(string path)
-    {
-        if (Ca is not null)
-            foreach (var word in new[] { CaIsDirectory ? "--capath" : "--cacert", Ca })
-                yield return word;
-        if (Client is var (certificate, key))
-            foreach (var word in new[] { "--cert", certificate, "--key", key })
-                yield return word;
-        if (Socket is not null)
-            foreach (var word in new[] { "--unix-socket", Socket })
-                yield return word;
-        yield return Url + path;
-    }
-
     /// <summary>The path of the Unix socket. Null if the API has a port.</summary>
     public string? Socket =>
         Address.StartsWith(SocketScheme, StringComparison.Ordinal) ? Address[SocketScheme.Length..] : null;

@@ -1,23 +1,10 @@
 namespace ConsulGen.Core;
 
-/// <summary>
-/// Commands of systemd or supervisor that start, stop and reload an agent. They run as root, and need no token or
-/// address.
-/// </summary>
+/// <summary>Commands of systemd or supervisor. They run as root, and need no token or address.</summary>
 public static class ServiceManager
 {
-    public static string Start(Agent agent) => ControlCommand(agent, "start", "start");
-
-    public static string Stop(Agent agent) => ControlCommand(agent, "stop", "stop");
-
-    public static string Restart(Agent agent) => ControlCommand(agent, "restart", "restart");
-
-    /// <summary>Has the same effect as <c>consul reload</c>.</summary>
-    public static string Reload(Agent agent) => ControlCommand(agent, "reload", "signal HUP");
-
-    private static string ControlCommand(Agent agent, string systemd, string supervisor) =>
-        $"{(agent.Install.Supervisor ? "supervisorctl " + supervisor : "systemctl " + systemd)} "
-        + Shell.Word(agent.Install.Unit);
+    public static string Stop(Agent agent) =>
+        $"{(agent.Install.Supervisor ? "supervisorctl" : "systemctl")} stop {Shell.Word(agent.Install.Unit)}";
 }
 
 /// <summary>Default timeouts of systemd and supervisor for an agent, in seconds.</summary>
@@ -30,29 +17,9 @@ public static class ServiceTimes
     public const string Stop = "30";
 }
 
-/// <summary>
-/// Commands that make other programs on a host load new files. Each runs as root after the one before succeeded. They
-/// can be repeated.
-/// </summary>
+/// <summary>Names of other programs on a host.</summary>
 public static class HostTools
 {
-    /// <param name="isNew">Whether the host has no firewall of ours yet.</param>
-    public static ImmutableArray<string> LoadFirewall(Host host, bool isNew)
-    {
-        var guarded = new FirewallUnit(host);
-        return host.Firewall?.Tool switch
-        {
-            FirewallTool.Nftables when guarded.Service is { } service =>
-            [
-                $"systemctl {(isNew ? "enable --now" : "reload")} {Shell.Word(service)}",
-            ],
-            FirewallTool.Nftables => [$"nft -f {Shell.Word(guarded.RulesFile)}"],
-            FirewallTool.Firewalld => ["firewall-cmd --check-config", "firewall-cmd --reload"],
-            FirewallTool.Ufw => [Shell.Word(guarded.UfwScript)],
-            _ => [],
-        };
-    }
-
     /// <summary>A value of <c>dns_forward</c>.</summary>
     public const string Resolved = "systemd-resolved";
 

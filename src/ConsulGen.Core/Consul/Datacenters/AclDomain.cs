@@ -28,20 +28,6 @@ public sealed record AclDomain(string Primary, ImmutableArray<Agent> Agents)
             .Select(s => s.Acl.FirstToken)
             .FirstOrDefault(t => t is not null);
 
-    /// <summary>
-    /// Secrets that are tokens of this agent only. They have no value before they are created over the API.
-    /// </summary>
-    public static ImmutableArray<string> AgentTokenSecrets(Agent agent, Topology topology) =>
-        agent.Acl.IsOn && agent.Version.Has(Feature.AclStanza)
-            ?
-            [
-                .. AgentToken
-                    .FromAgent(agent, FirstToken(agent.Acl.Primary, topology))
-                    .Select(t => t.Secret)
-                    .OfType<string>(),
-            ]
-            : [];
-
     public bool ReplicatesTokens => Agents.Any(a => a.IsServer && !a.Acl.IsInPrimary && a.Acl.ReplicatesTokens);
 
     public bool HasMesh => Agents.Any(a => a.IsServer && a.Mesh.IsOn);

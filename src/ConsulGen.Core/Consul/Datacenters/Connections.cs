@@ -65,7 +65,7 @@ public sealed class Connections
                                         where port is not null
                                         select new Connection(purpose, agent, port),
             ConnectionPurpose.Discovery when monitoring is { Jobs.IsEmpty: false } => ServiceDiscovery
-                .FindEndpoints(datacenter)
+                .FindEndpoints(datacenter, monitoring)
                 .SelectMany(e =>
                     e.Host is LoadBalancer balancer
                         ? Through(balancer, balancer.Listeners.Where(l => l.Port == e.Port))
@@ -302,7 +302,7 @@ public sealed class Connections
 
         /// <summary>The hosts and ports that Prometheus uses for service discovery.</summary>
         public HashSet<(string Host, string Port)> Asked { get; } =
-        [.. ServiceDiscovery.FindEndpoints(datacenter).Select(d => (d.Host.Name, d.Scheme))];
+        [.. ServiceDiscovery.FindEndpoints(datacenter, topology.Monitoring).Select(d => (d.Host.Name, d.Scheme))];
 
         public IEnumerable<Callers> ServersElsewhere(Dictionary<string, Side> sides) =>
             pool.Where(d => d.Name != datacenter.Name && !datacenter.Servers.All(s => s.Mesh.FederatesThroughGateways))

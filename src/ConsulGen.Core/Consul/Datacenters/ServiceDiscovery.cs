@@ -1,15 +1,17 @@
 namespace ConsulGen.Core;
 
 /// <summary>
-/// A host that Prometheus asks for a datacenter's services. It asks load balancers that offer the HTTP API. If there
-/// are none, it asks all reachable servers, and ignores duplicate targets.
+/// A host that Prometheus asks for a datacenter's services. It asks the agent on its own host, or else load balancers
+/// that offer the HTTP API. If there are none, it asks all reachable servers, and ignores duplicate targets.
 /// </summary>
 /// <param name="Scheme"><c>http</c> or <c>https</c>, which is also the name of the port.</param>
-internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port)
+/// <param name="LocalAddress">Null unless Prometheus runs on the host.</param>
+internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, string? LocalAddress = null)
 {
     public string Address =>
         Host switch
         {
+            _ when LocalAddress is not null => LocalAddress,
             LoadBalancer balancer => balancer.PublicAddress,
             Agent agent => Listening.AddressFromOutside(agent, Scheme) ?? agent.Address,
             _ => Host.Address,
@@ -18,8 +20,11 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port)
     /// <summary>Whether Prometheus can't reach the host, because it listens only on a loopback address.</summary>
     public bool IsUnreachable => Host is Agent agent && Listening.IsLocalOnly(agent, Scheme);
 
-    public static ImmutableArray<ServiceDiscovery> FindEndpoints(Datacenter datacenter)
+    public static ImmutableArray<ServiceDiscovery> FindEndpoints(Datacenter datacenter, Monitoring? monitoring)
     {
+        foreach (var agent in datacenter.Agents)
+            if (MetricsPort.Find(agent) is { } port && monitoring?.LocalAddressOf(agent, port) is { } local)
+                return [new(agent, port, agent.Ports[port].Number, local)];
         foreach (var scheme in new[] { "https", "http" })
         {
             var balanced = datacenter

@@ -60,7 +60,8 @@ public sealed class HostsFrom
         var own = group["hosts"] as YamlMapping ?? new YamlMapping(at, []);
         var isShort = options.GetValueOrDefault("short_names")?.Text.ToLowerInvariant() == "true";
         var selected = Select(list, options, at).ConvertAll(host => (Host: host, Key: KeyOf(host)));
-        own = new YamlOverride().SplitRanges(own, new(at, [.. selected.Select(h => new YamlEntry(h.Key, h.Key))]));
+        var merger = new YamlOverride(_findings);
+        own = merger.SplitRanges(own, new(at, [.. selected.Select(h => new YamlEntry(h.Key, h.Key))]));
         var overrides = own.Entries.ToLookup(e => e.Key.Text, e => e.Value, StringComparer.Ordinal);
         var hosts = new List<YamlEntry>();
         foreach (var (host, key) in selected)
@@ -72,7 +73,7 @@ public sealed class HostsFrom
                 hosts.Add(new(key, new YamlMapping(key.Span, [.. Read(list, host, key, options, written)])));
         }
 
-        var merged = new YamlOverride().ApplyToHosts(new YamlMapping(at, [.. hosts]), own);
+        var merged = merger.ApplyToHosts(new YamlMapping(at, [.. hosts]), own);
         return group.With([.. group.Entries.Where(e => e.Key.Text != "hosts"), Entry("hosts", merged)]);
 
         YamlScalar KeyOf(Entry host) =>

@@ -29,7 +29,7 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
         var parts = documents.Where(d => !Bases.Any(d.Source.IsSameFile)).Select(d => d.Root!).ToList();
         if (YamlMerge.Merge(parts, findings) is not { } own)
             return null;
-        var overrides = new YamlOverride();
+        var overrides = new YamlOverride(findings);
         var root = _bases
             .Select(b => b.Root)
             .Append(own)

@@ -123,19 +123,20 @@ public static class SchemaValidator
 
             var known = schema.Properties.Keys.ToList();
             var close = KeySynonyms.Suggest(key, known);
+            var move = SuggestMove(node, key, schema);
+            var isSure = IsCaseOf(key, close) || (move is null && Suggestion.IsSure(key, close, known));
+            var namesakes = reader.MappingOf(node)?.Entries.Count(e => e.Key == node || IsCaseOf(e.Key.Text, close));
             findings.Add(
                 "unknown-key",
                 node.Span,
                 $"`{Abbreviate(key)}` is not a valid key here.",
-                SuggestMove(node, key, schema)
+                move
                     ?? (
                         close is null ? $"Use one of these keys: {Choices(known, "and")}."
                         : key == close + "+" ? "Remove the `+`. It works only for lists that hosts inherit."
                         : $"Did you mean `{close}`?"
                     ),
-                IsCaseOf(key, close) && reader.MappingOf(node)?.Entries.Count(e => IsCaseOf(e.Key.Text, close)) == 1
-                    ? Fix.Word(node.Span, key, close)
-                    : null
+                isSure && close is not null && namesakes == 1 ? Fix.Word(node.Span, key, close) : null
             );
         }
 
@@ -144,6 +145,15 @@ public static class SchemaValidator
         {
             if (KeySynonyms.Find(key, schema.Properties.Keys) is not null)
                 return null;
+            if (key == "pool")
+                return "List the machines in `hosts`. " + InventoryReader.NoPools;
+            // Beside the datacenters, a role counts as one more datacenter, in which its own keys are unknown.
+            var role = schema.Properties.ContainsKey("servers") ? reader.KeyOf(reader.MappingOf(node)!)?.Text : key;
+            var isOutside = schema.Properties.ContainsKey("servers") || schema.Properties.ContainsKey("datacenters");
+            if (isOutside && Role.All.Any(r => r.Key == role))
+                return $"`{role}` probably belongs deeper, inside a datacenter. Indent it and the lines below it.";
+            if (key is "hosts" or "groups" && schema.Properties.ContainsKey("servers"))
+                return $"`{key}` probably belongs one level deeper, below `servers` or `clients`.";
             if (schema.Properties.TryGetValue("agent", out var agent) && agent.ActualSchema.Properties.ContainsKey(key))
                 return "Move it below `agent`.";
             if (
@@ -178,7 +188,8 @@ public static class SchemaValidator
                     $"`{Abbreviate(owner.Text)}` has no `{key}`.",
                     key switch
                     {
-                        "address" => "Add the host's IP address or DNS name, such as `address: 10.0.0.1`.",
+                        "address" => "Add the host's IP address or DNS name, such as `address: 10.0.0.1`. "
+                            + InventoryReader.NoPools,
                         "registered_by" => "Set `registered_by` to the name of the agent that registers and checks the "
                             + "services of this host.",
                         _ => $"Add `{key}`.",
@@ -301,7 +312,8 @@ public static class SchemaValidator
         }
 
         private static bool IsFlag(JsonSchema schema) =>
-            (schema.Type & ~(JsonObjectType.Null | JsonObjectType.String)) == JsonObjectType.Boolean;
+            (schema.Type & ~(JsonObjectType.Null | JsonObjectType.String | JsonObjectType.Object))
+            == JsonObjectType.Boolean;
 
         /// <summary>YAML 1.1 uses these words for true and false, and people still write them.</summary>
         private static string? FlagOf(string text) =>
@@ -340,6 +352,8 @@ public static class SchemaValidator
                 return "Write each host as a key: `web1: { address: 10.0.0.1 }`.";
             if (reader.KeyOf(node) is { Text: "log_level" })
                 return "Use the name of a log level, such as `INFO` or `DEBUG`.";
+            if (node is YamlScalar version && InventorySchema.Expected(schema, "x-rule") == "unsupported-version")
+                return InstallReader.SuggestVersion(version.Text);
             if (IsAddress(node) && schema.Properties.ContainsKey("address"))
                 return $"Write `{{ address: {((YamlScalar)node).Text} }}`.";
             if (InventorySchema.Expected(schema, "x-expected") is { } expected && !type.HasFlag(JsonObjectType.Object))

@@ -6,6 +6,9 @@ public abstract class YamlNode(SourceSpan span)
     public SourceSpan Span { get; } = span;
 
     public bool IsNull => this is YamlScalar scalar && CoreSchema.Resolve(scalar).Kind == ScalarKind.Null;
+
+    /// <summary>Whether nothing follows the colon of its key. YAML reads that as null.</summary>
+    public bool IsBlank => this is YamlScalar { Plain: true, Text: "" };
 }
 
 /// <param name="plain">Whether it has no quotes, so that its text determines its type.</param>

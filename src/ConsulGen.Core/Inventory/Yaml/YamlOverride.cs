@@ -4,7 +4,7 @@ namespace ConsulGen.Core;
 /// Overrides a base with an inventory, by the rules of <see cref="Merge"/>. It works on YAML trees, so that the schema
 /// and all readers see one document in which each value has its own position.
 /// </summary>
-internal sealed class YamlOverride
+internal sealed class YamlOverride(FindingBag findings)
 {
     /// <summary>Limits the work on ranges. Real inventories need a small part of it.</summary>
     private int _remainingSteps = 20 * Limits.Hosts;
@@ -47,12 +47,15 @@ internal sealed class YamlOverride
                 continue;
             }
 
+            var setting = section == Section.Level ? LevelKey.Find(name) : null;
+            if (entry.Value.IsBlank && !old.Value.IsNull)
+                EmptyValues.Report(entry.Key, findings, setting?.IsSwitch is true);
             if (old.Value is not YamlMapping || entry.Value is not YamlMapping)
                 ignored.Add(old);
             if (entry.Value.IsNull && inner != Section.Setting)
                 removed.Add(name);
             else
-                entries[name] = Apply(old, entry, inner, section == Section.Level ? LevelKey.Find(name) : null);
+                entries[name] = Apply(old, entry, inner, setting);
         }
 
         return new YamlMapping(upper.Span, [.. entries.Values.Where(e => !removed.Contains(e.Key.Text))])
@@ -73,10 +76,7 @@ internal sealed class YamlOverride
             new YamlSequence(added.Span, [.. ListAdditions.Items(lower.Value) ?? [], .. added.Items])
         );
 
-        YamlMapping? AsMapping(YamlNode node) =>
-            node is YamlScalar { IsNull: false } && setting?.ShortFor is { } key
-                ? new YamlMapping(node.Span, [new(new YamlScalar(node.Span, key, plain: false), node)])
-                : node as YamlMapping;
+        YamlMapping? AsMapping(YamlNode node) => (setting?.Expand(node) ?? node) as YamlMapping;
     }
 
     private static Section SectionOf(Section parent, string key) =>

@@ -8,7 +8,7 @@ namespace ConsulGen.Core;
 /// because a reviewer must see each value where it applies, and because nested aliases turn a small file into
 /// gigabytes.
 /// </summary>
-public sealed class YamlReader
+public sealed partial class YamlReader
 {
     /// <summary>No inventory needs deeper nesting. Deeper input is slow to parse and can overflow the stack.</summary>
     public const int MaxDepth = 64;
@@ -312,6 +312,18 @@ public sealed class YamlReader
             return;
         }
 
+        var unquoted = UnquotedBrackets().Matches(_source.Line(Math.Max(1, (int)place.Line)));
+        if (_openBrackets.Count > 0 && unquoted.FirstOrDefault(m => m.Groups["word"].Success) is { } word)
+        {
+            _findings.Add(
+                "yaml-syntax",
+                new SourceSpan(_source, (int)place.Line, word.Index + 1, word.Length),
+                "Between braces or brackets, YAML can't read a range or a placeholder without quotes.",
+                "Put this value in double quotes."
+            );
+            return;
+        }
+
         if (FindUnclosedBracket((int)place.Line) is { } bracket)
         {
             var opening = CharacterAt(bracket);
@@ -372,6 +384,12 @@ public sealed class YamlReader
 
         return null;
     }
+
+    /// <summary>A word such as <c>10.0.1.[1:2]</c> or <c>${address}:80</c>. Skips quoted text and comments.</summary>
+    [GeneratedRegex(
+        @"""[^""]*""|'[^']*'|\s\#.*|(?<word>(?<![\w.:/-])[\w.:/-]*(\[\d+:\d+\]|\$\{[\w.]+\})([\w./-]|:\w)*)"
+    )]
+    private static partial Regex UnquotedBrackets();
 
     private sealed class YamlSyntaxException : Exception;
 }

@@ -33,7 +33,12 @@ internal sealed class EffectiveLevel(MapValue settings)
     public MapValue Listeners { get; } = settings.Map("listeners");
 
     public SecurityBlocks Security { get; } =
-        new(settings["gossip"] as MapValue, settings["tls"] as MapValue, settings["acl"] as MapValue);
+        new(
+            settings["gossip"] as MapValue,
+            settings["tls"] as MapValue,
+            settings["acl"] as MapValue,
+            settings["ui"] as MapValue
+        );
 
     /// <summary>The host's DNS resolver that forwards names to the agent.</summary>
     public ScalarValue? DnsForward { get; } = settings["dns_forward"] as ScalarValue;

@@ -127,6 +127,8 @@ internal sealed class HostResolver
         var install = Install(level, placeholders);
         var isServer = host.Role == Role.Server;
         var blocks = level.Security.Select(placeholders.Expand);
+        if (blocks.Ui is not null && !isServer && !SetsUi(host.Level, datacenter.Level))
+            blocks = blocks with { Ui = null };
         var declared = blocks.AreUnset ? level.Agent : ApplyPresets(draft, blocks, install);
         placeholders.HasExpandedCollection = false;
         var agent = Expand(declared, placeholders);
@@ -153,6 +155,12 @@ internal sealed class HostResolver
         return draft with { Security = blocks, Declared = declared, Agent = agent, Install = install, Member = member };
     }
 
+    /// <summary>Whether a level below the datacenter has <c>ui</c>. Higher up, it is only for servers.</summary>
+    private static bool SetsUi(Level? level, Level? datacenter) =>
+        level is not null
+        && !ReferenceEquals(level, datacenter)
+        && (level.Settings["ui"] is not null || SetsUi(level.Parent, datacenter));
+
     /// <summary>The agent's settings with those from <c>gossip</c>, <c>tls</c> and <c>acl</c>.</summary>
     private MapValue ApplyPresets(Draft draft, SecurityBlocks blocks, ConsulInstall install)
     {
@@ -167,6 +175,7 @@ internal sealed class HostResolver
             ports.Number("grpc"),
             ports.Number("grpc_tls"),
             Address.IsIP(address),
+            Address.IsLoopback(address),
             ExpandText(level.Agent["client_addr"]) ?? "",
             ExpandText(AclSettings.PrimaryIn(level.Agent))
         );
@@ -281,7 +290,12 @@ internal sealed class HostResolver
             ),
         };
         agent = _tokens.AddTo(agent, draft.Security, draft.Agent);
-        return agent with { Secrets = _secrets.Read(agent.Config, agent.Services, draft.Placeholders) };
+        return agent with
+        {
+            Secrets = _secrets.Read(agent.Config, agent.Services, draft.Placeholders),
+            Firewall = WebUi.OpenFirewall(agent, Findings),
+            Backup = agent.Backup?.WithDefaultToken(agent),
+        };
     }
 
     private ConsulInstall Install(EffectiveLevel level, Placeholders placeholders)
@@ -326,7 +340,8 @@ internal sealed class HostResolver
             "invalid-address",
             value.Span,
             $"`{TruncatedText.Truncate(text)}` is not an IP address or DNS name.",
-            text.Contains('/', StringComparison.Ordinal) ? $"Remove the network mask from `{key}`."
+            text.Contains("{{", StringComparison.Ordinal) ? $"Set `{key}` to an IP address. {InventoryReader.NoPools}"
+                : text.Contains('/', StringComparison.Ordinal) ? $"Remove the network mask from `{key}`."
                 : text.Contains('[', StringComparison.Ordinal) || text.Contains(':', StringComparison.Ordinal)
                     ? $"Write `{key}` without brackets and port."
                 : $"Set `{key}` to an IP address such as 10.0.0.1, or a DNS name such as host.example.com.",

@@ -67,7 +67,8 @@ internal sealed class InstallReader(FindingBag findings)
         return version;
     }
 
-    private static string SuggestVersion(string text)
+    /// <summary>The help for a text that is not a version.</summary>
+    public static string SuggestVersion(string text)
     {
         // Container images use 1.21.4-ent for release 1.21.4+ent.
         if (ConsulVersion.Parse(text.TrimStart('v', 'V').Replace('-', '+')) is { } version)
@@ -78,8 +79,8 @@ internal sealed class InstallReader(FindingBag findings)
             && ConsulVersion.Parse(text[..hyphen]) is { } release
         )
             return $"Write `{release}`. ConsulGen doesn't support pre-releases.";
-        return ConsulVersion.Parse(text + ".0") is { } first
-            ? $"Add the patch number, such as `{first}`."
+        return ConsulVersion.Parse(text + ".0") is { } first && ReleaseLine.Find(first) is not null
+            ? $"Add the patch number. The newest that ConsulGen knows is `{ReleaseLine.NearestTo(first)}`."
             : $"Write three numbers, such as `{ConsulVersion.Recommended}`.";
     }
 

@@ -28,6 +28,7 @@ internal static class MonitoringReader
             TokenFile = File(prometheus, "token_file", findings),
             TokenFileSpan = prometheus["token_file"]?.Span ?? SourceSpan.None,
             CaFile = File(prometheus, "ca_file", findings),
+            CaFileSpan = prometheus["ca_file"]?.Span ?? SourceSpan.None,
             Client = Client(prometheus, findings),
             Blackbox = prometheus.Text("blackbox"),
             ScrapeInterval = prometheus.Text("scrape_interval"),
@@ -41,6 +42,19 @@ internal static class MonitoringReader
                     .OfType<ScrapeJob>(),
             ],
         };
+    }
+
+    /// <summary>Adds the file for the token that ConsulGen creates, if Prometheus asks agents with ACLs.</summary>
+    public static Monitoring? AddDefaultToken(Monitoring? monitoring, IEnumerable<Agent> agents)
+    {
+        // A written null means that Prometheus has no token.
+        if (monitoring is null or { TokenFileSpan.Exists: true } or { ScrapeAgents: false, Jobs.IsEmpty: true })
+            return monitoring;
+        var withAcls = agents.Where(a => a.Acl.IsOn).ToList();
+        if (withAcls.Count == 0 || !withAcls.TrueForAll(a => a.Version.Has(Feature.ChosenTokenSecrets)))
+            return monitoring;
+        var suffix = withAcls.Exists(a => a.Acl.Primary != withAcls[0].Acl.Primary) ? "-" + ScrapeToken.Domain : "";
+        return monitoring with { TokenFile = $"/etc/prometheus/consul{suffix}.token" };
     }
 
     private static bool IsReserved(string job) =>

@@ -103,7 +103,8 @@ public sealed class TopologyResolver
         {
             Federation = _inventory.Federation,
             Secrets = _inventory.Secrets,
-            Monitoring = monitoring,
+            Monitoring = MonitoringReader.AddDefaultToken(monitoring, finished.OfType<Agent>()),
+            InventoryPath = _inventory.Path,
             AcceptedRisks = _inventory.Risks,
             Deploy = _inventory.Deploy,
             IsImported = _inventory.IsImported,

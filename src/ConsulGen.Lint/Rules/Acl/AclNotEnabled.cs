@@ -2,7 +2,7 @@ namespace ConsulGen.Lint;
 
 /// <remarks>Only <c>enabled</c> counts: agent/config/builder.go in Consul 1.4.0 and later.</remarks>
 internal sealed class AclNotEnabled()
-    : LintRule("acl-not-enabled", Severity.Warning, "ACL settings have no effect, because ACLs are off")
+    : LintRule("acl-not-enabled", Severity.Warning, "ACL settings protect nothing")
 {
     public override void Check(Topology topology, Report report)
     {
@@ -10,6 +10,14 @@ internal sealed class AclNotEnabled()
         {
             CheckOldKeys(datacenter, report);
             CheckServers(datacenter, report);
+            if (datacenter.Servers.FirstOrDefault(s => s.Acl is { IsOn: true, DefaultPolicy: null }) is { } server)
+                report(
+                    server.SpanOf(server.Config.At("acl", "enabled") ?? server.Config["acl_datacenter"]),
+                    "ACLs allow requests without a token, because the default policy isn't set. Anyone can read and "
+                        + "change nearly everything.",
+                    $"Set `{(server.Version.Has(Feature.AclStanza) ? "acl." : "acl_")}default_policy` to `deny`, or to "
+                        + $"`allow` until all callers have tokens."
+                );
         }
 
         foreach (var agent in topology.DistinctConfigs)

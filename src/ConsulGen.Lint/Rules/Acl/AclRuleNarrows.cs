@@ -8,19 +8,18 @@ internal sealed class AclRuleNarrows()
     {
         var definitions = topology.AclDefinitions;
         var policies = definitions.Policies.ToDictionary(p => p.Name, p => p.Written);
-        policies[AclDefinitions.GlobalManagement] =
-        [
-            .. AclRuleReader.Kinds.Select(kind => new AclRule(kind + "_prefix", "", "write", null, SourceSpan.None)),
-        ];
-        var roles = definitions.Roles.ToLookup(r => r.Name);
+        foreach (var (name, access) in AclDefinitions.BuiltInPolicies)
+            policies[name] =
+            [
+                .. AclRuleReader.Kinds.Select(kind => new AclRule(kind + "_prefix", "", access, null, SourceSpan.None)),
+            ];
         var apps = topology.Agents.SelectMany(a => a.Apps.Select(app => (Agent: a, App: app)));
         var presets = apps.DistinctBy(a => a.App.Grant.Key).ToDictionary(a => a.App.Grant.Key);
         foreach (var grant in definitions.GrantsIn(topology))
         {
-            var names = grant.Policies.Concat(grant.Roles.SelectMany(r => roles[r.Text]).SelectMany(r => r.Policies));
             List<(string Policy, AclRule Rule)> rules =
             [
-                .. from name in names.Select(n => n.Text).Distinct()
+                .. from name in definitions.PoliciesOf(grant).Select(n => n.Text).Distinct()
                 from rule in policies.GetValueOrDefault(name, [])
                 select ($"`{TruncatedText.Truncate(name)}`", rule),
             ];

@@ -14,7 +14,7 @@ internal sealed class DefaultTokenManages()
             if (AclDomain.FirstToken(domain.Primary, topology) is not { } first)
                 continue;
             var exposed = domain
-                .Agents.Where(a => a.Acl.DefaultToken is { } token && TokensToCreate.IsSame(token, first))
+                .Agents.Where(a => a.Acl.DefaultToken is { } token && topology.IsSameSecret(token, first))
                 .ToList();
             if (exposed is not [var agent, ..])
                 continue;

@@ -92,6 +92,18 @@ internal sealed class ServerSettingsDiffer()
                 var first = values[0];
                 var span = server.SpanOf(setting.Value(server));
                 var other = first.SpanOf(setting.Value(first));
+                if (setting.Path == "primary_datacenter" && values.TrueForAll(s => setting.Value(s) is null))
+                {
+                    report(
+                        span,
+                        "Each datacenter is its own primary, because no server sets `primary_datacenter`. They share "
+                            + "neither ACLs nor the CA of the service mesh.",
+                        "For a new cluster, set it to the same value on all servers. In a running one, that replaces "
+                            + "the CA and ACLs of the other datacenters, so you may prefer to ignore this finding."
+                    );
+                    return;
+                }
+
                 report(
                     span,
                     $"Servers disagree about `{setting.Path}`. {Describe(server)}, but {Describe(first)}"

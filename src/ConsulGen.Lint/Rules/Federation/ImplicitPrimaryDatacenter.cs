@@ -21,7 +21,9 @@ internal sealed class ImplicitPrimaryDatacenter()
             $"`primary_datacenter` is not set, so ConsulGen uses {primary}, the first datacenter in alphabetical "
                 + $"order. A new datacenter that sorts before {primary} would become the primary, but wouldn't have "
                 + $"the existing ACLs and certificates.",
-            $"Set `agent.primary_datacenter: {primary}` at the top of the inventory."
+            $"For a new cluster, set `agent.primary_datacenter: {primary}` at the top of the inventory. If the "
+                + $"datacenters already run without a primary, set it to `null`, so that each keeps its own CA and "
+                + $"ACLs."
         );
     }
 

@@ -67,7 +67,7 @@ internal sealed class MeshGatewayFederation()
                 );
         return !server.IsManaged || (server.Tls.HasCa(TlsSettings.Rpc) && server.Tls.HasCertificate(TlsSettings.Rpc))
             ? null
-            : (null, "they have no TLS certificate and CA", "Add `tls: {}` at the top of the inventory.");
+            : (null, "they have no TLS certificate and CA", "Add `tls: true` at the top of the inventory.");
     }
 
     private static (Value? Value, string Message, string Help)? Conflict(Agent agent, MapValue connect)

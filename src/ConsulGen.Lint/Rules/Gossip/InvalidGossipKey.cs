@@ -7,7 +7,7 @@ internal sealed class InvalidGossipKey()
     {
         foreach (var agent in topology.Agents)
             if (FindPlaintextKey(agent, topology) is var (text, span) && Problem(text) is { } problem)
-                report(span, problem, "Remove the key, and set `gossip: {}`. `consulgen secrets` then creates one.");
+                report(span, problem, "Remove the key, and set `gossip: true`. `consulgen secrets` then creates one.");
     }
 
     /// <summary>The key, if the inventory contains its value.</summary>

@@ -30,6 +30,8 @@ internal sealed class OverrideBreaksAgent()
         {
             ("Type", "forking") when agent.Systemd.At("Service", "ExecStart") is null =>
                 "systemd stops the agent after a timeout, because it waits for Consul to fork.",
+            ("Type", "notify" or "notify-reload") =>
+                "systemd stops the agent after a timeout if it can't join another agent, as after a power failure.",
             ("WatchdogSec", _) when value.AsSpan().ContainsAnyInRange('1', '9') =>
                 "systemd kills the agent again and again, because Consul doesn't answer its watchdog.",
             ("PrivateNetwork", "true" or "yes") when agent.Systemd.At("Unit", "JoinsNamespaceOf") is null =>

@@ -53,10 +53,23 @@ internal sealed class PathCollision()
         var (placeholder, meaning) =
             agent.Name == owner.Name ? ("${datacenter}", "datacenter") : ("${node_name}", "name");
         var paths = string.Join(", ", shared.Select(s => $"`{s.Kind}: {s.Path}`"));
+        var hosts =
+            agent.DescribeWith(owner) + (owner.Span == agent.Span ? "" : $" ({owner.Span.Describe(agent.Span)})");
+        // Nothing shows that they are meant to share a machine.
+        if (agent.GossipEndpoint == owner.GossipEndpoint)
+        {
+            report(
+                agent.Span,
+                $"{hosts} have the same address, {agent.Address}. On one machine, they overwrite each other's files.",
+                $"Correct the address. If they do share a machine, give each its own ports and its own "
+                    + $"{string.Join(", ", shared.Select(s => $"`{s.Kind}`"))}, with `{placeholder}` in them."
+            );
+            return;
+        }
+
         report(
             agent.Span,
-            $"{agent.DescribeWith(owner)}{(owner.Span == agent.Span ? "" : $" ({owner.Span.Describe(agent.Span)})")} "
-                + $"are on one machine, and overwrite each other's files. Both use {paths}.",
+            $"{hosts} are on one machine, and overwrite each other's files. Both use {paths}.",
             shared is [("unit", _, _)]
                 ? $"Give each host its own unit: `unit: consul-{placeholder}`."
                 : $"Put `{placeholder}`, which stands for each host's {meaning}, into "

@@ -14,8 +14,8 @@ internal sealed class UnknownAgentKey() : LintRule("unknown-agent-key", Severity
                 return false;
             if (AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not null)
                 return false;
-            var siblings = AgentKeys.Instance.GetChildren(visit.Prefix);
-            var close = Suggestion.For(visit.Entry.Key, siblings.Select(k => k.Name));
+            var names = AgentKeys.Instance.GetChildren(visit.Prefix).Select(k => k.Name);
+            var close = Suggestion.For(visit.Entry.Key, names);
             if (close is not null && string.Equals(close, visit.Entry.Key, StringComparison.OrdinalIgnoreCase))
                 report(
                     visit.Entry.KeySpan,
@@ -29,7 +29,8 @@ internal sealed class UnknownAgentKey() : LintRule("unknown-agent-key", Severity
                     visit.Entry.KeySpan,
                     $"Consul refuses to start, because `{visit.Name}` is not a configuration key.",
                     ReplacedKeys.ReplacementFor(visit.Name)
-                        ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit))
+                        ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit)),
+                    Suggestion.IsSure(visit.Entry.Key, close, names) ? visit.Rename(close!) : null
                 );
             return false;
         });

@@ -11,6 +11,7 @@ internal sealed class ScrapeUnreachableAgent()
         var local = Connections
             .Find(topology, monitoring.ScrapeAgents ? ConnectionPurpose.Scrape : ConnectionPurpose.Discovery)
             .Where(c => c is { Via: null, IsUnreachable: true } && ClientAddress.FindEmpty(c.Agent) is null)
+            .Where(c => monitoring.LocalAddressOf(c.Agent, c.Port) is null)
             .ToList();
         if (local.Count == 0)
             return;

@@ -25,7 +25,7 @@ internal sealed class ScrapeWithoutToken()
                 connection.Agent.SpanOf(connection.DenyingPolicy),
                 $"Prometheus can't {(monitoring.ScrapeAgents ? "scrape agents" : "discover services")}, "
                     + $"because it has no ACL token.",
-                "Set `prometheus.token_file`. The token needs `agent:read`, `node:read` and `service:read`."
+                "Set `prometheus.token_file` to a path. The token needs `agent:read`, `node:read` and `service:read`."
             );
     }
 }

@@ -13,7 +13,7 @@ internal sealed class AclOff()
                     open.Count == 1 ? open[0].Span : datacenter.Span,
                     $"{AgentNames.Describe(open, datacenter)} {(open.Count == 1 ? "runs" : "run")} without ACLs. "
                         + $"Anyone who can reach the API can read and change everything.",
-                    "Set `acl: { default_policy: deny }` at the top of the inventory. For a running cluster, "
+                    "Set `acl: true` at the top of the inventory. For a running cluster, "
                         + "`consulgen plan` shows the steps."
                 );
             foreach (var agent in datacenter.Agents.Where(a => a.Acl is { IsOn: true, DeniesByDefault: false }))

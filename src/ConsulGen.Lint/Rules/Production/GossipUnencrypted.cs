@@ -13,7 +13,7 @@ internal sealed class GossipUnencrypted()
                     plain.Count == 1 ? plain[0].Span : datacenter.Span,
                     $"{AgentNames.Describe(plain, datacenter)} {(plain.Count == 1 ? "sends" : "send")} gossip without "
                         + $"encryption. Anyone on the network can read it and join the cluster.",
-                    "Set `gossip: {}` at the top of the inventory to turn on encryption. `consulgen secrets` creates "
+                    "Set `gossip: true` at the top of the inventory to turn on encryption. `consulgen secrets` creates "
                         + "the key. For a running cluster, `consulgen plan` shows the steps."
                 );
             foreach (

@@ -21,7 +21,7 @@ internal sealed class UnusedSecret()
                 secret.Name switch
                 {
                     "gossip_key" => "Set `gossip: { key: { secret: gossip_key } }`, or remove the secret.",
-                    "agent_token" => "Set `acl: {}`, which gives it to every agent, or remove the secret.",
+                    "agent_token" => "Set `acl: true`, which gives it to every agent, or remove the secret.",
                     _ => "Use the secret, or remove it here and on the hosts.",
                 }
             );

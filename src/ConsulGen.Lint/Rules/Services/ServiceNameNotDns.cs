@@ -1,7 +1,7 @@
 namespace ConsulGen.Lint;
 
 internal sealed class ServiceNameNotDns()
-    : LintRule("service-name-not-dns", Severity.Warning, "DNS can't find a service by its name")
+    : LintRule("service-name-not-dns", Severity.Warning, "A service's name may not work in DNS")
 {
     public override void Check(Topology topology, Report report)
     {
@@ -10,7 +10,7 @@ internal sealed class ServiceNameNotDns()
                 if (
                     service["name"] is ScalarValue { Text: { Length: > 0 } name } value
                     && !KeyPlaceholder.IsIn(name)
-                    && DnsLabel.ProblemOf(name) is { } problem
+                    && DnsLabel.DescribeProblem(name, $"the service `{TruncatedText.Truncate(name)}`") is { } problem
                 )
                     report(
                         (
@@ -18,7 +18,7 @@ internal sealed class ServiceNameNotDns()
                                 ? value.Span
                                 : defined.Agent.DeclaredServices.Find(name)?.KeySpan ?? SourceSpan.None
                         ).SpanOr(defined.Agent),
-                        $"DNS can't find the service `{TruncatedText.Truncate(name)}`, because its name {problem}.",
+                        problem,
                         "Choose a name with up to 63 letters, digits and hyphens."
                     );
         CheckPorts(topology, report);
@@ -31,12 +31,11 @@ internal sealed class ServiceNameNotDns()
                 foreach (var port in (service["ports"] as ListValue)?.Items.OfType<MapValue>() ?? [])
                     if (
                         port["name"] is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } name } value
-                        && DnsLabel.ProblemOf(name) is { } problem
+                        && DnsLabel.DescribeProblem(name, $"the port `{TruncatedText.Truncate(name)}`") is { } problem
                     )
                         report(
                             value.Span.SpanOr(defined.Agent),
-                            $"DNS can't find the port `{TruncatedText.Truncate(name)}` of this service, because its "
-                                + $"name {problem}.",
+                            problem,
                             "Choose a name with up to 63 letters, digits and hyphens."
                         );
     }

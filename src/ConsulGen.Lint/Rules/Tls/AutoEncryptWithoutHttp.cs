@@ -28,10 +28,12 @@ internal sealed class AutoEncryptWithoutHttp()
         var ca = client.Tls.Find(TlsSettings.Https, "ca_file")?.Value.ToString() ?? "their CA file";
         report(
             client.SpanOf(client.Config.Map("auto_encrypt")["tls"]!),
-            $"Commands such as `consul members` fail on {HostList.Summarize(closed)}. They must use HTTPS, "
-                + $"and trust only {ca}. But with `auto_encrypt`, another CA signs the agent's certificate.",
+            $"Apps and commands such as `consul members` fail on {HostList.Summarize(closed)}, unless {ca} contains "
+                + $"the root certificate of the service mesh. They must use HTTPS, and with `auto_encrypt`, the mesh's "
+                + $"CA signs the agent's certificate.",
             "Turn on plain HTTP for local commands: remove `ports.http: -1`. Or set `tls.clients: files`, which "
                 + "gives clients certificate files that the commands trust."
+                + (Tls.HasExternalCertificates(client) ? $" Or keep the mesh's current root in {ca}." : "")
         );
     }
 

@@ -19,7 +19,10 @@ internal sealed class KnownBadRelease()
             {
                 if (!known.TryGetValue(agent.Version, out var issues))
                 {
-                    issues = KnownIssue.In(agent.Version).RemoveAll(i => !i.AffectsCluster(topology));
+                    // unknown-release reports a version that exists in no edition.
+                    var enterprise = agent.Version with { Edition = "ent" };
+                    var exists = ReleaseLine.CanExist(agent.Version) || ReleaseLine.CanExist(enterprise);
+                    issues = exists ? KnownIssue.In(agent.Version).RemoveAll(i => !i.AffectsCluster(topology)) : [];
                     known.Add(agent.Version, issues);
                 }
 

@@ -2,7 +2,7 @@
 # snapshot: */snapshots.hcl */s1/*backup* */t1/*backup* */t1/*/supervisor/* */consul.rules.yml
 consulgen: 1
 consul: { version: 1.10.11, unit: consul.agent }
-agent: { data_dir: /opt/consul, primary_datacenter: dc1, client_addr: 0.0.0.0, acl: { enabled: true, tokens: { agent: { secret: agent } }, enable_token_persistence: true } }
+agent: { data_dir: /opt/consul, primary_datacenter: dc1, client_addr: 0.0.0.0, acl: { enabled: true, default_policy: deny, tokens: { agent: { secret: agent } }, enable_token_persistence: true } }
 backup: { token_file: /root/backup.token }
 datacenters:
   dc1:

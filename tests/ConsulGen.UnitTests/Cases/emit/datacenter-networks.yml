@@ -4,7 +4,7 @@ consul: { version: 1.21.4 }
 agent: { client_addr: 0.0.0.0, primary_datacenter: dc1, connect: { enabled: true }, ports: { grpc: 8502 } }
 firewall: nftables
 lint:
-  ignore: { connection-limit-behind-proxy: a test, gossip-behind-proxy: a test, single-server: a test }
+  ignore: { api-without-acl: not what this case is about, connection-limit-behind-proxy: a test, gossip-behind-proxy: a test, single-server: a test }
 prometheus: { scrape_agents: true, address: 10.1.9.1 }
 datacenters:
   dc1:

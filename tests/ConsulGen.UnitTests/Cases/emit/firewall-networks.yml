@@ -20,3 +20,4 @@ datacenters:
         nft: { address: 10.60.1.1, firewall: nftables }
         ufw: { address: 10.60.1.2, firewall: ufw }
         red: { address: 10.60.1.3, firewall: firewalld }
+lint: { ignore: { api-without-acl: not what this case is about } }

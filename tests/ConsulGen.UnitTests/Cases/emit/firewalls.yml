@@ -5,7 +5,7 @@ name: firewalls
 consul: { version: 1.10.11 }
 agent: { data_dir: /opt/consul, client_addr: 0.0.0.0, primary_datacenter: dc1, limits: { http_max_conns_per_client: 1000 }, connect: { enabled: true }, ports: { grpc: 8502 } }
 firewall: nftables
-lint: { ignore: { known-bad-release: servers reach their own WAN addresses } }
+lint: { ignore: { api-without-acl: not what this case is about, known-bad-release: servers reach their own WAN addresses } }
 datacenters:
   dc1:
     servers:

@@ -16,4 +16,4 @@ datacenters:
         lb1: { address: 10.0.2.1 }
         lb2: { address: "fd00::2", port_offset: 10000 }
 lint:
-  ignore: { ip-versions-differ: tried here, dns-over-tcp-only: tried here, backend-on-loopback: tried here, connection-limit-behind-proxy: tried here }
+  ignore: { api-without-acl: not what this case is about, ip-versions-differ: tried here, dns-over-tcp-only: tried here, backend-on-loopback: tried here, connection-limit-behind-proxy: tried here }

@@ -21,3 +21,4 @@ datacenters:
         nginx-a: { address: 10.0.0.8 }
         haproxy-a: { address: 10.0.0.9, software: haproxy, vip: 10.0.0.100 }
         haproxy-b: { address: 10.0.0.10, software: haproxy, vip: 10.0.0.100 }
+lint: { ignore: { api-without-acl: not what this case is about } }

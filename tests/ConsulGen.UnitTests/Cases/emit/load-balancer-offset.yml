@@ -15,4 +15,4 @@ datacenters:
       hosts:
         lb1: { address: 10.0.2.1, port_offset: 20000 }
         lb2: { address: 10.0.2.1, listeners: { servers: null }, nginx: { dns: { upstream: { random: true, server: null } } } }
-lint: { ignore: { connection-limit-behind-proxy: nobody connects } }
+lint: { ignore: { api-without-acl: not what this case is about, connection-limit-behind-proxy: nobody connects } }

@@ -12,3 +12,4 @@ datacenters:
         c1: { address: 10.0.1.1 }
         c2: { address: 10.0.1.2, dns_forward: systemd-resolved, port_offset: 100, agent: { client_addr: 10.0.1.2 } }
         c3: { address: 10.0.1.3, dns_forward: null }
+lint: { ignore: { api-without-acl: not what this case is about } }

@@ -2,7 +2,7 @@
 # snapshot: */motd */owner* */shelf */web1/rootfs/*
 consul: { version: 1.21.4 }
 agent: { client_addr: "127.0.0.1 ${address}" }
-lint: { ignore: { connection-limit-behind-proxy: few come through it } }
+lint: { ignore: { api-without-acl: not what this case is about, connection-limit-behind-proxy: few come through it } }
 vars: { owner: "O'Brien \"& sons\" $HOME", port: 9100 }
 files:
   motd:

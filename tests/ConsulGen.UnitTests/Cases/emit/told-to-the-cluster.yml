@@ -36,3 +36,4 @@ datacenters:
     clients: { hosts: { c1: { address: 10.74.2.11 } } }
     external_services:
       nas2: { address: nas2.example.com, registered_by: c1, services: { nfs: { port: 2049 } } }
+lint: { ignore: { service-deregistered: the case shows this key } }

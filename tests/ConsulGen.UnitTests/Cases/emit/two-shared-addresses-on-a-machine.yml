@@ -19,3 +19,4 @@ datacenters:
       listeners: { servers: [http] }
       # lb1 is on a machine of dc1's load balancers. lb2 is not, but needs the same virtual_router_id as lb1.
       hosts: { lb1: { address: 10.0.0.9 }, lb2: { address: 10.0.0.11 } }
+lint: { ignore: { api-without-acl: not what this case is about } }

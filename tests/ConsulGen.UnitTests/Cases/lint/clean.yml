@@ -16,3 +16,4 @@ datacenters:
       listeners: { servers: [http] }
       hosts:
         lb: { address: 10.0.0.1, port_offset: 30000 }
+acl: true

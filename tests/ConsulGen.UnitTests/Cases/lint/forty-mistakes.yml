@@ -63,7 +63,7 @@ datacenters:
         e2: { address: 10.0.1.22, agent: { check: { name: c, service_id: wbe, ttl: 30s } } } # 44 check-for-unknown-service
         e3: { address: 10.0.1.23, agent: { primary_datacenter: dc7 } } # 45 unknown-primary-datacenter
         e4: { address: 10.0.1.24, agent: { pid_file: /run/consul.pid } } # 46 file-in-system-directory
-        e5: { address: 10.0.1.25, agent: { client_addr: 0.0.0.0 } }
+        e5: { address: 10.0.1.25, agent: { client_addr: 0.0.0.0 } } # api-without-acl
     load_balancers:
       nginx: { http: { proxy_timeout: 30s } } # 47 short-proxy-timeout
       listeners: { clients: [http, dsn] } # 48 value-not-allowed, and 49 backend-on-loopback

@@ -70,6 +70,10 @@ public sealed partial class Feature
     /// <remarks>command/flags/http.go of 1.4.4 and 1.5.0.</remarks>
     public static readonly Feature TokenFile = new("1.5.0");
 
+    /// <summary>The built-in policy builtin/global-read-only exists.</summary>
+    /// <remarks>CHANGELOG 1.14.9, 1.15.5 and 1.16.1, issue 18319 of hashicorp/consul.</remarks>
+    public static readonly Feature ReadOnlyPolicy = new("1.14.9, 1.15.5, 1.16.1");
+
     /// <summary>The built-in policy global-management has the rule mesh.</summary>
     /// <remarks>agent/structs/acl.go of 1.10.11 and 1.12.9, changed by commit ee372a854a.</remarks>
     public static readonly Feature ManagementPolicyHasMesh = new("1.11.0");

@@ -1,8 +1,8 @@
 namespace ConsulGen.Core;
 
 /// <summary>
-/// Adds the agent keys that follow from <c>gossip</c>, <c>tls</c> and <c>acl</c>. Agents with the same settings share
-/// the result.
+/// Adds the agent keys that follow from <c>gossip</c>, <c>tls</c>, <c>acl</c> and <c>ui</c>. Agents with the same
+/// settings share the result.
 /// </summary>
 /// <param name="primaryOf">The primary datacenter if the agents name none.</param>
 /// <param name="frontsOf">Addresses of load balancers that forward TLS connections to the clients of a
@@ -38,6 +38,8 @@ internal sealed class SecurityResolver(
         if (_known.TryGetValue((blocks, agent), out var known))
             return known;
         var presets = MapValue.Empty;
+        if (blocks.Ui is { } ui)
+            presets = WebUi.Resolve(ui, blocks.Tls, agent);
         if (blocks.Gossip is { } gossip)
             presets = Merge.Maps(presets, Gossip.Resolve(gossip, agent));
         if (blocks.Tls is { } tls)
@@ -103,7 +105,8 @@ internal sealed class SecurityKeys(MapValue block, AgentSecurity agent)
         Generated = Merge.Maps(Generated, (MapValue)value);
     }
 
-    private bool IsSet(string setting)
+    /// <summary>Whether the inventory sets it, under any of its names.</summary>
+    public bool IsSet(string setting)
     {
         foreach (var key in KeySpellings.Find(setting))
             if (agent.Declared.At(key.Path.Split('.')) is not null)
@@ -150,6 +153,7 @@ public readonly record struct HostSecurity(
     int? Grpc,
     int? GrpcTls,
     bool HasIP,
+    bool IsLoopback,
     string ClientAddress,
     string? Primary
 );

@@ -17,7 +17,7 @@ public static class Tls
     public static MapValue Resolve(MapValue block, AgentSecurity agent)
     {
         var keys = new SecurityKeys(block, agent);
-        var asks = !agent.IsServer && IsAutomatic(block) && agent.Version.Has(Feature.AutoEncrypt);
+        var asks = RequestsCertificate(block, agent);
         var directory = agent.Host.ConfigDir.TrimEnd('/') + "/tls/";
         keys.Add("tls.defaults.ca_file", keys.Or(ScalarValue.From(directory + "ca.pem"), "ca"));
         if (asks)
@@ -40,6 +40,9 @@ public static class Tls
         return keys.Generated;
     }
 
+    internal static bool RequestsCertificate(MapValue? block, AgentSecurity agent) =>
+        !agent.IsServer && IsAutomatic(block) && agent.Version.Has(Feature.AutoEncrypt);
+
     private static void AddVerification(SecurityKeys keys, MapValue block, AgentSecurity agent, bool gives)
     {
         var strictness = TlsVerification.Read(block);
@@ -61,7 +64,7 @@ public static class Tls
     /// <summary>
     /// With HTTPS, the plain HTTP port listens only on the host itself, so that no token is sent unencrypted.
     /// </summary>
-    private static void AddHttps(SecurityKeys keys, MapValue block, AgentSecurity agent, bool asks)
+    internal static void AddHttps(SecurityKeys keys, MapValue block, AgentSecurity agent, bool asks)
     {
         var https = block["https"];
         if (!asks || agent.Version.Has(Feature.AutoEncryptNames))

@@ -1,0 +1,49 @@
+namespace ConsulGen.Core;
+
+/// <summary>The inventory's <c>ui</c> block. The web UI has no port of its own: the HTTP API serves it.</summary>
+public static class WebUi
+{
+    /// <summary>The name of the port that browsers use, which is also the scheme of the URL.</summary>
+    public static string PortOf(Agent agent) => agent.Ports.Https.IsOpen ? "https" : "http";
+
+    /// <summary>Null without <c>ui</c>, or if other machines can't connect.</summary>
+    public static string? UrlOf(Agent agent) =>
+        agent.Security.Ui is not null && PortOf(agent) is var port && Listening.IsOpen(agent, port)
+            ? $"{port}://{Listening.EndpointFromOutside(agent, port)}"
+            : null;
+
+    internal static MapValue Resolve(MapValue block, MapValue? tls, AgentSecurity agent)
+    {
+        var keys = new SecurityKeys(block, agent);
+        keys.Add("ui_config.enabled", keys.DerivedFrom(null, ScalarValue.From(true)));
+        var isEncrypted = tls is null
+            ? keys.IsSet("tls.defaults.cert_file") || keys.IsSet("tls.https.cert_file")
+            : tls.Flag("https") is not false;
+        if (isEncrypted)
+            Tls.AddHttps(keys, block, agent, Tls.RequestsCertificate(tls, agent));
+        if (agent.Host.ClientAddress.Length > 0)
+            return keys.Generated;
+        // Consul rejects an address that is listed twice. With a name or its own bind_addr, the host's address may
+        // not be on any of its interfaces.
+        var binds =
+            agent.Host.IsLoopback ? "${address}"
+            : agent.Host.HasIP && agent.Declared["bind_addr"] is null ? "127.0.0.1 ${address}"
+            : "0.0.0.0";
+        keys.Add(isEncrypted ? "addresses.https" : "addresses.http", keys.DerivedFrom(null, ScalarValue.From(binds)));
+        return keys.Generated;
+    }
+
+    /// <summary>The host's firewall, with the sources in <c>ui.allow</c> added to those of the UI's port.</summary>
+    internal static Firewall? OpenFirewall(Agent agent, FindingBag findings)
+    {
+        if (agent.Firewall is not { } firewall || agent.Security.Ui?.Find("allow") is not { } allow)
+            return agent.Firewall;
+        var port = PortOf(agent);
+        var sources = new SourceReader(findings).Read("ui.allow", allow.Value, AllowedSources.Anyone);
+        var written = firewall.Allowed.Where(a => a.Port == port).SelectMany(a => a.Sources);
+        var allowed = firewall
+            .Allowed.Where(a => a.Port != port)
+            .Append(new AllowedSources(port, [.. written.Union(sources)], allow.KeySpan));
+        return firewall with { Allowed = [.. allowed.OrderBy(a => a.Port, StringComparer.Ordinal)] };
+    }
+}

@@ -1,0 +1,50 @@
+namespace ConsulGen.Lint;
+
+internal sealed class ApiWithoutAcl()
+    : LintRule("api-without-acl", Severity.Warning, "Anyone on the network has full access to the API")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        var connections = Connections.ForTopology(topology);
+        // ui-without-acl reports agents with `ui`.
+        var open =
+            from datacenter in topology.Datacenters
+            from agent in datacenter.Agents
+            where agent.Security.Ui is null
+            let port = FindUnprotectedPort(agent, datacenter)
+            where port is not null && IsOpenToAnyone(agent, port, datacenter)
+            group agent by Listening.SpanOf(agent, port).SpanOr(agent);
+        foreach (var agents in open)
+            report(
+                agents.Key,
+                $"Anyone who can reach {HostList.Summarize([.. agents])} can read and change everything. The API "
+                    + $"listens on the network, and ACLs don't deny requests without a token.",
+                "Set `acl: true` and `tls: { https: true }`. Or add a `firewall`, or listen only on 127.0.0.1."
+            );
+
+        bool IsOpenToAnyone(Agent agent, string port, Datacenter datacenter) =>
+            agent.Firewall is null
+            || datacenter
+                .LoadBalancers.Where(b => b.Listeners.Any(l => l.Name.Name == port && l.Role == agent.Role))
+                .Append<Host>(agent)
+                .SelectMany(connections.OpenPortsOf)
+                .Any(opening => opening.Name == port && opening.From.Any(callers => callers.IsAnyone));
+    }
+
+    /// <summary>A port of the API at which other machines need neither a token nor a certificate, or null.</summary>
+    public static string? FindUnprotectedPort(Agent agent, Datacenter datacenter)
+    {
+        var port =
+            IsOnNetwork("http") ? "http"
+            : IsOnNetwork("https") && agent.Tls.VerifyIncoming(TlsSettings.Https) is null ? "https"
+            : null;
+        if (port is null || agent.Automatic.RequestsConfiguration || agent.Acl.DeniesByDefault)
+            return null;
+        // Before 1.4.0, only servers have the default policy. Later, default-policy-differs reports this.
+        return agent.Acl.IsOn && datacenter.Servers.Any(s => s.Acl.DeniesByDefault) ? null : port;
+
+        // A template usually stands for an address of a network interface.
+        bool IsOnNetwork(string name) =>
+            agent.Ports[name].IsOpen && (Listening.IsOpen(agent, name) || !Listening.IsKnown(agent, name));
+    }
+}

@@ -1,0 +1,52 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>Only servers use these tokens: agent/consul/leader.go, acl_replication.go.</remarks>
+internal sealed class TokenNotForRole()
+    : LintRule("token-not-for-role", Severity.Warning, "Clients have a token that only servers should have")
+{
+    private const string Effect = "Anyone who can read the files of one client gets full access to the cluster.";
+
+    public override void Check(Topology topology, Report report)
+    {
+        var management = AclDomain.In(topology).Select(d => AclDomain.FirstToken(d.Primary, topology));
+        List<Value> tokens = [.. management.OfType<Value>()];
+        foreach (var client in topology.DistinctAgents.Where(a => !a.IsServer && a.Acl.IsOn))
+        {
+            Value?[] ofServers = [client.Acl.FirstToken, client.Acl.TokenFor("replication")];
+            foreach (var token in ofServers.OfType<Value>())
+                report(
+                    client.SpanOf(token),
+                    "Clients get this token, although only servers use it. Anyone who can read the files of one client "
+                        + "gets it too.",
+                    "Move this key to `servers.agent`."
+                );
+            // default-token-manages reports the default token.
+            var others = client.Services.Select(s => s.Definition).Append(client.Config).SelectMany(Scalars);
+            foreach (var value in tokens.Count == 0 ? [] : others.Except([.. ofServers, client.Acl.DefaultToken]))
+                if (tokens.Exists(token => topology.IsSameSecret(value!, token)))
+                    report(
+                        client.SpanOf(value),
+                        "Clients get the management token here. " + Effect,
+                        "Use a token that allows only what this key needs. ConsulGen creates one for each agent if you "
+                            + "set `acl: true` and no agent token."
+                    );
+        }
+
+        var apps = topology.Agents.Where(a => !a.IsServer).SelectMany(a => a.Apps).DistinctBy(a => a.Grant.Key);
+        foreach (var app in apps)
+            if (topology.AclDefinitions.PoliciesOf(app.Grant).Any(p => p.Text == AclDefinitions.GlobalManagement))
+                report(
+                    app.Span,
+                    $"{app.Name} gets a token with the policy `{AclDefinitions.GlobalManagement}`. {Effect}",
+                    "Give it a policy that allows only what it needs."
+                );
+    }
+
+    private static IEnumerable<Value> Scalars(Value value) =>
+        value switch
+        {
+            MapValue map => map.Entries.SelectMany(e => Scalars(e.Value)),
+            ListValue list => list.Items.SelectMany(Scalars),
+            _ => [value],
+        };
+}

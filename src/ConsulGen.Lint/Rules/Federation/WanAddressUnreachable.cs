@@ -1,0 +1,25 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>github.com/hashicorp/consul issues 1914 and 7619.</remarks>
+internal sealed class WanAddressUnreachable()
+    : LintRule("wan-address-unreachable", Severity.Warning, "Other datacenters can't reach a server at its WAN address")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in WanPool.Find(topology).SelectMany(p => p.Members))
+        {
+            var servers = datacenter
+                .Servers.Where(s => s.Ports["serf_wan"].IsOpen && !s.Mesh.FederatesThroughGateways)
+                .ToList();
+            var hidden = servers.FindAll(s => Address.IsPrivate(AdvertisedAddress.FindWan(s)));
+            if (hidden.Count > 0 && servers.Find(s => Address.IsPublic(AdvertisedAddress.FindWan(s))) is { } other)
+                report(
+                    hidden[0].Span,
+                    $"{other.Name} has a public WAN address, but {HostList.Summarize(hidden)} "
+                        + $"{(hidden.Count == 1 ? "has a private one" : "have private ones")}. Other datacenters must "
+                        + $"reach all servers of {datacenter.Name}.",
+                    "Set `wan_address` on each server."
+                );
+        }
+    }
+}

@@ -1,0 +1,37 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>Client certificates: github.com/hashicorp/consul issues 1986 and 2231.</remarks>
+internal sealed class UiUnreachable() : LintRule("ui-unreachable", Severity.Warning, "Browsers can't open the web UI")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+            foreach (var agent in datacenter.Agents)
+                if (agent.Security.Ui is { } ui && FindObstacle(agent, datacenter) is var (reason, help))
+                    report(ui.Span, $"Browsers on other machines can't open the web UI, because {reason}.", help);
+    }
+
+    private static (string Reason, string Help)? FindObstacle(Agent agent, Datacenter datacenter)
+    {
+        var port = WebUi.PortOf(agent);
+        if (agent.Ports[port].IsOff)
+            return ("the agent has no HTTP API", "Remove the `-1` from `ports.http` or `ports.https`.");
+        if (Listening.IsLocalOnly(agent, port))
+            return (
+                $"{port.ToUpperInvariant()} listens on {Listening.Describe(agent, port)}",
+                $"Set `addresses.{port}` to `\"127.0.0.1 ${{address}}\"`. For a UI only on the host itself, use "
+                    + $"`agent.ui_config.enabled` instead of `ui`."
+            );
+        if (port == "https" && agent.Tls.VerifyIncoming(TlsSettings.Https) is { } setting)
+            return (
+                $"`{setting.Key}` requires a client certificate",
+                "Require certificates only for RPC, or install one in each browser."
+            );
+        var isBalanced = datacenter.LoadBalancers.Any(b =>
+            b.Listeners.Any(l => l.Name.Name == port && l.Role == agent.Role)
+        );
+        if (agent.Firewall is { } firewall && !isBalanced && firewall.Allowed.All(a => a.Port != port))
+            return ("the firewall blocks them", "Name their networks, such as `ui: { allow: [10.9.0.0/16] }`.");
+        return null;
+    }
+}

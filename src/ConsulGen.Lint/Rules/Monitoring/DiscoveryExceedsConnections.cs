@@ -1,0 +1,32 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>github.com/prometheus/prometheus issue 6959; github.com/hashicorp/consul issue 7527.</remarks>
+internal sealed class DiscoveryExceedsConnections()
+    : LintRule("discovery-exceeds-connections", Severity.Warning, "An agent allows too few connections for Prometheus")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        if (topology.Monitoring is not { Jobs.IsEmpty: false } monitoring)
+            return;
+        foreach (var datacenter in topology.Datacenters)
+        {
+            var services = datacenter.Agents.SelectMany(a => a.Services).ToList();
+            // One blocking query for each service, and one for the list.
+            var needed = monitoring.Jobs.Sum(job =>
+                1 + services.Where(s => DefinitionKeys.HasTag(s.Definition, job.Tag)).DistinctBy(s => s.Name).Count()
+            );
+            // With HTTPS, requests share a connection. A load balancer spreads connections over its agents.
+            var exceeded = Connections
+                .Find(datacenter, monitoring, ConnectionPurpose.Discovery)
+                .FirstOrDefault(c => c.Port == "http" && needed > c.Limit * (c.Via?.Listener.Backends.Length ?? 1));
+            if (exceeded is { Agent: var agent })
+                report(
+                    exceeded.LimitSetting?.Span.SpanOr(agent) ?? monitoring.Jobs[0].Span,
+                    $"To discover services, Prometheus opens {needed} connections, but {agent.Name} allows only "
+                        + $"{exceeded.Limit}. Some targets will be missing.",
+                    $"Set `limits.http_max_conns_per_client` to more than {needed} on the {agent.Role}s of "
+                        + $"{datacenter.Name}."
+                );
+        }
+    }
+}
