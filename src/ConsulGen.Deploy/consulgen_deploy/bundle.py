@@ -32,7 +32,7 @@ class HostSettings:
     agent_token: str  # its reference
     takes_initial_token: bool
     has_backup: bool
-    has_firewall: bool
+    firewall: str  # its tool
     sources: dict[str, str]  # the reference of each secret, by its path in the archive for install.sh
 
     @property
@@ -64,7 +64,7 @@ class HostSettings:
             agent_token=get("agent_token"),
             takes_initial_token=bool(get("initial_token_key")),
             has_backup=bool(get("backup")),
-            has_firewall=bool(get("firewall")),
+            firewall=get("firewall"),
             sources={target: reference for reference, target in get_pairs("source")},
         )
 

@@ -23,7 +23,6 @@ class Result:
     summary: str = ""
     lines: list[str] = field(default_factory=list)  # the answer of a command that only asks
     data: dict[str, Any] = field(default_factory=dict)  # the same for programs
-    diff: list[str] = field(default_factory=list)
     changed_machines: list[str] = field(default_factory=list)  # by their Ansible names
 
     def format(self) -> list[str]:

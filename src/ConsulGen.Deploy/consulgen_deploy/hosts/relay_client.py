@@ -42,6 +42,10 @@ class Locked(DeployError):
         )
 
 
+class WrongMachine(DeployError):
+    """The machine doesn't have the agent's address."""
+
+
 class Relay:
     """Works on the machine of one agent. Each method is one round trip, and renews the lock."""
 
@@ -90,7 +94,7 @@ class Relay:
         if "locked_by" in answer:
             raise Locked(self.name, answer["locked_by"], self._options)
         if "lacks_address" in answer:
-            raise DeployError(
+            raise WrongMachine(
                 f"{self.name}: Ansible reaches a machine that doesn't have the address {self._agent['address']}. "
                 "Check its `ansible_host`. A local connection, as in ansible-pull, isn't supported."
             )

@@ -11,8 +11,8 @@ from ..consul.raft import compute_quorum
 from ..contract import Host
 from ..deployment import Deployment
 from ..errors import DeployError, Unreachable, list_names
-from ..hosts.relay_client import Inspection, Locked, Relay
-from ..leftovers import find_machine_name, find_old_hosts
+from ..hosts.relay_client import Inspection, Relay, WrongMachine
+from ..leftovers import find_old_hosts, list_machine_names
 from ..state import DeploymentState, HostRecord
 from ..stores import DiskStore
 from .step import Step
@@ -136,14 +136,16 @@ def read_old_servers(run: Deployment) -> None:
     """They can have a newer state than the servers that stay, and they count for the quorum until they are removed."""
 
     def inspect(record: HostRecord) -> tuple[Relay, Inspection] | None:
-        machine = run.environment.machines.connect(find_machine_name(run, record))
-        relay = run.create_relay(record, machine, {"unit": record.unit, "data_dir": "", "api": ""})
-        try:
-            return relay, relay.lock_and_inspect()
-        except Locked:
-            raise
-        except DeployError:
-            return None
+        for name in list_machine_names(run, record):
+            machine = run.environment.machines.connect(name)
+            relay = run.create_relay(record, machine, {"unit": record.unit, "data_dir": "", "api": ""})
+            try:
+                return relay, relay.lock_and_inspect()
+            except Unreachable:
+                break
+            except WrongMachine:
+                continue
+        return None
 
     records = [record for record in run.old_hosts if record.is_server and record.machine and not run.is_limited]
     for record, found in zip(records, run.environment.machines.in_parallel(inspect, records)):

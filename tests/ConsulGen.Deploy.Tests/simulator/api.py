@@ -1,0 +1,315 @@
+"""The part of Consul's HTTP API that the engine uses."""
+
+from __future__ import annotations
+
+import base64
+import json
+from typing import Any
+from urllib.parse import parse_qsl, unquote
+
+from consulgen_deploy.consul.acl import ANONYMOUS_ID, hash_policy
+
+from .model import Agent, Datacenter, Store, describe_autopilot
+
+Answer = tuple[int, Any]
+
+NO_LEADER_SECONDS = 7  # for which Consul holds a request
+NOT_FOUND: Answer = (404, "")
+OK: Answer = (200, True)
+
+
+class Refused(Exception):
+    def __init__(self, status: int, text: str) -> None:
+        self.answer = (status, text)
+
+
+class Call:
+    """One request to one agent."""
+
+    def __init__(self, agent: Agent, request: dict[str, Any]) -> None:
+        self.agent = agent
+        self.world = agent.world
+        self.datacenter: Datacenter = agent.world.datacenters[agent.host.datacenter]
+        self.method: str = request["method"]
+        self.body: Any = request["body"]
+        self.token: str = request["token"]
+        self.snapshot_name: str = request["snapshot_name"]
+        path, _, query = request["path"].removeprefix("/v1/").partition("?")
+        self.parts = unquote(path).split("/")
+        self.query = dict(parse_qsl(query, keep_blank_values=True))
+
+    def answer(self) -> Answer:
+        try:
+            if self.parts[0] != "status":
+                self.authorize()
+            handler = getattr(self, f"answer_{self.parts[0]}")
+            answer: Answer = handler(*self.parts[1:])
+        except Refused as refused:
+            return refused.answer
+        return answer
+
+    def find_token(self) -> dict[str, Any] | None:
+        store = self.world.find_acl_store(self.datacenter.name)
+        return next((t for t in store.tokens.values() if t["SecretID"] == self.token), None) if store else None
+
+    def authorize(self) -> None:
+        phase = self.agent.started_with.host.security.get("acl", int(bool(self.agent.loaded.agent_token)))
+        if self.parts[0] == "acl" and not phase:
+            raise Refused(401, "ACL support disabled")
+        if phase and self.token and self.find_token() is None:
+            raise Refused(403, "ACL not found")
+        if not self.token and (phase == 2 or self.parts[0] == "acl"):
+            raise Refused(403, "Permission denied")
+
+    def require_leader(self) -> Agent:
+        leader = self.datacenter.find_leader()
+        if leader is None or not self.agent.can_replicate(leader):
+            self.world.sleep(NO_LEADER_SECONDS if leader is None else 1)
+            leader = self.datacenter.find_leader()
+        if leader is None or not self.agent.can_replicate(leader) or not self.knows(leader):
+            raise Refused(500, "No cluster leader")
+        return leader
+
+    def knows(self, leader: Agent) -> bool:
+        return self.agent.raft in leader.data.peers if self.agent.host.is_server else self.agent.can_gossip(leader)
+
+    def open_store(self) -> Store:
+        log = self.require_leader().data.log
+        assert log
+        if self.method != "GET":
+            self.datacenter.write()
+        return log.store
+
+    def answer_status(self, _: str) -> Answer:
+        leader = self.datacenter.find_leader()
+        return 200, leader.raft if leader and self.agent.can_replicate(leader) and self.knows(leader) else ""
+
+    def answer_snapshot(self) -> Answer:
+        if "stale" not in self.query:
+            self.require_leader()
+        if self.world.fails_snapshots:
+            return 500, "failed to create snapshot file"
+        return 200, self.agent.machine.save_snapshot(self.snapshot_name, self.agent)
+
+    def answer_connect(self, *_: str) -> Answer:
+        return 500, "Connect must be enabled in order to use this endpoint"
+
+    # --- The agent ---
+
+    def answer_agent(self, what: str, *names: str) -> Answer:
+        services = self.agent.data.external_services
+        if what == "self":
+            return 200, self.describe_agent()
+        if what == "members":
+            return 200, self.list_members()
+        if what == "services":
+            return 200, dict(services)
+        if what == "service" and names[0] == "register":
+            services[self.body["ID"]] = {"Service": self.body["Name"], "Port": self.body.get("Port")}
+        elif what == "service":
+            del services[names[1]]
+        elif what == "leave":
+            with self.world.keeping_quorum(self.datacenter, f"{self.agent.name} left"):
+                self.leave()
+        elif what == "force-leave":
+            self.force_leave(names[0].lower())
+        return OK
+
+    def describe_agent(self) -> dict[str, Any]:
+        agent, security = self.agent, self.agent.started_with.host.security
+        gossip, tls, acl = (security.get(kind, 0) for kind in ("gossip", "tls", "acl"))
+        config = {
+            "DataDir": agent.loaded.get("data_dir"),
+            "EncryptVerifyOutgoing": gossip >= 2,
+            "EncryptVerifyIncoming": gossip >= 3,
+            "CAFile": agent.loaded.get("ca_file"),
+            "CertFile": "agent.pem" if tls else "",
+            "VerifyOutgoing": agent.loaded.host.security.get("tls", 0) >= 2,
+            "VerifyIncoming": agent.loaded.host.security.get("tls", 0) >= 3,
+            "ACLsEnabled": acl > 0,
+            "ACLDefaultPolicy": "deny" if acl == 2 else "allow",
+            **{f"Autopilot{key}": value for key, value in describe_autopilot(agent.started_with).items()},
+        }
+        stats: dict[str, Any] = {"serf_lan": {"encrypted": str(bool(agent.data.keyring)).lower()}}
+        if agent.host.is_server:
+            index, term = str(agent.data.index), str(min(agent.data.index, 1))
+            stats["raft"] = {"applied_index": index, "last_log_index": index, "last_log_term": term}
+            stats["raft"].update(last_snapshot_index="0", last_snapshot_term="0")
+        identity = {"NodeID": agent.data.node_id, "Datacenter": agent.host.datacenter}
+        return {"Config": identity, "DebugConfig": config, "Stats": stats}
+
+    def list_members(self) -> list[dict[str, Any]]:
+        is_wan = "wan" in self.query
+        members = []
+        for datacenter in self.world.list_federated(self.datacenter) if is_wan else [self.datacenter]:
+            for member in datacenter.members.values():
+                host = member.host
+                if (host.is_server or not is_wan) and host.listed:
+                    role = "consul" if host.is_server else "node"
+                    tags = {"build": f"{host.version}:abc", "id": member.node_id, "role": role, "port": "8300"}
+                    name = f"{host.node}.{datacenter.name}" if is_wan else host.node
+                    members.append({"Name": name, "Addr": host.address, "Status": member.status, "Tags": tags})
+        return members
+
+    def leave(self) -> None:
+        leader = self.datacenter.find_leader()
+        if leader and len(leader.data.peers) > 1 and self.agent.raft in leader.data.peers:
+            self.datacenter.change_peers(self.agent.raft, None)
+        self.agent.machine.stop(self.agent, leaves=True)
+
+    def force_leave(self, name: str) -> None:
+        datacenter = self.datacenter
+        if "wan" in self.query:
+            name, _, other = name.rpartition(".")
+            datacenter = next(one for one in self.world.datacenters.values() if one.name.lower() == other)
+        if name in datacenter.members and datacenter.members[name].status != 1:
+            del datacenter.members[name]
+
+    # --- The operator's endpoints ---
+
+    def answer_operator(self, what: str, action: str = "") -> Answer:
+        if what == "keyring":
+            return self.change_keyring()
+        leader = self.require_leader()
+        peers = leader.data.peers
+        if action == "health":
+            verdicts = self.datacenter.verdicts
+            return 200, {"Servers": [{"Address": a, "Healthy": v[0], "LastIndex": v[1]} for a, v in verdicts.items()]}
+        if what == "autopilot":
+            store = self.open_store()
+            store.autopilot = self.body or store.autopilot
+            return 200, store.autopilot
+        if action == "peer":
+            with self.world.keeping_quorum(self.datacenter, "a peer was removed"):
+                for address in [address for address, peer in peers.items() if peer.id == self.query["id"]]:
+                    self.datacenter.change_peers(address, None)
+        elif action == "transfer-leader":
+            others = [server for server in self.datacenter.list_electable() if server is not leader]
+            if not others:
+                return 500, "leadership transfer timeout"
+            self.datacenter.become_leader(self.world.random.choice(others))
+        servers = [
+            {"ID": peer.id, "Node": peer.name, "Address": address, "Voter": peer.is_voter, "Leader": address == leader.raft}
+            for address, peer in peers.items()
+        ]
+        return 200, {"Servers": servers}
+
+    def change_keyring(self) -> Answer:
+        """Members that are gone, but not yet marked as failed, make it fail."""
+        self.require_leader()
+        reached, missing = [], 0
+        for datacenter in self.world.list_federated(self.datacenter):
+            alive = {name for name, member in datacenter.members.items() if member.status == 1}
+            agents = [agent for agent in datacenter.agents if agent.name in alive and agent.data.keyring]
+            reached += [agent.data for agent in agents]
+            missing += len(alive - {agent.name for agent in datacenter.agents})
+        key = (self.body or {}).get("Key")
+        for data in reached:
+            if self.method == "POST" and key not in data.keyring:
+                data.keyring = [*data.keyring, key]
+            elif self.method == "PUT" and key in data.keyring:
+                data.keyring = sorted(data.keyring, key=lambda other: other != key)
+            elif self.method == "DELETE" and key != data.keyring[0]:
+                data.keyring = [other for other in data.keyring if other != key]
+        if missing:
+            return 500, f"{missing} nodes didn't answer"
+        keys = {key: sum(key in other.keyring for other in reached) for data in reached for key in data.keyring}
+        return 200, [{"Keys": keys, "NumNodes": len(reached)}]
+
+    # --- The store ---
+
+    def answer_catalog(self, what: str, name: str = "") -> Answer:
+        nodes = self.open_store().nodes
+        if what == "deregister":
+            nodes.pop(self.body["Node"].lower(), None)
+            return OK
+        if what == "node":
+            node = nodes.get(name.lower())
+            return 200, node and {"Node": {"ID": node["ID"]}, "Services": node["Services"]}
+        selected = [key for key, node in nodes.items() if what == "nodes" or name in node["Services"]]
+        return 200, [{"Node": key, "ID": nodes[key]["ID"]} for key in selected]
+
+    def answer_health(self, _: str, name: str) -> Answer:
+        node = self.open_store().nodes.get(name.lower())
+        if node is None:
+            return 200, []
+        member = self.datacenter.members.get(name.lower())
+        checks = [("serfHealth", "", "passing" if member and member.status == 1 else "critical")]
+        checks += [(f"service:{service}", service, status) for service, status in node["Checks"].items()]
+        keys = ("CheckID", "ServiceName", "Status")
+        return 200, [{**dict(zip(keys, check)), "Name": check[0], "Output": "", "Type": "http"} for check in checks]
+
+    def answer_kv(self, *parts: str) -> Answer:
+        kv, key = self.open_store().kv, "/".join(parts)
+        keys = [other for other in kv if other == key or ("recurse" in self.query and other.startswith(key))]
+        if self.method == "GET":
+            return (200, [kv[other] for other in keys]) if keys else NOT_FOUND
+        if self.method == "DELETE":
+            for other in keys:
+                del kv[other]
+            return OK
+        if "acquire" in self.query and kv.get(key, {}).get("Session"):
+            return 200, False
+        value = base64.b64encode(json.dumps(self.body).encode()).decode()
+        kv[key] = {"Key": key, "Value": value, "ModifyIndex": self.datacenter.write(), "Session": self.query.get("acquire")}
+        return OK
+
+    def answer_session(self, action: str, session: str = "") -> Answer:
+        kv = self.open_store().kv
+        for key in [key for key, item in kv.items() if action == "destroy" and item["Session"] == session]:
+            del kv[key]
+        return 200, {"ID": self.world.create_id()}
+
+    def answer_config(self, *parts: str) -> Answer:
+        entries, name = self.open_store().entries, "/".join(parts)
+        if self.method == "PUT":
+            entries[f"{self.body['Kind']}/{self.body.get('Name') or self.body['Kind']}"] = self.body
+        elif self.method == "DELETE":
+            entries.pop(name, None)
+        elif name not in entries:
+            return NOT_FOUND
+        return (200, entries[name]) if self.method == "GET" else OK
+
+    def answer_acl(self, kind: str, name: str = "") -> Answer:
+        own = self.open_store()
+        store = own if kind.startswith(("auth-method", "binding-rule")) else self.world.find_acl_store(self.datacenter.name)
+        assert store
+        if kind.startswith("token"):
+            return self.answer_tokens(store, kind, name)
+        if kind.endswith("s"):
+            prefix = kind.removesuffix("s").replace("policie", "policy") + "/"
+            items = [item for key, item in store.objects.items() if key.startswith(prefix)]
+            return 200, [item for item in items if item.get("AuthMethod") == self.query.get("authmethod")]
+        if self.method == "GET":
+            return 200, store.objects[f"{kind}/{name}"]
+        if self.method == "DELETE":
+            del store.objects[f"{kind}/{name}"]
+            return OK
+        name = name or (self.body["Name"] if kind == "auth-method" else self.world.create_id())
+        policy_hash = {"Hash": hash_policy(self.body)} if kind == "policy" else {}
+        store.objects[f"{kind}/{name}"] = {**self.body, "ID": name, **policy_hash}
+        return OK
+
+    def answer_tokens(self, store: Store, kind: str, accessor: str) -> Answer:
+        tokens = store.tokens
+        tokens.setdefault(ANONYMOUS_ID, {"AccessorID": ANONYMOUS_ID, "SecretID": "anonymous", "Description": ""})
+        if kind == "tokens":
+            return 200, list(tokens.values())
+        if accessor == "self":
+            return 200, self.find_token()
+        if accessor and accessor not in tokens:
+            return 403, "ACL not found"
+        if self.method == "GET":
+            return 200, tokens[accessor]
+        if self.method == "DELETE":
+            del tokens[accessor]
+            return OK
+        policies = {item["Name"] for key, item in store.objects.items() if key.startswith("policy/")}
+        links = [link["Name"] for link in self.body.get("Policies", []) if "Name" in link]
+        if any(name not in policies and not name.startswith(("global-", "builtin/")) for name in links):
+            return 500, "No such ACL policy"
+        if not accessor and any(token["SecretID"] == self.body["SecretID"] for token in tokens.values()):
+            return 500, "Invalid Token: SecretID is already in use"
+        secret = tokens[accessor]["SecretID"] if accessor else self.body["SecretID"]
+        tokens[self.body["AccessorID"]] = {**self.body, "SecretID": secret}
+        return OK

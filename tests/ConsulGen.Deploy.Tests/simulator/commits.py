@@ -1,0 +1,169 @@
+"""The inventories and secrets that the simulator deploys. The real generator builds them once, into a directory."""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import shlex
+import shutil
+import subprocess
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+SERVERS = (
+    ("server1", "server2", "server3"),
+    ("server2", "server3", "server4"),
+    ("server1", "server2", "server3", "server4", "server5"),
+    ("server3", "server4", "server5"),
+    ("server1", "server2@16", "server3"),  # moved to another machine
+    ("server1", "server3", "app3"),  # A client has become a server.
+)
+CLIENTS = (("web1", "web2"), ("web1", "web2", "web3"), ("web1", "app3"), ("web2", "web3"), ("web1", "web2", "web4"))
+ADDRESSES = {"server2@16": "10.0.0.16", "app3": "10.0.1.3"}
+# The options of `consulgen secrets` that lead from each generation of the secrets to the next.
+ROTATIONS = (
+    (("--rotate", "gossip.key"),),
+    (("--rotate", "tokens.json"), ("--rotate", "management.token"), ("--rotate", "hosts/dc1/server3-key.pem")),
+    (("--drop-previous", "tokens.json"), ("--drop-previous", "management.token"), ("--drop-previous", "gossip.key")),
+    (("--rotate", "management.token"), ("--drop-previous", "management.token")),
+)
+
+
+@dataclass(frozen=True)
+class Variant:
+    """Everything that tests/lab/scenarios/chain.sh changes, and two kinds of bad changes."""
+
+    servers: tuple[str, ...] = SERVERS[0]
+    clients: tuple[str, ...] = CLIENTS[0]
+    reloads: bool = False
+    restarts: bool = False
+    has_second_service: bool = False
+    has_second_entry: bool = False
+    has_external_service: bool = False
+    moves_data: bool = False
+    renames_unit: bool = False
+    has_load_balancer: bool = False
+    has_second_datacenter: bool = False
+    has_firewall: bool = True
+    has_slow_check: bool = False
+    sets_autopilot: bool = False
+    breaks_check: bool = False
+    breaks_agent: bool = False
+
+    @property
+    def is_bad(self) -> bool:
+        return self.breaks_check or self.breaks_agent
+
+    def __str__(self) -> str:
+        flags = [name for name, value in vars(self).items() if value is True]
+        return f"[{' '.join([*self.servers, *self.clients, *flags])}]"
+
+
+# Fixed ones for tests that tell a story.
+BASE = Variant()
+RESTART = replace(BASE, restarts=True)
+ONE_MORE_CLIENT = replace(BASE, clients=CLIENTS[1])
+FIVE_SERVERS = replace(BASE, servers=SERVERS[2])
+REPLACED_SERVER = replace(BASE, servers=SERVERS[1])
+BAD_CHECK = replace(BASE, breaks_check=True)
+BAD_SLOW_CHECK = replace(BAD_CHECK, has_slow_check=True)
+BAD_AGENT = replace(BASE, breaks_agent=True)
+AUTOPILOT = replace(BASE, sets_autopilot=True)
+TWO_DATACENTERS = replace(BASE, has_second_datacenter=True)
+STORIES = [BASE, RESTART, ONE_MORE_CLIENT, FIVE_SERVERS, REPLACED_SERVER, BAD_CHECK, BAD_SLOW_CHECK, BAD_AGENT, AUTOPILOT, TWO_DATACENTERS]
+
+
+def list_variants() -> list[Variant]:
+    """A walk in which neighbors differ in one or two ways. It is the same for all seeds."""
+    walk, generator = list(STORIES), random.Random(1)
+    flags = [name for name, value in vars(BASE).items() if isinstance(value, bool) and not name.startswith("breaks")]
+    current = BASE
+    for number in range(36):
+        changes: dict[str, Any] = {}
+        for name in generator.sample([*flags, *["servers", "clients"] * 4], generator.choice([1, 2])):
+            choices = {"servers": SERVERS, "clients": CLIENTS}.get(name)
+            changes[name] = generator.choice(choices) if choices else not getattr(current, name)
+        current = replace(current, **changes)
+        walk.append(current)
+        if number % 4 == 0:
+            walk.append(replace(current, breaks_check=number % 8 == 0, breaks_agent=number % 8 != 0))
+    return walk
+
+
+VARIANTS = list_variants()
+
+
+def describe_hosts(names: tuple[str, ...], network: int) -> dict[str, Any]:
+    return {name.partition("@")[0]: {"address": ADDRESSES.get(name, f"10.0.{network}.{name[-1]}")} for name in names}
+
+
+def create_inventory(variant: Variant) -> dict[str, Any]:
+    port, interval = ":81" if variant.breaks_check else "", "30s" if variant.has_slow_check else "1s"
+    services: dict[str, Any] = {"web": {"port": 80, "checks": [{"http": f"http://${{address}}{port}/", "interval": interval}]}}
+    if variant.has_second_service:
+        services["api"] = {"port": 82}
+    servers = describe_hosts(variant.servers, 0)
+    taken = {host["address"] for host in servers.values()}
+    clients = {name: host for name, host in describe_hosts(variant.clients, 1).items() if host["address"] not in taken}
+    dc1: dict[str, Any] = {"servers": {"hosts": servers}, "clients": {"services": services, "hosts": clients}}
+    if variant.has_external_service:
+        dc1["external_services"] = {"nas": {"address": "10.0.9.1", "registered_by": "server3", "services": {"nfs": {"port": 2049}}}}
+    if variant.has_load_balancer:
+        dc1["load_balancers"] = {"listeners": {"clients": ["dns"]}, "hosts": {"lb1": {"address": "10.0.2.1"}}}
+    agent: dict[str, Any] = {
+        "data_dir": "/opt/consul/data" if variant.moves_data else "/opt/consul",
+        "client_addr": "0.0.0.0",
+        "primary_datacenter": "dc1",
+        "node_meta": {"rack": "b" if variant.reloads else "a"},
+        "disable_coordinates": variant.restarts,
+        "reconnect_timeout": "99h" if variant.breaks_agent else "72h",
+    }
+    if variant.sets_autopilot:
+        dc1["servers"]["agent"] = {"autopilot": {"max_trailing_logs": 999}}
+    inventory = {
+        "name": "prod",
+        "consul": {"version": "1.21.4", **({"unit": "consul-agent", "config_format": "json"} if variant.renames_unit else {})},
+        "agent": agent,
+        **{key: {} for key in ("gossip", "tls", "acl")},
+        **({"firewall": "nftables"} if variant.has_firewall else {}),
+        "backup": {"every": "1h", "token_file": "/etc/consul.d/backup.token"},
+        "config_entries": [
+            {"kind": "service-defaults", "name": name, "protocol": "http"}
+            for name in (["web", "db"] if variant.has_second_entry else ["web"])
+        ],
+        "datacenters": {"dc1": dc1},
+    }
+    if variant.has_second_datacenter:
+        far = {"servers": {"hosts": {"far1": {"address": "10.2.0.1"}}}, "clients": {"hosts": {"far2": {"address": "10.2.1.1"}}}}
+        inventory["datacenters"] = {"dc1": dc1, "dc2": far}
+    return inventory
+
+
+def list_commands(directory: Path) -> list[list[str]]:
+    """Writes the inventories. Returns the arguments of `consulgen`, or of `cp -r`, that create everything else."""
+    directory.mkdir(parents=True, exist_ok=True)
+    commands = []
+    for number, variant in enumerate(VARIANTS):
+        (directory / f"{number}.yml").write_text(json.dumps(create_inventory(variant)))
+        commands.append(["build", f"{directory}/{number}.yml", "-o", f"{directory}/{number}", "--quiet"])
+    # One directory has the secrets of all hosts.
+    everything = create_inventory(replace(TWO_DATACENTERS, servers=SERVERS[2], clients=("web1", "web2", "web3", "web4")))
+    everything["datacenters"]["dc1"]["clients"]["hosts"]["app3"] = {"address": "10.0.1.9"}
+    (directory / "all.yml").write_text(json.dumps(everything))
+    secrets = ["secrets", f"{directory}/all.yml", "--quiet", "-o"]
+    commands.append([*secrets, f"{directory}/secrets0", "--new-cluster"])
+    for generation, rotations in enumerate(ROTATIONS, start=1):
+        commands.append(["cp", f"{directory}/secrets{generation - 1}", f"{directory}/secrets{generation}"])
+        commands += [[*secrets, f"{directory}/secrets{generation}", *options] for options in rotations]
+    return commands
+
+
+def build(directory: Path) -> None:
+    """With the command in the variable CONSULGEN. `dotnet test` does the same in its own process, which is faster."""
+    for arguments in list_commands(directory):
+        if arguments[0] == "cp":
+            shutil.copytree(arguments[1], arguments[2])
+        else:
+            subprocess.run([*shlex.split(os.environ["CONSULGEN"]), *arguments], check=True, stdout=subprocess.DEVNULL)

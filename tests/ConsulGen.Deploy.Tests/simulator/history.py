@@ -1,0 +1,261 @@
+"""Makes up changes and faults for one cluster, and checks the three promises along the way."""
+
+from __future__ import annotations
+
+import random
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from consulgen_deploy.bundle import Bundle
+from consulgen_deploy.options import Options
+
+from . import promises
+from .commits import BASE, ROTATIONS, VARIANTS, Variant
+from .machine import SimulatedMachine
+from .model import BrokenPromise, Store
+from .world import Outcomes, World, load_bundle
+
+TIMEOUT = 45  # seconds. It is longer than the slowest check.
+SECRET_VALUES = (0, 1, 2, 2, 3)  # by generation. Dropping the previous values changes none.
+HOST_FAULTS = ("off", "unreachable", "slow", "blocks_raft", "unmounted", "disk_lost", "stopped")
+
+
+@dataclass(frozen=True)
+class Event:
+    kind: str  # the name of a method of Story
+    arguments: dict[str, Any]
+
+    def __str__(self) -> str:
+        return f"{self.kind}({', '.join(f'{name}={value}' for name, value in self.arguments.items())})"
+
+
+class Story:
+    """One cluster. Its methods are what can happen to it."""
+
+    def __init__(self, directory: Path, seed: int = 0) -> None:
+        self.directory = directory
+        self.world = World(seed)
+        self.deployments = 0
+        self.log: list[str] = []
+        self.generation = 0  # of the secrets of the last run
+        self.settled_generation = 0  # of the last run that succeeded without a limit
+        self.snapshot: Store | None = None
+        self.abandoned: set[SimulatedMachine] = set()  # removed while they were unreachable
+
+    def load(self, variant: Variant) -> Bundle:
+        return load_bundle(self.directory / str(VARIANTS.index(variant)) / "prod")
+
+    def find_machine(self, name: str) -> SimulatedMachine | None:
+        machines = self.world.machines.values()
+        return next((m for m in machines if any(u.installed.host.name == name for u in m.units.values())), None)
+
+    def deploy(
+        self,
+        variant: Variant = BASE,
+        generation: int = 0,
+        limit: set[str] | None = None,
+        killed_after: int = -1,
+        fault_at_step: tuple[int, str, str] | None = None,
+        **options: Any,
+    ) -> Outcomes:
+        """fault_at_step: the number of a step, and the fault and host that come just before it."""
+        self.deployments += 1
+        self.generation = generation
+        secrets = str(self.directory / f"secrets{generation}")
+        bundle, steps, failed = self.load(variant), [], set()
+
+        def before_step(title: str) -> None:
+            steps.append(title)
+            if fault_at_step and len(steps) == fault_at_step[0]:
+                failed.add(self.fail(*fault_at_step[1:]))
+
+        if self._leaves_cluster_behind(bundle):
+            options.pop("new_cluster", None)
+        self.world.before_step = before_step
+        installed = {machine for machine in self.world.machines.values() if machine.units}
+        outcomes = self.world.run(bundle, Options(secrets=secrets, **{"timeout": TIMEOUT, **options}), limit, killed_after)
+        self.log.append(outcomes.text)
+        self._note_abandoned(installed, outcomes)
+        if outcomes.is_green and not options.get("is_check") and not options.get("command"):
+            ignored = self.abandoned | {machine for machine in failed if machine}
+            differences = list(promises.list_differences(self.world, bundle, secrets, limit, ignored))
+            if differences and not failed:
+                raise BrokenPromise(f"the run was green, but {'; '.join(differences)}")
+            if SECRET_VALUES[generation] < SECRET_VALUES[self.settled_generation] and "older-secrets" not in options.get("accept", ()):
+                raise BrokenPromise("older secrets came back without confirmation")
+            if limit is None:
+                self.settled_generation = generation
+        return outcomes
+
+    def _leaves_cluster_behind(self, bundle: Bundle) -> bool:
+        """No server of the bundle knows the running cluster. An operator who confirms a new one then gets two."""
+        with_state = [machine for machine in self.world.machines.values() if machine.state]
+        own = [self.world.machine_of(host) for host in bundle.contract.servers_in("dc1")]
+        return bool(with_state) and not any(machine in with_state for machine in own)
+
+    def _note_abandoned(self, installed: set[SimulatedMachine], outcomes: Outcomes) -> None:
+        """The operator does what the run says about a removed host that it couldn't reach: it stays off for good."""
+        for machine in installed:
+            for name, unit in list(machine.units.items()):
+                is_reachable = machine.is_on and machine.has_ssh
+                if not is_reachable and f"{unit.installed.host.name}: removed" in outcomes.lines:
+                    if unit.agent:
+                        machine.stop(unit.agent)
+                    machine.units.pop(name)
+                    machine.data.clear()
+                    machine.unmounted.clear()
+                    machine.firewalls.clear()
+                    machine.state = ""
+
+    def fail(self, fault: str, host: str) -> SimulatedMachine | None:
+        machine = self.find_machine(host)
+        if machine is None:
+            return None
+        if fault in ("off", "unmounted", "disk_lost", "stopped"):
+            machine.power_off()
+            machine.is_on = fault != "off"
+        if fault == "unmounted":
+            machine.unmounted.update(machine.data)
+        if fault in ("unmounted", "disk_lost"):
+            machine.data.clear()
+        if fault == "disk_lost":
+            machine.units.clear()
+            machine.firewalls.clear()
+            machine.unmounted.clear()
+            machine.state = ""
+        machine.has_ssh &= fault != "unreachable"
+        machine.blocks_raft |= fault == "blocks_raft"
+        machine.delay = 5 if fault == "slow" else machine.delay
+        return machine
+
+    def heal(self, host: str = "") -> None:
+        """Ends the faults of a host, or all faults. A lost disk stays lost."""
+        for machine in self.world.machines.values():
+            if not host or machine is self.find_machine(host):
+                machine.has_ssh, machine.blocks_raft, machine.delay = True, False, 0
+                machine.data = {**machine.unmounted, **machine.data}
+                machine.unmounted = {}
+                machine.power_on()
+        self.world.fails_snapshots &= bool(host)
+
+    def wait(self, seconds: int) -> None:
+        self.world.sleep(seconds)
+
+    def break_snapshots(self) -> None:
+        self.world.fails_snapshots = True
+
+    def save_backup(self) -> None:
+        self.snapshot = self.world.datacenters["dc1"].take_snapshot() or self.snapshot
+
+    def restore_backup(self) -> None:
+        if self.snapshot:
+            self.world.datacenters["dc1"].restore(self.snapshot)
+
+    def delete_kv(self) -> None:
+        log = self.world.datacenters["dc1"].log
+        if log:
+            log.store.kv.clear()
+
+    def find_way_out(self, variant: Variant) -> None:
+        """The third promise: once the faults are gone, a run succeeds, or its error names what lets it succeed."""
+        self.heal()
+        self.wait(20)
+        options: dict[str, Any] = {"prune": set(), "accept": set()}
+        for _ in range(5):
+            outcomes = self.deploy(variant, len(ROTATIONS), take_lock=True, **options)
+            if outcomes.is_green or self._is_beyond_repair(outcomes):
+                return
+            for name, value in re.findall(r"-e consulgen_(prune|accept|new_cluster)=(\S*[^\s.])", outcomes.text):
+                if name == "new_cluster":
+                    options[name] = True
+                elif value != "NAME":
+                    options[name] |= set(value.split(","))
+            for datacenter in self.world.datacenters.values():
+                datacenter.may_lose_data = "data-lost" in options["accept"] and not datacenter.servers
+        raise BrokenPromise("no run succeeds, although all faults are gone")
+
+    def _is_beyond_repair(self, outcomes: Outcomes) -> bool:
+        """Most servers have really lost their data, and the error says what to do then."""
+        has_lost_quorum = any(one.servers and not one.has_quorum() for one in self.world.datacenters.values())
+        return (has_lost_quorum and "`consulgen recover`" in outcomes.text) or "keep one old server" in outcomes.text
+
+
+def invent_events(generator: random.Random) -> Iterator[Event]:
+    position = generator.randrange(len(VARIANTS))
+    while VARIANTS[position].is_bad:
+        position -= 1
+    generation, pruned = 0, {"true"}
+    yield Event("deploy", {"variant": VARIANTS[position], "new_cluster": True})
+    for _ in range(generator.randint(3, 12)):
+        names = [name.partition("@")[0] for name in (*VARIANTS[position].servers * 2, *VARIANTS[position].clients)]
+        yield from invent_faults(generator, names)
+        # A retry, a small change, or an old commit.
+        position = (position + generator.choice([0, 0, 1, 1, 1, 2, -1, generator.randrange(len(VARIANTS))])) % len(VARIANTS)
+        generation = min(len(ROTATIONS), generation + generator.choice([0, 0, 0, 0, 1, 2]))
+        arguments: dict[str, Any] = {"variant": VARIANTS[position], "generation": generation}
+        surprises = {
+            "generation": generator.randint(0, generation),
+            "limit": set(generator.sample(sorted({*names, "web3"}), generator.randint(1, 2))),
+            "killed_after": generator.choice([generator.randrange(60), generator.randrange(300)]),
+            "fault_at_step": (generator.randint(1, 8), generator.choice(HOST_FAULTS), generator.choice(names)),
+            "changed": True,
+        }
+        arguments.update((name, value) for name, value in surprises.items() if generator.random() < 0.15)
+        if generator.random() < 0.8:
+            arguments.update(prune=pruned, new_cluster=True)
+        yield Event("deploy", arguments)
+    yield Event("find_way_out", {"variant": next(v for v in [*VARIANTS[position::-1], BASE] if not v.is_bad)})
+
+
+def invent_faults(generator: random.Random, names: list[str]) -> Iterator[Event]:
+    for _ in range(generator.choice([0, 0, 1, 1, 2, 3])):
+        kind = generator.choice(["fail"] * 8 + ["heal"] * 3 + ["break_snapshots", "save_backup", "restore_backup", "delete_kv"])
+        if kind == "fail":
+            yield Event(kind, {"fault": generator.choice(HOST_FAULTS), "host": generator.choice(names)})
+        else:
+            yield Event(kind, {})
+        yield Event("wait", {"seconds": generator.choice([0, 1, 5, 30])})
+    if generator.random() < 0.3:
+        yield Event("heal", {})
+
+
+def play(directory: Path, seed: int, events: list[Event]) -> tuple[Story, str]:
+    """Returns the story, and the promise that was broken, if any."""
+    story = Story(directory, seed)
+    try:
+        for event in events:
+            story.log.append(f"--- {event}")
+            getattr(story, event.kind)(**event.arguments)
+    except BrokenPromise as error:
+        story.log.append(str(error))
+        return story, str(error).partition("\n")[0]
+    return story, ""
+
+
+def shrink(directory: Path, seed: int, events: list[Event]) -> list[Event]:
+    """Leaves out events for as long as a promise stays broken."""
+    played = sum(line.startswith("--- ") for line in play(directory, seed, events)[0].log)
+    events = events[:played]
+    position = len(events) - 2
+    while position > 0:
+        shorter = events[:position] + events[position + 1 :]
+        if play(directory, seed, shorter)[1]:
+            events = shorter
+        position -= 1
+    return events
+
+
+def simulate(directory: Path, first_seed: int, deployments: int) -> Iterator[tuple[int, str]]:
+    """Yields the seed and the shortest history of each story that breaks a promise."""
+    seed = first_seed
+    while deployments > 0:
+        events = list(invent_events(random.Random(seed)))
+        story, broken = play(directory, seed, events)
+        if broken:
+            shortest, broken = play(directory, seed, shrink(directory, seed, events))
+            yield seed, "\n".join([f"Seed {seed}: {broken}", *shortest.log])
+        deployments -= story.deployments
+        seed += 1

@@ -1,0 +1,89 @@
+"""The first promise: after a run without an error, the cluster is what the bundle says. It asks only the model."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from consulgen_deploy.bundle import Bundle
+from consulgen_deploy.contract import Cluster, Host
+from consulgen_deploy.hosts.installer import pack_host
+from consulgen_deploy.secrets import Secrets, decrypt_with_command
+
+from .machine import SimulatedMachine
+from .world import World
+
+
+def list_differences(
+    world: World, bundle: Bundle, directory: str, limit: set[str] | None, ignored: set[SimulatedMachine]
+) -> Iterator[str]:
+    """ignored: machines that failed during the run, or that had to be removed while they were unreachable."""
+    contract = bundle.contract
+    for cluster in contract.clusters:
+        secrets = Secrets(contract.name, cluster, directory, decrypt_with_command)
+        for host in contract.hosts.values():
+            is_checked = (limit is None or host.name in limit) and world.machine_of(host) not in ignored
+            if host.datacenter in cluster.datacenters and is_checked:
+                yield from (f"{host.name} {text}" for text in compare_host(world, bundle, host, secrets, limit is None))
+        if limit is None:
+            yield from compare_cluster(world, bundle, cluster, secrets, checks_voters=not ignored)
+    wanted = {(host.key, host.identity) for host in contract.all_hosts}
+    for machine in world.machines.values():
+        for unit in machine.units.values():
+            host = unit.installed.host
+            if limit is None and machine not in ignored and (host.key, host.identity) not in wanted:
+                yield f"{host.name} is still installed"
+
+
+def compare_host(world: World, bundle: Bundle, host: Host, secrets: Secrets, is_complete: bool) -> Iterator[str]:
+    machine = world.machine_of(host)
+    wanted = world.create_installation(pack_host(bundle, host, secrets, with_initial_token=False))
+    unit = machine.units.get(wanted.get("unit"))
+    if unit is None or unit.installed.files != wanted.files:
+        yield "has other files"
+        return
+    firewall = machine.firewalls.get(wanted.get("unit"))
+    if wanted.get("firewall") and (firewall is None or (firewall.admitted and is_complete)):
+        yield "has loaded other firewall rules"
+    if not host.is_agent:
+        return
+    agent, datacenter = unit.agent, world.datacenter_of(host)
+    if agent is None or agent.started_with.get("restart_hash") != wanted.get("restart_hash") or agent.is_broken:
+        yield "doesn't run with its files"
+        return
+    if any(agent.loaded.files.get(path) != content for path, content in wanted.files.items() if wanted.effects[path] == "reload"):
+        yield "hasn't loaded its files"
+    if agent in world.harmed and agent.is_harmful:
+        yield "was healthy, and its check now fails"
+    if is_complete and agent.data.keyring != ([wanted.gossip_key] if wanted.gossip_key else []):
+        yield "has other gossip keys"
+    node = datacenter.log.store.nodes.get(agent.name) if datacenter.log else None
+    if node is None or node["ID"] != agent.data.node_id or not set(host.services) <= set(node["Services"]):
+        yield "is not in the catalog with its node ID and services"
+    leader = datacenter.find_leader()
+    if host.is_server and leader and agent not in datacenter.list_followers(leader):
+        yield "doesn't replicate"
+
+
+def compare_cluster(world: World, bundle: Bundle, cluster: Cluster, secrets: Secrets, checks_voters: bool) -> Iterator[str]:
+    for name in cluster.datacenters:
+        datacenter = world.datacenters[name]
+        leader = datacenter.find_leader()
+        if leader and checks_voters:
+            voters = {address for address, peer in leader.data.peers.items() if peer.is_voter}
+            if voters != {host.raft for host in bundle.contract.servers_in(name) if host.votes}:
+                yield f"{name} has the voters {sorted(voters)}"
+        if datacenter.log is None or datacenter.log.store.entries != bundle.read_entries(name):
+            yield f"{name} has other entries"
+    acl, store = bundle.read_acl(cluster), world.find_acl_store(cluster.name)
+    if not acl or store is None:
+        return
+    locations = [cluster.management_token, *acl["tokens"].values()]
+    wanted = {secrets.resolve(location) for location in locations}
+    allowed = wanted | {secrets.find_previous(location) for location in locations} | {"anonymous"}
+    found = {token["SecretID"]: token["Description"] for token in store.tokens.values()}
+    if not wanted <= set(found):
+        yield "tokens are missing"
+    if set(found) - allowed:
+        yield f"old tokens are valid: {[found[secret] for secret in set(found) - allowed]}"
+    if {item["Name"] for key, item in store.objects.items() if key.startswith("policy/")} != set(acl["policies"]):
+        yield "the cluster has other policies"

@@ -1,0 +1,217 @@
+"""All machines and datacenters, the clock, and the engine's environment."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import random
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from consulgen_deploy import engine
+from consulgen_deploy.bundle import Bundle
+from consulgen_deploy.clock import Clock
+from consulgen_deploy.contract import Host
+from consulgen_deploy.deployment import Environment
+from consulgen_deploy.hosts import installer
+from consulgen_deploy.hosts.machines import Item, Outcome
+from consulgen_deploy.operator import Operator, Result
+from consulgen_deploy.options import Options
+from consulgen_deploy.secrets import decrypt_with_command
+
+from .machine import SimulatedMachine
+from .model import Agent, BrokenPromise, Datacenter, Installation, Store, format_id
+
+load_bundle = functools.cache(Bundle)
+
+
+class Killed(BaseException):
+    """The engine's process is gone, so nothing that it does afterwards has an effect."""
+
+
+@dataclass
+class Outcomes:
+    """Of one run."""
+
+    lines: list[str] = field(default_factory=list)
+    result: Result | None = None  # None if it was killed
+
+    @property
+    def is_green(self) -> bool:
+        return self.result is not None and not self.result.errors
+
+    @property
+    def text(self) -> str:
+        return "\n".join(self.lines + (self.result.format() if self.result else ["killed"]))
+
+
+class Watcher(Operator):
+    def __init__(self, world: World, lines: list[str]) -> None:
+        super().__init__(lines.append)
+        self._world = world
+
+    def start_step(self, title: str) -> None:
+        super().start_step(title)
+        self._world.before_step(title)
+
+
+class World(Clock):
+    def __init__(self, seed: int) -> None:
+        self.random = random.Random(seed)
+        self.now = 0.0
+        self.machines: dict[str, SimulatedMachine] = {}  # by the contract's name for the machine
+        self.datacenters: dict[str, Datacenter] = {}
+        self.inventory: dict[str, str] = {}  # the machine of each Ansible name
+        self.fails_snapshots = False
+        self.harmed: list[Agent] = []  # that worked before this run gave them a bad change
+        self.before_step: Callable[[str], None] = lambda title: None
+        self._bundle: Bundle | None = None
+        self._primaries: dict[str, str] = {}
+        self._commands_left = -1
+
+    def create_id(self) -> str:
+        return format_id(self.random.getrandbits(128))
+
+    def datacenter_of(self, host: Host) -> Datacenter:
+        if host.datacenter not in self.datacenters:
+            self.datacenters[host.datacenter] = Datacenter(self, host.datacenter)
+        return self.datacenters[host.datacenter]
+
+    def machine_of(self, host: Host) -> SimulatedMachine:
+        if host.machine not in self.machines:
+            self.machines[host.machine] = SimulatedMachine(self, host.address)
+        return self.machines[host.machine]
+
+    def list_federated(self, datacenter: Datacenter) -> list[Datacenter]:
+        primary = self._primaries.get(datacenter.name)
+        return [other for name, other in self.datacenters.items() if self._primaries.get(name) == primary]
+
+    def find_acl_store(self, datacenter: str) -> Store | None:
+        primary = self.datacenters.get(self._primaries.get(datacenter, datacenter))
+        return primary.log.store if primary and primary.log else None
+
+    # --- The engine's ports ---
+
+    def seconds(self) -> float:
+        return self.now
+
+    def sleep(self, seconds: float) -> None:
+        end = self.now + seconds
+        while int(self.now) + 1 <= end:
+            self.now = int(self.now) + 1
+            for datacenter in self.datacenters.values():
+                datacenter.tick()
+        self.now = end
+
+    def connect(self, name: str) -> SimulatedMachine:
+        if name in self.inventory:
+            return self.machines[self.inventory[name]]
+        return next(machine for machine in self.machines.values() if machine.address == name)
+
+    def in_parallel(self, function: Callable[[Item], Outcome], items: Sequence[Item]) -> list[Outcome]:
+        """In any order."""
+        results = {index: function(items[index]) for index in self.random.sample(range(len(items)), len(items))}
+        return [results[index] for index in range(len(items))]
+
+    def count_command(self) -> None:
+        if self._commands_left == 0:
+            raise Killed
+        self._commands_left -= 1
+
+    # --- Running the engine ---
+
+    def use(self, bundle: Bundle) -> None:
+        """Provides the machines of the bundle, and names them in the Ansible inventory."""
+        self._bundle = bundle
+        installer.INSTALL_SCRIPT = Path(__file__)  # The model doesn't run it.
+        named = set()
+        for host in bundle.contract.all_hosts:
+            self.machine_of(host)
+            self.inventory.pop(f"{host.name}.{host.datacenter}", None)
+        for host in bundle.contract.hosts.values():
+            if host.machine not in named:
+                named.add(host.machine)
+                self.inventory[host.ansible_name or f"{host.name}.{host.datacenter}"] = host.machine
+        for cluster in bundle.contract.clusters:
+            for name in cluster.datacenters:
+                self._primaries[name] = cluster.name if cluster.federated or cluster.management_token else name
+
+    def run(self, bundle: Bundle, options: Options, limit: set[str] | None = None, killed_after: int = -1) -> Outcomes:
+        """limit: names of hosts. killed_after: a number of commands on machines."""
+        self.use(bundle)
+        self.harmed = []
+        self._commands_left = killed_after
+        outcomes = Outcomes()
+        machines = {host.machine for host in bundle.contract.hosts.values() if host.name in (limit or ())}
+        selected = None if limit is None else {name for name, machine in self.inventory.items() if machine in machines}
+        environment = Environment(self, Watcher(self, outcomes.lines), self, decrypt_with_command, set(self.inventory), selected)
+        with contextlib.suppress(Killed):
+            try:
+                outcomes.result = engine.run_command(bundle, options, environment)
+            except BrokenPromise as error:
+                raise BrokenPromise("\n".join([str(error), *outcomes.lines])) from None
+        self._commands_left = -1
+        return outcomes
+
+    def parse_conf(self, text: bytes) -> dict[str, list[str]]:
+        return parse_conf(text)
+
+    def create_installation(self, archive: dict[str, bytes]) -> Installation:
+        """What install.sh would install from this archive."""
+        assert self._bundle
+        conf = parse_conf(archive["install.conf"])
+        files, effects = {}, {}
+        for line in conf.get("file", []) + conf.get("secret_file", []):
+            *_, effect, path = line.split(" ", 4)
+            if f"rootfs{path}" in archive:
+                files[path], effects[path] = archive[f"rootfs{path}"], effect
+        secrets = {name[8:]: content.decode().strip() for name, content in archive.items() if name.startswith("secrets/")}
+        directory = conf.get("config_dir", [""])[0]
+        if "secrets.json" in archive:
+            parts = archive["secrets.json"].decode().split("@")
+            parts[1::2] = [secrets.get(name, name) for name in parts[1::2]]
+            files[f"{directory}/secrets.json"], effects[f"{directory}/secrets.json"] = "".join(parts).encode(), "reload"
+        host = self._bundle.contract.hosts[f"{conf['datacenter'][0]}/{conf['node'][0]}"]
+        installation = Installation(host, conf, files, effects)
+        installation.cluster_id = parse_conf(archive["secrets.conf"]).get("cluster_id", [""])[0]
+        installation.gossip_key = secrets.get(installation.get("gossip_secret")) or installation.get("gossip_key")
+        for line in conf.get("source", []):
+            reference, target = line.split(" ", 1)
+            if reference == installation.get("agent_token"):
+                installation.agent_token = archive[target].decode().strip()
+        installation.initial_token = archive.get("management.token", b"").decode().strip()
+        if installation.initial_token:
+            files[f"{directory}/initial-management.json"], effects[f"{directory}/initial-management.json"] = b"", "none"
+        elif host.is_server:  # The inventory can name the first token itself.
+            installation.configured_token = installation.find_setting("(?:initial_management|master|acl_master_token)")
+        return installation
+
+    # --- The second promise ---
+
+    @contextlib.contextmanager
+    def keeping_quorum(self, datacenter: Datacenter, action: str) -> Iterator[None]:
+        """Only a datacenter with one or two servers may have an outage, and one that is removed."""
+        assert self._bundle
+        voters = [h for h in self._bundle.contract.all_hosts if h.datacenter == datacenter.name and h.is_server and h.votes]
+        had_quorum = len(voters) > 2 and datacenter.find_leader() is not None
+        yield
+        if had_quorum and not datacenter.has_quorum():
+            raise BrokenPromise(f"{datacenter.name} lost its quorum, because {action}")
+
+    def note_harm(self, agent: Agent) -> None:
+        """In these small clusters, a batch has one host."""
+        self.harmed.append(agent)
+        harmed = [other for other in self.harmed if other in self.datacenter_of(other.host).agents and other.is_harmful]
+        if len(harmed) > 1:
+            raise BrokenPromise(f"a bad change has broken {harmed[0].name} and {agent.name}")
+
+
+@functools.cache
+def parse_conf(text: bytes) -> dict[str, Any]:
+    conf: dict[str, list[str]] = {}
+    for line in text.decode().split("\n"):
+        name, _, value = line.partition("=")
+        conf.setdefault(name, []).append(value)
+    return conf
