@@ -7,7 +7,12 @@
 # The shell is on a machine of its own, which reaches every host with `ssh root@ADDRESS`. It starts in the bundle's
 # directory. Its home has the inventory ($INVENTORY), the Consul programs of CONSUL_BIN_DIR as ~/consul/VERSION/consul,
 # and a team's Ansible inventory, ~/hosts.ini: a user with sudo, behind a bastion. CONSULGEN is the program to test;
-# the default is the debug build. Besides the usual commands there are:
+# the default is the debug build.
+#
+# A host has the programs of this machine, unless LAB_SYSTEMS names another root file system for it, as in
+# LAB_SYSTEMS='server1=debian11 web1=rhel8'. make-roots.sh builds these in the directory LAB_ROOTS.
+#
+# Besides the usual commands there are:
 #
 #   deploy [OPTIONS]        prepare, playbook, and check_promise if the run was complete
 #   prepare                 builds the bundle and its secrets, and starts the machines of new hosts
@@ -112,19 +117,20 @@ start() { boot "$1" && wait_for "$1"; }
 
 wait_for() { # HOST: until it accepts commands
     for _ in {1..600}; do
+        [[ -d /proc/$(<"$LAB/run/$1.pid") ]] || break
         # shellcheck disable=SC2016 # the host expands it
         [[ $(<"/proc/$(<"$LAB/run/$1.pid")/comm") != systemd ]] ||
             ! on "$1" 'systemctl is-active ssh && [[ $(systemctl is-system-running) != starting ]]' &>/dev/null ||
             return 0
         sleep 0.1
     done
-    echo "$1 does not start" >&2
+    echo "$1 does not start. $(<"$LAB/run/$1.log")" >&2
     return 1
 }
 
 boot() {
-    local name=$1 port address family prefix unshare pid wan cgroup=$LAB/run/cgroup/consulgen-lab-$LAB_ID/$1
-    port=$(<"$LAB/run/$name.port") address=$(<"$LAB/run/$name.address")
+    local name=$1 port address family prefix unshare pid wan system cgroup=$LAB/run/cgroup/consulgen-lab-$LAB_ID/$1
+    port=$(<"$LAB/run/$name.port") address=$(<"$LAB/run/$name.address") system=$(root_of "$name")
     if [[ $address == *:* ]]; then family=-6 prefix='128 nodad'; else family=-4 prefix=32; fi
     ip netns add "$name"
     ip link add "$port" type veth peer name eth0 netns "$name"
@@ -146,7 +152,8 @@ boot() {
         echo "$BASHPID" >"$cgroup/cgroup.procs"
         exec nsenter --net="/run/netns/$name" \
             unshare --mount --pid --cgroup --uts --ipc --propagation private --fork --kill-child \
-            bash -c "$first_process" bash "$LAB/$name" "$name"
+            env -i container=lab PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin \
+            bash -c "$first_process" bash "$LAB/$name" "$name" "$system"
     ) </dev/null &>"$LAB/run/$name.log" &
     unshare=$!
     until read -r pid _ < <(cat "/proc/$unshare/task/$unshare/children" && echo) && [[ $pid ]]; do
@@ -201,17 +208,26 @@ during() { # EVENT COMMAND...
     [[ ! $open ]] || { echo "$1: these ports are open: $open"; return 1; }
 }
 
+root_of() { # HOST: its root file system. Empty for that of this machine.
+    local pair
+    for pair in ${LAB_SYSTEMS-}; do
+        [[ ${pair%=*} != "$1" ]] || echo "${LAB_ROOTS:?}/${pair#*=}"
+    done
+}
+
 add_host() { add_machine "$@" && wait_for "$1"; }
 
 add_machine() { # NAME ADDRESS [FILES]
-    local root=$LAB/$1 ports number
+    local root=$LAB/$1 ports number system
     number=$(find "$LAB/run" -name '*.port' | wc -l)
     echo "lab$number" >"$LAB/run/$1.port"
     echo "$2" >"$LAB/run/$1.address"
     echo "$2 $1" >>/etc/hosts
     echo "$1 ansible_host=$2" >>"$HOME/hosts.ini"
     ln -s "${3:-/nothing}" "$LAB/run/$1.files"
-    cp -a --reflink=auto "$LAB/run/system/." "$root"
+    system=$(root_of "$1")
+    [[ -d $LAB/run/system-${system##*/} ]] || make_system "$system"
+    cp -a --reflink=auto "$LAB/run/system-${system##*/}/." "$root"
     echo "$1" >"$root/etc/hostname"
     # Something that answers the health checks of its services.
     ports=$(grep -rhoPs '^ *"?port"? *[=:] *\K[0-9]+' "${3:-/nothing}"/etc/*/service* | sort -u | sed 's/.*/listen &;/')
@@ -244,7 +260,7 @@ start_hosts() { # that the bundle has, and that have no machine yet
 
 # --- a machine ---
 
-# Runs as its first process. A machine has the programs of this one; what it writes stays on its disk.
+# Runs as its first process. A machine has the programs of the root file system $3; what it writes stays on its disk.
 # shellcheck disable=SC2016 # another shell expands it
 export first_process='
 set -e
@@ -252,7 +268,7 @@ cd "$1"
 hostname "$2"
 mount --bind . .
 cd "$1"
-mount -t overlay overlay -o "lowerdir=/usr,upperdir=$1/disk/usr,workdir=$1/disk/work" usr
+mount -t overlay overlay -o "lowerdir=$3/usr,upperdir=$1/disk/usr,workdir=$1/disk/work" usr
 mount -t proc proc proc
 mount -t sysfs sysfs sys
 mount -t cgroup2 none sys/fs/cgroup
@@ -267,25 +283,25 @@ touch dev/console && mount --bind /dev/null dev/console
 mkdir run/old
 pivot_root . run/old
 umount -l /run/old
-exec env -i container=lab PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin \
-    /usr/lib/systemd/systemd --system --unit=multi-user.target --show-status=no
+exec /usr/lib/systemd/systemd --system --unit=multi-user.target --show-status=no
 '
 
 # A disk that all machines start with: what a new Debian machine has, and nothing of Consul.
-make_system() {
-    local root=$LAB/run/system i
+make_system() { # ROOT FILE SYSTEM
+    local root=$LAB/run/system-${1##*/} i
     mkdir -p "$root"/{usr,proc,sys,run,dev,root/.ssh,tmp,opt,srv,home,disk/{usr/local/{bin,sbin,lib,share},work}}
     mkdir -p "$root"/var/{cache,spool,tmp,log/{nginx,supervisor},lib/{nginx,haproxy}}
     setfattr -n trusted.overlay.opaque -v y "$root/disk/usr/local" 2>/dev/null || :
     chmod 1777 "$root"/{tmp,var/tmp}
-    for i in bin sbin lib lib64; do [[ ! -e /$i ]] || ln -s "usr/$i" "$root/$i"; done
+    for i in bin sbin lib lib64; do [[ ! -e $1/$i ]] || ln -s "usr/$i" "$root/$i"; done
     ln -s ../run "$root/var/run"
-    cp -a /etc "$root"
+    cp -a "$1/etc" "$root"
     cd "$root/etc" || return
-    rm -rf systemd/system machine-id fstab consul* nginx/{stream.d,modules-enabled/*consul*} ssh/ssh_host_* \
+    rm -rf systemd/system machine-id fstab resolv.conf consul* nginx/{stream.d,modules-enabled/*consul*} ssh/ssh_host_* \
         unbound/unbound.conf.d/root-auto-trust-anchor-file.conf
     mkdir -p systemd/system/multi-user.target.wants supervisord.d
     touch machine-id fstab
+    printf 'nameserver %s\n' 127.0.0.1 127.0.0.53 >resolv.conf # where the resolvers of dns_forward listen
     sed -i '/^consul:/d; /^prometheus:/d' passwd group shadow gshadow
     sed -i 's/^root:[^:]*:/root:*:/' shadow
     # What a machine without hardware, users at a screen, and a clock of its own does not need.
@@ -343,7 +359,7 @@ mount -t cgroup2 none "$LAB/run/cgroup"
 export HOME=$LAB/home PATH=$LAB/home/bin:$PATH
 umask 022
 ssh-keygen -q -t ed25519 -N '' -f "$HOME/.ssh/id_ed25519"
-make_system
+make_system '' # before the next lines change /etc
 cp /etc/passwd /etc/hosts "$LAB/run"
 # ssh looks for its files where /etc/passwd says.
 sed -i "s|^\(root:.*\):[^:]*:\([^:]*\)$|\1:$LAB/home:\2|" "$LAB/run/passwd"
@@ -376,6 +392,6 @@ ip address add 10.255.255.254/32 dev lab
 ip route add default dev lab
 export -f deploy start_hosts add_host add_machine on unplug plug crash stop power_off start boot wait_for
 export -f leader ask keep_closed list_open_ports during prepare playbook check_promise edit api copy_programs
-export -f serve_downloads
+export -f serve_downloads root_of make_system
 add_machine bastion 10.255.255.253 && start_hosts && wait_for bastion || exit
 bash "$@"

@@ -1,4 +1,3 @@
-# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
 # --- Changes ---
 
 # What Consul keeps in its data_dir. The directory can contain other things too.
@@ -38,16 +37,14 @@ create_directory() { # PATH
             top=$above as_owner=(setpriv --reuid "$uid" --regid "$gid" --clear-groups)
         fi
     done
-    if [[ $top && ${kinds[$1]} == parent ]]; then # What is below it creates it, as its owner.
+    if [[ $top && ${kinds[$1]} == parent ]]; then # The owner of what is below it creates it.
         kinds[$1]=unrecorded
         return
     fi
     (umask 022 && cd "$root$top/" && "${as_owner[@]}" install -d -m "$mode" ".${1#"$top"}") ||
         fail "cannot create $1${top:+ as its owner. Create it yourself: other users can write to $top}"
-    if [[ $EUID == 0 && ! $top ]]; then
-        chown "$uid:$gid" "$root$1"
-        if [[ -g $root$1 ]]; then chmod g-s "$root$1"; fi # It inherits that from its parent.
-    fi
+    if [[ $EUID == 0 && ! $top ]]; then chown "$uid:$gid" "$root$1"; fi
+    if [[ -g $root$1 && ! $top ]]; then chmod g-s "$root$1"; fi # It inherits that from its parent.
 }
 
 create_directories() {
@@ -118,9 +115,7 @@ write_record() { # [NAME=VALUE...]
             "has_gossip_key=${conf[gossip_key]+1}${conf[gossip_secret]+1}" "binary_checksum=$binary_checksum" "$@"
         if [[ $binary && ! $root && $service_manager != none ]]; then echo "binary_stamp=$(stamp_of "$binary")"; fi
         if [[ ${installed[had_data]-} ]] || has_raft_data "$data_dir"; then echo had_data=yes; fi
-        while IFS= read -r name; do
-            if [[ $name ]]; then echo "extra_unit=$name"; fi
-        done <<<"${conf[extra_unit]-}"
+        grep ^extra_unit= "$host_dir/install.conf" || true
         for path in "${paths[@]}"; do
             case ${kinds[$path]} in
                 parent) echo "parent=$path" ;;
@@ -132,23 +127,23 @@ write_record() { # [NAME=VALUE...]
     if [[ $old_record != "$record" ]]; then rm -f "${old_record%state}"{state,firewall,backup,rollback}; fi
 }
 
+must_stop() { is_moving || [[ ${option[keyring]} == reset ]]; }
+
 change_files() {
     local path dropped_units
     dropped_units=$(list_other_units "${installed[extra_unit]-}" "${conf[extra_unit]-}")
-    if is_moving || [[ ${option[keyring]} == reset ]]; then
-        if [[ $has_service_manager && $old_service_manager != @(nginx|none) ]]; then
-            with_old_service control disable &>/dev/null || true
-        fi
+    if must_stop && [[ $has_service_manager && $old_service_manager != @(nginx|none) ]]; then
+        with_old_service control disable &>/dev/null || true
     fi
     if [[ $old_data_dir != "$data_dir" ]]; then move_data "$old_data_dir" "$data_dir"; fi
     if [[ ${option[keyring]} == reset ]]; then rm -f "$root$data_dir"/serf/{local,remote}.keyring; fi
-    if old_data_dir=$data_dir has_saved_token; then delete_saved_tokens; fi
+    if [[ $has_saved_tokens ]]; then delete_saved_tokens; fi
     if changes_backup; then rm -f "$state_dir/$unit.backup"; fi
-    if [[ $has_service_manager ]]; then release_units dedicated "$dropped_units"; fi
+    release_units dedicated "$dropped_units"
     for path in "${removed[@]}"; do give_back "$path"; done
-    if [[ $has_service_manager ]]; then
-        release_units shared "$dropped_units"
-        if [[ $old_service_manager/$old_service != "$service_manager/$service" ]]; then forget_service; fi
+    release_units shared "$dropped_units"
+    if [[ $has_service_manager && $old_service_manager/$old_service != "$service_manager/$service" ]]; then
+        forget_service
     fi
     keep_originals
     write_files
@@ -178,7 +173,7 @@ commit_upgrade() {
 }
 
 apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
-    local started=$SECONDS notes=()
+    local started=$SECONDS cause notes=()
     list_new_parents
     keep_old_binary
     if [[ ! ${installed[node]-} ]]; then archive_old_files; fi
@@ -189,18 +184,16 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
     if [[ $1 ]]; then
         commit_upgrade
         if ! reload_or_restart "${1/#start/restart}" >"$work_dir/cause"; then
-            if [[ -s $work_dir/cause ]]; then fail "$service did not $1: $(<"$work_dir/cause")"; fi
-            fail "$service did not $1: $(describe_log "$(control log $((SECONDS - started + 1)))")"
+            read_text "$work_dir/cause" cause
+            fail "$service did not $1: ${cause:-$(describe_log "$(control log $((SECONDS - started + 1)))")}"
         fi
     fi
     if [[ $2 ]]; then notes+=("pending=$process $2"); fi
     if [[ $upgraded_from && ${option[keep-rollback]-} ]]; then notes+=("upgraded_from=$upgraded_from"); fi
     write_record "${notes[@]}"
-    if [[ ${option[keep-rollback]-} && -e $undo ]]; then
-        mv "$undo" "$state_dir/$unit.rollback"
-    else
-        rm -f "$undo" "$state_dir/$unit.rollback"
-    fi
+    rm -f "$state_dir/$unit.rollback"
+    if [[ ${option[keep-rollback]-} && -e $undo ]]; then mv "$undo" "$state_dir/$unit.rollback"; fi
+    rm -f "$undo"
     upgraded_from=''
 }
 
@@ -211,13 +204,13 @@ remove_host() {
         find_process
         [[ ! $process ]] || fail "$service did not stop"
     fi
-    if [[ $has_service_manager ]]; then release_units dedicated "${installed[extra_unit]-}"; fi
+    release_units dedicated "${installed[extra_unit]-}"
     while read -r _ path; do
         if [[ $path ]]; then give_back "$path"; fi
     done <<<"${installed[file]-}"
     remove_empty_directories "${installed[parent]-}"
+    release_units shared "${installed[extra_unit]-}"
     if [[ $has_service_manager ]]; then
-        release_units shared "${installed[extra_unit]-}"
         forget_service
         reload_systemd
         unload_firewall "${installed[firewall]}" "${installed[firewall_name]}"
@@ -239,9 +232,7 @@ clean_machine() { # Nothing needs Consul here any more. Snapshots stay, because 
     if [[ -e $state_dir/programs ]]; then mapfile -t programs <"$state_dir/programs"; fi
     rm -f -- "${programs[@]/#/$root}" "$state_dir"/{programs,*.lock,*.deployment}
     if [[ -L $link && ! -e $link ]]; then rm -f "$link"; fi
-    if [[ -d $state_dir/originals ]]; then
-        while IFS= read -rd '' path; do
-            if [[ ! -e $root/$path ]]; then give_back "/$path"; fi
-        done < <(find "$state_dir/originals" ! -type d -printf '%P\0')
-    fi
+    while IFS= read -r path; do
+        if [[ ! -e $root$path ]]; then give_back "$path"; fi
+    done < <(find "$state_dir/originals" ! -type d -printf '/%P\n' 2>/dev/null)
 }

@@ -1,4 +1,3 @@
-# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
 # --- Globals, messages and data ---
 
 # The command line. An option without a value is 1.
@@ -34,9 +33,8 @@ changed=() removed=()
 problems=()               # differences that aren't files
 declare -A stale_units=() # extra units that must start or restart
 required_action=none      # for the running service: none, reload or restart
-running_version=''
+running_version='' has_saved_tokens=''
 upgraded_from='' # the earlier version, once another minor version may have changed a server's data
-
 declare -A ids=() # a cache for find_id
 
 hide_secrets() { # TEXT
@@ -58,6 +56,13 @@ report() { # KEY VALUE [TEXT FOR PEOPLE]
     elif [[ ${3-} ]]; then
         printf '%s\n' "$3"
     fi
+}
+
+report_each() { # KEY LINES [PREFIX FOR PEOPLE]
+    local line
+    while IFS= read -r line; do
+        if [[ $line ]]; then report "$1" "$line" "${3-}$line"; fi
+    done <<<"$2"
 }
 
 report_summary() { report summary "$1" "$node: $1"; }

@@ -1,4 +1,3 @@
-# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
 # --- What differs from install.conf. Nothing here changes the host. ---
 
 compare_host() {
@@ -9,10 +8,8 @@ compare_host() {
     compare_files
     if [[ $is_takeover ]]; then list_old_files; fi
     compare_service
-    if [[ ! $is_occupied ]]; then
-        compare_keyring
-        compare_saved_tokens
-    fi
+    compare_keyring
+    compare_saved_tokens
     compare_units
     configure_selinux check
     if [[ ${installed[node]-} && ! ${installed[cluster_id]-} && ${packed[cluster_id]-} ]]; then
@@ -47,9 +44,8 @@ compare_files() {
 }
 
 compare_directory() { # PATH ATTRIBUTES
-    if [[ $2 == "${attributes[$1]}" || (-L $root$1 && $1 == "$data_dir") ]]; then
-        return
-    elif [[ ${installed[node]-} || ($is_takeover && $2) ]]; then
+    [[ $2 != "${attributes[$1]}" && ! (-L $root$1 && $1 == "$data_dir") ]] || return 0
+    if [[ ${installed[node]-} || ($is_takeover && $2) ]]; then
         add_problem "the directory $1 needs another owner or mode"
     fi
 }
@@ -68,9 +64,8 @@ compare_file() { # PATH ATTRIBUTES
 
 require_effect() { # EFFECT PATH, of a file that changes
     local name old
-    if [[ $1 == none ]]; then
-        return
-    elif [[ $1 != @(reload|restart) ]]; then
+    [[ $1 != none ]] || return 0
+    if [[ $1 != @(reload|restart) ]]; then
         stale_units[$1]=1
         return
     fi
@@ -107,7 +102,7 @@ compare_service() {
 
 compare_running_binary() {
     local program=/proc/${process%:*}/exe
-    if [[ $program -ef $binary && ! ${kinds[$binary]-} ]]; then
+    if [[ $program -ef $binary && ! ${kinds[$binary]-}$needs_binary ]]; then
         running_version=$version
     elif [[ $(readlink "$program") == */@(consul|"${binary##*/}")*([^/]) ]]; then
         running_version=$(version_of "$program")
@@ -137,7 +132,6 @@ compare_keyring() {
     elif [[ ${option[keyring]-} == reset ]]; then
         add_problem 'the keyring lacks the gossip key' restart
     elif [[ $subcommand == check ]]; then
-        report keyring stale
         add_problem 'the keyring lacks the gossip key'
     else
         fail "the keyring lacks the gossip key. Run 'consul keyring -install' first, or pass --keyring reset."
@@ -145,32 +139,23 @@ compare_keyring() {
 }
 
 # Consul prefers a token that `consul acl set-agent-token` has saved to the one in its configuration.
-has_saved_token() { # [NAME...]: by default, of all tokens that the configuration has
+compare_saved_tokens() {
     local saved name
     read_text "$root${old_data_dir:-/nonexistent}/acl-tokens.json" saved
-    for name in ${1:-${conf[configured_token]-}}; do
-        if [[ $saved =~ \"$name\":\ *\"[^\"] ]]; then return 0; fi
-    done
-    return 1
-}
-
-compare_saved_tokens() {
-    local name
     for name in ${conf[configured_token]-}; do
-        if has_saved_token "$name"; then add_problem "a saved $name token overrides the configured one" reload; fi
+        [[ $saved =~ \"$name\":\ *\"[^\"] ]] || continue
+        has_saved_tokens=1
+        add_problem "a saved $name token overrides the configured one" reload
     done
 }
 
 show_difference() { # PATH: never the content of secrets, or of files that we didn't write
-    local line
     [[ ${kinds[$1]} == file ]] || return 0
     if [[ -e $root$1 && ${installed[file]-}$'\n' != *" $1"$'\n'* ]]; then
         report diff "$1 replaces a file that ConsulGen didn't write" "  It replaces a file that ConsulGen didn't write."
-        return
+    else
+        report_each diff "$(hide_secrets "$(diff -uN --label "$1" --label "$1" "$root$1" "${sources[$1]}")")"
     fi
-    while IFS= read -r line; do
-        if [[ $line ]]; then report diff "$line" "$line"; fi
-    done <<<"$(hide_secrets "$(diff -uN --label "$1" --label "$1" "$root$1" "${sources[$1]}")")"
 }
 
 report_differences() { # [would]
@@ -223,8 +208,6 @@ validate_configuration() {
         fi
     done
     ulimit -Sn "$(ulimit -Hn)" # Consul compares its limits with that of open files, which its unit raises.
-    if ! output=$(timeout 60 "$program" validate "$copy" 2>&1); then
-        output=${output//"$copy"/"$config_dir"}
-        fail "Consul rejects the new configuration; nothing was changed: $output"
-    fi
+    output=$(timeout 60 "$program" validate "$copy" 2>&1) ||
+        fail "Consul rejects the new configuration; nothing was changed: ${output//"$copy"/"$config_dir"}"
 }

@@ -1,4 +1,3 @@
-# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
 # --- What the host must have: directories, files, secrets, and the link to the binary ---
 
 # KIND is directory, parent (a directory that an earlier run created for a file), file, secret_file, generated or link.
@@ -23,9 +22,8 @@ list_files() {
     done <<<"${installed[parent]-}"
     for kind in file secret_file; do
         while read -r mode owner group effect path; do
-            if [[ ! $path ]]; then
-                continue
-            elif [[ $kind == file || -f $host_dir/rootfs$path ]]; then
+            [[ $path ]] || continue
+            if [[ $kind == file || -f $host_dir/rootfs$path ]]; then
                 add_path "$kind" "$host_dir/rootfs$path" "$mode" "$owner" "$group" "$effect" "$path"
             else
                 kinds[$path]=foreign # another program keeps it
@@ -40,9 +38,8 @@ read_secrets() {
         if [[ $path && ${kinds[$path]} == foreign && ! -e $root$path ]]; then missing+=" $path"; fi
     done <<<"${conf[secret_file]-}"
     while read -r name path; do
-        if [[ ! $name ]]; then
-            continue
-        elif [[ $path ]]; then
+        [[ $name ]] || continue
+        if [[ $path ]]; then
             read_text "$host_dir/rootfs$path" value
             if [[ ! $value ]]; then read_text "$root$path" value; fi
         else
@@ -53,9 +50,7 @@ read_secrets() {
         value=${value//\\/\\\\}
         if [[ $value ]]; then secrets[$name]=${value//\"/\\\"}; fi
     done <<<"${conf[secret]-}"
-    if [[ $missing ]]; then
-        fail "neither $host_dir nor this host has these secrets:$missing. 'consulgen secrets' creates them."
-    fi
+    [[ ! $missing ]] || fail "neither $host_dir nor this host has these secrets:$missing. Run 'consulgen secrets'."
 }
 
 list_secrets() {
@@ -98,11 +93,7 @@ fill_app_files() { # @token@ stands for the app's token, which is in secrets/app
 
 stamp_of() { stat -Lc %i:%s:%Z "$1" 2>/dev/null || true; } # FILE: changes whenever the file does
 
-explain_binary() { # PROGRAM: why it isn't the version that we need
-    local output
-    output=$(timeout 60 "$1" version 2>&1) || true
-    echo "\`$1 version\` says: ${output%%$'\n'*}"
-}
+explain_binary() { echo "\`$1 version\` says: $(timeout 60 "$1" version 2>&1 | sed -n 1p)"; } # PROGRAM
 
 # False if the binary differs from the one that an earlier run installed for this version.
 verify_binary() {
@@ -136,9 +127,7 @@ list_binary() {
         [[ $found == "$version" ]] || fail "$binary is Consul $found, but the inventory has $version. Install $version."
         return 0
     fi
-    if [[ $found == "$version" && ! $binary -ef $next ]] && verify_binary "$binary"; then
-        return 0
-    fi
+    if [[ $found == "$version" && ! $binary -ef $next ]] && verify_binary "$binary"; then return; fi
     if [[ $found && ! -L $binary ]] && { dpkg -S "$binary" || rpm -qf "$binary"; } &>/dev/null; then
         fail "$binary is Consul $found from a package, but the inventory has $version. Set consul.install: external."
     fi

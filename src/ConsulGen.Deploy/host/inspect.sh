@@ -1,4 +1,3 @@
-# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
 # --- What apply can't repair. Each list_ function prints a line with the cause and the fix for every finding. ---
 
 # install.conf has a line `security_setting=KEY VALUE` for each. Without a VALUE, no other file may set the key.

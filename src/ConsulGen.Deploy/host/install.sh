@@ -29,7 +29,7 @@
 # Secrets are never printed, and never arguments of a program.
 # A run that finds nothing to do starts few programs, because the playbook does it on every host.
 set -euo pipefail
-shopt -s nullglob
+shopt -s extglob nullglob
 umask 077
 export LC_ALL=C PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
 

@@ -1,12 +1,9 @@
-# shellcheck shell=bash disable=SC2004,SC2153,SC2034,SC2154 # common.sh declares the globals
 # --- The subcommands ---
 
-run_check() { compare_and_change preview; }
+run_check() { run_apply preview; }
 
-run_apply() { compare_and_change ''; }
-
-compare_and_change() { # IS-PREVIEW
-    local is_preview=$1 action='' pending='' is_different count files=files would summary foreign=() path broken=''
+run_apply() { # [preview]
+    local is_preview=${1-} action='' pending='' is_different broken='' foreign=() path
     find_current_state
     if [[ ! $is_preview ]]; then create_user; fi
     compare_host
@@ -22,9 +19,7 @@ compare_and_change() { # IS-PREVIEW
         action=start
     fi
     if [[ ${option[no-start]-} && $process ]]; then
-        if is_moving || [[ ${option[keyring]} == reset ]]; then
-            fail "$service must stop for this. Leave out --no-start."
-        fi
+        if must_stop; then fail "$service must stop for this. Leave out --no-start."; fi
         pending=$action action=''
     elif [[ $action == restart && $role == server && ! ${option[restart]-} ]]; then
         # A server keeps its old files until it may restart: it could crash meanwhile, and nobody would bring them back.
@@ -43,18 +38,10 @@ compare_and_change() { # IS-PREVIEW
     if [[ $subcommand == check ]]; then
         if [[ ${foreign[*]} ]]; then broken=$(list_security_overrides "${foreign[@]}"); fi
         if [[ ! $is_different$broken && ${conf[dns_forward]-} ]]; then broken=$(list_dns_failure); fi
-        while IFS= read -r path; do
-            if [[ $path ]]; then report broken "$path" "$path"; fi
-        done <<<"$broken"
+        report_each broken "$broken"
     fi
-
     if [[ $is_different ]]; then
-        count=$((${#changed[@]} + ${#removed[@]})) would=${is_preview:+would be }
-        if ((count == 1)); then files='file'; fi
-        report action "${action:-files}"
-        if [[ $pending ]]; then report pending "$pending"; fi
-        summary="$count $files ${would}changed${action:+, $service $would${action}ed}"
-        report_summary "$summary${pending:+, $service needs a $pending}"
+        report_actions "$action" "$pending" "${is_preview:+would be }"
     elif [[ $broken ]]; then
         report_summary 'needs a repair by hand'
     else
@@ -63,9 +50,18 @@ compare_and_change() { # IS-PREVIEW
     if [[ $subcommand == check && $is_different$broken ]]; then exit 3; fi
 }
 
+report_actions() { # ACTION PENDING-ACTION ['would be ']
+    local count=$((${#changed[@]} + ${#removed[@]})) files=files
+    if ((count == 1)); then files='file'; fi
+    report action "${1:-files}"
+    if [[ $2 ]]; then report pending "$2"; fi
+    report_summary "$count $files ${3}changed${1:+, $service $3${1}ed}${2:+, $service needs a $2}"
+}
+
 run_rollback() {
-    if [[ ${installed[upgraded_from]-}${installed[unfinished_upgrade_from]-} && ! -e $state_dir/$unit.rollback ]]; then
-        fail "$(describe_upgrade "${installed[upgraded_from]-${installed[unfinished_upgrade_from]}}")"
+    local earlier=${installed[upgraded_from]-${installed[unfinished_upgrade_from]-}}
+    if [[ $earlier ]]; then
+        fail "$(describe_upgrade "$earlier")"
     elif [[ ! -e $state_dir/$unit.rollback ]] || has_other_host; then
         report_summary 'nothing to roll back'
         return
@@ -77,20 +73,22 @@ run_rollback() {
 
 run_firewall() {
     if has_other_host; then fail_for_other_host; fi
-    if [[ ! ${conf[firewall]-} ]]; then
-        report_summary 'no firewall'
-        return
+    if [[ ${conf[firewall]-} ]]; then
+        list_files
+        changed=("${conf[firewall_rules]}")
+        validate_firewall
+        write_files
     fi
-    list_files
-    changed=("${conf[firewall_rules]}")
-    validate_firewall
-    write_files
-    if [[ ! $has_service_manager ]]; then
-        report_summary 'firewall rules installed'
-        return
+    load_firewall_and_report
+}
+
+load_firewall_and_report() {
+    if [[ $has_service_manager && ${conf[firewall]-} ]]; then
+        load_firewall 2>/dev/null || fail "$(describe_unit_failure "$unit-firewall.service")"
+        report_summary 'firewall rules loaded'
+    else
+        report_summary 'no firewall to load'
     fi
-    load_firewall 2>/dev/null || fail "$(describe_unit_failure "$unit-firewall.service")"
-    report_summary 'firewall rules loaded'
 }
 
 # The bundle no longer has the host for these two, so they work with the record.
@@ -108,12 +106,7 @@ use_record() {
 run_admit() { # Until a host leaves, new hosts must reach it.
     use_record
     conf[firewall]=${installed[firewall]} conf[firewall_name]=${installed[firewall_name]}
-    if [[ ! $has_service_manager || ! ${conf[firewall]} ]]; then
-        report_summary 'no firewall'
-        return
-    fi
-    load_firewall 2>/dev/null || fail "$(describe_unit_failure "$unit-firewall.service")"
-    report_summary 'firewall rules loaded'
+    load_firewall_and_report
 }
 
 run_remove() {
@@ -143,9 +136,8 @@ read_record() {
     fi
     read_settings "$old_record" installed
     id=${installed[cluster_id]-}
-    if [[ ${option[force]-} ]]; then
-        return
-    elif [[ ${installed[cluster]-${conf[cluster]}} != "${conf[cluster]}" ]]; then
+    [[ ! ${option[force]-} ]] || return 0
+    if [[ ${installed[cluster]-${conf[cluster]}} != "${conf[cluster]}" ]]; then
         if [[ $subcommand != @(remove|admit) ]]; then
             fail "this host belongs to the cluster ${installed[cluster]}, not to ${conf[cluster]}. Nothing was changed."
         fi
@@ -191,8 +183,10 @@ find_current_state() {
         old_record=/nonexistent installed=() is_occupied=1
     fi
     find_old_service_in_record
-    [[ ! $is_occupied ]] || return 0
-    if [[ ${installed[node]-} ]]; then
+    if [[ $is_occupied ]]; then
+        old_data_dir='' # The data is the occupant's.
+        return
+    elif [[ ${installed[node]-} ]]; then
         report installed "${installed[datacenter]}/${installed[node]}"
     elif [[ $data_dir && -e $root$data_dir/serf ]]; then
         is_takeover=1
@@ -248,7 +242,7 @@ finish() { # STATUS
     trap - EXIT
     trap '' HUP INT TERM PIPE
     print_errors
-    if [[ -e $undo && $subcommand == apply ]] && roll_back; then warn 'the old files are back'; fi
+    if [[ -e $undo && $subcommand == apply ]] && (roll_back); then warn 'the old files are back'; fi
     if [[ $1 != 0 && $subcommand == apply && $unfinished ]]; then warn "$(describe_upgrade "$unfinished")"; fi
     print_errors
     exec 2>&3

@@ -1,4 +1,3 @@
-# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
 # --- What the machine must provide. Each list_ function prints a line for everything that is missing. ---
 
 list_missing_programs() {
@@ -26,15 +25,6 @@ list_missing_programs() {
     done
 } 2>/dev/null
 
-list_missing_service_manager() {
-    if [[ $root || ${option[no-start]-} || $service_manager == none ]] || is_service_manager_running; then
-        return
-    fi
-    local name=systemd
-    if [[ $service_manager == supervisor ]]; then name=supervisor; fi
-    echo "a running $name. Start it, or set consul.service_manager."
-}
-
 list_wrong_family() {
     local text family id=$'\nID(_LIKE)?=[^\n]*'
     [[ ${conf[os_family]-} ]] || return 0
@@ -47,18 +37,6 @@ list_wrong_family() {
     if [[ ${family-${conf[os_family]}} != "${conf[os_family]}" ]]; then
         echo "the layout of ${conf[os_family]}. Set \`os_family: $family\` for this host in the inventory."
     fi
-}
-
-list_read_only_directories() {
-    local path directory
-    while read -r _ _ _ _ path; do
-        [[ $path && ! -e $root$path ]] || continue
-        directory=${path%/*}
-        while [[ ! -e $root$directory/ ]]; do directory=${directory%/*}; done
-        if [[ $EUID == 0 && ! -w $root$directory/ ]]; then
-            echo "a writable ${directory:-/} for $path. Mount it read-write, or choose another path in the inventory."
-        fi
-    done <<<"${conf[file]-}"
 }
 
 list_missing_nginx_parts() { # only before the first installation, because it starts programs
@@ -76,9 +54,10 @@ list_missing_nginx_parts() { # only before the first installation, because it st
 list_missing() {
     list_missing_programs
     [[ $subcommand == check || $subcommand == apply ]] || return 0
-    list_missing_service_manager
+    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-} && $service_manager != none ]]; then
+        echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
+    fi
     list_wrong_family
-    list_read_only_directories
     list_missing_nginx_parts
     if [[ ${conf[install]-} == external && ! $root && $service_manager != none && ! -e $binary ]]; then
         echo "$binary. Install Consul $version, because the inventory has consul.install: external."
@@ -86,13 +65,11 @@ list_missing() {
 }
 
 check_requirements() { # before anything changes
-    local missing line
+    local missing
     missing=$(list_missing)
     [[ $missing ]] || return 0
-    if [[ $subcommand != check ]]; then
-        fail "lacks ${missing//$'\n'/$'\n'$node: lacks }"
-    fi
-    while IFS= read -r line; do report lacks "$line" "$node: lacks $line"; done <<<"$missing"
+    [[ $subcommand == check ]] || fail "lacks ${missing//$'\n'/$'\n'$node: lacks }"
+    report_each lacks "$missing" "$node: lacks "
     report_summary 'not compared'
     exit 3
 }
@@ -101,7 +78,7 @@ check_requirements() { # before anything changes
 
 list_selinux_commands() { # that are still required
     local name protocol port labels
-    [[ ${conf[selinux_boolean]-} && ! $root ]] && selinuxenabled 2>/dev/null || return 0
+    selinuxenabled 2>/dev/null || return 0
     for name in ${conf[selinux_boolean]}; do
         if [[ $(getsebool "$name" 2>&1) != *'> on' ]]; then echo "setsebool -P $name on"; fi
     done
@@ -120,19 +97,15 @@ list_selinux_commands() { # that are still required
 
 configure_selinux() { # check|apply
     local words
-    [[ ${conf[selinux_boolean]-} ]] || return 0
+    [[ ${conf[selinux_boolean]-} && ! $root ]] || return 0
     while read -ra words; do
         # A port that has a label belongs to another service, which a new label could break.
-        if [[ ${words[2]} != -m ]] && hash "${words[0]}" 2>/dev/null; then
-            if [[ $1 == check ]]; then
-                add_problem "SELinux needs \`${words[*]}\`"
-                continue
-            elif "${words[@]}" &>/dev/null; then
-                continue
-            fi
-        elif [[ $1 == apply ]]; then
-            continue # The comparison has reported it.
+        if [[ ${words[2]} == -m ]] || ! hash "${words[0]}" 2>/dev/null; then
+            if [[ $1 == check ]]; then report_each manual "For SELinux, run \`${words[*]}\`."; fi
+        elif [[ $1 == check ]]; then
+            add_problem "SELinux needs \`${words[*]}\`"
+        elif ! "${words[@]}" &>/dev/null; then
+            report_each manual "For SELinux, run \`${words[*]}\`."
         fi
-        report manual "SELinux can block $service. Run \`${words[*]}\`." "$node: run \`${words[*]}\` for SELinux"
     done < <(list_selinux_commands)
 }

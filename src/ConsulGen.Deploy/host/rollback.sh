@@ -1,4 +1,3 @@
-# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
 # --- The way back: the files that were there before ours, and the state before a change ---
 
 is_shared() { # PATH: whether another host on this machine has installed it
@@ -46,15 +45,16 @@ save_undo() { # an archive of the old files, with a list of what else a rollback
     while IFS= read -r path; do
         if [[ $path ]]; then touched+=("$STATE_DIR/originals$path"); fi
     done < <(list_originals && printf '%s\n' "${removed[@]}")
-    if has_saved_token; then touched+=("$old_data_dir/acl-tokens.json"); fi
+    if [[ $has_saved_tokens ]]; then touched+=("$old_data_dir/acl-tokens.json"); fi
     {
         printf '%s\n' "process=$process" "service_manager=$old_service_manager" "service=$old_service" \
             "data_dir=$old_data_dir" "new_service_manager=$service_manager" "new_service=$service" \
-            "new_data_dir=$data_dir" "version=${running_version:-${installed[version]-}}" "admit=${option[admit]-}"
+            "new_data_dir=$data_dir" "version=${running_version:-${installed[version]-}}" "admit=${option[admit]-}" \
+            "record=$old_record"
         if [[ $has_service_manager && ! $process && $old_service_manager == systemd ]]; then
             if systemctl is-enabled "$old_service" &>/dev/null; then echo is_enabled=1; fi
         fi
-        list_other_units "${conf[extra_unit]-}" "${installed[extra_unit]-}" | sed 's/^/new_unit=/'
+        list_other_units "${conf[extra_unit]-}" "${installed[extra_unit]-}" | sed -n 's/^./new_unit=&/p'
         while read -r name _; do
             if [[ $name && ${stale_units[$name]-} ]]; then echo "old_unit=$name"; fi
         done <<<"${installed[extra_unit]-}"
@@ -69,18 +69,18 @@ save_undo() { # an archive of the old files, with a list of what else a rollback
     mv "$work_dir/undo" "$undo"
 }
 
-restore_extra_units() { # NAMES: with the firewall and the temporary addresses of the restored record
+restore_extra_units() { # NAMES RECORD ADDRESSES: the record has their firewall
     local name
-    local -A conf=()
-    read_settings "$old_record" conf
+    local -A conf=() option=([admit]=$3)
+    read_settings "$2" conf
     reload_systemd
     for name in $1; do
-        unit=${conf[unit]-$unit} start_extra_unit "$name" || warn "$(describe_unit_failure "$name")"
+        unit=${conf[unit]} start_extra_unit "$name" || warn "$(describe_unit_failure "$name")"
     done
 }
 
 roll_back() { # to the old files, and to the service as it was with them. False if that doesn't run.
-    local path service_manager service action=restart
+    local path service_manager service action=restart status=0
     local -A saved=()
     read_settings <(tar -xOf "$undo" ".$STATE_DIR/$unit.new/list") saved
     service_manager=${saved[new_service_manager]-} service=${saved[new_service]-}
@@ -99,40 +99,34 @@ roll_back() { # to the old files, and to the service as it was with them. False 
         if [[ $path ]]; then rm -f "$root$path"; fi
     done <<<"${saved[new_file]-}"
     remove_empty_directories "${saved[new_directory]-}"
-    if ! (umask 022 && tar -C "$root/" -xpf "$undo"); then
-        warn "the old files could not be restored. They are in $undo."
-        return 1
-    fi
+    (umask 022 && tar -C "$root/" -xpf "$undo") || fail "the old files could not be restored. They are in $undo."
     if [[ $has_service_manager ]]; then
         service_manager=${saved[service_manager]} service=${saved[service]}
         release_units shared "${saved[new_unit]-}"
-        option[admit]=${option[admit]-${saved[admit]}}
-        restore_extra_units "${saved[old_unit]-}"
+        restore_extra_units "${saved[old_unit]-}" "${saved[record]}" "${saved[admit]}"
         if [[ ${saved[is_enabled]-} ]]; then systemctl enable "$service" &>/dev/null || true; fi
         find_process
         if [[ $process == "${saved[process]}" ]]; then action=reload; fi
         if [[ ${saved[process]} ]] && ! reload_or_restart $action >/dev/null; then
-            rm -f "$undo"
             report_failed_rollback "${saved[version]}"
-            return 1
+            status=1
         fi
     fi
     rm -f "$undo"
+    return $status
 }
 
-describe_service() {
+describe_service() { # [HOW IT RUNS]
     find_process
-    if [[ $process ]]; then echo "$service runs"; else echo "$service is down"; fi
+    if [[ $process ]]; then echo "$service runs${1-}"; else echo "$service is down"; fi
 }
 
 report_failed_rollback() { # THE VERSION THAT RAN BEFORE
-    local message
-    message="the old files are back, but $(describe_service)"
-    if [[ $message == *runs ]]; then message+=" and doesn't work with them"; fi
+    local fix=''
     if [[ ${conf[install]-} == external && $1 && $1 != "$version" ]]; then
-        message+=". Consul $1 ran before: install it again, and set consul.version to $1"
+        fix=" Consul $1 ran before: install it again, and set consul.version to $1."
     fi
-    warn "$message."
+    warn "the old files are back, but $(describe_service ' with errors').$fix"
 }
 
 describe_upgrade() { # THE VERSION THAT RAN BEFORE

@@ -1,4 +1,3 @@
-# shellcheck shell=bash disable=SC2004,SC2119,SC2120,SC2034,SC2154 # common.sh declares the globals
 # --- The service that runs Consul or the proxy: $service of $service_manager ---
 
 control() { # pid|stop|disable|reload|restart, or: log SECONDS
@@ -35,17 +34,13 @@ forget_service() { # whose files are gone
     esac &>/dev/null || true
 }
 
-is_service_manager_running() {
-    case $service_manager in
-        supervisor) [[ $has_service_manager ]] || supervisorctl pid &>/dev/null ;;
-        none) false ;;
-        *) [[ -d /run/systemd/system ]] ;;
-    esac
-}
-
 find_service_manager() {
     has_service_manager=''
-    if [[ ! $root ]] && is_service_manager_running; then has_service_manager=1; fi
+    [[ ! $root ]] || return 0
+    case $service_manager in
+        supervisor) if supervisorctl pid &>/dev/null; then has_service_manager=1; fi ;;
+        systemd | nginx | haproxy) if [[ -d /run/systemd/system ]]; then has_service_manager=1; fi ;;
+    esac
 }
 
 find_process() { # [PID]
@@ -108,10 +103,12 @@ reload_or_restart() { # reload|restart: false if the service doesn't run well af
 
 describe_log() { # LOG: first the line that says why a program failed, then the last lines
     local pattern cause lines
-    lines=$(grep -vE '\[(INFO|DEBUG|TRACE)\]|^==> (Starting|Consul agent|Log data)|^ *$' <<<"$1") || true
+    # Consul continues a long error in indented lines. The other indented lines are its banner.
+    lines=$(sed -zE 's/\n  (error=|\| ?(\\t)?)/ /g' <<<"$1" |
+        grep -vE '\[(INFO|DEBUG|TRACE)\]|^==> (Starting|Consul agent|Log data)|^ {4}|^ *$') || true
     # From the most to the least specific. The last lines are usually systemd's, and say only that it failed.
     for pattern in 'Error starting|Reload config failed|^==> |^panic|\[emerg\]|Failed at step' \
-        '\[(ERROR|ERR|ALERT)\]' '^[^ ]*[^e]: |[Ee]rror' .; do
+        '\[(ERROR|ERR|ALERT)\]' '[Ee]rror' .; do
         cause=$(grep -E "$pattern" <<<"$lines" | tail -n 1) || true
         [[ ! $cause ]] || break
     done

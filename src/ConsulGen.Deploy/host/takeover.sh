@@ -1,4 +1,3 @@
-# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
 # --- An agent that ran before ConsulGen ---
 
 find_old_pid() { # prints the process that has our data_dir open

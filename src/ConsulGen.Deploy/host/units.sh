@@ -1,4 +1,3 @@
-# shellcheck shell=bash disable=SC2004,SC2034,SC2154 # common.sh declares the globals
 # --- The firewall, the backup, and other units beside the service ---
 # install.conf has a line `extra_unit=NAME KIND` for each. A dedicated unit runs only for us, so it stops when our files
 # go. A shared one then restarts. A oneshot unit only applies its files, and doesn't stay active.
@@ -42,9 +41,7 @@ unload_firewall() { # TOOL NAME, after its files are gone. The unit of nftables 
     fi
 }
 
-reload_systemd() {
-    if [[ -d /run/systemd/system ]]; then systemctl daemon-reload; fi
-}
+reload_systemd() { if [[ -d /run/systemd/system ]]; then systemctl daemon-reload; fi; }
 
 start_extra_unit() { # NAME
     if [[ $1 == "$unit-firewall.service" ]]; then
@@ -54,24 +51,16 @@ start_extra_unit() { # NAME
     fi &>/dev/null
 }
 
-list_other_units() { # LINES OTHER-LINES: the extra units that only the first list has
-    local name kind
-    while read -r name kind; do
-        if [[ $name && $'\n'$2 != *$'\n'"$name "* ]]; then echo "$name $kind"; fi
-    done <<<"$1"
-}
+list_other_units() { grep -vFx -e "$2" <<<"$1" || true; } # LINES OTHER-LINES: those that only the first list has
 
 release_units() { # dedicated|shared LINES: dedicated ones before their files are removed, shared ones afterwards
     local name kind
+    [[ $has_service_manager ]] || return 0
     while read -r name kind; do
-        if [[ $kind != "$1" ]]; then
-            continue
-        elif [[ $kind == dedicated ]]; then
-            systemctl disable --quiet --now "$name" || true
-            systemctl reset-failed "$name" || true
-        else
-            systemctl try-restart "$name" || true
-        fi 2>/dev/null
+        case $1:$kind in
+            dedicated:dedicated) systemctl disable --quiet --now "$name" && systemctl reset-failed "$name" ;;
+            shared:shared) systemctl try-restart "$name" ;;
+        esac 2>/dev/null || true
     done <<<"$2"
 }
 

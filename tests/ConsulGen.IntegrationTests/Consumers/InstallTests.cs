@@ -230,6 +230,65 @@ public class InstallTests
         );
     }
 
+    /// <summary>SELinux is imitated: its programs only note what they were told.</summary>
+    [NamespaceTheory("unshare", "mount", "pivot_root", "nginx", SystemdMachine.Systemd, OfRoot = true)]
+    [ConsulSince("1.10.11")]
+    public void a_load_balancer_gets_what_nginx_and_selinux_require(string version)
+    {
+        var said = SystemdMachine.Tell(
+            version,
+            """
+            run() { lb/install.sh "$1" --porcelain lb/hosts/dc1/lb1 2>&1 | grep -E '^(lacks|manual|problem|summary)'; }
+            program() { printf '#!/bin/sh\n%s\n' "$2" >"/usr/local/bin/$1" && chmod 755 "/usr/local/bin/$1"; }
+            mkdir -p /etc/nginx/modules-enabled /var/{log,lib}/nginx
+            echo 'user root; pid /run/nginx.pid; events {}' >/etc/nginx/nginx.conf
+            run check | cut -d. -f1
+            sed -i '1i include /etc/nginx/modules-enabled/*.conf;' /etc/nginx/nginx.conf
+            run check | cut -d. -f1
+            echo 'load_module /usr/lib/nginx/modules/ngx_stream_module.so;' >/etc/nginx/modules-enabled/50.conf
+            touch /root/booleans
+            echo 'other_port_t tcp 80, 8500' >/root/ports
+            program selinuxenabled true
+            program getsebool 'grep "$1" /root/booleans'
+            program setsebool 'echo "$2 --> $3" >>/root/booleans'
+            program semanage '[ $2 = -l ] && cat /root/ports || echo "$4 $6 1, $7" >>/root/ports'
+            run apply
+            run check
+            """,
+            (
+                "lb",
+                $$"""
+                consul: { version: {{version}} }
+                agent: { client_addr: 0.0.0.0 }
+                datacenters:
+                  dc1:
+                    servers: { hosts: { server1: { address: 10.79.0.2 } } }
+                    load_balancers:
+                      listeners: { servers: [http, dns] }
+                      hosts: { lb1: { address: {{SystemdMachine.Address}} } }
+                """
+            )
+        );
+
+        Assert.Equal(
+            """
+            lacks an include of /etc/nginx/modules-enabled/90-consul-stream
+            summary not compared
+            lacks nginx's stream module
+            summary not compared
+            manual For SELinux, run `semanage port -m -t http_port_t -p tcp 8500`.
+            problem SELinux needs `setsebool -P httpd_can_network_connect on`
+            problem SELinux needs `semanage port -a -t http_port_t -p tcp 8600`
+            problem SELinux needs `semanage port -a -t http_port_t -p udp 8600`
+            summary 3 files changed, nginx started
+            manual For SELinux, run `semanage port -m -t http_port_t -p tcp 8500`.
+            summary nothing to do
+
+            """,
+            said
+        );
+    }
+
     [NamespaceTheory("unshare", "mount", "pivot_root", "supervisord", SystemdMachine.Systemd, OfRoot = true)]
     [ConsulSince("1.10.11")]
     public void works_with_supervisor(string version)

@@ -17,8 +17,9 @@ internal static class Lab
 
     /// <summary>Runs a bash script that stops at the first failing command.</summary>
     /// <param name="name">The bundle's name.</param>
+    /// <param name="environment">Variables for lab.sh.</param>
     /// <returns>The script's output.</returns>
-    public static string Run(string name, string inventory, string script)
+    public static string Run(string name, string inventory, string script, params (string, string)[] environment)
     {
         using var directory = new ScratchDirectory();
         var ran = Support.Run.Program(
@@ -29,7 +30,8 @@ internal static class Lab
                 "-e",
                 directory.Write("script", ReportFailure + script),
             ],
-            minutes: 45
+            minutes: 45,
+            environment: environment
         );
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
         return ran.Out;
@@ -37,12 +39,18 @@ internal static class Lab
 
     /// <summary>Runs a script of <c>tests/lab/scenarios</c>.</summary>
     /// <param name="variables">Such as <c>NEXT=1.21.4</c>.</param>
-    public static string RunScenario(string scenario, string version, string variables = "", string name = "prod")
+    public static string RunScenario(
+        string scenario,
+        string version,
+        string variables = "",
+        string name = "prod",
+        params (string, string)[] environment
+    )
     {
         var directory = Repository.PathOf("tests/lab/scenarios");
         var inventory = File.ReadAllText($"{directory}/{name}.yml")
             .Replace("1.21.4", version, StringComparison.Ordinal);
-        return Run("prod", inventory, $"{variables} bash {Shell.Word($"{directory}/{scenario}.sh")}");
+        return Run("prod", inventory, $"{variables} bash {Shell.Word($"{directory}/{scenario}.sh")}", environment);
     }
 
     /// <summary>An example for another release of Consul.</summary>

@@ -58,6 +58,19 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void a_running_cluster_is_taken_over_by_the_guide(string version, string layout) =>
         Run("take-over", version, $"VERSION={version} LAYOUT={layout}", inventoryName: "take-over");
 
+    /// <summary>It builds the root file systems in <c>LAB_ROOTS</c>, unless they are there.</summary>
+    [LabTheory("mmdebstrap", "micromamba")]
+    [ConsulSince("1.21.4")]
+    public void a_cluster_with_hosts_of_four_systems_works(string version)
+    {
+        var roots = Environment.GetEnvironmentVariable("LAB_ROOTS") ?? Repository.PathOf("artifacts/roots");
+        var built = Support.Run.Program("bash", [Repository.PathOf("tests/lab/make-roots.sh"), roots], minutes: 30);
+        Assert.True(built.ExitCode == 0, built.Error);
+        const string Systems = "server1=debian11 server2=rust server3=rhel8 web1=debian13 web2=rust web3=rhel8";
+        (string, string)[] environment = [("LAB_ROOTS", roots), ("LAB_SYSTEMS", Systems + " lb1=rhel8")];
+        log.WriteLine(Lab.RunScenario("systems", version, name: "systems", environment: environment));
+    }
+
     /// <summary>With the bundle's own Ansible inventory.</summary>
     [LabTheory("supervisord")]
     [ConsulSince("1.1.0", "two-agents")]

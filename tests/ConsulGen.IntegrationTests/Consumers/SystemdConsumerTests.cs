@@ -62,6 +62,17 @@ public class SystemdConsumerTests
 
         foreach (var unit in host.Files.Where(f => f.EndsWith(".service", StringComparison.Ordinal)))
         {
+            // Under SELinux, ip and nft only start without NoNewPrivileges, and these keys imply it (systemd.exec).
+            if (Regex.IsMatch(host.Read(unit), "\nExecStart=[^ ]*/(ip|nft) "))
+            {
+                const string Implying =
+                    "NoNewPrivileges|SystemCall.*|Restrict.*|PrivateDevices|Protect(?:Kernel.*|Clock|Hostname)"
+                    + "|MemoryDenyWriteExecute|LockPersonality|DynamicUser";
+                Assert.Empty(Values(host.Read(unit), $"(?:{Implying})"));
+                Assert.Equal(["CAP_NET_ADMIN"], Values(host.Read(unit), "CapabilityBoundingSet"));
+                continue;
+            }
+
             var ran = Run.Program(
                 Programs.Path("systemd-analyze"),
                 ["security", "--offline=true", "--threshold=30", "--no-pager", root.Path + unit]

@@ -126,7 +126,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal(["firewall rules", "firewall only"], Check("firewall"));
 
         // An image has no firewall to load them into.
-        Assert.Equal(["summary firewall rules installed"], Succeed("firewall", "--admit", "10.0.0.9"));
+        Assert.Equal(["summary no firewall to load"], Succeed("firewall", "--admit", "10.0.0.9"));
         Assert.Equal(["summary nothing to do"], Check("summary"));
     }
 

@@ -16,9 +16,8 @@ internal sealed partial class InstallEmitter : ITopologyEmitter
             yield return new BundleFile("install.sh", Script.Value, Executable: true);
     }
 
-    /// <summary>Replaces each <c>source</c> line by that part, without its first line, which is for shellcheck.</summary>
-    private static Content JoinParts() =>
-        new(SourceLine().Replace(Read("install.sh"), line => Read(line.Groups[1].Value).Split('\n', 2)[1]));
+    /// <summary>Replaces each <c>source</c> line by that part.</summary>
+    private static Content JoinParts() => new(SourceLine().Replace(Read("install.sh"), m => Read(m.Groups[1].Value)));
 
     private static string Read(string part) => Encoding.UTF8.GetString(Resources.Bytes("host/" + part));
 
