@@ -43,7 +43,7 @@ public class InstallTests
             for bundle in good quiet unreachable; do cp -r secrets/rootfs "$bundle/hosts/dc1/server1"; done
 
             install unreachable >said
-            head -n 1 <(grep ^server1: said) | grep -o -e 'consul did not start' -e 'cannot assign requested address'
+            grep -m 1 ^server1: said | grep -o -e 'consul did not start' -e 'cannot assign requested address' | uniq
             tail -n 1 said | grep -o 'the old files are back'
             echo "tables: $(nft list tables | wc -l)," \
                 "files: $(find /etc/consul.d /var/lib/consulgen /etc/nftables.d -type f 2>/dev/null | wc -l)"

@@ -1,12 +1,13 @@
 """Runs a task of site.yml. Ansible uses the first bundle's plugins for all bundles of a run, so they have no logic."""
 
 import runpy
+from typing import Any
 
 from ansible.plugins.action import ActionBase
 
 
-class ActionModule(ActionBase):
-    def run(self, tmp=None, task_vars=None):
+class ActionModule(ActionBase):  # type: ignore[misc]
+    def run(self, tmp: Any = None, task_vars: Any = None) -> Any:
         super().run(tmp, task_vars)
-        plugin = runpy.run_path(task_vars["playbook_dir"] + "/consulgen_deploy/load.py")["load"]("plugin")
-        return plugin.run_task(self, task_vars)
+        load = runpy.run_path(task_vars["playbook_dir"] + "/consulgen_deploy/load.py")["load"]
+        return load("ansible_plugin").run_task(self, task_vars)

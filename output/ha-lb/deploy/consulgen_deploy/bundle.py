@@ -1,225 +1,175 @@
-"""What the bundle says: deploy/contract.json, cluster/ and each host's install.conf."""
+"""Reads the bundle's files. It uses only files that are as manifest.json says."""
 
-import functools
+from __future__ import annotations
+
 import hashlib
 import json
 import os
-import re
-from dataclasses import dataclass, field
+from collections.abc import Iterable
+from dataclasses import dataclass
 from pathlib import Path
-from typing import NamedTuple, Optional
+from typing import Any
 
+from .contract import Cluster, Contract, Host
 from .errors import DeployError, list_names
 
-
-class Member(NamedTuple):
-    """What identifies an agent in its cluster. If any of it changes, a new agent replaces the old one."""
-
-    role: str  # server, client or load_balancer
-    node: str
-    address: str
-    gossip_port: int = 0  # of servers
-    raft: str = ""  # ADDRESS:PORT of servers
-
-    def __str__(self):
-        return json.dumps(self)
+SOURCE_PATH = "deploy/source.json"  # the inventory of this bundle, without the values of secrets
+UNUSED_PATHS = ("deploy/.gitignore", "deploy/inventory.yml")
 
 
-@dataclass
-class Host:
-    datacenter: str
-    name: str
-    role: str
-    address: str
-    machine: str  # the same for hosts that share an operating system
-    identity: str = ""
-    batch: int = 0
-    node: str = ""
-    gossip_port: int = 0
-    raft: str = ""
-    wan_address: str = ""
-    version: str = ""
-    ansible_name: Optional[str] = None
-    managed: bool = True
-    votes: bool = True  # false for read replicas and spare servers of a redundancy zone
-    listed: bool = True  # false in segments and partitions, which a server's list of members leaves out
-    security: dict = field(default_factory=dict)  # of servers: the phase of gossip, tls and acl, from 0
-    services: list = field(default_factory=list)
-    groups: list = field(default_factory=list)  # of its apps. Most hosts of a group must stay up.
-    directory: Path = None
+@dataclass(frozen=True)
+class HostSettings:
+    """What the engine needs from a host's install.conf. A setting that the host doesn't have is empty."""
+
+    unit: str
+    service_manager: str
+    install: str  # download, local or external
+    checksums: dict[str, str]  # of Consul's zip file, by architecture
+    data_dir: str
+    api: dict[str, str]  # api (its URL), and the files ca, cert and key
+    rpc_tls: dict[str, str]  # ca, cert, key and server_name, if the agent uses TLS for its servers
+    ca_file: str
+    agent_token: str  # its reference
+    takes_initial_token: bool
+    has_backup: bool
+    has_firewall: bool
+    sources: dict[str, str]  # the reference of each secret, by its path in the archive for install.sh
 
     @property
-    def key(self):
-        return f"{self.datacenter}/{self.name}"
+    def has_service_manager(self) -> bool:
+        return self.service_manager != "none"
 
-    @property
-    def member(self):
-        is_server = self.role == "server"
-        return Member(self.role, self.node, self.address, self.gossip_port if is_server else 0, self.raft)
+    @classmethod
+    def parse(cls, text: str) -> HostSettings:
+        lists: dict[str, list[str]] = {}
+        for line in text.split("\n"):
+            name, _, value = line.partition("=")
+            lists.setdefault(name, []).append(value)
 
-    @functools.cached_property
-    def conf(self):
-        """install.conf: a list of values for each name."""
-        conf = {}
-        for line in (self.directory / "install.conf").read_text("utf-8").split("\n"):
-            name, equals, value = line.partition("=")
-            if equals and not name.startswith("#"):
-                conf.setdefault(name, []).append(value)
-        return conf
+        def get(name: str) -> str:
+            return lists.get(name, [""])[0]
 
-    def setting(self, name):
-        return self.conf.get(name, [""])[0]
+        def get_pairs(name: str) -> list[list[str]]:
+            return [value.split(" ", 1) for value in lists.get(name, [])]
 
-    @property
-    def has_service(self):
-        return self.setting("service_manager") != "none"
-
-    @property
-    def firewall_rules(self):
-        """The path of the file with the rules. None without a firewall."""
-        unit = self.setting("unit") + "-firewall.service "
-        return next((line[len(unit) :] for line in self.conf.get("helper", []) if line.startswith(unit)), None)
-
-
-@dataclass
-class Cluster:
-    """Datacenters that share their secrets."""
-
-    name: str  # its primary datacenter
-    secrets: str  # its subdirectory in the directory of secrets
-    needs_secrets: bool
-    datacenters: list  # those with managed hosts, in the order of changes
-    federated: bool = False
-    gossip_key: Optional[dict] = None  # {"secret": REFERENCE} or {"value": TEXT}
-    management_token: Optional[dict] = None
-    prometheus: dict = field(default_factory=dict)  # the reference of each file that Prometheus needs, by its path
-
-    @property
-    def home(self):
-        """The datacenter through which we change what all of them share."""
-        return self.datacenters[0]
+        return cls(
+            unit=get("unit"),
+            service_manager=get("service_manager"),
+            install=get("install"),
+            checksums=dict(get_pairs("sha256")),
+            data_dir=get("data_dir"),
+            api={name: get(name) for name in ("api", "ca", "cert", "key")},
+            rpc_tls={name: get(f"rpc_{name}") for name in ("ca", "cert", "key", "server_name") if get(f"rpc_{name}")},
+            ca_file=get("ca_file"),
+            agent_token=get("agent_token"),
+            takes_initial_token=bool(get("initial_token_key")),
+            has_backup=bool(get("backup")),
+            has_firewall=bool(get("firewall")),
+            sources={target: reference for reference, target in get_pairs("source")},
+        )
 
 
 class Bundle:
-    def __init__(self, root):
-        self.root = Path(root)
-        data = json.loads((self.root / "deploy/contract.json").read_text("utf-8"))
-        self.name = data["name"]
-        self.accepted_risks = data["accepted_risks"]
-        self.releases = data["versions"]
-        self.clusters = [Cluster(**cluster) for cluster in data["clusters"]]
-        hosts = [
-            Host(**host, directory=self.root / "hosts" / host["datacenter"] / host["name"]) for host in data["hosts"]
-        ]
-        self.unmanaged = [host for host in hosts if not host.managed]
-        self.hosts = {host.key: host for host in hosts if host.managed}
-        self._clusters = {name: cluster for cluster in self.clusters for name in cluster.datacenters}
-        self._datacenters = {name: [] for name in self._clusters}
-        for host in self.hosts.values():
-            self._datacenters[host.datacenter].append(host)
+    def __init__(self, root: Path) -> None:
+        """Raises DeployError if the manifest or the contract is missing or was changed."""
+        self.root = root
+        try:
+            files = json.loads((root / "manifest.json").read_bytes())["files"]
+            self._hashes: dict[str, str] = {path: item["sha256"] for path, item in files.items()}
+        except (OSError, ValueError, KeyError, TypeError):
+            raise DeployError(f"{root}/manifest.json is missing or damaged. Run `consulgen build --force`.") from None
+        self._host_paths: dict[str, list[str]] = {}
+        self._shared_paths: list[str] = []
+        for path in self._hashes:
+            if path.startswith("hosts/"):
+                _, datacenter, name, _ = path.split("/", 3)
+                self._host_paths.setdefault(f"{datacenter}/{name}", []).append(path)
+            elif path.startswith(("cluster/", "deploy/", "install.sh")) and path not in UNUSED_PATHS:
+                self._shared_paths.append(path)
+        self._contents: dict[str, bytes] = {}
+        self._settings: dict[str, HostSettings] = {}
+        self._acls: dict[str, dict[str, Any]] = {}
+        self.contract = Contract(json.loads(self._read("deploy/contract.json")))
 
-    @property
-    def datacenters(self):
-        return list(self._datacenters)
+    def verify(self, hosts: Iterable[Host]) -> None:
+        """Raises DeployError unless the shared files and those of these hosts are exactly the manifest's."""
+        paths = list(self._shared_paths)
+        directories = ["cluster"]
+        for host in hosts:
+            paths += self._host_paths[host.key]
+            directories.append(f"hosts/{host.key}")
+        different = [path for path in paths if self._try_read(path) is None]
+        for directory in directories:
+            for parent, _, names in os.walk(self.root / directory):
+                prefix = os.path.relpath(parent, self.root)
+                different += [f"{prefix}/{name}" for name in names if f"{prefix}/{name}" not in self._hashes]
+        if different:
+            raise self._describe_mismatch(different)
 
-    def cluster_of(self, datacenter):
-        return self._clusters[datacenter]
+    def settings_of(self, host: Host) -> HostSettings:
+        if host.key not in self._settings:
+            self._settings[host.key] = HostSettings.parse(self._read(f"hosts/{host.key}/install.conf").decode())
+        return self._settings[host.key]
 
-    def hosts_in(self, datacenter, *roles):
-        return [host for host in self._datacenters.get(datacenter, []) if not roles or host.role in roles]
+    def read_host_files(self, host: Host) -> dict[str, bytes]:
+        """By their path below the host's directory."""
+        start = len(f"hosts/{host.key}/")
+        return {path[start:]: self._read(path) for path in self._host_paths[host.key]}
 
-    def contacts_in(self, datacenter):
-        """The agents whose API we use: the servers, or one client if something else manages those."""
-        clients = (host for host in self.hosts_in(datacenter, "client") if host.setting("api"))
-        return self.hosts_in(datacenter, "server") or [host for host in [next(clients, None)] if host]
+    def list_host_hashes(self, host: Host) -> dict[str, str]:
+        return {path: self._hashes[path] for path in self._host_paths[host.key]}
 
-    def read_acl(self, cluster):
-        """cluster/PRIMARY/acl.json, with the rules of each policy. None if we create no ACL objects."""
-        directory = self.root / "cluster" / cluster.name
-        if not (directory / "acl.json").exists():
-            return None
-        acl = json.loads((directory / "acl.json").read_text("utf-8"))
-        for name, policy in acl["policies"].items():
-            policy["rules"] = (directory / "policies" / f"{name}.hcl").read_text("utf-8")
-        return acl
+    def read_source(self) -> str:
+        return self._read(SOURCE_PATH).decode() if SOURCE_PATH in self._hashes else ""
 
-    def read_auth_methods(self, datacenter):
-        paths = sorted((self.root / "cluster" / datacenter / "auth-methods").glob("*.json"))
-        return {path.stem: json.loads(path.read_text("utf-8")) for path in paths}
+    def read_acl(self, cluster: Cluster) -> dict[str, Any]:
+        """cluster/PRIMARY/acl.json, with the rules of each policy. Empty if the cluster gets no ACL objects."""
+        directory = f"cluster/{cluster.name}"
+        if cluster.name not in self._acls and f"{directory}/acl.json" in self._hashes:
+            acl = json.loads(self._read(f"{directory}/acl.json"))
+            for name, policy in acl["policies"].items():
+                policy["rules"] = self._read(f"{directory}/policies/{name}.hcl").decode()
+            self._acls[cluster.name] = acl
+        return self._acls.get(cluster.name, {})
 
-    def read_entries(self, datacenter):
+    def read_auth_methods(self, datacenter: str) -> dict[str, Any]:
+        return self._read_directory(f"cluster/{datacenter}/auth-methods/")
+
+    def read_entries(self, datacenter: str) -> dict[str, Any]:
         """Configuration entries by KIND/NAME, in the order in which Consul accepts them."""
-        entries = self._read_all(self.root / "cluster" / datacenter / "config")
+        entries = self._read_directory(f"cluster/{datacenter}/config/").values()
         return {f"{entry['Kind']}/{entry.get('Name') or entry['Kind']}": entry for entry in entries}
 
-    def read_external_services(self, host):
-        """The services that this agent registers for machines without an agent, by ID."""
-        services = self._read_all(self.root / "cluster" / host.datacenter / "services" / host.name)
-        return {service.get("ID") or service["Name"]: service for service in services}
+    def read_external_services(self, datacenter: str) -> dict[str, Any]:
+        """Services of machines without an agent, by HOST/ID. HOST is the agent that registers them."""
+        services = self._read_directory(f"cluster/{datacenter}/services/")
+        return {f"{path.split('/')[0]}/{item.get('ID') or item['Name']}": item for path, item in services.items()}
 
-    def registering_hosts(self, datacenter):
-        directory = self.root / "cluster" / datacenter / "services"
-        keys = (f"{datacenter}/{name}" for name in (sorted(os.listdir(directory)) if directory.is_dir() else []))
-        return [self.hosts[key] for key in keys if key in self.hosts]
+    def _read_directory(self, prefix: str) -> dict[str, Any]:
+        """JSON files by their path below the prefix, without the extension."""
+        paths = (path for path in self._shared_paths if path.startswith(prefix))
+        return {path[len(prefix) : -len(".json")]: json.loads(self._read(path)) for path in paths}
 
-    @staticmethod
-    def _read_all(directory):
-        return [json.loads(path.read_text("utf-8")) for path in sorted(directory.glob("*.json"))]
+    def _read(self, path: str) -> bytes:
+        content = self._try_read(path)
+        if content is None:
+            raise self._describe_mismatch([path])
+        return content
 
+    def _try_read(self, path: str) -> bytes | None:
+        """Keeps the content, so that a build during the run changes nothing for it."""
+        expected = self._hashes.get(path, "")
+        try:
+            content = self._contents.get(path) or (self.root / path).read_bytes()
+        except OSError:
+            return None
+        if path not in self._contents and hashlib.sha256(content).hexdigest() != expected:
+            return None
+        self._contents[path] = content
+        return content
 
-@functools.lru_cache(maxsize=None)
-def load_bundle(playbook_directory):
-    """Ansible forks a process for each task and host. They inherit what the first lookup has read."""
-    return Bundle(Path(playbook_directory).parent)
-
-
-def parse_version(text):
-    return tuple(int(number) for number in re.match(r"v?(\d+)\.(\d+)\.(\d+)", text).groups())
-
-
-def fingerprint(value):
-    return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]
-
-
-def match_machines(bundle, inventory_names):
-    """Returns the Ansible name for each host's key. Raises DeployError unless each machine has exactly one."""
-    known = set(inventory_names)
-    by_prefix = {}
-    for name in known:
-        for dot in re.finditer(r"\.", name):
-            by_prefix.setdefault(name[: dot.start()], []).append(name)
-    machines, namesakes = {}, {}
-    for host in bundle.hosts.values():
-        machines.setdefault(host.machine, []).append(host)
-        namesakes.setdefault(host.name, set()).add(host.machine)
-
-    def find(hosts):
-        chosen = [host.ansible_name for host in hosts if host.ansible_name]
-        if chosen:
-            return [name for name in chosen[:1] if name in known]
-        names = [f"{host.name}.{host.datacenter}" for host in hosts]
-        names += [host.name for host in hosts if len(namesakes[host.name]) == 1]
-        candidates = [[name] for name in names if name in known]
-        candidates += [sorted(by_prefix[name]) for name in names if name in by_prefix]
-        candidates += [[host.address] for host in hosts if host.address in known]
-        return candidates[0] if candidates else []
-
-    matches, owners, missing = {}, {}, []
-    for hosts in machines.values():
-        found = find(hosts)
-        if not found:
-            missing.append(hosts[0].ansible_name or hosts[0].name)
-        elif len(found) > 1:
-            raise DeployError(f"{hosts[0].name} can be {list_names(found)}. Set its `ansible_name` in the inventory.")
-        elif owners.setdefault(found[0], hosts[0]) is not hosts[0]:
-            raise DeployError(
-                f"{owners[found[0]].key} and {hosts[0].key} have different addresses, but both are {found[0]} "
-                "in Ansible's inventory. Set their `ansible_name`."
-            )
-        matches.update((host.key, name) for host in hosts for name in found)
-    if missing:
-        raise DeployError(
-            f"Ansible's inventory lacks {list_names(missing)}. Pass your inventory with -i, or use "
-            f"-i {bundle.root}/deploy/inventory.yml. If a host has another name there, set its `ansible_name`."
+    def _describe_mismatch(self, paths: list[str]) -> DeployError:
+        return DeployError(
+            f"{self.root} doesn't match its manifest: {list_names(paths)}. Delete files that ConsulGen didn't write, "
+            "and run `consulgen build --force`. To add or change a file, use `files` or `templates` in the inventory."
         )
-    return matches

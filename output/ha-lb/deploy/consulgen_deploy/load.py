@@ -1,4 +1,4 @@
-"""Imports this package under a name of its own, so that one Ansible run can have bundles of different releases."""
+"""Imports this package under a name of its own, so that one Ansible run can have bundles of different versions."""
 
 import hashlib
 import importlib
@@ -7,14 +7,16 @@ import sys
 import types
 
 
-def load(module):
+def load(module: str) -> types.ModuleType:
+    """Leaves no bytecode in the bundle."""
     directory = os.path.dirname(os.path.abspath(__file__))
     name = "consulgen_" + hashlib.sha256(os.fsencode(directory)).hexdigest()[:12]
     if name not in sys.modules:
         sys.modules[name] = types.ModuleType(name)
         sys.modules[name].__path__ = [directory]
-    writes_bytecode, sys.dont_write_bytecode = sys.dont_write_bytecode, True
+    skipped_bytecode = sys.dont_write_bytecode
+    sys.dont_write_bytecode = True
     try:
         return importlib.import_module(f"{name}.{module}")
     finally:
-        sys.dont_write_bytecode = writes_bytecode
+        sys.dont_write_bytecode = skipped_bytecode

@@ -1,119 +1,170 @@
-"""Reads a cluster's directory of secrets, and never writes to it."""
+"""Reads a cluster's secrets directory, and never writes to it."""
+
+from __future__ import annotations
 
 import base64
-import datetime
 import hashlib
+import hmac
 import json
 import re
+import subprocess
+from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
+from .clock import format_utc_now
+from .contract import Cluster, SecretLocation
 from .errors import DeployError
 
+VAULT_HEADER = b"$ANSIBLE_VAULT"
 
-def read_plain(path):
-    text = Path(path).read_text("utf-8")
-    if text.startswith("$ANSIBLE_VAULT"):
-        raise DeployError(f"{path} is encrypted. Use a decrypted copy of the directory.")
-    return text
+# Returns the clear content of a file that Ansible Vault has encrypted. Raises DeployError.
+Decrypt = Callable[[Path, bytes], bytes]
 
 
-def parse_time(text):
-    """RFC 3339, to the second."""
-    return datetime.datetime.strptime(re.sub(r"\.\d+", "", text), "%Y-%m-%dT%H:%M:%S%z")
+def decrypt_with_command(path: Path, _: bytes) -> bytes:
+    """For runs outside of Ansible. ansible-vault finds the password in Ansible's own settings."""
+    try:
+        command = ["ansible-vault", "decrypt", "--output", "-", str(path)]
+        result = subprocess.run(command, input=b"", capture_output=True, check=False)
+    except OSError as error:
+        raise DeployError(f"Can't decrypt {path}, because ansible-vault doesn't start: {error.strerror}.") from None
+    if result.returncode != 0:
+        raise DeployError(f"Can't decrypt {path}: {result.stderr.decode(errors='replace').strip()}")
+    return result.stdout
 
 
 class Secrets:
     """A reference is a file's path in the directory, or FILE#KEY for an entry of a JSON file."""
 
-    def __init__(self, bundle, cluster, directory, read=read_plain):
-        self._read, self._files, self.values = read, {}, set()
+    def __init__(self, bundle_name: str, cluster: Cluster, directory: str, decrypt: Decrypt) -> None:
+        """Raises DeployError if the directory is missing, or belongs to another inventory."""
         self.cluster_id = ""
+        self.values: set[str] = set()  # all that were read, so that messages can hide them
+        self._directory = Path(directory, cluster.secrets)
+        self._decrypt = decrypt
+        self._texts: dict[str, str] = {}
+        self._tables: dict[str, dict[str, Any]] = {}
+        self._index: dict[str, dict[str, str]] = {}
+        self._fingerprints: dict[str, str] = {}
         if not cluster.needs_secrets:
             return
         if not directory:
             raise DeployError("This cluster has secrets. Name their directory: -e consulgen_secrets=DIRECTORY")
-        self._directory = Path(directory, cluster.secrets)
         if not self._directory.is_dir():
-            raise DeployError(f"The directory of secrets, {self._directory}, doesn't exist.")
-        index = self._read_json("index.json")
-        if index.get("cluster") != bundle.name:
-            raise DeployError(f"{self._directory} has the secrets of {index.get('cluster')}, not of {bundle.name}.")
-        self.cluster_id, self._index = index["id"], index["secrets"]
+            raise DeployError(f"The secrets directory, {self._directory}, doesn't exist.")
+        index = self._read_table("index.json")
+        if index.get("cluster") != bundle_name:
+            raise DeployError(f"{self._directory} has the secrets of {index.get('cluster')}, not of {bundle_name}.")
+        self.cluster_id = index["id"]
+        self._index = index["secrets"]
 
-    def get(self, reference):
+    def has(self, reference: str) -> bool:
+        return reference in self._index
+
+    def get(self, reference: str) -> str:
         """Raises DeployError if the value is missing, isn't the one in the index, or isn't valid today."""
         file, _, key = reference.partition("#")
-        value = self._read_json(file).get(key) if key else self._read_file(file).rstrip("\n")
+        value = self._read_table(file).get(key) if key else self._read_text(file).rstrip("\n")
         entry = self._index.get(reference)
         if not isinstance(value, str) or entry is None:
             raise DeployError(f"{self._directory} lacks {reference}. Run `consulgen secrets`.")
         if entry.get("sha256") not in (None, hashlib.sha256(value.encode()).hexdigest()):
             raise DeployError(f"{self._directory}/{reference} differs from index.json. Restore it.")
-        now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S")
-        if entry.get("expires", "9")[:19] < now:
+        now = format_utc_now()
+        if "expires" in entry and entry["expires"] < now:
             raise DeployError(f"{self._directory}/{reference} expired on {entry['expires']}. Run `consulgen secrets`.")
-        if entry.get("not_before", "")[:19] > now:
+        if entry.get("not_before", "")[: len(now)] > now:
             raise DeployError(f"{self._directory}/{reference} isn't valid before {entry['not_before']}.")
         self.values.add(value)
         return value
 
-    def resolve(self, location):
-        """The value of {"secret": REFERENCE} or {"value": TEXT}. None for None."""
+    def resolve(self, location: SecretLocation | None) -> str:
+        """Empty for None."""
         if location is None:
-            return None
+            return ""
         return location["value"] if "value" in location else self.get(location["secret"])
 
-    def previous(self, location):
-        """The value before `consulgen secrets --rotate`, or None."""
-        if "secret" not in (location or {}) or not (self._directory / "previous.json").exists():
-            return None
-        value = self._read_json("previous.json").get(location["secret"])
-        self.values.update([value] if value else [])
+    def find_previous(self, location: SecretLocation | None) -> str:
+        """The value before `consulgen secrets --rotate`. Empty if there is none."""
+        if location is None or "secret" not in location:
+            return ""
+        value: str = self._read_optional_table("previous.json").get(location["secret"], "")
+        if value:
+            self.values.add(value)
         return value
 
-    def is_newer(self, location, time):
-        """Whether this value was created after a time of Consul's. False for a value in the inventory."""
-        created = self._index[location["secret"]].get("created") if "secret" in location else None
-        return bool(created) and parse_time(created) >= parse_time(time)
+    def list_retired_tokens(self) -> list[str]:
+        """Management tokens that `consulgen secrets --drop-previous` has dropped."""
+        tokens = list(self._read_optional_table("retired.json").values())
+        self.values.update(tokens)
+        return tokens
 
-    def _read_file(self, name):
-        if name not in self._files:
-            if not (self._directory / name).is_file():
-                raise DeployError(f"{self._directory} lacks {name}. Run `consulgen secrets`.")
+    def find_expiry(self, reference: str) -> str:
+        """In UTC, such as 2027-01-31T12:00:00Z. Empty if the secret doesn't expire."""
+        return self._index.get(reference, {}).get("expires", "")
+
+    def list_fingerprints(self) -> dict[str, str]:
+        """16 hex digits for each value, by reference. They come from the index, so nothing is decrypted."""
+        if not self._fingerprints:
+            for reference, entry in self._index.items():
+                public_hash = entry.get("sha256") or entry.get("salted", "")
+                digest = hmac.digest(self.cluster_id.encode(), public_hash.encode(), "sha256")
+                self._fingerprints[reference] = digest.hex()[:16]
+        return self._fingerprints
+
+    def _read_text(self, name: str) -> str:
+        path = self._directory / name
+        if name not in self._texts:
             try:
-                self._files[name] = self._read(self._directory / name)
+                content = path.read_bytes()
+                if content.startswith(VAULT_HEADER):
+                    content = self._decrypt(path, content)
+                self._texts[name] = content.decode()
+            except FileNotFoundError:
+                raise DeployError(f"{self._directory} lacks {name}. Run `consulgen secrets`.") from None
             except (OSError, UnicodeError) as error:
-                raise DeployError(f"Can't read {self._directory / name}: {type(error).__name__}") from None
-        return self._files[name]
+                raise DeployError(f"Can't read {path}: {type(error).__name__}") from None
+        return self._texts[name]
 
-    def _read_json(self, name):
-        if (name,) not in self._files:
+    def _read_table(self, name: str) -> dict[str, Any]:
+        if name not in self._tables:
             try:
-                self._files[name,] = dict(json.loads(self._read_file(name)))
+                self._tables[name] = dict(json.loads(self._read_text(name)))
             except (TypeError, ValueError):
                 raise DeployError(f"{self._directory / name} is damaged. Restore it.") from None
-        return self._files[name,]
+        return self._tables[name]
+
+    def _read_optional_table(self, name: str) -> dict[str, Any]:
+        if name not in self._tables and not (self._index and (self._directory / name).exists()):
+            self._tables[name] = {}
+        return self._read_table(name)
 
 
-def public_keys(pem):
+def list_public_keys(pem: str) -> set[str]:
     """A fingerprint of each certificate's public key. A renewed CA keeps it."""
-
-    def read_element(data, start):  # Returns where the content of a DER element starts and ends.
-        size, content = data[start + 1], start + 2
-        if size > 0x80:
-            content += size - 0x80
-            size = int.from_bytes(data[start + 2 : content], "big")
-        return content, content + size
-
     keys = set()
     for text in re.findall(r"-----BEGIN CERTIFICATE-----(.*?)-----END", pem, re.DOTALL):
         try:
             data = base64.b64decode(text)
-            position = read_element(data, read_element(data, 0)[0])[0]
+            certificate, _ = find_der_content(data, 0)
+            position, _ = find_der_content(data, certificate)
             # RFC 5280: the version (optional), serial number, algorithm, issuer, validity and subject come first.
-            for _ in range(6 if data[position] == 0xA0 else 5):
-                position = read_element(data, position)[1]
-            keys.add(hashlib.sha256(data[position : read_element(data, position)[1]]).hexdigest())
+            has_version = data[position] == 0xA0
+            for _ in range(6 if has_version else 5):
+                _, position = find_der_content(data, position)
+            _, end = find_der_content(data, position)
+            keys.add(hashlib.sha256(data[position:end]).hexdigest())
         except (IndexError, ValueError):
             continue
-    return sorted(keys)
+    return keys
+
+
+def find_der_content(data: bytes, start: int) -> tuple[int, int]:
+    """Where the content of the DER element at this position starts and ends."""
+    size = data[start + 1]
+    content = start + 2
+    if size > 0x80:
+        content += size - 0x80
+        size = int.from_bytes(data[start + 2 : content], "big")
+    return content, content + size

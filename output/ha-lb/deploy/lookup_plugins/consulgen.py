@@ -1,11 +1,12 @@
-"""Tells site.yml its hosts and steps. Like the action plugin, it only loads the code of the bundle that calls it."""
+"""Tells site.yml its hosts. Like the action plugin, it only loads the code of the bundle that calls it."""
 
 import runpy
+from typing import Any
 
 from ansible.plugins.lookup import LookupBase
 
 
-class LookupModule(LookupBase):
-    def run(self, terms, variables=None, **kwargs):
-        plugin = runpy.run_path(variables["playbook_dir"] + "/consulgen_deploy/load.py")["load"]("plugin")
-        return plugin.look_up(variables, *terms)
+class LookupModule(LookupBase):  # type: ignore[misc]
+    def run(self, terms: list[str], variables: Any = None, **kwargs: Any) -> Any:
+        load = runpy.run_path(variables["playbook_dir"] + "/consulgen_deploy/load.py")["load"]
+        return load("ansible_plugin").list_hosts(variables, *terms)

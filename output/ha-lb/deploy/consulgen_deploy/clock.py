@@ -1,0 +1,18 @@
+"""Time. The simulator replaces the clock, so nothing else in the engine sleeps."""
+
+import datetime
+import time
+
+
+class Clock:
+    def seconds(self) -> float:
+        """Seconds since an arbitrary moment. They never go back."""
+        return time.monotonic()
+
+    def sleep(self, seconds: float) -> None:
+        time.sleep(seconds)
+
+
+def format_utc_now() -> str:
+    """Such as 2027-01-31T12:00:00. Times in this form sort as text."""
+    return datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S")

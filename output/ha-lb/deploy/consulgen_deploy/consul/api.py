@@ -1,0 +1,131 @@
+"""The port to Consul's HTTP API."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Any, NamedTuple, Protocol
+from urllib.parse import quote
+
+from ..errors import ApiError, Unreachable
+
+ANONYMOUS = ""  # as a request's token
+AGENT_FAILURES = ("No cluster leader", "No known Consul servers", "leadership lost", "error getting client", "EOF")
+
+
+@dataclass(frozen=True)
+class Request:
+    method: str
+    path: str
+    body: Any = None  # a JSON value
+    token: str | None = None  # None for the management token
+    fields: tuple[str, ...] = ()  # If the answer is a list, its items keep only these keys.
+    snapshot_name: str = ""  # The answer is saved under this name, and the body is its path.
+
+
+def call(method: str, path: str, *parts: str, **options: Any) -> Request:
+    """A request below /v1/. Each {} in the path stands for a part, which is escaped."""
+    return Request(method, "/v1/" + path.format(*(quote(part, safe="/:") for part in parts)), **options)
+
+
+class Response(NamedTuple):
+    status: int  # 0 if the agent doesn't answer
+    body: Any
+
+    @property
+    def ok(self) -> bool:
+        return self.status == 200
+
+    def __str__(self) -> str:
+        return f"{self.body} (HTTP {self.status})" if self.status else str(self.body)
+
+
+class Transport(Protocol):
+    """Reaches one agent. Each method is one round trip, and raises Unreachable if its machine can't be reached."""
+
+    name: str
+
+    def send(self, requests: list[Request]) -> list[Response]: ...
+
+    def read_file(self, path: str) -> str:
+        """A file on the agent's machine. Empty if it can't be read."""
+
+
+@dataclass
+class Login:
+    """The management token that a cluster accepts at the moment. Empty without ACLs."""
+
+    token: str
+    is_outdated: bool = False  # It is from before a rotation.
+
+
+class Api:
+    """The API of one of several agents. If an agent fails, the next request goes to another one."""
+
+    def __init__(self, transports: Sequence[Transport], login: Login) -> None:
+        self.login = login
+        self._transports = list(transports)
+
+    @property
+    def transport(self) -> Transport:
+        return self._transports[0]
+
+    def prefer(self, transport: Transport) -> None:
+        self._transports.sort(key=lambda other: other is not transport)
+
+    def avoid(self, transport: Transport) -> None:
+        self._transports.sort(key=lambda other: other is transport)
+
+    def send(self, *requests: Request) -> list[Response]:
+        """One round trip. Raises ApiError only if the agent's machine is unreachable."""
+        if not requests:
+            return []
+        transport = self.transport
+        with_tokens = [replace(one, token=self.login.token) if one.token is None else one for one in requests]
+        try:
+            responses = transport.send(with_tokens)
+        except Unreachable as error:
+            self.avoid(transport)
+            raise ApiError(str(error)) from None
+        if any(is_agent_failure(response) for response in responses):
+            self.avoid(transport)
+        return responses
+
+    def send_with_any_token(self, *requests: Request) -> list[Response]:
+        """While ACLs are being turned on, some servers reject the token, and all allow requests without one."""
+        responses = self.send(*requests)
+        if not self.login.token or not any(is_token_rejected(response) for response in responses):
+            return responses
+        anonymous = self.send(*(replace(request, token=ANONYMOUS) for request in requests))
+        return [new if is_token_rejected(old) and new.ok else old for old, new in zip(responses, anonymous)]
+
+    def require(self, *requests: Request) -> list[Any]:
+        """Returns the bodies. Raises ApiError for any error."""
+        name = self.transport.name
+        return take_bodies(name, requests, self.send(*requests), accepted=(200,))
+
+    def read(self, *requests: Request) -> list[Any]:
+        """Like require, but with any token that works. The body is None for something that doesn't exist."""
+        name = self.transport.name
+        # Autopilot answers with 429 if a server is unhealthy.
+        return take_bodies(name, requests, self.send_with_any_token(*requests), accepted=(200, 404, 429))
+
+
+def take_bodies(
+    name: str, requests: Sequence[Request], responses: list[Response], accepted: tuple[int, ...]
+) -> list[Any]:
+    for request, response in zip(requests, responses):
+        if response.status not in accepted:
+            raise ApiError(f"{name}: {request.method} {request.path} failed: {response}")
+    return [None if response.status == 404 else response.body for response in responses]
+
+
+def is_agent_failure(response: Response) -> bool:
+    """Whether another agent may do better."""
+    if response.status != 500:
+        return response.status == 0
+    return any(text in str(response.body) for text in AGENT_FAILURES)
+
+
+def is_token_rejected(response: Response) -> bool:
+    return response.status == 403 or (response.status == 500 and "ACL" in str(response.body))

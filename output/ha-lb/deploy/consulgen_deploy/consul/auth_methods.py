@@ -1,0 +1,71 @@
+"""Compares auth methods and their binding rules with a datacenter's."""
+
+from __future__ import annotations
+
+import re
+
+from ..errors import ApiError
+from .acl import Json, has_mark, match_by_name
+from .api import Api, Request, call
+from .changes import Change, Verb
+
+KIND = "auth-method"
+SECONDS = {"h": 3600, "m": 60, "s": 1}
+
+
+def compare_auth_methods(api: Api, wanted: Json, mark: str) -> list[Change]:
+    """The API must be of their datacenter. A change of a binding rule counts as one of its method."""
+    [listed] = api.send(call("GET", "acl/auth-methods"))
+    if not listed.ok and not wanted and "local tokens" in str(listed.body).lower():
+        return []  # A secondary datacenter without token replication can't have any.
+    if not listed.ok:
+        raise ApiError(f"{api.transport.name}: can't list the auth methods: {listed}")
+    changes = []
+    for name, current in match_by_name("auth method", wanted, listed.body or [], mark):
+        if name not in wanted:
+            changes.append(Change(Verb.DELETE, KIND, name, call("DELETE", "acl/auth-method/{}", name)))
+            continue
+        method = wanted[name]
+        body = {
+            "Name": name,
+            "Type": "jwt",
+            "Description": method.get("description", "") + mark,
+            "Config": method.get("config", {}),
+            "MaxTokenTTL": method.get("max_token_ttl", "0s"),
+        }
+        rules: list[Json] = []
+        if current:
+            paths = ("acl/auth-method/{}", "acl/binding-rules?authmethod={}")
+            current, rules = api.require(*(call("GET", path, name) for path in paths))
+        requests = compare_binding_rules(name, method.get("binding_rules", {}), rules or [], mark)
+        if not current or describe_method(current) != describe_method(body):
+            requests.insert(0, call("PUT", "acl/auth-method", body=body))
+        changes += [Change(Verb.UPDATE if current else Verb.CREATE, KIND, name, request) for request in requests]
+    return changes
+
+
+def describe_method(method: Json) -> tuple[object, ...]:
+    """Consul writes a duration in its own way."""
+    parts = re.findall(r"(\d+)([hms])", method.get("MaxTokenTTL", ""))
+    seconds = sum(int(number) * SECONDS[unit] for number, unit in parts)
+    return method["Type"], method["Description"], method["Config"], seconds, method.get("TokenLocality") or "local"
+
+
+def compare_binding_rules(method: str, wanted: Json, listed: list[Json], mark: str) -> list[Request]:
+    """A rule has no name, so its description is its key."""
+    requests = []
+    others = [rule for rule in listed if has_mark(rule, mark)]
+    for name, rule in wanted.items():
+        body = {
+            "AuthMethod": method,
+            "Description": name + mark,
+            "Selector": rule.get("selector", ""),
+            "BindType": rule["bind_type"],
+            "BindName": rule["bind_name"],
+        }
+        same = [other for other in others if all(other.get(key, "") == value for key, value in body.items())]
+        if same:
+            others.remove(same[0])
+        else:
+            requests.append(call("PUT", "acl/binding-rule", body=body))
+    return requests + [call("DELETE", "acl/binding-rule/{}", rule["ID"]) for rule in others]

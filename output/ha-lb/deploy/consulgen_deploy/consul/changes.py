@@ -1,0 +1,66 @@
+"""A difference between the bundle and an object in Consul, with the request that removes it."""
+
+from __future__ import annotations
+
+import enum
+from dataclasses import dataclass
+
+from ..errors import ApiError
+from .api import Api, Request, is_agent_failure
+
+
+class Verb(enum.Enum):
+    CREATE = "create"
+    UPDATE = "update"
+    DELETE = "delete"  # needs confirmation
+    EXPIRE = "expire"  # deletes the value that a token had before it was rotated
+
+
+STATES = {
+    Verb.CREATE: "is missing",
+    Verb.UPDATE: "differs",
+    Verb.DELETE: "is left over",
+    Verb.EXPIRE: "still has an old value",
+}
+
+
+@dataclass(frozen=True)
+class Change:
+    verb: Verb
+    kind: str  # policy, role, token, auth-method, entry, service or setting
+    name: str
+    request: Request
+    agent: str = ""  # the name of the host that registers an external service
+
+    @property
+    def is_removal(self) -> bool:
+        return self.verb in (Verb.DELETE, Verb.EXPIRE)
+
+    @property
+    def prune_name(self) -> str:
+        return f"{self.kind}:{self.name}"
+
+    def __str__(self) -> str:
+        return f"The {self.kind} {self.name} {STATES[self.verb]}"
+
+
+def send_changes(api: Api, changes: list[Change]) -> tuple[list[Change], list[str]]:
+    """Repeats rejected changes while others succeed, because objects depend on each other.
+
+    Returns the changes that were made, and a sentence for each of the others. Raises ApiError if the agent fails.
+    """
+    made = []
+    while True:
+        failed = []
+        for change, response in zip(changes, api.send(*(change.request for change in changes))):
+            if response.ok:
+                made.append(change)
+            else:
+                failed.append((change, response))
+        if not made and failed and is_agent_failure(failed[0][1]):
+            raise ApiError(
+                f"Can't {failed[0][0].verb.value} the {failed[0][0].kind} {failed[0][0].name}: {failed[0][1]}"
+            )
+        if len(failed) in (0, len(changes)):
+            return made, [f"Can't {change.verb.value} the {change.kind} {change.name}: {why}" for change, why in failed]
+        changes = [change for change, _ in failed]

@@ -1,0 +1,54 @@
+"""The gossip keyring. Consul ignores the key in its configuration once it has one."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import dataclass, field
+
+from .api import Api, call
+
+
+@dataclass(frozen=True)
+class Keyring:
+    keys: set[str] = field(default_factory=set, repr=False)  # empty without encryption
+    is_complete: bool = True  # All members have each key.
+    error: str = ""  # why only one agent's keys are known
+
+    def lacks(self, key: str) -> bool:
+        return bool(self.keys) and key not in self.keys
+
+    def describe_difference(self, key: str) -> str:
+        """Empty if all members have only this key, or none at all."""
+        if self.lacks(key):
+            return "The keyring lacks the bundle's gossip key"
+        if len(self.keys) > 1 or not self.is_complete:
+            return "The bundle's gossip key isn't the only one of all members"
+        return self.error
+
+
+def read_keyring(api: Api, asks_members: bool) -> Keyring:
+    """Asking all members takes as long as the slowest of them."""
+    [agent] = api.read(call("GET", "agent/self"))
+    if agent["Stats"]["serf_lan"]["encrypted"] != "true":
+        return Keyring()
+    error = ""
+    if asks_members:
+        [response] = api.send_with_any_token(call("GET", "operator/keyring"))
+        if response.ok:
+            pools = response.body
+            keys = {key for pool in pools for key in pool["Keys"]}
+            return Keyring(keys, all(pool["Keys"].get(key) == pool["NumNodes"] for pool in pools for key in keys))
+        error = f"The keyring can't be read: {response}"
+    text = api.transport.read_file(agent["DebugConfig"]["DataDir"] + "/serf/local.keyring")
+    return Keyring(set(json.loads(text or "[]")), error=error)
+
+
+def use_key(api: Api, key: str) -> None:
+    """Members accept all keys of their keyring, so nobody is disconnected."""
+    # Two round trips: the key must not be used before every member has it.
+    api.require(call("POST", "operator/keyring", body={"Key": key}))
+    api.require(call("PUT", "operator/keyring", body={"Key": key}))
+
+
+def remove_key(api: Api, key: str) -> None:
+    api.require(call("DELETE", "operator/keyring", body={"Key": key}))

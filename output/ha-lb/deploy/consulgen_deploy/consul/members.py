@@ -1,0 +1,100 @@
+"""The members of a gossip pool, the catalog, and health checks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Any
+
+from ..contract import Host, parse_version
+from ..state import HostRecord
+from .api import Api, Request, call
+from .raft import find_peer, parse_peers
+
+ALIVE = "alive"
+LEFT = "left"
+STATUSES = {1: ALIVE, 2: "leaving", 3: LEFT, 4: "failed"}  # serf's MemberStatus
+
+
+@dataclass(frozen=True)
+class Member:
+    name: str
+    address: str
+    status: str
+    version: str
+    node_id: str
+    is_server: bool
+    rpc_port: str  # of a server
+
+
+# By name in lower case. In the WAN pool, a name ends with a dot and the datacenter.
+Members = dict[str, Member]
+
+
+def call_members(wan: bool = False) -> Request:
+    return call("GET", "agent/members?wan=1" if wan else "agent/members", fields=("Name", "Addr", "Status", "Tags"))
+
+
+def parse_members(body: list[dict[str, Any]] | None) -> Members:
+    members = {}
+    for item in body or []:
+        tags = item["Tags"]
+        members[item["Name"].lower()] = Member(
+            name=item["Name"],
+            address=item["Addr"],
+            status=STATUSES.get(item["Status"], "unknown"),
+            version=tags.get("build", "").partition(":")[0],
+            node_id=tags.get("id", ""),
+            is_server=tags.get("role") == "consul",
+            rpc_port=tags.get("port", ""),
+        )
+    return members
+
+
+def is_alive(members: Members, name: str) -> bool:
+    member = members.get(name.lower())
+    return member is not None and member.status == ALIVE
+
+
+def describe_membership(host: Host, members: Members) -> str:
+    """Why the agent isn't the member that the bundle says. Empty if it is."""
+    member = members.get(host.node.lower())
+    if not host.listed:
+        return ""
+    if member is None:
+        return f"{host.name} is not a member of {host.datacenter}"
+    if member.status != ALIVE:
+        return f"{host.name} has the status {member.status} in {host.datacenter}"
+    if parse_version(member.version) != parse_version(host.version):
+        return f"{host.name} runs Consul {member.version}, expected {host.version}"
+    return ""
+
+
+def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) -> list[str]:
+    """Makes the API's datacenter forget agents that have stopped. Returns what was still there."""
+    lan_body, wan_body, raft = api.read(
+        call_members(), call_members(wan=True), call("GET", "operator/raft/configuration")
+    )
+    lan, wan, peers = parse_members(lan_body), parse_members(wan_body), parse_peers(raft)
+    obstacles, requests = [], []
+    for agent in agents:
+        pools = []
+        if agent.is_server:
+            pools.append((wan, f"{agent.node}.{agent.datacenter}", "agent/force-leave/{}?prune=1&wan=1"))
+        if agent.datacenter == datacenter:
+            pools.append((lan, agent.node, "agent/force-leave/{}?prune=1"))
+        for members, name, path in pools:
+            member = members.get(name.lower())
+            if member and member.status != LEFT:
+                requests.append(call("PUT", path, name))
+                obstacles.append(f"{name} is {member.status}. If Consul still runs at {member.address}, stop it")
+        peer = find_peer(peers, agent) if agent.datacenter == datacenter else None
+        if peer:
+            requests.append(call("DELETE", "operator/raft/peer?id={}", peer.id))
+            obstacles.append(f"{agent.node} is still a Raft peer")
+    api.send(*requests)
+    return obstacles
+
+
+def deregister_nodes(api: Api, nodes: Iterable[str]) -> None:
+    api.require(*(call("PUT", "catalog/deregister", body={"Node": node}) for node in nodes))

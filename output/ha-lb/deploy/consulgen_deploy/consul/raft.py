@@ -1,0 +1,79 @@
+"""Raft's servers, and fresh proof of which of them replicate.
+
+Autopilot's verdicts are up to some seconds old, and it drops a dead voter after about ten seconds. So a damaged
+datacenter of three looks like a healthy one of two. Only an index that didn't exist a moment ago proves anything.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Any
+
+from ..contract import Host
+from ..errors import ApiError
+from ..state import HostRecord
+from .api import Api, call
+
+
+@dataclass(frozen=True)
+class Peer:
+    id: str
+    node: str  # "(unknown)" for a server that has left the gossip pool
+    address: str  # ADDRESS:PORT
+    is_voter: bool
+    is_leader: bool
+    is_healthy: bool = False  # autopilot's verdict
+    last_index: int = 0  # of its log, when autopilot last asked it
+
+    def has_replicated(self, index: int) -> bool:
+        return self.is_healthy and self.last_index >= index
+
+
+def compute_quorum(voters: int) -> int:
+    return voters // 2 + 1
+
+
+def parse_peers(configuration: dict[str, Any], health: dict[str, Any] | None = None) -> list[Peer]:
+    verdicts = {server["Address"]: server for server in (health or {}).get("Servers") or []}
+    peers = []
+    for server in configuration["Servers"]:
+        verdict = verdicts.get(server["Address"], {})
+        peers.append(
+            Peer(
+                id=server["ID"],
+                node=server["Node"],
+                address=server["Address"],
+                is_voter=server["Voter"],
+                is_leader=server["Leader"],
+                is_healthy=verdict.get("Healthy", False),
+                last_index=verdict.get("LastIndex", 0),
+            )
+        )
+    return peers
+
+
+def read_peers(api: Api) -> list[Peer]:
+    """With autopilot's verdicts. Raises ApiError without a leader."""
+    return parse_peers(*api.read(call("GET", "operator/raft/configuration"), call("GET", "operator/autopilot/health")))
+
+
+def is_peer(server: Host | HostRecord, peer: Peer) -> bool:
+    if server.raft:
+        return peer.address == server.raft
+    return server.is_server and peer.node.lower() == server.node.lower()
+
+
+def find_peer(peers: Iterable[Peer], server: Host | HostRecord) -> Peer | None:
+    return next((peer for peer in peers if is_peer(server, peer)), None)
+
+
+def write_probe(api: Api, bundle_name: str) -> int:
+    """Writes a key and deletes it again. Returns the Raft index of the write. Raises ApiError without a quorum."""
+    key = f"consulgen/{bundle_name}/probe"
+    _, stored, _ = api.read(
+        call("PUT", "kv/{}", key, body=True), call("GET", "kv/{}?consistent", key), call("DELETE", "kv/{}", key)
+    )
+    if not stored:
+        raise ApiError(f"{api.transport.name}: the key {key} was deleted while it was written")
+    return int(stored[0]["ModifyIndex"])

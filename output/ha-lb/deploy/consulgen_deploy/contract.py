@@ -1,0 +1,148 @@
+"""deploy/contract.json: what the generator has decided. The engine obeys it, and derives none of it again."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from dataclasses import dataclass, field
+from typing import Any, TypedDict
+
+from .errors import DeployError
+
+SERVER = "server"
+CLIENT = "client"
+LOAD_BALANCER = "load_balancer"
+
+
+class SecretLocation(TypedDict, total=False):
+    """Has one of the two keys."""
+
+    secret: str  # a reference in the secrets directory
+    value: str
+
+
+class ServiceChecks(TypedDict):
+    """The health checks of one service on one host."""
+
+    hash: str  # of their definitions
+    seconds: int  # after which each has run, and has reported a failure
+
+
+@dataclass(eq=False)
+class Host:
+    datacenter: str
+    name: str
+    identity: str  # If it changes, a new host replaces the old one.
+    role: str
+    address: str
+    machine: str  # the same for hosts that share an operating system
+    node: str = ""  # empty for a load balancer
+    version: str = ""
+    raft: str = ""  # ADDRESS:PORT of a server. Empty if it is unknown before the server starts.
+    wan_address: str = ""
+    ansible_name: str = ""
+    managed: bool = True
+    optional: bool = False  # It may be off.
+    votes: bool = True  # false for read replicas and spare servers of a redundancy zone
+    listed: bool = True  # false in segments and partitions, which a server's list of members leaves out
+    batch: int = 0  # Clients of one batch and datacenter may restart at the same time.
+    security: dict[str, int] = field(default_factory=dict)  # of a server: the phase of gossip, tls and acl, from 0
+    services: list[str] = field(default_factory=list)
+    checks: dict[str, ServiceChecks] = field(default_factory=dict)  # by service, or "" for the node's own
+
+    @property
+    def key(self) -> str:
+        return f"{self.datacenter}/{self.name}"
+
+    @property
+    def is_server(self) -> bool:
+        return self.role == SERVER
+
+    @property
+    def is_agent(self) -> bool:
+        return self.role != LOAD_BALANCER
+
+
+@dataclass(eq=False)
+class Cluster:
+    """Datacenters that share their secrets."""
+
+    name: str  # of the datacenter that has its ACLs
+    secrets: str  # its subdirectory in the secrets directory
+    needs_secrets: bool
+    datacenters: list[str]  # in the order of changes
+    federated: bool = False
+    gossip_key: SecretLocation | None = None
+    management_token: SecretLocation | None = None
+    prometheus: dict[str, str] = field(default_factory=dict)  # the reference of each file for Prometheus, by its path
+
+    @property
+    def primary_datacenter(self) -> str:
+        """The datacenter through which the engine changes what all of them share."""
+        return self.datacenters[0]
+
+
+@dataclass
+class AcceptedRisk:
+    name: str
+    hosts: list[str] = field(default_factory=list)  # empty for all
+    until: str = ""  # the last day, such as 2027-01-31
+
+    def covers(self, name: str, hosts: list[Host], today: str) -> bool:
+        if self.name != name or (self.until and self.until < today):
+            return False
+        return not self.hosts or all(host.name in self.hosts for host in hosts)
+
+
+class Contract:
+    def __init__(self, data: dict[str, Any]) -> None:
+        self.name: str = data["name"]
+        self.accepted_risks = [AcceptedRisk(**risk) for risk in data["accepted_risks"]]
+        # The oldest version from which servers can upgrade to each version.
+        self.upgrades_from: dict[str, str] = {name: item["upgrades_from"] for name, item in data["versions"].items()}
+        # The keys of `autopilot` that each datacenter sets.
+        self.autopilot: dict[str, list[str]] = data["autopilot"]
+        self.clusters = [Cluster(**cluster) for cluster in data["clusters"]]
+        self.all_hosts = [Host(**host) for host in data["hosts"]]
+        self.hosts = {host.key: host for host in self.all_hosts if host.managed}
+        self.unmanaged = [host for host in self.all_hosts if not host.managed]
+        self._clusters = {name: cluster for cluster in self.clusters for name in cluster.datacenters}
+        self._hosts: dict[tuple[str, str], list[Host]] = {}
+        for host in self.hosts.values():
+            self._hosts.setdefault((host.datacenter, host.role), []).append(host)
+
+    @property
+    def datacenters(self) -> list[str]:
+        """In the order of changes."""
+        return list(self._clusters)
+
+    def cluster_of(self, datacenter: str) -> Cluster:
+        return self._clusters[datacenter]
+
+    def is_primary(self, datacenter: str) -> bool:
+        return self.cluster_of(datacenter).primary_datacenter == datacenter
+
+    def servers_in(self, datacenter: str) -> list[Host]:
+        """The managed ones."""
+        return self._hosts.get((datacenter, SERVER), [])
+
+    def clients_in(self, datacenter: str) -> list[Host]:
+        """The managed ones."""
+        return self._hosts.get((datacenter, CLIENT), [])
+
+    def unmanaged_servers_in(self, datacenter: str) -> list[Host]:
+        return [host for host in self.unmanaged if host.datacenter == datacenter and host.is_server]
+
+
+def parse_version(text: str) -> tuple[int, ...]:
+    """The three numbers at the start of a text such as 1.21.4+ent or 1.21.4:abc123."""
+    match = re.match(r"v?(\d+)\.(\d+)\.(\d+)", text)
+    if match is None:
+        raise DeployError(f"`{text}` is not a version of Consul.")
+    return tuple(int(number) for number in match.groups())
+
+
+def fingerprint(value: object) -> str:
+    """16 hex digits for a JSON value."""
+    return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]

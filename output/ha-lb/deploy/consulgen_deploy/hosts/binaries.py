@@ -1,0 +1,98 @@
+"""Finds the Consul binary for a version and an architecture, on the operator's machine."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import shutil
+import tempfile
+import urllib.request
+import zipfile
+from pathlib import Path
+
+from ..bundle import HostSettings
+from ..contract import Host
+from ..errors import DeployError
+from ..options import Options
+
+# By bash's HOSTTYPE: HashiCorp's name, and the number in an ELF header.
+ARCHITECTURES = {"x86_64": ("amd64", 62), "aarch64": ("arm64", 183), "arm": ("arm", 40), "i686": ("386", 3)}
+TIMEOUT_SECONDS = 60
+
+
+def hash_file(path: Path) -> str:
+    digest = hashlib.sha256()
+    with path.open("rb") as file:
+        while block := file.read(1 << 20):
+            digest.update(block)
+    return digest.hexdigest()
+
+
+def find_binary(host: Host, settings: HostSettings, host_type: str, options: Options, scratch: Path) -> Path:
+    """A downloaded binary is in the scratch directory. Raises DeployError."""
+    family = "arm" if host_type.startswith("arm") else host_type
+    if family not in ARCHITECTURES:
+        raise DeployError(f"{host.name} has the architecture {host_type}. Use `consul.install: external` for it.")
+    architecture, elf_machine = ARCHITECTURES[family]
+    if settings.install == "local":
+        path = find_local(host.version, architecture, options)
+    else:
+        archive = download(host.version, architecture, settings.checksums.get(architecture, ""), options)
+        try:
+            with zipfile.ZipFile(archive) as files:
+                path = Path(files.extract("consul", scratch / archive.stem))
+        except (KeyError, zipfile.BadZipFile) as error:
+            raise DeployError(f"{archive} doesn't contain Consul: {error}") from None
+    with path.open("rb") as file:
+        header = file.read(20)
+    if header.startswith(b"\x7fELF") and int.from_bytes(header[18:20], "little") != elf_machine:
+        raise DeployError(f"{host.name} needs Consul for {architecture}, but {path} is for another architecture.")
+    return path
+
+
+def find_local(version: str, architecture: str, options: Options) -> Path:
+    if not options.binaries:
+        raise DeployError(f"The inventory has `consul.install: local`. Add {options.spell('binaries', ['DIRECTORY'])}.")
+    paths = [Path(options.binaries, version, architecture, "consul"), Path(options.binaries, version, "consul")]
+    for path in paths:
+        if path.is_file():
+            return path
+    raise DeployError(f"Put Consul {version} for {architecture} at {paths[0]}.")
+
+
+def download(version: str, architecture: str, checksum: str, options: Options) -> Path:
+    """Returns the verified zip file, which stays in the user's cache. Without a checksum, the mirror provides it."""
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "consulgen")
+    name = f"consul_{version}_linux_{architecture}.zip"
+    base = f"{options.mirror.rstrip('/')}/{version}"
+    try:
+        checksum = (checksum or download_checksum(f"{base}/consul_{version}_SHA256SUMS", name)).lower()
+        if not checksum:
+            raise DeployError(f"Consul {version} has no build for {architecture}: SHA256SUMS lacks {name}.")
+        if (cache / name).is_file() and hash_file(cache / name) == checksum:
+            return cache / name
+        cache.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=cache) as directory:
+            part = Path(directory, name)
+            with urllib.request.urlopen(f"{base}/{name}", timeout=TIMEOUT_SECONDS) as response, part.open("wb") as file:
+                shutil.copyfileobj(response, file)
+            if hash_file(part) != checksum:
+                raise DeployError(f"{name} has the checksum {hash_file(part)}, expected {checksum}.")
+            return part.replace(cache / name)
+    except (OSError, ValueError) as error:
+        without_password = base.rpartition("@")[2]
+        raise DeployError(
+            f"Can't download {name} from {without_password}: {error}. Add {options.spell('mirror', ['URL'])}, or use "
+            "`consul.install: local`."
+        ) from None
+
+
+def download_checksum(url: str, name: str) -> str:
+    """Empty if the list lacks the file."""
+    with urllib.request.urlopen(url, timeout=TIMEOUT_SECONDS) as response:
+        text: str = response.read().decode("utf-8", "replace")
+    for line in text.splitlines():
+        words = line.split()
+        if words[1:] == [name]:
+            return words[0]
+    return ""

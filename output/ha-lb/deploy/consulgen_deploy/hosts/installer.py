@@ -1,0 +1,149 @@
+"""Runs install.sh on a machine, and reads its report."""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Iterable
+from dataclasses import dataclass
+from pathlib import Path
+
+from ..bundle import Bundle
+from ..contract import Host
+from ..errors import DeployError
+from ..secrets import Secrets
+from ..state import HostRecord
+from .machines import Machine
+
+# It belongs to the engine, which can be outside of the bundle.
+INSTALL_SCRIPT = Path(__file__).parents[3] / "install.sh"
+DIFFERS = 3  # the exit code of `install.sh check`
+
+
+class Action(enum.Enum):
+    """What a host needs, or what install.sh did."""
+
+    NONE = ""
+    FILES = "files"  # Only files change that the service doesn't read.
+    RELOAD = "reload"
+    RESTART = "restart"
+    START = "start"
+
+
+@dataclass(frozen=True)
+class InstallOptions:
+    """The options of `install.sh check`, `apply` and `firewall`. Its --help explains them."""
+
+    restart: bool = False
+    force: bool = False
+    resets_keyring: bool = False
+    repair: Action = Action.NONE
+    admit: tuple[str, ...] = ()
+    with_initial_token: bool = False  # The archive has the management token.
+
+    def to_arguments(self) -> list[str]:
+        arguments = ["--keyring", "reset" if self.resets_keyring else "keep", *format_admit(self.admit)]
+        if self.restart:
+            arguments.append("--restart")
+        if self.force:
+            arguments.append("--force")
+        if self.repair is not Action.NONE:
+            arguments += ["--repair", self.repair.value]
+        return arguments
+
+
+def format_admit(addresses: Iterable[str]) -> list[str]:
+    text = ",".join(addresses)
+    return ["--admit", text] if text else []
+
+
+class Report:
+    """What install.sh prints with --porcelain: a key and a value in each line."""
+
+    def __init__(self, output: str) -> None:
+        values: dict[str, list[str]] = {}
+        for line in output.split("\n"):
+            key, _, value = line.rstrip("\r").partition(" ")
+            values.setdefault(key, []).append(value)
+
+        def get(key: str) -> str:
+            return values.get(key, [""])[-1]
+
+        self.summary = get("summary")
+        self.action = Action(get("action"))
+        self.is_pending = "pending" in values  # The service needs a restart that install.sh may not do.
+        self.lacks = values.get("lacks", [])  # programs and packages
+        self.architecture = get("architecture")
+        self.needed_binary = get("needs_program")  # its path
+        self.running_version = get("running")
+        # What is there:
+        self.is_installed = "installed" in values
+        self.is_takeover = "takeover" in values  # An agent has data, but ConsulGen didn't install it.
+        self.occupant = get("occupant")  # the ID of another agent with the same unit
+        self.known_members = values.get("knows", [])  # of an agent that is taken over: NAME ADDRESS
+        self.has_data = "has_data" in values
+        self.lost_data = "had_data" in values
+        self.node_id = get("node_id")
+        self.has_backup = "has_backup" in values
+        self.is_backup_unproven = "backup" in values
+        self.foreign_files = values.get("foreign", [])
+        # What differs:
+        self.changed_files = values.get("change", [])
+        self.removed_files = values.get("remove", [])
+        self.problems = values.get("problem", [])  # differences that aren't files
+        self.unrepairable = values.get("broken", [])
+        self.diff = values.get("diff", [])
+        self.changes_firewall = "firewall" in values
+        self.changes_only_firewall = "only" in values.get("firewall", [])
+        # For the operator:
+        self.manual_tasks = values.get("manual", [])
+        self.apps = values.get("app", [])  # what each needs: reload or restart, and its name
+        self.apps_without_user = values.get("app_without_user", [])
+        self.old_files_archive = get("old_files")
+        self.moved_data = get("data_moved")
+
+
+def pack_host(bundle: Bundle, host: Host, secrets: Secrets, with_initial_token: bool) -> dict[str, bytes]:
+    """The files that install.sh needs for a host, with its secrets."""
+    settings = bundle.settings_of(host)
+    files = {"install.sh": INSTALL_SCRIPT.read_bytes(), **bundle.read_host_files(host)}
+    for target, reference in settings.sources.items():
+        files[target] = f"{secrets.get(reference)}\n".encode()
+    token = bundle.contract.cluster_of(host.datacenter).management_token
+    if with_initial_token and settings.takes_initial_token and token:
+        files["management.token"] = f"{secrets.resolve(token)}\n".encode()
+    origin = {"host": f"{bundle.contract.name}/{host.key}"}
+    if secrets.cluster_id:
+        origin["cluster_id"] = secrets.cluster_id
+    files["secrets.conf"] = format_settings(origin)
+    return files
+
+
+def pack_old_host(bundle_name: str, record: HostRecord, is_reused: bool) -> dict[str, bytes]:
+    """For a host that the bundle no longer has. is_reused: another host gets its machine."""
+    settings = {
+        "cluster": bundle_name,
+        "datacenter": record.datacenter,
+        "node": record.name,
+        "identity": record.identity,
+        "role": record.role,
+        "unit": record.unit,
+        "service_manager": "none",
+        "is_reused": "yes" if is_reused else "",
+    }
+    return {"install.sh": INSTALL_SCRIPT.read_bytes(), "install.conf": format_settings(settings)}
+
+
+def format_settings(settings: dict[str, str]) -> bytes:
+    return "".join(f"{name}={value}\n" for name, value in settings.items()).encode()
+
+
+def run_installer(machine: Machine, name: str, arguments: list[str], files: dict[str, bytes]) -> Report:
+    """The first argument is the subcommand. Raises DeployError, whose message begins with the host's name."""
+    result = machine.run_installer([arguments[0], "--porcelain", *arguments[1:]], files)
+    report = Report(result.output)
+    if report.lacks and arguments[0] != "check":
+        raise DeployError(f"{name} lacks {' '.join(report.lacks)}")
+    if result.exit_code in (0, DIFFERS) and report.summary:
+        return report
+    cause = result.error.strip() or f"install.sh ended with the exit code {result.exit_code}."
+    raise DeployError(cause if cause.startswith(f"{name}: ") else f"{name}: {cause}")

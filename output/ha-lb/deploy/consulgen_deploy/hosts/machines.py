@@ -1,0 +1,196 @@
+"""The port to machines, and its implementation for anything that can run a shell command as root."""
+
+from __future__ import annotations
+
+import base64
+import io
+import json
+import os
+import re
+import shlex
+import tarfile
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import AbstractContextManager
+from pathlib import Path
+from typing import Any, NamedTuple, Protocol, TypeVar
+
+from ..contract import Contract, Host
+from ..errors import DeployError, list_names
+from .relay import mask
+
+Item = TypeVar("Item")
+Outcome = TypeVar("Outcome")
+
+
+class CommandResult(NamedTuple):
+    exit_code: int
+    output: str
+    error: str
+
+
+class Machine(Protocol):
+    """Each method is one round trip, and raises Unreachable if commands can't run there."""
+
+    def run_installer(self, arguments: list[str], files: dict[str, bytes]) -> CommandResult:
+        """Runs install.sh in a directory with these files."""
+
+    def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
+        """Returns what `handle` of relay.py returns."""
+
+    def copy_binary(self, source: Path, checksum: str, destination: str) -> None:
+        """Raises DeployError unless the copy has this SHA-256."""
+
+
+class Machines(Protocol):
+    def connect(self, name: str) -> Machine:
+        """The name is from the Ansible inventory, or an address."""
+
+    def in_parallel(self, function: Callable[[Item], Outcome], items: Sequence[Item]) -> list[Outcome]:
+        """Returns the results in the order of the items."""
+
+
+class Shell(Protocol):
+    """Runs commands as root on one machine."""
+
+    name: str
+    python: str  # the command for Python. Empty if the operator has set none.
+
+    def run(self, command: str, data: bytes = b"") -> CommandResult: ...
+
+    def upload(self, source: Path) -> AbstractContextManager[str]:
+        """Provides the path of a temporary copy on the machine."""
+
+
+class NoPython(DeployError):
+    """The machine can't run the relay."""
+
+
+NOT_FOUND = 127  # a shell's exit code for a missing program
+
+# /run is in memory, so secrets that aren't installed never reach a disk.
+INSTALL = """
+for program in bash tar; do
+    command -v $program >/dev/null || missing="$missing $program"
+done
+if [ -n "$missing" ]; then
+    cat >/dev/null
+    for program in $missing; do echo "lacks $program. Install the package $program."; done
+    echo "summary can't be compared"
+    exit 3
+fi
+directory=$(mktemp -d /run/consulgen.XXXXXX 2>/dev/null || mktemp -d) || exit
+trap 'rm -rf "$directory"' EXIT
+trap 'exit 1' HUP INT TERM PIPE
+tar -xf - -C "$directory" && bash "$directory/install.sh" """
+
+COPY_BINARY = """
+set -e
+umask 022
+echo "$3  $1" | sha256sum -c --quiet
+mkdir -p "${2%/*}"
+install -m 0755 "$1" "$2.new"
+mv -f "$2.new" "$2"
+install -d -m 0700 /var/lib/consulgen
+echo "$2" >>/var/lib/consulgen/programs
+"""
+
+# Red Hat Enterprise Linux 8 has only platform-python.
+FIND_PYTHON = "$(command -v python3 || command -v /usr/libexec/platform-python || echo python3)"
+START_RELAY = "import json, sys; request = json.load(sys.stdin); exec(request['code']); main(request)"
+
+
+class ShellMachine:
+    def __init__(self, shell: Shell) -> None:
+        self._shell = shell
+
+    def run_installer(self, arguments: list[str], files: dict[str, bytes]) -> CommandResult:
+        return self._shell.run(INSTALL + shlex.join(arguments), create_archive(files))
+
+    def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
+        name, key = self._shell.name, os.urandom(32).hex()
+        code = Path(__file__).with_name("relay.py").read_text("utf-8")
+        command = f"{self._shell.python or FIND_PYTHON} -I -c {shlex.quote(START_RELAY)}"
+        result = self._shell.run(command, json.dumps({**request, "code": code, "mask_key": key}).encode())
+        if result.exit_code == NOT_FOUND:
+            raise NoPython(f"{name}: Python 3 is missing. Install it, or set ansible_python_interpreter to its path.")
+        if result.exit_code != 0:
+            last_line = (result.error.strip() or result.output.strip()).rpartition("\n")[2]
+            raise DeployError(f"{name}: {last_line}")
+        answer: dict[str, Any] = json.loads(mask(base64.b64decode(result.output.split()[-1]), key))
+        return answer
+
+    def copy_binary(self, source: Path, checksum: str, destination: str) -> None:
+        with self._shell.upload(source) as uploaded:
+            result = self._shell.run(shlex.join(["sh", "-c", COPY_BINARY, "sh", uploaded, destination, checksum]))
+        if result.exit_code != 0:
+            cause = (result.output + result.error).strip()
+            raise DeployError(f"{self._shell.name}: can't copy Consul to {destination}: {cause}")
+
+
+def create_archive(files: dict[str, bytes]) -> bytes:
+    """A tar archive, which exists only in memory."""
+    buffer = io.BytesIO()
+    with tarfile.open(fileobj=buffer, mode="w", format=tarfile.GNU_FORMAT) as archive:
+        for name, content in files.items():
+            info = tarfile.TarInfo(name)
+            info.size = len(content)
+            info.mode = 0o700 if name == "install.sh" else 0o600
+            info.mtime = 10**9  # tar warns about 1970, and about a time that the host hasn't reached.
+            archive.addfile(info, io.BytesIO(content))
+    return buffer.getvalue()
+
+
+def match_machines(contract: Contract, inventory_names: Iterable[str]) -> dict[str, str]:
+    """Returns the Ansible name of each host, by its key. Raises DeployError unless each machine has exactly one."""
+    finder = NameFinder(contract, set(inventory_names))
+    machines: dict[str, list[Host]] = {}
+    for host in contract.hosts.values():
+        machines.setdefault(host.machine, []).append(host)
+    matches: dict[str, str] = {}
+    owners: dict[str, Host] = {}
+    missing = []
+    for hosts in machines.values():
+        first, found = hosts[0], finder.find(hosts)
+        if not found:
+            missing.append(first.ansible_name or first.name)
+        elif len(found) > 1:
+            raise DeployError(f"{first.name} can be {list_names(found)}. Set its `ansible_name` in the inventory.")
+        elif owners.setdefault(found[0], first) is not first:
+            raise DeployError(
+                f"{owners[found[0]].key} and {first.key} have different addresses, but both are {found[0]} "
+                "in the Ansible inventory. Set their `ansible_name`."
+            )
+        else:
+            matches.update((host.key, found[0]) for host in hosts)
+    if missing:
+        raise DeployError(
+            f"The Ansible inventory lacks {list_names(missing)}. Pass your Ansible inventory with -i, or use the "
+            "bundle's deploy/inventory.yml. If a host has another name there, set its `ansible_name`."
+        )
+    return matches
+
+
+class NameFinder:
+    """A machine has a host's name, that name with a domain, or its address."""
+
+    def __init__(self, contract: Contract, known: set[str]) -> None:
+        self._known = known
+        self._by_prefix: dict[str, list[str]] = {}
+        for name in sorted(known):
+            for dot in re.finditer(r"\.", name):
+                self._by_prefix.setdefault(name[: dot.start()], []).append(name)
+        self._namesakes: dict[str, set[str]] = {}
+        for host in contract.hosts.values():
+            self._namesakes.setdefault(host.name, set()).add(host.machine)
+
+    def find(self, hosts: list[Host]) -> list[str]:
+        """The best candidates for the machine of these hosts."""
+        for host in hosts:
+            if host.ansible_name:
+                return [host.ansible_name] if host.ansible_name in self._known else []
+        names = [f"{host.name}.{host.datacenter}" for host in hosts]
+        names += [host.name for host in hosts if len(self._namesakes[host.name]) == 1]
+        candidates = [[name] for name in names if name in self._known]
+        candidates += [self._by_prefix[name] for name in names if name in self._by_prefix]
+        candidates += [[host.address] for host in hosts if host.address in self._known]
+        return candidates[0] if candidates else []

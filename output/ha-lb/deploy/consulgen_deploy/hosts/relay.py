@@ -1,0 +1,277 @@
+"""Runs as root on a server, with Python 3.6 or later. It keeps the lock and the deployment state, and passes requests
+to the local agent.
+
+The engine sends this file and the request on standard input, so no secret reaches a disk or an argument list.
+"""
+
+import base64
+import fcntl
+import glob
+import gzip
+import hashlib
+import http.client
+import json
+import os
+import shutil
+import socket
+import ssl
+import tarfile
+import time
+from typing import Any, Callable, Dict, List, Optional
+
+Json = Dict[str, Any]
+
+DIRECTORY = "/var/lib/consulgen"
+LOCK_SECONDS = 30 * 60  # after the holder's last request
+COPIES_KEPT = 3  # of each kind in DIRECTORY/snapshots
+TIMEOUT_SECONDS = 30  # Without a leader, Consul holds a request for about ten.
+RPC_TLS = b"\x03"  # the first byte of a connection that continues with TLS (agent/pool/conn.go of Consul)
+
+
+# --- Operations. Each gets the agent's settings, and the arguments of the request. ---
+
+
+def inspect(agent: Json) -> Json:
+    raft_directory = agent["data_dir"] + "/raft"
+    return {
+        "cluster": agent.get("cluster", ""),
+        "cluster_id": agent.get("cluster_id", ""),
+        "has_data": os.path.isdir(raft_directory) and bool(os.listdir(raft_directory)),
+        "node_id": read_file(agent, agent["data_dir"] + "/node-id").strip(),
+        "state": read_file(agent, "{}/{}.deployment".format(DIRECTORY, agent["bundle"])),
+    }
+
+
+def read_file(_: Json, path: str) -> str:
+    """Empty if it can't be read."""
+    try:
+        with open(path, encoding="utf-8") as file:
+            return file.read()
+    except (OSError, ValueError):
+        return ""
+
+
+def write_state(agent: Json, text: str) -> None:
+    os.makedirs(DIRECTORY, 0o700, exist_ok=True)
+    path = "{}/{}.deployment".format(DIRECTORY, agent["bundle"])
+    with open(path + ".new", "w") as file:
+        file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
+    os.rename(path + ".new", path)
+    directory = os.open(DIRECTORY, os.O_RDONLY)
+    os.fsync(directory)
+    os.close(directory)
+
+
+def send_all(agent: Json, requests: List[Json]) -> List[List[Any]]:
+    """Returns [status, body] for each request. The status is 0 if there is no answer."""
+    responses: List[List[Any]] = []
+    try:
+        connection = connect(agent)
+        for request in requests:
+            responses.append(send(connection, request))
+    except (OSError, EOFError, ValueError, http.client.HTTPException) as error:
+        while len(responses) < len(requests):
+            responses.append([0, "{}: {}".format(agent["api"], error)])
+    return responses
+
+
+def probe_tls(_: Json, address: str, tls: Dict[str, str]) -> str:
+    """Opens a new connection to a server's RPC port with the agent's files. Returns the error, or an empty text."""
+    host, _separator, port = address.rpartition(":")
+    try:
+        context = create_tls_context(tls)
+        context.check_hostname = "server_name" in tls
+        with socket.create_connection((host.strip("[]"), int(port)), timeout=5) as plain:
+            plain.sendall(RPC_TLS)
+            with context.wrap_socket(plain, server_hostname=tls.get("server_name")) as connection:
+                return await_alert(connection)
+    except (OSError, ValueError) as error:
+        return str(error)
+
+
+def copy_data(agent: Json) -> str:
+    """Saves the server's Raft data and node ID in an archive. Returns its path."""
+    part = prepare_copy()
+    with tarfile.open(part, "w") as archive:
+        for name in ("raft", "node-id"):
+            if os.path.exists(os.path.join(agent["data_dir"], name)):
+                archive.add(os.path.join(agent["data_dir"], name), name)
+    return keep_copy(part, agent["unit"] + "-data.tar")
+
+
+OPERATIONS: Dict[str, Callable[..., Any]] = {
+    "inspect": inspect,
+    "read_file": read_file,
+    "write_state": write_state,
+    "send_all": send_all,
+    "probe_tls": probe_tls,
+    "copy_data": copy_data,
+}
+
+
+# --- HTTP and TLS ---
+
+
+def connect(agent: Json) -> http.client.HTTPConnection:
+    scheme, address = agent["api"].split("://", 1)
+    if scheme == "unix":
+        connection = http.client.HTTPConnection("localhost")
+        connection.sock = socket.socket(socket.AF_UNIX)
+        connection.sock.settimeout(TIMEOUT_SECONDS)
+        connection.sock.connect(address)
+        return connection
+    if scheme == "http":
+        return http.client.HTTPConnection(address, timeout=TIMEOUT_SECONDS)
+    return http.client.HTTPSConnection(address, timeout=TIMEOUT_SECONDS, context=create_tls_context(agent))
+
+
+def create_tls_context(files: Json) -> ssl.SSLContext:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    # Like Consul between agents: the CA counts, and the certificate needn't have this machine's address.
+    context.check_hostname = False
+    if files.get("ca"):
+        for path in glob.glob(glob.escape(files["ca"]) + "/*") or [files["ca"]]:
+            context.load_verify_locations(path)
+    else:
+        context.load_default_certs()
+    if files.get("cert"):
+        context.load_cert_chain(files["cert"], files["key"])
+    return context
+
+
+def await_alert(connection: ssl.SSLSocket) -> str:
+    """With TLS 1.3, a server rejects the client's certificate only after the handshake."""
+    try:
+        connection.unwrap()
+    except OSError as error:
+        if "alert" in str(error).lower():
+            return str(error)
+    return ""
+
+
+def send(connection: http.client.HTTPConnection, request: Json) -> List[Any]:
+    headers = {"X-Consul-Token": request["token"]} if request["token"] else {}
+    body = None if request["body"] is None else json.dumps(request["body"])
+    connection.request(request["method"], request["path"], body, headers)
+    response = connection.getresponse()
+    if response.status == 200 and request["snapshot_name"]:
+        return [200, save_snapshot(response, request["snapshot_name"])]
+    text = response.read().decode("utf-8", "replace").strip()
+    try:
+        value = json.loads(text)
+    except ValueError:
+        return [response.status, text]
+    if request["fields"] and isinstance(value, list):
+        value = [{name: item.get(name) for name in request["fields"]} for item in value]
+    return [response.status, value]
+
+
+# --- Snapshots and copies of data ---
+
+
+def save_snapshot(response: http.client.HTTPResponse, name: str) -> str:
+    part = prepare_copy()
+    with open(part, "wb") as file:
+        shutil.copyfileobj(response, file)
+    with gzip.open(part) as archive, open(os.devnull, "wb") as nowhere:
+        shutil.copyfileobj(archive, nowhere)  # fails if the download was cut
+    return keep_copy(part, name + ".snap")
+
+
+def prepare_copy() -> str:
+    os.makedirs(DIRECTORY + "/snapshots", 0o700, exist_ok=True)
+    return DIRECTORY + "/snapshots/part"
+
+
+def keep_copy(part: str, name: str) -> str:
+    """Gives the file its name, with the time, and deletes the oldest files with that name."""
+    directory = os.path.dirname(part)
+    path = "{}/{}-{}".format(directory, time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()), name)
+    os.rename(part, path)
+    for old in sorted(glob.glob("{}/*Z-{}".format(directory, glob.escape(name))))[:-COPIES_KEPT]:
+        os.remove(old)
+    return path
+
+
+# --- The agent and the lock ---
+
+
+def find_record(agent: Json) -> Json:
+    """What install.sh has recorded for this agent's unit, or for the agent under an earlier unit."""
+    records = []
+    for path in sorted(glob.glob(DIRECTORY + "/*.state")):
+        lines = read_file(agent, path).split("\n")
+        records.append(dict(line.split("=", 1) for line in lines if "=" in line))
+    for record in records:
+        if record.get("unit") == agent["unit"]:
+            return record
+    for record in records:
+        if "{}/{}".format(record.get("datacenter"), record.get("node")) == agent["key_in_bundle"]:
+            return record
+    return {}
+
+
+def has_address(address: str) -> bool:
+    """The kernel sends to one of its own addresses from that same address. Connecting a UDP socket sends nothing."""
+    try:
+        candidates = socket.getaddrinfo(address, 9, type=socket.SOCK_DGRAM)
+    except OSError:
+        return False
+    for family, kind, _, _, target in candidates:
+        with socket.socket(family, kind) as probe:
+            if probe.connect_ex(target) == 0 and probe.getsockname()[0] in (target[0], "127.0.0.1"):
+                return True
+    return False
+
+
+def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
+    """Takes, keeps or releases the lock. Returns the holder who is in the way, or None."""
+    path = "{}/{}.lock".format(DIRECTORY, bundle)
+    if action != "take" and not os.path.exists(path):
+        return None
+    os.makedirs(DIRECTORY, 0o700, exist_ok=True)
+    with open(os.open(path, os.O_RDWR | os.O_CREAT, 0o600), "r+") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        try:
+            current: Json = json.loads(file.read())
+        except ValueError:
+            current = {}
+        if current and current["run"] != holder["run"]:
+            current["expires_in"] = int(current["expires"] - time.time())
+            may_replace = current["expires_in"] <= 0 or current["run"] == holder.get("replaces")
+            if action != "take" or not may_replace:
+                return current
+        file.seek(0)
+        file.truncate()
+        if action != "release":
+            json.dump(dict(holder, expires=time.time() + LOCK_SECONDS), file)
+    return None
+
+
+def handle(request: Json) -> Json:
+    """Returns one of the keys `result`, `locked_by` and `lacks_address`."""
+    os.umask(0o077)
+    agent = request["agent"]
+    if request["operation"] == "inspect" and not has_address(agent["address"]):
+        return {"lacks_address": True}
+    if request["holder"]:
+        other = update_lock(agent["bundle"], request["holder"], request["lock_action"])
+        if other:
+            return {"locked_by": other}
+    # A running agent has the API and data of its installed files, which this deployment may change.
+    agent = dict(agent, **find_record(agent))
+    return {"result": OPERATIONS[request["operation"]](agent, **request["arguments"])}
+
+
+def mask(data: bytes, key: str) -> bytes:
+    """Ansible prints the output of commands with -vvv, and answers can contain secrets. Masking again unmasks."""
+    stream = hashlib.shake_256(key.encode()).digest(len(data))
+    return (int.from_bytes(data, "big") ^ int.from_bytes(stream, "big")).to_bytes(len(data), "big")
+
+
+def main(request: Json) -> None:
+    """The answer is the last line, because a login can print others."""
+    answer = mask(json.dumps(handle(request)).encode(), request["mask_key"])
+    print("\n" + base64.b64encode(answer).decode())

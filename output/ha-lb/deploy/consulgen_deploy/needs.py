@@ -1,0 +1,142 @@
+"""What each host needs, from its report and from what the cluster says about it. Nothing here changes anything."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from .consul.members import describe_membership
+from .contract import Host, fingerprint
+from .deployment import Deployment
+from .hosts.installer import Action, InstallOptions
+from .observations import TokenStatus
+from .state import HostRecord
+
+
+def find_action(run: Deployment, host: Host) -> Action:
+    if host.key not in run.reports or host.key in run.progress.applied:
+        return Action.NONE
+    action = run.reports[host.key].action
+    repair = find_repair(run, host)
+    if action in (Action.START, Action.RESTART) or repair is Action.NONE:
+        return action
+    return repair
+
+
+def find_repair(run: Deployment, host: Host) -> Action:
+    """What helps an agent whose files may be right, but that doesn't work as they say."""
+    if not is_started_by_us(run, host) or host.key in run.progress.applied:
+        return Action.NONE
+    report = run.reports[host.key]
+    agent = run.agents.get(host.key)
+    if agent and agent.error:
+        return Action.RESTART
+    # Somebody has removed what overrode the settings, but the agent still runs with it.
+    has_right_files = report.action is Action.NONE and not report.unrepairable
+    if agent and agent.security and agent.security != host.security and has_right_files:
+        return Action.RESTART
+    status = run.statuses.get(host.datacenter)
+    if status is None:
+        return Action.NONE
+    if describe_membership(host, status.members):
+        return Action.RESTART
+    if status.list_missing_services(host) or status.has_other_node_id(host):
+        return Action.RELOAD
+    return Action.NONE
+
+
+def is_started_by_us(run: Deployment, host: Host) -> bool:
+    """False for a load balancer, and for an agent with `service_manager: none`."""
+    return host.is_agent and run.settings_of(host).has_service_manager
+
+
+def is_new(run: Deployment, host: Host) -> bool:
+    """Whether it would start without data."""
+    return find_action(run, host) is Action.START and not run.reports[host.key].has_data
+
+
+def needs_only_firewall(run: Deployment, host: Host) -> bool:
+    return find_action(run, host) is Action.FILES and run.reports[host.key].changes_only_firewall
+
+
+def is_unproven(run: Deployment, host: Host) -> bool:
+    """Whether an earlier run has changed the host, and ended before the host passed its gate or was rolled back."""
+    attempt = run.state.find_attempt(host)
+    is_compared = host.key in run.reports and host.key not in run.progress.applied
+    return is_compared and attempt is not None and not attempt.is_rolled_back
+
+
+def needs_change(run: Deployment, host: Host) -> bool:
+    if is_unproven(run, host):
+        return True
+    return find_action(run, host) is not Action.NONE and not needs_only_firewall(run, host)
+
+
+def stays_up(run: Deployment, host: Host) -> bool:
+    """Whether an agent keeps running during its change."""
+    return host.is_agent and find_action(run, host) not in (Action.START, Action.RESTART)
+
+
+def needs_initial_token(run: Deployment, host: Host) -> bool:
+    """The first leader with ACLs creates the management token from a file, which the servers get for this one run."""
+    if not host.is_server or host.key not in run.reports or host.key in run.progress.with_initial_token:
+        return False
+    return run.settings_of(host).takes_initial_token and not has_working_acls(run, host.datacenter)
+
+
+def has_working_acls(run: Deployment, datacenter: str) -> bool:
+    primary = run.contract.cluster_of(datacenter).primary_datacenter
+    statuses = {agent.token for key, agent in run.agents.items() if key.startswith(f"{primary}/")}
+    return TokenStatus.ACCEPTED in statuses and TokenStatus.ACLS_OFF not in statuses
+
+
+def waits_for_operator(run: Deployment, datacenter: str) -> bool:
+    """Only a person can start agents that have `service_manager: none`."""
+    if datacenter in run.statuses:
+        return False
+    contacts = [host for host in run.scope if host.datacenter == datacenter and host.key in run.relays]
+    return any(not run.settings_of(host).has_service_manager for host in contacts)
+
+
+def list_changed_checks(run: Deployment, host: Host) -> list[str]:
+    """The services whose health checks differ from those that last passed the gate. "" stands for the node."""
+    record = run.state.find_record(host)
+    if record is None or not record.hash:
+        return []
+    return [name for name, checks in host.checks.items() if checks["hash"] != record.checks.get(name)]
+
+
+def compute_hash(run: Deployment, host: Host) -> str:
+    """Of the host's files and secrets in this bundle."""
+    fingerprints = run.secrets_of(host.datacenter).list_fingerprints()
+    secrets = [fingerprints.get(reference) for reference in run.settings_of(host).sources.values()]
+    return fingerprint([run.bundle.list_host_hashes(host), secrets])
+
+
+def lacks_gossip_key(run: Deployment, datacenter: str) -> bool:
+    """Whether the cluster's keyring still lacks the bundle's key."""
+    cluster = run.contract.cluster_of(datacenter)
+    status = run.statuses.get(cluster.primary_datacenter)
+    return status is not None and status.keyring.lacks(run.secrets_of(datacenter).resolve(cluster.gossip_key))
+
+
+def create_install_options(run: Deployment, host: Host, admitted: Iterable[HostRecord]) -> InstallOptions:
+    """admitted: old hosts that the firewall must still let in."""
+    return InstallOptions(
+        force="ca-changed" in run.options.accept,
+        # Until the keyring is rotated, it lacks the new key on every host. That is no reason for a restart.
+        resets_keyring=not lacks_gossip_key(run, host.datacenter),
+        admit=list_admitted(run, host, admitted),
+    )
+
+
+def list_admitted(run: Deployment, host: Host, records: Iterable[HostRecord]) -> tuple[str, ...]:
+    if not run.settings_of(host).has_firewall:
+        return ()
+    return list_addresses(record for record in records if record.datacenter == host.datacenter or record.is_server)
+
+
+def list_addresses(hosts: Iterable[Host | HostRecord]) -> tuple[str, ...]:
+    """Only IP addresses, because a firewall takes no names."""
+    addresses = {address for host in hosts for address in (host.address, host.wan_address)}
+    return tuple(sorted(address for address in addresses if re.fullmatch(r"[\d.]+|[\da-f]*:[\da-f:.]+", address)))

@@ -1,0 +1,103 @@
+"""What the operator asks for: the playbook's variables, without their prefix `consulgen_`."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+
+from .errors import DeployError
+
+# Risks that only an option accepts, for one run. `risks` in the inventory never does.
+OLDER_SECRETS = "older-secrets"
+NO_SNAPSHOT = "no-snapshot"
+DATA_LOST = "data-lost"
+STATE_LOST = "state-lost"
+FAILING_CHECKS = "failing-checks"
+
+
+@dataclass
+class Options:
+    secrets: str = ""  # the directory
+    new_cluster: bool = False
+    prune: set[str] = field(default_factory=set)
+    accept: set[str] = field(default_factory=set)
+    fail_on_drift: bool = False
+    take_lock: bool = False
+    timeout: int = 120  # seconds for each wait
+    binaries: str = ""  # the directory for `consul.install: local`
+    mirror: str = "https://releases.hashicorp.com/consul"
+    changed: bool = False  # Skip hosts whose hash is the one in the deployment state.
+    api: str = ""  # the URL of `deploy.api`
+    command: str = "deploy"
+    # What only a launcher such as `consulgen apply` sets:
+    launcher: str = ""  # the path of its socket
+    asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
+    # What Ansible's own options set:
+    is_check: bool = False  # Nothing is written, not even the lock.
+    shows_diff: bool = False
+
+    def spell(self, name: str, values: Iterable[str] = ()) -> str:
+        """An option as the operator must write it. Without values, it is a flag."""
+        text = ",".join(values)
+        if self.launcher:
+            return f"--{name.replace('_', '-')} {text}".strip()
+        return f"-e consulgen_{name}={text or 'true'}"
+
+    def spell_accept(self, risk: str) -> str:
+        return self.spell("accept", [risk])
+
+
+def parse_options(get_variable: Callable[[str], object]) -> Options:
+    """get_variable returns the value of a variable such as consulgen_prune, or None. Raises DeployError."""
+    options = Options()
+    for name, parse in PARSERS.items():
+        value = get_variable(f"consulgen_{name}")
+        if value is not None:
+            setattr(options, name, parse(f"consulgen_{name}", value))
+    return options
+
+
+def parse_flag(name: str, value: object) -> bool:
+    text = str(value).lower()
+    if text not in ("true", "yes", "1", "false", "no", "0"):
+        raise DeployError(f"{name} must be true or false, not {value}.")
+    return text in ("true", "yes", "1")
+
+
+def parse_names(_: str, value: object) -> set[str]:
+    names = value if isinstance(value, (list, tuple)) else re.split(r"[,\s]+", str(value))
+    return {"true" if str(name) == "True" else str(name) for name in names if name}
+
+
+def parse_seconds(name: str, value: object) -> int:
+    if not re.fullmatch(r"[1-9]\d*", str(value)):
+        raise DeployError(f"{name} must be a number of seconds, not {value}.")
+    return int(str(value))
+
+
+def parse_path(_: str, value: object) -> str:
+    return os.path.abspath(os.path.expanduser(str(value))) if value else ""
+
+
+def parse_text(_: str, value: object) -> str:
+    return str(value)
+
+
+PARSERS: dict[str, Callable[[str, object], object]] = {
+    "secrets": parse_path,
+    "new_cluster": parse_flag,
+    "prune": parse_names,
+    "accept": parse_names,
+    "fail_on_drift": parse_flag,
+    "take_lock": parse_flag,
+    "timeout": parse_seconds,
+    "binaries": parse_path,
+    "mirror": parse_text,
+    "changed": parse_flag,
+    "api": parse_text,
+    "command": parse_text,
+    "launcher": parse_text,
+    "asks": parse_flag,
+}

@@ -1,0 +1,107 @@
+"""Changes hosts in batches: servers that only reload, clients, and load balancers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ..contract import Host
+from ..deployment import Deployment
+from ..errors import list_names
+from ..hosts.installer import Action
+from ..leftovers import list_replaced
+from ..needs import find_action, is_new, list_changed_checks, needs_change, stays_up
+from ..rollout import change_hosts, create_options
+from .catalog import decide_repairs
+from .removal import decide_removal
+from .servers import needs_own_step
+from .step import Step
+
+
+def decide(run: Deployment) -> Iterator[Step]:
+    hosts = [host for host in run.hosts if needs_change(run, host) and not is_changed_elsewhere(run, host)]
+    for datacenter in run.datacenters:
+        yield from decide_repairs(run, [host for host in hosts if host.datacenter == datacenter and not host.is_server])
+    for batch in create_batches(run, hosts):
+        # A host that is replaced stays until its successor's turn.
+        replaced = [record for host in batch for record in list_replaced(run, host)] if run.old_hosts else []
+        for record in replaced:
+            if record.is_server:
+                yield from decide_removal(run, [record])
+        yield from decide_removal(run, [record for record in replaced if not record.is_server])
+        yield ChangeBatch(batch, find_verb(run, batch))
+
+
+def is_changed_elsewhere(run: Deployment, host: Host) -> bool:
+    """Only in a preview, where the earlier phases haven't run."""
+    if host.datacenter not in run.statuses:
+        return host.is_server
+    return host.is_server and needs_own_step(run, host)
+
+
+def create_batches(run: Deployment, hosts: list[Host]) -> list[list[Host]]:
+    """Hosts on which a change has failed before come first, and the first of them alone."""
+    failed = [host for host in hosts if run.state.find_attempt(host)]
+    others = [host for host in hosts if not run.state.find_attempt(host)]
+    batches = [failed[:1], *order_batches(run, failed[1:]), *order_batches(run, others)]
+    return [batch for batch in batches if batch]
+
+
+def order_batches(run: Deployment, hosts: list[Host]) -> list[list[Host]]:
+    reloading = [host for host in hosts if stays_up(run, host)]
+    agents = [host for host in hosts if host.is_agent and not stays_up(run, host)]
+    starting = [host for host in agents if find_action(run, host) is Action.START]
+    batches = split_off_canaries(run, reloading)
+    # An old agent serves until it is replaced, so its successors start in the contract's batches.
+    replacing = [host for host in starting if list_replaced(run, host)]
+    batches += group_by_batch(run, replacing)
+    batches.append([host for host in starting if host not in replacing])
+    batches += group_by_batch(run, [host for host in agents if find_action(run, host) is Action.RESTART])
+    balancers = [host for host in hosts if not host.is_agent]
+    balancers.sort(key=lambda host: find_action(run, host) is Action.START)
+    return batches + [[host] for host in balancers]
+
+
+def split_off_canaries(run: Deployment, hosts: list[Host]) -> list[list[Host]]:
+    """One host tries the change: a server, because its files differ from a client's. Then one host for each service
+    whose health checks change. Then all others follow at once."""
+    hosts = sorted(hosts, key=lambda host: (not host.is_server, find_action(run, host) is not Action.RELOAD))
+    tried = set(list_changed_checks(run, hosts[0])) if hosts else set()
+    canaries, others = [], []
+    for host in hosts[1:]:
+        services = set(list_changed_checks(run, host))
+        if services - tried:
+            canaries.append(host)
+            tried |= services
+        else:
+            others.append(host)
+    return [hosts[:1], canaries, others]
+
+
+def group_by_batch(run: Deployment, hosts: list[Host]) -> list[list[Host]]:
+    batches: dict[tuple[int, int], list[Host]] = {}
+    for host in hosts:
+        batches.setdefault((run.datacenters.index(host.datacenter), host.batch), []).append(host)
+    return [batches[position] for position in sorted(batches)]
+
+
+def find_verb(run: Deployment, batch: list[Host]) -> str:
+    if all(is_new(run, host) for host in batch):
+        return "Add"
+    verbs = {Action.START: "Start", Action.RESTART: "Restart", Action.RELOAD: "Reload", Action.NONE: "Check"}
+    found = {verbs.get(find_action(run, host), "Change") for host in batch}
+    return found.pop() if len(found) == 1 else "Change"
+
+
+@dataclass
+class ChangeBatch(Step):
+    hosts: list[Host]
+    verb: str
+
+    @property
+    def title(self) -> str:
+        return f"{self.verb} {list_names(host.name for host in self.hosts)}"
+
+    def run(self, run: Deployment) -> None:
+        # Without the option, install.sh restarts no server, even if one turns out to need it.
+        change_hosts(run, {host: create_options(run, host, may_restart=False) for host in self.hosts})

@@ -1,0 +1,91 @@
+"""Asks install.sh on each host what differs from the bundle."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ..contract import Host
+from ..deployment import Deployment
+from ..errors import DeployError, Unreachable, count, list_names
+from ..hosts.installer import Report
+from ..needs import compute_hash, create_install_options
+from ..rollout import run_on_host
+from ..state import HostRecord
+from .step import Step
+
+
+def decide(run: Deployment) -> Iterator[Step]:
+    if run.options.changed:
+        yield SkipUnchangedHosts()
+    yield CompareHosts()
+
+
+class SkipUnchangedHosts(Step):
+    """Servers stay in the run, because it has contacted them anyway."""
+
+    def run(self, run: Deployment) -> None:
+        def may_skip(host: Host) -> bool:
+            record = run.state.find_record(host)
+            if host.key in run.relays or record is None or run.state.find_attempt(host):
+                return False
+            return record.hash == compute_hash(run, host)
+
+        registering = {f"{name}/{change.agent}" for name, status in run.statuses.items() for change in status.changes}
+        selected = [host for host in run.scope if host.key in registering or not may_skip(host)]
+        run.skipped_hosts = len(run.scope) - len(selected)
+        run.scope = selected
+        if run.skipped_hosts:
+            run.result.notes.append(f"{count(run.skipped_hosts, 'host')} with unchanged files weren't checked.")
+
+
+class CompareHosts(Step):
+    def run(self, run: Deployment) -> None:
+        run.bundle.verify(run.scope)
+        errors = []
+        for host, outcome in run.for_each(list_hosts_to_compare(run), lambda host: check(run, host, [])).items():
+            if isinstance(outcome, Report):
+                run.reports[host.key] = outcome
+            elif not isinstance(outcome, Unreachable) or host.is_server:
+                errors.append(str(outcome))
+            elif host.optional:
+                run.result.pending.append(f"{host.name} is off or unreachable. Deploy again when it is back.")
+            else:
+                # Some of many clients are always down. The others can change, but the run can't succeed.
+                run.result.errors.append(f"{outcome}. If the host may be off, set `optional: true`.")
+        errors += describe_missing_requirements(run)
+        if errors:
+            raise DeployError("\n".join(errors))
+
+
+def list_hosts_to_compare(run: Deployment) -> list[Host]:
+    """The load balancers of a machine have the same files, so the first one stands for all."""
+    hosts = []
+    machines_with_balancer = set()
+    for host in run.scope:
+        if host.is_agent or host.machine not in machines_with_balancer:
+            hosts.append(host)
+        if not host.is_agent:
+            machines_with_balancer.add(host.machine)
+    return hosts
+
+
+def check(run: Deployment, host: Host, admitted: list[HostRecord]) -> Report:
+    """What a change would do if it may restart the host. Raises DeployError."""
+    if run.machine_names[host.key] in run.environment.dropped:
+        raise Unreachable(f"{host.name} has failed in an earlier play")
+    arguments = replace(create_install_options(run, host, admitted), restart=True).to_arguments()
+    if run.options.shows_diff:
+        arguments.append("--diff")
+    return run_on_host(run, host, ["check", *arguments])
+
+
+def describe_missing_requirements(run: Deployment) -> list[str]:
+    hosts: dict[str, list[str]] = {}
+    for host in run.hosts:
+        for text in run.reports[host.key].lacks:
+            hosts.setdefault(text, []).append(host.name)
+    return [
+        f"{list_names(names, limit=len(names))} {'lacks' if len(names) == 1 else 'lack'} {text}"
+        for text, names in hosts.items()
+    ]

@@ -1,0 +1,173 @@
+"""Locks the servers, reads the deployment state, and chooses the agents whose API the run uses."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ..consul.api import Api, Transport
+from ..consul.direct import DirectTransport
+from ..consul.raft import compute_quorum
+from ..contract import Host
+from ..deployment import Deployment
+from ..errors import DeployError, Unreachable, list_names
+from ..hosts.relay_client import Inspection, Locked, Relay
+from ..leftovers import find_machine_name, find_old_hosts
+from ..state import DeploymentState, HostRecord
+from ..stores import DiskStore
+from .step import Step
+
+CLIENTS_ASKED = 3  # in a datacenter whose servers something else manages
+
+
+def decide(run: Deployment) -> Iterator[Step]:
+    yield CheckInputs()
+    yield LockServers(requires_servers=True)
+
+
+class CheckInputs(Step):
+    """Finds a changed bundle, a missing secret or a wrong Vault password before anything is locked."""
+
+    def run(self, run: Deployment) -> None:
+        run.bundle.verify([])
+        for cluster in run.clusters:
+            secrets = run.secrets_of(cluster.primary_datacenter)
+            secrets.resolve(cluster.gossip_key)
+            for token in run.bundle.read_acl(cluster).get("tokens", {}).values():
+                secrets.resolve(token)
+
+
+@dataclass
+class LockServers(Step):
+    requires_servers: bool  # If false, the caller deals with unreachable ones.
+
+    def run(self, run: Deployment) -> None:
+        contacts = [host for datacenter in run.datacenters for host in list_contacts(run, datacenter)]
+        unreachable: dict[Host, Unreachable] = {}
+        # All runs start with the same agent, so that one of two concurrent runs gets all locks.
+        for hosts in (contacts[:1], contacts[1:]):
+            for host, outcome in run.for_each(hosts, lambda host: lock(run, host)).items():
+                if isinstance(outcome, Unreachable):
+                    unreachable[host] = outcome
+                elif isinstance(outcome, DeployError):
+                    raise outcome
+        for datacenter in run.datacenters:
+            if self.requires_servers:
+                require_servers(run, datacenter, unreachable)
+            connect_datacenter(run, datacenter)
+        run.old_hosts = find_old_hosts(run)
+        read_old_servers(run)
+        run.old_hosts = find_old_hosts(run)
+        run.note_state_as_saved()
+
+
+def list_contacts(run: Deployment, datacenter: str) -> list[Host]:
+    """The servers. If something else manages them, some clients, unless the inventory has `deploy.api`."""
+    servers = run.contract.servers_in(datacenter)
+    for host in servers:
+        if not run.settings_of(host).api["api"]:
+            raise DeployError(f"{host.name} has no HTTP API, which is required. Open `ports.http` or `ports.https`.")
+    if servers or (run.options.api and run.contract.is_primary(datacenter)):
+        return servers
+    contacts: list[Host] = []
+    for host in run.contract.clients_in(datacenter):
+        if len(contacts) < CLIENTS_ASKED and run.settings_of(host).api["api"] and not host.optional:
+            contacts.append(host)
+    return contacts
+
+
+def lock(run: Deployment, host: Host) -> None:
+    relay = run.relay_of(host)
+    inspection = relay.lock_and_inspect()
+    run.relays[host.key] = relay
+    # No token goes to a server of another cluster.
+    if inspection.cluster not in ("", run.contract.name):
+        raise DeployError(f"{host.name} belongs to the cluster {inspection.cluster}, not to {run.contract.name}.")
+    cluster_id = run.secrets_of(host.datacenter).cluster_id
+    if cluster_id and inspection.cluster_id not in ("", cluster_id):
+        raise DeployError(f"These secrets belong to another cluster than {host.name}. Use its secrets directory.")
+    run.inspections[host.key] = inspection
+
+
+def require_servers(run: Deployment, datacenter: str, unreachable: dict[Host, Unreachable]) -> None:
+    servers = run.contract.servers_in(datacenter)
+    missing = [host for host in servers if host in unreachable]
+    causes = "".join(f"{unreachable[host]}\n" for host in missing)
+    if missing and len(servers) - len(missing) < compute_quorum(len(servers)):
+        raise DeployError(
+            f"{causes}Most servers of {datacenter} are unreachable. Bring them back. If they are gone for good, run "
+            "`consulgen recover`."
+        )
+    if any(host in run.scope for host in missing):
+        raise DeployError(
+            f"{causes}Bring {list_names(host.name for host in missing)} back. If a server is gone for good, replace it "
+            f"in the inventory, and add {run.options.spell('prune', ['NAME'])}. To change other hosts, use --limit."
+        )
+
+
+def connect_datacenter(run: Deployment, datacenter: str) -> None:
+    cluster = run.contract.cluster_of(datacenter)
+    contacts = [host for host in list_contacts(run, datacenter) if host.key in run.inspections]
+    relays = [run.relays[host.key] for host in contacts]
+    transports: list[Transport] = list(relays)
+    servers = run.contract.servers_in(datacenter)
+    if servers:
+        run.stores[datacenter] = DiskStore(run.environment.machines, relays, len(servers))
+    elif run.options.api and not relays:
+        secrets = run.secrets_of(datacenter)
+        transports = [
+            DirectTransport(run.options.api, secrets.get("ca.pem") if secrets.has("ca.pem") else "", datacenter)
+        ]
+    if transports:
+        run.apis[datacenter] = Api(transports, run.login_of(datacenter))
+    # The servers of one cluster have no say in the state of another one.
+    other_clusters = set(run.contract.datacenters) - set(cluster.datacenters)
+    for host in contacts:
+        merge_state(run, run.inspections[host.key].state if host.is_server else "", other_clusters)
+
+
+def merge_state(run: Deployment, text: str, ignored: set[str]) -> None:
+    copy = DeploymentState.decode(text)
+    if copy:
+        run.state.merge(copy, ignored)
+
+
+def read_old_servers(run: Deployment) -> None:
+    """They can have a newer state than the servers that stay, and they count for the quorum until they are removed."""
+
+    def inspect(record: HostRecord) -> tuple[Relay, Inspection] | None:
+        machine = run.environment.machines.connect(find_machine_name(run, record))
+        relay = run.create_relay(record, machine, {"unit": record.unit, "data_dir": "", "api": ""})
+        try:
+            return relay, relay.lock_and_inspect()
+        except Locked:
+            raise
+        except DeployError:
+            return None
+
+    records = [record for record in run.old_hosts if record.is_server and record.machine and not run.is_limited]
+    for record, found in zip(records, run.environment.machines.in_parallel(inspect, records)):
+        if found is None:
+            continue
+        run.relays[record.id] = found[0]
+        if found[1].cluster == run.contract.name:
+            run.inspections[record.id] = found[1]
+            merge_state(run, found[1].state, set(run.contract.datacenters) - {record.datacenter})
+
+
+def unlock(run: Deployment) -> None:
+    def release(relay: Relay) -> str:
+        try:
+            relay.unlock()
+        except DeployError as error:
+            return f"The lock on {relay.name} wasn't released: {error}"
+        return ""
+
+    if not run.lock_holder:
+        return
+    for store in run.stores.values():
+        try:
+            store.unlock()
+        except DeployError as error:
+            run.result.notes.append(f"The lock in the KV store wasn't released: {error}")
+    run.result.notes += filter(None, run.environment.machines.in_parallel(release, list(run.relays.values())))

@@ -1,0 +1,106 @@
+"""Creates what agents need to work: the gossip key, policies, roles and tokens. The phase `prune` deletes old ones."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ..consul import acl, keyring
+from ..consul.changes import Change
+from ..contract import Cluster
+from ..deployment import Deployment
+from ..differences import describe_keyring
+from ..leftovers import select_changes
+from ..needs import waits_for_operator
+from .objects import send_and_show
+from .step import Step
+from .survey import compare_acl
+
+
+def decide_early(run: Deployment) -> Iterator[Step]:
+    """Old servers can reject what is meant for a new version, so this may leave something for `decide`."""
+    for cluster in run.clusters:
+        if cluster.primary_datacenter in run.statuses:
+            yield from decide_for(run, cluster, is_final=False)
+
+
+def decide(run: Deployment) -> Iterator[Step]:
+    for cluster in run.clusters:
+        datacenter = cluster.primary_datacenter
+        if datacenter in run.statuses:
+            yield from decide_for(run, cluster, is_final=True)
+        elif datacenter in run.apis and run.bundle.read_acl(cluster) and not waits_for_operator(run, datacenter):
+            yield WriteAclObjects(datacenter, is_final=True)  # in the preview of a first start
+
+
+def decide_for(run: Deployment, cluster: Cluster, is_final: bool) -> Iterator[Step]:
+    datacenter = cluster.primary_datacenter
+    if run.login_of(datacenter).is_outdated:
+        yield CreateManagementToken(datacenter)
+    if describe_keyring(run, datacenter) and not run.is_limited and datacenter not in run.progress.installed_keys:
+        yield InstallGossipKey(datacenter)
+    if select_changes(run, run.statuses[datacenter].list_changes(*acl.KINDS), deletes=False):
+        yield WriteAclObjects(datacenter, is_final)
+
+
+@dataclass
+class CreateManagementToken(Step):
+    datacenter: str
+
+    @property
+    def title(self) -> str:
+        return "Create the new management token"
+
+    def run(self, run: Deployment) -> None:
+        api = run.apis[self.datacenter]
+        token = run.secrets_of(self.datacenter).resolve(run.contract.cluster_of(self.datacenter).management_token)
+        mark = acl.create_mark(run.contract.name)
+        run.retry("the management token is created", lambda: acl.rotate_management_token(api, token, mark))
+        api.login.token = token
+        api.login.is_outdated = False
+        run.show_consul_change(self.datacenter, "created the new management token")
+        # The token that the run has logged in with can be one to delete.
+        run.retry("the management token works", lambda: update_acl_changes(run, self.datacenter))
+
+
+@dataclass
+class InstallGossipKey(Step):
+    datacenter: str
+
+    @property
+    def title(self) -> str:
+        return "Install the gossip key"
+
+    def run(self, run: Deployment) -> None:
+        api, status = run.apis[self.datacenter], run.statuses[self.datacenter]
+        key = run.secrets_of(self.datacenter).resolve(run.contract.cluster_of(self.datacenter).gossip_key)
+        run.retry("all members use the gossip key", lambda: keyring.use_key(api, key))
+        run.progress.installed_keys.add(self.datacenter)
+        if status.keyring.lacks(key):
+            run.show_consul_change(self.datacenter, "installed the new gossip key")
+        status.keyring = keyring.Keyring(status.keyring.keys | {key})
+
+
+@dataclass
+class WriteAclObjects(Step):
+    datacenter: str
+    is_final: bool
+
+    @property
+    def title(self) -> str:
+        return "Write policies, roles and tokens"
+
+    def run(self, run: Deployment) -> None:
+        def write() -> list[str]:
+            changes = select_changes(run, update_acl_changes(run, self.datacenter), deletes=False)
+            problems = send_and_show(run, self.datacenter, changes)
+            return problems if self.is_final else []
+
+        run.wait_until("the cluster has its policies, roles and tokens", write)
+
+
+def update_acl_changes(run: Deployment, datacenter: str) -> list[Change]:
+    """Compares again, because a request that has failed can still have had its effect."""
+    changes = compare_acl(run, datacenter)
+    run.statuses[datacenter].replace_changes(acl.KINDS, changes)
+    return changes

@@ -1,0 +1,99 @@
+"""What is safe in a datacenter without a leader.
+
+Raft loses nothing as long as only servers with their data vote. An empty server votes for any candidate, also for one
+that lacks acknowledged writes. So an empty server starts only in a new datacenter, or once the others have a leader.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..consul.raft import compute_quorum
+from ..contract import Host
+from ..deployment import Deployment
+from ..errors import list_names
+from ..needs import waits_for_operator
+from ..options import DATA_LOST
+from ..quorum import had_data, has_data, list_expected_voters
+
+
+def is_leaderless(run: Deployment, datacenter: str) -> bool:
+    """False if a leader exists, even if it rejects the token until the primary datacenter is repaired."""
+    servers = run.contract.servers_in(datacenter)
+    if not servers or datacenter in run.statuses or waits_for_operator(run, datacenter):
+        return False
+    return not any(
+        run.agents[host.key].leader and run.agents[host.key].is_denied for host in servers if host.key in run.agents
+    )
+
+
+def list_lost(run: Deployment, datacenter: str) -> list[Host]:
+    """Reachable servers that had data, and have none or other data now."""
+    servers = [host for host in run.contract.servers_in(datacenter) if host.key in run.inspections]
+    return [host for host in servers if had_data(run, host) and not has_data(run, host)]
+
+
+def starts_empty(run: Deployment, datacenter: str) -> bool:
+    """Whether the datacenter never had a leader, or the operator accepts that all of its data is gone."""
+    servers = run.contract.servers_in(datacenter)
+    if run.contract.unmanaged_servers_in(datacenter):
+        return False
+    old_servers = [record for record in run.old_hosts if record.datacenter == datacenter and record.is_server]
+    for host in servers:
+        # A first start can have been interrupted. Then the server is recorded, and its log is empty.
+        record = run.state.find_record(host)
+        is_unused = record and not record.node_id and run.agents[host.key].log_position == (0, 0)
+        if has_data(run, host) and not is_unused:
+            return False
+    if any(record.id in run.inspections and run.inspections[record.id].has_data for record in old_servers):
+        return False
+    has_lost_data = list_lost(run, datacenter) or any(record.node_id for record in old_servers)
+    return not has_lost_data or DATA_LOST in run.options.accept
+
+
+def find_refusals(run: Deployment, datacenter: str) -> Iterator[str]:
+    if not is_leaderless(run, datacenter):
+        return
+    servers = run.contract.servers_in(datacenter)
+    if not all(host.key in run.reports for host in servers):
+        yield f"{datacenter} has no leader. Deploy without --limit."
+        return
+    if starts_empty(run, datacenter):
+        return
+    expected = list_expected_voters(run, datacenter)
+    intact = [host for host in servers if host.votes and has_data(run, host)]
+    others = [server for server in expected if server not in servers]
+    others = [server for server in others if isinstance(server, Host) or server.id in run.inspections]
+    lost = list_lost(run, datacenter)
+    if expected and len(intact) + len(others) < compute_quorum(len(expected)):
+        yield describe_lost_quorum(run, datacenter, lost, len(intact) + len(others), len(expected))
+    elif not intact and not run.contract.unmanaged_servers_in(datacenter):
+        yield f"No server of {datacenter} in the inventory has data. Keep one old server in a first deployment."
+    for host in lost:
+        if not run.agents[host.key].error:
+            yield (
+                f"{host.name} runs without its data, and could elect a server that lacks acknowledged writes. Stop "
+                f"Consul there. If {run.settings_of(host).data_dir} is on a volume, mount it."
+            )
+
+
+def describe_lost_quorum(run: Deployment, datacenter: str, lost: list[Host], intact: int, expected: int) -> str:
+    text = "".join(f"{host.name} had data, but {run.settings_of(host).data_dir} has none now. " for host in lost)
+    text += f"{datacenter} has no leader, and only {intact} of {expected} servers have their data, which is no quorum. "
+    text += "If the data is on volumes, mount them. Otherwise run "
+    if intact:
+        return text + "`consulgen recover`."
+    options = f"{run.options.spell('new_cluster')} {run.options.spell_accept(DATA_LOST)}"
+    return text + f"`consulgen restore` with a backup. To start an empty datacenter, add {options}."
+
+
+def find_missing_confirmation(run: Deployment, datacenter: str) -> Iterator[str]:
+    servers = run.contract.servers_in(datacenter)
+    if not is_leaderless(run, datacenter) or not all(host.key in run.reports for host in servers):
+        return
+    if starts_empty(run, datacenter) and (run.is_limited or not run.options.new_cluster):
+        yield (
+            f"{datacenter} has no data on {list_names(host.name for host in servers)}. To start a new, empty "
+            f"datacenter, deploy without --limit, and add {run.options.spell('new_cluster')}. If it had data, use "
+            "`consulgen restore`."
+        )

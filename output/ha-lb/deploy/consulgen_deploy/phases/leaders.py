@@ -1,0 +1,140 @@
+"""Starts a datacenter that has no leader, or that the run can't ask yet. leaderless.py says what is safe there."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ..consul.api import ANONYMOUS, call
+from ..consul.raft import find_peer, read_peers
+from ..contract import Host
+from ..deployment import Deployment
+from ..errors import DeployError, TimedOut, list_names
+from ..hosts.installer import Action
+from ..leftovers import list_replaced
+from ..needs import find_action, needs_initial_token, stays_up, waits_for_operator
+from ..quorum import has_data
+from ..rollout import change_hosts, create_options
+from . import refusals
+from .leaderless import is_leaderless, starts_empty
+from .record import RecordIntent
+from .removal import Uninstall
+from .step import Step
+from .survey import SurveyAgain, ask_agents, ask_datacenter
+
+
+def decide_primaries(run: Deployment) -> Iterator[Step]:
+    for datacenter in run.apis:
+        if run.contract.is_primary(datacenter):
+            yield from decide(run, datacenter)
+
+
+def decide_secondaries(run: Deployment) -> Iterator[Step]:
+    for datacenter in run.apis:
+        if not run.contract.is_primary(datacenter):
+            yield from decide(run, datacenter)
+
+
+def decide(run: Deployment, datacenter: str) -> Iterator[Step]:
+    if datacenter in run.statuses:
+        return
+    contacts = [host for host in run.hosts if host.datacenter == datacenter and host.key in run.relays]
+    is_new = is_leaderless(run, datacenter) and starts_empty(run, datacenter)
+    if is_new or waits_for_operator(run, datacenter):
+        starting = contacts
+    elif not run.contract.servers_in(datacenter):
+        starting = contacts[:1]  # One client is enough to reach the servers.
+    elif is_leaderless(run, datacenter):
+        starting = [host for host in contacts if has_data(run, host)] or contacts[:1]
+    else:
+        starting = [host for host in contacts if stays_up(run, host)]
+    starting = [host for host in starting if is_new or find_action(run, host) is not Action.NONE]
+    for host in starting:
+        for record in list_replaced(run, host):
+            yield Uninstall(record, leaves_first=False)
+        if host.is_server and not is_new and has_data(run, host):
+            yield SaveData(host)
+    if starting:
+        yield StartAgents(starting, is_new)
+    if not waits_for_operator(run, datacenter):
+        yield AwaitLeader(datacenter, [host for host in contacts if is_new and host.votes])
+        yield RecordIntent()
+
+
+@dataclass
+class SaveData(Step):
+    """A server that restarts without a leader knows only its last local snapshot, so this is the last chance."""
+
+    server: Host
+
+    def run(self, run: Deployment) -> None:
+        server = self.server
+        report = run.reports[server.key]
+        if report.action is Action.START and not report.changed_files:
+            return  # It starts as it would at the next boot.
+        if not run.agents[server.key].error:
+            request = call("GET", "snapshot?stale", snapshot_name=f"{server.datacenter}-stale")
+            [response] = run.api_of(server).send_with_any_token(request)
+            if response.ok:
+                run.show(f"{server.name}: saved a snapshot of its own data as {response.body}")
+        run.show(f"{server.name}: copied its data to {run.relay_of(server).copy_data()}")
+
+
+@dataclass
+class StartAgents(Step):
+    hosts: list[Host]
+    is_new_datacenter: bool
+
+    @property
+    def title(self) -> str:
+        return f"Start {list_names(host.name for host in self.hosts)}"
+
+    def run(self, run: Deployment) -> None:
+        options = {}
+        for host in self.hosts:
+            with_token = needs_initial_token(run, host) and (self.is_new_datacenter or not stays_up(run, host))
+            may_restart = is_leaderless(run, host.datacenter) or not stays_up(run, host)
+            options[host] = create_options(run, host, may_restart, with_token)
+        if self.is_new_datacenter:
+            for record in run.state[self.hosts[0].datacenter].hosts.values():
+                record.node_id = ""
+        change_hosts(run, options)
+
+
+@dataclass
+class AwaitLeader(Step):
+    datacenter: str
+    voters: list[Host]  # The servers of a new datacenter become voters together.
+
+    @property
+    def title(self) -> str:
+        return f"Wait for a leader in {self.datacenter}"
+
+    def run(self, run: Deployment) -> None:
+        try:
+            run.wait_until(f"{self.datacenter} has a leader", lambda: self._find_obstacles(run))
+        except TimedOut as error:
+            raise DeployError(
+                f"{error} Check that the servers reach each other. If most of them are lost, run `consulgen recover`."
+            ) from None
+        if any(key.startswith(f"{self.datacenter}/") for key in run.progress.with_initial_token):
+            SurveyAgain(self.datacenter).run(run)
+        else:
+            run.retry(f"{self.datacenter} answers", lambda: self._survey(run))
+        # The datacenter may only now have said what speaks against the change.
+        problems = [*refusals.find_wrong_secrets(run, self.datacenter), *refusals.find_missing_confirmations(run)]
+        if problems:
+            raise DeployError("\n".join(problems))
+
+    def _survey(self, run: Deployment) -> None:
+        ask_agents(run, self.datacenter)
+        ask_datacenter(run, self.datacenter)
+
+    def _find_obstacles(self, run: Deployment) -> list[str]:
+        api = run.apis[self.datacenter]
+        transport = api.transport
+        if not api.require(call("GET", "status/leader", token=ANONYMOUS))[0]:
+            api.avoid(transport)
+            return [f"{self.datacenter} has no leader"]
+        voters = [peer for peer in read_peers(api) if peer.is_voter and peer.is_healthy] if self.voters else []
+        return [f"{host.name} is not a voter yet" for host in self.voters if not find_peer(voters, host)]

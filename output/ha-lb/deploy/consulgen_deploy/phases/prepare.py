@@ -1,0 +1,111 @@
+"""What hosts need before the first agent changes: the Consul binary, and firewalls that let new hosts in."""
+
+from __future__ import annotations
+
+import contextlib
+import tempfile
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from ..consul.members import is_alive
+from ..contract import Host
+from ..deployment import Deployment
+from ..errors import Unreachable, count, list_names
+from ..hosts.binaries import find_binary, hash_file
+from ..hosts.installer import format_admit, pack_old_host, run_installer
+from ..leftovers import find_machine_name
+from ..needs import is_new, list_addresses, list_admitted
+from ..rollout import require_all, run_on_host
+from ..state import HostRecord
+from .step import Step
+
+
+def decide(run: Deployment) -> Iterator[Step]:
+    without_binary = [host for host in run.hosts if run.reports[host.key].needed_binary]
+    if without_binary:
+        yield CopyBinaries(without_binary)
+    joining = [host for host in run.hosts if is_joining(run, host)]
+    if not joining:
+        return
+    with_new_rules = [host for host in run.hosts if run.reports[host.key].changes_firewall]
+    if with_new_rules:
+        yield OpenFirewalls(with_new_rules)
+    # Servers too that an earlier run has started.
+    arriving = [host for host in run.hosts if host.is_server or host in joining]
+    addresses = list_addresses(host for host in arriving if run.settings_of(host).has_firewall)
+    for record in run.old_hosts if addresses else []:
+        if record.id in run.inspections:
+            yield AdmitOnOldServer(record, addresses)
+
+
+def is_joining(run: Deployment, host: Host) -> bool:
+    """Also an agent that an earlier run has started, and that couldn't join or isn't a voter."""
+    status = run.statuses.get(host.datacenter)
+    if status is None or is_new(run, host) or run.state.find_attempt(host):
+        return True
+    return host.is_agent and host.listed and not is_alive(status.members, host.node)
+
+
+@dataclass
+class CopyBinaries(Step):
+    hosts: list[Host]
+
+    @property
+    def title(self) -> str:
+        return f"Copy Consul to {list_names(host.name for host in self.hosts)}"
+
+    def run(self, run: Deployment) -> None:
+        with tempfile.TemporaryDirectory() as scratch:
+            found: dict[tuple[str, ...], tuple[Path, str]] = {}
+            copies: dict[Host, tuple[Path, str]] = {}
+            destinations = set()
+            for host in self.hosts:
+                settings, report = run.settings_of(host), run.reports[host.key]
+                kind = (host.version, report.architecture, settings.install, *settings.checksums.values())
+                if kind not in found:
+                    path = find_binary(host, settings, report.architecture, run.options, Path(scratch))
+                    found[kind] = (path, hash_file(path))
+                if (host.machine, report.needed_binary) not in destinations:
+                    destinations.add((host.machine, report.needed_binary))
+                    copies[host] = found[kind]
+
+            def copy(host: Host) -> None:
+                run.machine_of(host).copy_binary(*copies[host], run.reports[host.key].needed_binary)
+                run.progress.changed.add(host.key)
+
+            require_all(run.for_each(list(copies), copy))
+
+
+@dataclass
+class OpenFirewalls(Step):
+    """Loads the new rules, and keeps old hosts admitted until they are removed."""
+
+    hosts: list[Host]
+
+    @property
+    def title(self) -> str:
+        return f"Load new firewall rules on {count(len(self.hosts), 'host')}"
+
+    def run(self, run: Deployment) -> None:
+        def load(host: Host) -> None:
+            run_on_host(run, host, ["firewall", *format_admit(list_admitted(run, host, run.old_hosts))])
+            run.progress.opened_firewalls.add(host.key)
+            run.progress.changed.add(host.key)
+
+        require_all(run.for_each(self.hosts, load))
+
+
+@dataclass
+class AdmitOnOldServer(Step):
+    """The bundle has no rules for an old server. It may be the leader, so new hosts must reach it."""
+
+    record: HostRecord
+    addresses: tuple[str, ...]
+
+    def run(self, run: Deployment) -> None:
+        machine = run.environment.machines.connect(find_machine_name(run, self.record))
+        files = pack_old_host(run.contract.name, self.record, is_reused=False)
+        # It may not matter. If it does, the wait for the new host says so.
+        with contextlib.suppress(Unreachable):
+            run_installer(machine, self.record.name, ["admit", ",".join(self.addresses)], files)

@@ -1,0 +1,186 @@
+"""Adds, restarts and removes the servers of a datacenter that has a leader, one at a time."""
+
+from __future__ import annotations
+
+import enum
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+from ..consul.api import call
+from ..consul.members import is_alive
+from ..consul.raft import find_peer, read_peers, write_probe
+from ..contract import Host
+from ..deployment import Deployment
+from ..errors import ApiError, DeployError, TimedOut
+from ..hosts.installer import Action
+from ..leftovers import list_replaced, may_remove
+from ..needs import find_action, is_new, is_started_by_us, needs_change, needs_initial_token, stays_up
+from ..options import NO_SNAPSHOT
+from ..quorum import await_quorum_without
+from ..rollout import change_hosts, create_options, run_on_host
+from ..state import HostRecord
+from .catalog import decide_repairs
+from .record import record_node_id
+from .removal import decide_removal
+from .step import Step
+from .survey import SurveyAgain
+
+
+class Rank(enum.IntEnum):
+    """The order of servers. Those that are down or new raise the failure tolerance, so they come first."""
+
+    DOWN = enum.auto()
+    NEW = enum.auto()
+    FAILED_BEFORE = enum.auto()
+    FOLLOWER = enum.auto()
+    LEADER = enum.auto()
+    REPLACES_FOLLOWER = enum.auto()
+    REPLACES_LEADER = enum.auto()
+
+
+def decide_primaries(run: Deployment) -> Iterator[Step]:
+    for datacenter in run.datacenters:
+        if run.contract.is_primary(datacenter) and datacenter in run.statuses:
+            yield from decide(run, datacenter)
+
+
+def decide_secondaries(run: Deployment) -> Iterator[Step]:
+    for datacenter in run.datacenters:
+        if not run.contract.is_primary(datacenter) and datacenter in run.statuses:
+            yield from decide(run, datacenter)
+
+
+def decide(run: Deployment, datacenter: str) -> Iterator[Step]:
+    changing = [host for host in run.contract.servers_in(datacenter) if needs_own_step(run, host)]
+    old = [r for r in run.old_hosts if r.datacenter == datacenter and r.is_server and may_remove(run, r)]
+    dead = [record for record in old if not is_working(run, record)]
+    replaced = {host: [r for r in list_replaced(run, host) if r not in dead] for host in changing}
+    changing.sort(key=lambda host: find_rank(run, host, replaced[host]))
+    # The leader goes last, so that there is only one election.
+    others = [record for record in old if record not in dead and not any(record in r for r in replaced.values())]
+    others.sort(key=lambda record: is_leader(run, record))
+
+    if old or any(is_new(run, host) or (is_up(run, host) and not stays_up(run, host)) for host in changing):
+        yield TakeSnapshot(datacenter)
+    for record in dead:
+        yield from decide_removal(run, [record])
+    yield from decide_repairs(run, [host for host in run.contract.servers_in(datacenter) if host.key in run.reports])
+    for host in changing:
+        for record in replaced[host]:
+            yield from decide_removal(run, [record])
+        yield ChangeServer(host, find_action(run, host), is_new(run, host))
+    for record in others:
+        yield from decide_removal(run, [record])
+    primary = run.contract.cluster_of(datacenter).primary_datacenter
+    if old or changing or any(host.key in run.progress.applied for host in run.contract.servers_in(primary)):
+        yield SurveyAgain(datacenter)
+
+
+def needs_own_step(run: Deployment, host: Host) -> bool:
+    """A reload of a server that works can't cost the quorum, so the phase `clients` does it."""
+    if needs_initial_token(run, host):
+        return True
+    return needs_change(run, host) and not (is_up(run, host) and stays_up(run, host) and not list_replaced(run, host))
+
+
+def is_up(run: Deployment, host: Host) -> bool:
+    return bool(run.agents[host.key].leader) and find_action(run, host) is not Action.START
+
+
+def is_working(run: Deployment, record: HostRecord) -> bool:
+    status = run.statuses[record.datacenter]
+    return is_alive(status.members, record.node) and find_peer(status.peers, record) is not None
+
+
+def is_leader(run: Deployment, server: Host | HostRecord) -> bool:
+    status = run.statuses.get(server.datacenter)
+    peer = find_peer(status.peers, server) if status else None
+    return peer is not None and peer.is_leader
+
+
+def find_rank(run: Deployment, host: Host, replaced: list[HostRecord]) -> Rank:
+    if any(record.is_server and record.datacenter == host.datacenter for record in replaced):
+        return Rank.REPLACES_LEADER if any(is_leader(run, record) for record in replaced) else Rank.REPLACES_FOLLOWER
+    if is_new(run, host):
+        return Rank.NEW
+    if not is_up(run, host):
+        return Rank.DOWN
+    if run.state.find_attempt(host):
+        return Rank.FAILED_BEFORE
+    return Rank.LEADER if is_leader(run, host) else Rank.FOLLOWER
+
+
+@dataclass
+class TakeSnapshot(Step):
+    datacenter: str
+
+    @property
+    def title(self) -> str:
+        return f"Take a snapshot of {self.datacenter}"
+
+    def run(self, run: Deployment) -> None:
+        is_optional = NO_SNAPSHOT in run.options.accept
+        try:
+            run.retry("a snapshot is saved", lambda: self._save(run), seconds=1 if is_optional else 0)
+        except TimedOut as error:
+            if not is_optional:
+                raise DeployError(
+                    f"{error} To go on without one, add {run.options.spell_accept(NO_SNAPSHOT)}."
+                ) from None
+            run.result.notes.append(f"{self.datacenter} was changed without a snapshot. {error}")
+
+    def _save(self, run: Deployment) -> None:
+        api = run.apis[self.datacenter]
+        # With TLS, a follower sometimes loses the end of the leader's answer.
+        for host in run.contract.servers_in(self.datacenter):
+            if host.key in run.relays and is_leader(run, host) and run.agents[host.key].leader:
+                api.prefer(run.relays[host.key])
+        # After a server has joined or left, Raft takes no snapshot until the next write.
+        write_probe(api, run.contract.name)
+        name = api.transport.name
+        [response] = api.send_with_any_token(call("GET", "snapshot", snapshot_name=self.datacenter))
+        if not response.ok:
+            raise ApiError(f"{name} can't save a snapshot: {response}")
+        run.progress.snapshots[self.datacenter] = f"{response.body} on {name}"
+        run.show(f"{self.datacenter}: saved a snapshot on {name} as {response.body}")
+
+
+@dataclass
+class ChangeServer(Step):
+    """Stops a server only while the others prove a quorum. It must then vote and catch up, or it is rolled back."""
+
+    server: Host
+    action: Action
+    is_new: bool
+
+    @property
+    def title(self) -> str:
+        verbs = {Action.START: "Add" if self.is_new else "Start", Action.RESTART: "Restart"}
+        return f"{verbs.get(self.action, 'Change')} {self.server.name}"
+
+    def run(self, run: Deployment) -> None:
+        server = self.server
+        options = create_options(run, server, may_restart=True, with_initial_token=needs_initial_token(run, server))
+        action = self.action
+        if action not in (Action.START, Action.RESTART):  # The management token can need a restart.
+            action = run_on_host(run, server, ["check", *options.to_arguments()], options.with_initial_token).action
+        run.apis[server.datacenter].avoid(run.relays[server.key])
+        if action is Action.RESTART and is_started_by_us(run, server):
+            await_quorum_without(run, server)
+            hand_over_leadership(run, server)
+        else:
+            options = replace(options, restart=False)
+        change_hosts(run, {server: options})
+        run.apis[server.datacenter].prefer(run.relays[server.key])
+        record_node_id(run, server)
+
+
+def hand_over_leadership(run: Deployment, server: Host) -> None:
+    """Consul 1.15 and later. Without it, the other servers elect a leader after a few seconds."""
+    api = run.apis[server.datacenter]
+    peers = run.retry(f"{server.datacenter} answers", lambda: read_peers(api))
+    own = find_peer(peers, server)
+    if len(peers) > 1 and own and own.is_leader:
+        [response] = api.send_with_any_token(call("POST", "operator/raft/transfer-leader"))
+        if response.ok:
+            await_quorum_without(run, server)

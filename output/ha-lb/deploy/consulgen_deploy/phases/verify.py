@@ -1,0 +1,86 @@
+"""Keeps the promise: asks the changed hosts and the cluster again, and fails unless they are what the bundle says."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ..consul.api import call
+from ..contract import Host
+from ..deployment import Deployment
+from ..differences import list_differences
+from ..errors import DeployError, TimedOut
+from ..hosts.installer import Action
+from ..needs import is_started_by_us, waits_for_operator
+from ..quorum import Proof
+from .compare import check
+from .step import Step
+from .survey import ask_agents, ask_datacenter
+
+
+def decide(run: Deployment) -> Iterator[Step]:
+    for datacenter in run.apis:
+        if not waits_for_operator(run, datacenter):
+            yield VerifyDatacenter(datacenter)
+    yield VerifyHosts()
+
+
+@dataclass
+class VerifyDatacenter(Step):
+    datacenter: str
+
+    def run(self, run: Deployment) -> None:
+        servers = [host for host in run.contract.servers_in(self.datacenter) if host.key in run.reports]
+        servers = [host for host in servers if is_started_by_us(run, host)]
+        proof = Proof(run, self.datacenter)
+        # Without a change, the survey is still fresh.
+        is_fresh = not run.progress.has_started and not list_differences(run, self.datacenter)
+
+        def find_obstacles() -> list[str]:
+            if servers:
+                unproven = self._list_unproven(run, proof, servers)
+                if unproven:
+                    return unproven
+            if not is_fresh:
+                ask_agents(run, self.datacenter)
+                ask_datacenter(run, self.datacenter)
+            primary = run.contract.cluster_of(self.datacenter).primary_datacenter
+            if not is_fresh and primary != self.datacenter:
+                ask_datacenter(run, primary)
+            return list_differences(run, self.datacenter)
+
+        try:
+            run.wait_until(f"{self.datacenter} matches the bundle", find_obstacles)
+        except TimedOut as error:
+            raise DeployError(f"{error}\nLook at Consul's log there, fix the cause, and deploy again.") from None
+
+    def _list_unproven(self, run: Deployment, proof: Proof, servers: list[Host]) -> list[str]:
+        """Each server must have applied a write that was made just now. Asking them is faster than autopilot."""
+        index = proof.write()
+
+        def has_applied(server: Host) -> bool:
+            [agent] = run.api_of(server).read(call("GET", "agent/self"))
+            return int(agent["Stats"]["raft"]["applied_index"]) >= index
+
+        outcomes = run.for_each(servers, has_applied)
+        return [
+            f"{host.name} doesn't replicate new writes" for host, outcome in outcomes.items() if outcome is not True
+        ]
+
+
+class VerifyHosts(Step):
+    def run(self, run: Deployment) -> None:
+        touched = run.progress.changed | run.progress.applied
+        changed = [host for host in run.hosts if host.key in touched]
+        reports = {host: run.reports[host.key] for host in run.hosts}
+        for host, outcome in run.for_each(changed, lambda host: check(run, host, run.old_hosts)).items():
+            if isinstance(outcome, DeployError):
+                raise outcome
+            reports[host] = outcome
+            if outcome.action is not Action.NONE and run.settings_of(host).has_service_manager:
+                details = "; ".join([*outcome.changed_files, *outcome.removed_files, *outcome.problems])
+                raise DeployError(
+                    f"{host.name} differs from the bundle again: {details or outcome.summary}. Deploy again."
+                )
+        for host, report in reports.items():
+            run.result.errors += [f"{host.name}: {text}" for text in report.unrepairable]

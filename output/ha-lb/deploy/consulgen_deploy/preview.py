@@ -1,0 +1,97 @@
+"""Shows what a deployment would do, and lets the operator confirm it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from .contract import Host
+from .deployment import Deployment
+from .differences import lacks_backup, list_differences, list_unstarted
+from .errors import DeployError, count
+from .hosts.installer import Action
+from .leftovers import list_leftovers
+from .needs import compute_hash, find_action, is_new, is_unproven
+from .phases import survey
+from .phases.leaderless import is_leaderless, starts_empty
+from .phases.step import Phase
+
+
+def confirm(run: Deployment, phases: list[Phase]) -> bool:
+    """Whether the run may go on to these phases. Raises DeployError if the cluster changes during the question."""
+    if not run.options.is_check and not run.options.launcher:
+        return True
+    preview = create_preview(run, phases)
+    if run.options.is_check:
+        report_differences(run, preview)
+    if not run.environment.operator.confirm_preview(preview) or run.options.is_check:
+        return False
+    if run.options.asks and preview["steps"]:
+        for step in survey.decide(run):
+            step.run(run)
+        if create_preview(run, phases)["differences"] != preview["differences"]:
+            raise DeployError(f"{run.contract.name} has changed since the preview. Look at a new one.")
+    return True
+
+
+def create_preview(run: Deployment, phases: list[Phase]) -> dict[str, Any]:
+    hosts = [host for host in run.hosts if find_action(run, host) is not Action.NONE]
+    steps = (step.title for phase in phases for step in phase(run))
+    leftovers = list_leftovers(run)
+    return {
+        "compared": len(run.reports),
+        "skipped": run.skipped_hosts,
+        "source": run.state.source,
+        "hosts": [describe_host(run, host) for host in hosts],
+        "differences": list_all_differences(run) + [leftover.description for leftover in leftovers],
+        "steps": list(dict.fromkeys(title for title in steps if title)),
+        "prune": list(dict.fromkeys(leftover.name for leftover in leftovers if leftover.needs_confirmation)),
+        "new_datacenters": [name for name in run.datacenters if is_leaderless(run, name) and starts_empty(run, name)],
+    }
+
+
+def describe_host(run: Deployment, host: Host) -> dict[str, Any]:
+    report, record = run.reports[host.key], run.state.find_record(host)
+    details = list(report.problems)
+    if report.is_installed or report.is_takeover:
+        removal = "{} goes into an archive" if report.is_takeover else "{}"
+        details = report.changed_files + [removal.format(path) for path in report.removed_files] + details
+    return {
+        "key": host.key,
+        "name": host.name,
+        "action": find_action(run, host).value,
+        "is_new": is_new(run, host),
+        "is_drift": record is not None and record.hash == compute_hash(run, host),
+        "summary": report.summary,
+        "details": details,
+        "diff": [run.hide_secrets(line) for line in report.diff],
+    }
+
+
+def list_all_differences(run: Deployment) -> list[str]:
+    """Those that aren't in a host's files."""
+    differences = [text for datacenter in run.apis for text in list_differences(run, datacenter)]
+    differences += [f"No backup of {name} has worked" for name in run.datacenters if lacks_backup(run, name)]
+    for host in run.hosts:
+        differences += [f"{host.name}: {text}" for text in run.reports[host.key].unrepairable]
+        if is_unproven(run, host):
+            differences.append(f"{host.name} hasn't passed the health gate of its last change")
+    return differences + list_unstarted(run)
+
+
+def report_differences(run: Deployment, preview: dict[str, Any]) -> None:
+    """For a run with --check."""
+    hosts = [host for host in preview["hosts"] if run.reports[host["key"]].action is not Action.NONE]
+    run.differences = len(hosts) + len(preview["differences"])
+    if run.differences and run.options.fail_on_drift:
+        run.result.errors.append(f"The cluster has {count(run.differences, 'difference')} from the bundle.")
+    if run.options.launcher:
+        return
+    for host in hosts:
+        details = f" ({'; '.join(host['details'])})" if host["details"] else ""
+        run.show(f"{host['name']}: {host['summary']}{details}")
+        run.result.diff += host["diff"]
+        run.progress.changed.add(host["key"])
+    for text in preview["differences"]:
+        run.show(text)
+    for number, title in enumerate(preview["steps"], start=1):
+        run.show(f"Step {number}: {title}")

@@ -1,0 +1,126 @@
+"""The gate before a server stops: the other servers must prove that they are a quorum without it."""
+
+from __future__ import annotations
+
+from .consul.raft import Peer, compute_quorum, find_peer, is_peer, read_peers, write_probe
+from .contract import Host
+from .deployment import Deployment
+from .errors import DeployError, TimedOut, list_names
+from .state import HostRecord
+
+PROOF_SECONDS = 6  # Autopilot asks each server for its last index every two seconds.
+
+
+def had_data(run: Deployment, server: Host) -> bool:
+    """Whether the server has or had Raft data, as far as anything shows."""
+    record = run.state.find_record(server)
+    report = run.reports.get(server.key)
+    if (record and record.node_id) or (report and report.lost_data):
+        return True
+    if server.key in run.inspections:
+        return has_data(run, server)
+    # It is unreachable. Without a record, it is new, unless nothing is known about it because no run has seen it.
+    others = [other for other in run.contract.servers_in(server.datacenter) if other is not server]
+    return record is None and not all(run.state.find_record(other) for other in others)
+
+
+def has_data(run: Deployment, server: Host) -> bool:
+    """Whether its machine has the data that it had before. Another node ID means that it has started empty since."""
+    inspection = run.inspections.get(server.key)
+    report = run.reports.get(server.key)
+    if inspection is None or not inspection.has_data or (report and report.occupant):
+        return False
+    record = run.state.find_record(server)
+    return record is None or not record.node_id or inspection.node_id in ("", record.node_id)
+
+
+def list_expected_voters(run: Deployment, datacenter: str) -> list[Host | HostRecord]:
+    """The servers that should vote now, whether or not Raft still lists them. New ones count once they have started."""
+    servers: list[Host | HostRecord] = [host for host in run.contract.servers_in(datacenter) if had_data(run, host)]
+    servers += run.contract.unmanaged_servers_in(datacenter)
+    servers += [record for record in run.old_hosts if record.datacenter == datacenter and record.node_id]
+    return [server for server in servers if server.votes]
+
+
+class Proof:
+    """Finds the voters that have replicated a write made after this object was created."""
+
+    def __init__(self, run: Deployment, datacenter: str) -> None:
+        self._api = run.apis[datacenter]
+        self._bundle_name = run.contract.name
+        self._clock = run.clock
+        self._written_at = 0.0
+        self._index = 0
+        self.voters: list[Peer] = []
+        self.proven: list[Peer] = []
+
+    def write(self) -> int:
+        """Returns the index of the write. A long wait writes again. Raises ApiError without a quorum."""
+        if not self._index or self._clock.seconds() - self._written_at > PROOF_SECONDS:
+            self._index = write_probe(self._api, self._bundle_name)
+            self._written_at = self._clock.seconds()
+        return self._index
+
+    def update(self) -> None:
+        """Raises ApiError without a quorum."""
+        index = self.write()
+        self.voters = [peer for peer in read_peers(self._api) if peer.is_voter]
+        self.proven = [peer for peer in self.voters if peer.has_replicated(index)]
+
+    def list_others(self, server: Host | HostRecord) -> list[Peer]:
+        return [peer for peer in self.proven if not is_peer(server, peer)]
+
+
+def await_quorum_without(run: Deployment, server: Host, seconds: float = 0) -> None:
+    """Returns once stopping the server can't stop writes. Raises DeployError if that isn't so within the timeout."""
+    datacenter = server.datacenter
+    proof = Proof(run, datacenter)
+    expected = list_expected_voters(run, datacenter)
+    in_inventory = [*run.contract.servers_in(datacenter), *run.contract.unmanaged_servers_in(datacenter)]
+
+    def find_obstacles() -> list[str]:
+        proof.update()
+        others = len(proof.list_others(server))
+        own = find_peer(proof.voters, server)
+        if own is None or (not own.is_healthy and others >= compute_quorum(len(proof.voters))):
+            return []  # The write didn't need it.
+        unexpected = [peer.node for peer in proof.voters if not any(is_peer(other, peer) for other in expected)]
+        total = len(expected) + len(unexpected)
+        required = compute_quorum(total)
+        if total <= 2 and sum(host.votes for host in in_inventory) <= 2:
+            required = total - 1  # `consulgen plan` announces this outage.
+        if others >= required:
+            return []
+        missing = [other.name for other in expected if other is not server and not find_peer(proof.proven, other)]
+        return [
+            f"{server.name} can't stop: {total} servers should vote in {datacenter}, {required} others must replicate "
+            f"a new write, and {others} did. Missing: {list_names(missing or unexpected) or 'another server'}"
+        ]
+
+    try:
+        run.wait_until(f"{datacenter} keeps its quorum without {server.name}", find_obstacles, seconds)
+    except TimedOut as error:
+        raise DeployError(
+            f"{error} Bring the other servers back first. If one is gone for good, replace it in the inventory, and "
+            f"add {run.options.spell('prune', ['NAME'])}."
+        ) from None
+
+
+def await_successors(run: Deployment, record: HostRecord, staying: list[Host]) -> list[Peer]:
+    """Returns the voters, once removing the old server can't stop writes. Raises TimedOut."""
+    proof = Proof(run, record.datacenter)
+
+    def find_obstacles() -> list[str]:
+        proof.update()
+        own = find_peer(proof.voters, record)
+        others = len(proof.list_others(record))
+        if own is None or (not own.is_healthy and others >= compute_quorum(len(proof.voters))):
+            return []
+        # An earlier run may have started a server that isn't a voter yet.
+        obstacles = [f"{host.name} is not a healthy voter" for host in staying if not find_peer(proof.proven, host)]
+        if others < max(1, min(compute_quorum(len(proof.voters)), len(proof.voters) - 1)):
+            obstacles.append(f"{record.name} is required for the quorum of {record.datacenter}")
+        return obstacles
+
+    run.wait_until(f"other servers can take over from {record.name}", find_obstacles)
+    return proof.voters

@@ -1,0 +1,150 @@
+"""The deployment state: what a run must remember about earlier runs. It has no secrets.
+
+Each server keeps a copy on its disk, outside of Consul's data, so a restore doesn't rewind it, and an application
+can't forge it. Runs can concern different datacenters, so each datacenter has a serial number. The highest one wins.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+import zlib
+from dataclasses import dataclass, field
+from typing import Any
+
+from .contract import LOAD_BALANCER, SERVER, Host
+
+
+@dataclass
+class HostRecord:
+    """A host that a run has installed, or was about to install."""
+
+    datacenter: str
+    name: str
+    identity: str
+    role: str
+    node: str
+    address: str
+    raft: str = ""
+    wan_address: str = ""
+    votes: bool = True
+    unit: str = ""
+    machine: str = ""  # its name in the Ansible inventory. Empty for a server that ConsulGen didn't install.
+    node_id: str = ""  # of a server that had data
+    # What it had when it last passed its health gate:
+    hash: str = ""  # of its files and secrets
+    checks: dict[str, str] = field(default_factory=dict)  # the hash of each service's health checks
+    agent_token: str = ""  # its accessor ID
+    expires: str = ""  # when its first certificate expires
+
+    @property
+    def key(self) -> str:
+        return f"{self.datacenter}/{self.name}"
+
+    @property
+    def id(self) -> str:
+        """An old and a new agent with one name have different records."""
+        return identify(self)
+
+    @property
+    def is_server(self) -> bool:
+        return self.role == SERVER
+
+    @property
+    def is_agent(self) -> bool:
+        return self.role != LOAD_BALANCER
+
+
+def identify(host: Host | HostRecord) -> str:
+    """As install.sh reports an occupant."""
+    return f"{host.key} {host.identity}"
+
+
+@dataclass
+class Attempt:
+    """A change of a host that hasn't passed its health gate. It is recorded before the host changes."""
+
+    was_member: bool
+    healthy: list[str]  # what was healthy before: see health.list_healthy
+    is_rolled_back: bool = False
+
+
+@dataclass
+class SecretHistory:
+    """The values that one secret had."""
+
+    fingerprints: list[str]  # oldest first
+    settled: int = 0  # the index of the value that all hosts had last. Those before it were replaced.
+
+    def was_replaced(self, fingerprint: str) -> bool:
+        return fingerprint in self.fingerprints[: self.settled]
+
+
+@dataclass
+class DatacenterState:
+    serial: int = 0
+    cluster_id: str = ""  # of the secrets directory
+    hosts: dict[str, HostRecord] = field(default_factory=dict)  # by ID
+    attempts: dict[str, Attempt] = field(default_factory=dict)  # by the ID of the host
+    secrets: dict[str, SecretHistory] = field(default_factory=dict)  # of a primary datacenter, by reference
+    owners: dict[str, str] = field(default_factory=dict)  # the key of the host that owns an ACL object, by KIND:NAME
+    entries: dict[str, Any] = field(default_factory=dict)  # see consul/entries.py
+    services: dict[str, Any] = field(default_factory=dict)  # external ones, by HOST/ID
+    autopilot: list[str] = field(default_factory=list)  # the keys that were written
+    pruned: list[str] = field(default_factory=list)  # names of what earlier runs have removed
+
+    @classmethod
+    def from_json(cls, data: dict[str, Any]) -> DatacenterState:
+        state = cls(**data)
+        state.hosts = {name: HostRecord(**item) for name, item in data["hosts"].items()}
+        state.attempts = {name: Attempt(**item) for name, item in data["attempts"].items()}
+        state.secrets = {name: SecretHistory(**item) for name, item in data["secrets"].items()}
+        return state
+
+    def note_pruned(self, *names: str) -> None:
+        self.pruned = sorted({*self.pruned, *names})
+
+
+@dataclass
+class DeploymentState:
+    datacenters: dict[str, DatacenterState] = field(default_factory=dict)  # also of removed ones
+    source: str = ""  # deploy/source.json of the last complete deployment
+    source_serial: int = 0
+
+    def __getitem__(self, datacenter: str) -> DatacenterState:
+        if datacenter not in self.datacenters:
+            self.datacenters[datacenter] = DatacenterState()
+        return self.datacenters[datacenter]
+
+    def find_record(self, host: Host) -> HostRecord | None:
+        return self[host.datacenter].hosts.get(identify(host))
+
+    def find_attempt(self, host: Host) -> Attempt | None:
+        return self[host.datacenter].attempts.get(identify(host))
+
+    def merge(self, copy: DeploymentState, ignored: set[str]) -> None:
+        """Takes what is newer in the copy, except for the ignored datacenters."""
+        for name, datacenter in copy.datacenters.items():
+            if name not in ignored and datacenter.serial > self[name].serial:
+                self.datacenters[name] = datacenter
+        if copy.source_serial > self.source_serial:
+            self.source = copy.source
+            self.source_serial = copy.source_serial
+
+    def encode(self) -> str:
+        """JSON, compressed with zlib, in Base64."""
+        return base64.b64encode(zlib.compress(to_json(self).encode(), 1)).decode()
+
+    @classmethod
+    def decode(cls, text: str) -> DeploymentState | None:
+        """None if the text is empty or damaged."""
+        try:
+            data = json.loads(zlib.decompress(base64.b64decode(text)))
+            data["datacenters"] = {name: DatacenterState.from_json(item) for name, item in data["datacenters"].items()}
+            return cls(**data)
+        except (ValueError, KeyError, TypeError, zlib.error):
+            return None
+
+
+def to_json(value: object) -> str:
+    return json.dumps(value, default=vars, separators=(",", ":"))
