@@ -6,7 +6,7 @@
 title 'the hosts are what they should be'
 on server1 'grep -q bullseye /etc/os-release'
 on web1 'grep -q trixie /etc/os-release'
-on server2 'install --version | grep -qi uutils && sudo --version 2>&1 | grep -q sudo-rs'
+on server2 'readlink /usr/bin/install | grep -q cargo && sudo --version 2>&1 | grep -q sudo-rs'
 # shellcheck disable=SC2016 # the host expands it
 on server3 '[[ $BASH_VERSION == 4.4.* ]] && ! type python3 && /usr/libexec/platform-python -V' 2>/dev/null
 
