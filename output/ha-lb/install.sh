@@ -29,7 +29,7 @@
 # Secrets are never printed, and never arguments of a program.
 # A run that finds nothing to do starts few programs, because the playbook does it on every host.
 set -euo pipefail
-shopt -s nullglob
+shopt -s extglob nullglob
 umask 077
 export LC_ALL=C PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
 
@@ -68,9 +68,8 @@ changed=() removed=()
 problems=()               # differences that aren't files
 declare -A stale_units=() # extra units that must start or restart
 required_action=none      # for the running service: none, reload or restart
-running_version=''
+running_version='' has_saved_tokens=''
 upgraded_from='' # the earlier version, once another minor version may have changed a server's data
-
 declare -A ids=() # a cache for find_id
 
 hide_secrets() { # TEXT
@@ -92,6 +91,13 @@ report() { # KEY VALUE [TEXT FOR PEOPLE]
     elif [[ ${3-} ]]; then
         printf '%s\n' "$3"
     fi
+}
+
+report_each() { # KEY LINES [PREFIX FOR PEOPLE]
+    local line
+    while IFS= read -r line; do
+        if [[ $line ]]; then report "$1" "$line" "${3-}$line"; fi
+    done <<<"$2"
 }
 
 report_summary() { report summary "$1" "$node: $1"; }
@@ -175,15 +181,6 @@ list_missing_programs() {
     done
 } 2>/dev/null
 
-list_missing_service_manager() {
-    if [[ $root || ${option[no-start]-} || $service_manager == none ]] || is_service_manager_running; then
-        return
-    fi
-    local name=systemd
-    if [[ $service_manager == supervisor ]]; then name=supervisor; fi
-    echo "a running $name. Start it, or set consul.service_manager."
-}
-
 list_wrong_family() {
     local text family id=$'\nID(_LIKE)?=[^\n]*'
     [[ ${conf[os_family]-} ]] || return 0
@@ -196,18 +193,6 @@ list_wrong_family() {
     if [[ ${family-${conf[os_family]}} != "${conf[os_family]}" ]]; then
         echo "the layout of ${conf[os_family]}. Set \`os_family: $family\` for this host in the inventory."
     fi
-}
-
-list_read_only_directories() {
-    local path directory
-    while read -r _ _ _ _ path; do
-        [[ $path && ! -e $root$path ]] || continue
-        directory=${path%/*}
-        while [[ ! -e $root$directory/ ]]; do directory=${directory%/*}; done
-        if [[ $EUID == 0 && ! -w $root$directory/ ]]; then
-            echo "a writable ${directory:-/} for $path. Mount it read-write, or choose another path in the inventory."
-        fi
-    done <<<"${conf[file]-}"
 }
 
 list_missing_nginx_parts() { # only before the first installation, because it starts programs
@@ -225,9 +210,10 @@ list_missing_nginx_parts() { # only before the first installation, because it st
 list_missing() {
     list_missing_programs
     [[ $subcommand == check || $subcommand == apply ]] || return 0
-    list_missing_service_manager
+    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-} && $service_manager != none ]]; then
+        echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
+    fi
     list_wrong_family
-    list_read_only_directories
     list_missing_nginx_parts
     if [[ ${conf[install]-} == external && ! $root && $service_manager != none && ! -e $binary ]]; then
         echo "$binary. Install Consul $version, because the inventory has consul.install: external."
@@ -235,13 +221,11 @@ list_missing() {
 }
 
 check_requirements() { # before anything changes
-    local missing line
+    local missing
     missing=$(list_missing)
     [[ $missing ]] || return 0
-    if [[ $subcommand != check ]]; then
-        fail "lacks ${missing//$'\n'/$'\n'$node: lacks }"
-    fi
-    while IFS= read -r line; do report lacks "$line" "$node: lacks $line"; done <<<"$missing"
+    [[ $subcommand == check ]] || fail "lacks ${missing//$'\n'/$'\n'$node: lacks }"
+    report_each lacks "$missing" "$node: lacks "
     report_summary 'not compared'
     exit 3
 }
@@ -250,7 +234,7 @@ check_requirements() { # before anything changes
 
 list_selinux_commands() { # that are still required
     local name protocol port labels
-    [[ ${conf[selinux_boolean]-} && ! $root ]] && selinuxenabled 2>/dev/null || return 0
+    selinuxenabled 2>/dev/null || return 0
     for name in ${conf[selinux_boolean]}; do
         if [[ $(getsebool "$name" 2>&1) != *'> on' ]]; then echo "setsebool -P $name on"; fi
     done
@@ -269,20 +253,16 @@ list_selinux_commands() { # that are still required
 
 configure_selinux() { # check|apply
     local words
-    [[ ${conf[selinux_boolean]-} ]] || return 0
+    [[ ${conf[selinux_boolean]-} && ! $root ]] || return 0
     while read -ra words; do
         # A port that has a label belongs to another service, which a new label could break.
-        if [[ ${words[2]} != -m ]] && hash "${words[0]}" 2>/dev/null; then
-            if [[ $1 == check ]]; then
-                add_problem "SELinux needs \`${words[*]}\`"
-                continue
-            elif "${words[@]}" &>/dev/null; then
-                continue
-            fi
-        elif [[ $1 == apply ]]; then
-            continue # The comparison has reported it.
+        if [[ ${words[2]} == -m ]] || ! hash "${words[0]}" 2>/dev/null; then
+            if [[ $1 == check ]]; then report_each manual "For SELinux, run \`${words[*]}\`."; fi
+        elif [[ $1 == check ]]; then
+            add_problem "SELinux needs \`${words[*]}\`"
+        elif ! "${words[@]}" &>/dev/null; then
+            report_each manual "For SELinux, run \`${words[*]}\`."
         fi
-        report manual "SELinux can block $service. Run \`${words[*]}\`." "$node: run \`${words[*]}\` for SELinux"
     done < <(list_selinux_commands)
 }
 
@@ -322,17 +302,13 @@ forget_service() { # whose files are gone
     esac &>/dev/null || true
 }
 
-is_service_manager_running() {
-    case $service_manager in
-        supervisor) [[ $has_service_manager ]] || supervisorctl pid &>/dev/null ;;
-        none) false ;;
-        *) [[ -d /run/systemd/system ]] ;;
-    esac
-}
-
 find_service_manager() {
     has_service_manager=''
-    if [[ ! $root ]] && is_service_manager_running; then has_service_manager=1; fi
+    [[ ! $root ]] || return 0
+    case $service_manager in
+        supervisor) if supervisorctl pid &>/dev/null; then has_service_manager=1; fi ;;
+        systemd | nginx | haproxy) if [[ -d /run/systemd/system ]]; then has_service_manager=1; fi ;;
+    esac
 }
 
 find_process() { # [PID]
@@ -395,10 +371,12 @@ reload_or_restart() { # reload|restart: false if the service doesn't run well af
 
 describe_log() { # LOG: first the line that says why a program failed, then the last lines
     local pattern cause lines
-    lines=$(grep -vE '\[(INFO|DEBUG|TRACE)\]|^==> (Starting|Consul agent|Log data)|^ *$' <<<"$1") || true
+    # Consul continues a long error in indented lines. The other indented lines are its banner.
+    lines=$(sed -zE 's/\n  (error=|\| ?(\\t)?)/ /g' <<<"$1" |
+        grep -vE '\[(INFO|DEBUG|TRACE)\]|^==> (Starting|Consul agent|Log data)|^ {4}|^ *$') || true
     # From the most to the least specific. The last lines are usually systemd's, and say only that it failed.
     for pattern in 'Error starting|Reload config failed|^==> |^panic|\[emerg\]|Failed at step' \
-        '\[(ERROR|ERR|ALERT)\]' '^[^ ]*[^e]: |[Ee]rror' .; do
+        '\[(ERROR|ERR|ALERT)\]' '[Ee]rror' .; do
         cause=$(grep -E "$pattern" <<<"$lines" | tail -n 1) || true
         [[ ! $cause ]] || break
     done
@@ -454,9 +432,7 @@ unload_firewall() { # TOOL NAME, after its files are gone. The unit of nftables 
     fi
 }
 
-reload_systemd() {
-    if [[ -d /run/systemd/system ]]; then systemctl daemon-reload; fi
-}
+reload_systemd() { if [[ -d /run/systemd/system ]]; then systemctl daemon-reload; fi; }
 
 start_extra_unit() { # NAME
     if [[ $1 == "$unit-firewall.service" ]]; then
@@ -466,24 +442,16 @@ start_extra_unit() { # NAME
     fi &>/dev/null
 }
 
-list_other_units() { # LINES OTHER-LINES: the extra units that only the first list has
-    local name kind
-    while read -r name kind; do
-        if [[ $name && $'\n'$2 != *$'\n'"$name "* ]]; then echo "$name $kind"; fi
-    done <<<"$1"
-}
+list_other_units() { grep -vFx -e "$2" <<<"$1" || true; } # LINES OTHER-LINES: those that only the first list has
 
 release_units() { # dedicated|shared LINES: dedicated ones before their files are removed, shared ones afterwards
     local name kind
+    [[ $has_service_manager ]] || return 0
     while read -r name kind; do
-        if [[ $kind != "$1" ]]; then
-            continue
-        elif [[ $kind == dedicated ]]; then
-            systemctl disable --quiet --now "$name" || true
-            systemctl reset-failed "$name" || true
-        else
-            systemctl try-restart "$name" || true
-        fi 2>/dev/null
+        case $1:$kind in
+            dedicated:dedicated) systemctl disable --quiet --now "$name" && systemctl reset-failed "$name" ;;
+            shared:shared) systemctl try-restart "$name" ;;
+        esac 2>/dev/null || true
     done <<<"$2"
 }
 
@@ -584,9 +552,8 @@ list_files() {
     done <<<"${installed[parent]-}"
     for kind in file secret_file; do
         while read -r mode owner group effect path; do
-            if [[ ! $path ]]; then
-                continue
-            elif [[ $kind == file || -f $host_dir/rootfs$path ]]; then
+            [[ $path ]] || continue
+            if [[ $kind == file || -f $host_dir/rootfs$path ]]; then
                 add_path "$kind" "$host_dir/rootfs$path" "$mode" "$owner" "$group" "$effect" "$path"
             else
                 kinds[$path]=foreign # another program keeps it
@@ -601,9 +568,8 @@ read_secrets() {
         if [[ $path && ${kinds[$path]} == foreign && ! -e $root$path ]]; then missing+=" $path"; fi
     done <<<"${conf[secret_file]-}"
     while read -r name path; do
-        if [[ ! $name ]]; then
-            continue
-        elif [[ $path ]]; then
+        [[ $name ]] || continue
+        if [[ $path ]]; then
             read_text "$host_dir/rootfs$path" value
             if [[ ! $value ]]; then read_text "$root$path" value; fi
         else
@@ -614,9 +580,7 @@ read_secrets() {
         value=${value//\\/\\\\}
         if [[ $value ]]; then secrets[$name]=${value//\"/\\\"}; fi
     done <<<"${conf[secret]-}"
-    if [[ $missing ]]; then
-        fail "neither $host_dir nor this host has these secrets:$missing. 'consulgen secrets' creates them."
-    fi
+    [[ ! $missing ]] || fail "neither $host_dir nor this host has these secrets:$missing. Run 'consulgen secrets'."
 }
 
 list_secrets() {
@@ -659,11 +623,7 @@ fill_app_files() { # @token@ stands for the app's token, which is in secrets/app
 
 stamp_of() { stat -Lc %i:%s:%Z "$1" 2>/dev/null || true; } # FILE: changes whenever the file does
 
-explain_binary() { # PROGRAM: why it isn't the version that we need
-    local output
-    output=$(timeout 60 "$1" version 2>&1) || true
-    echo "\`$1 version\` says: ${output%%$'\n'*}"
-}
+explain_binary() { echo "\`$1 version\` says: $(timeout 60 "$1" version 2>&1 | sed -n 1p)"; } # PROGRAM
 
 # False if the binary differs from the one that an earlier run installed for this version.
 verify_binary() {
@@ -697,9 +657,7 @@ list_binary() {
         [[ $found == "$version" ]] || fail "$binary is Consul $found, but the inventory has $version. Install $version."
         return 0
     fi
-    if [[ $found == "$version" && ! $binary -ef $next ]] && verify_binary "$binary"; then
-        return 0
-    fi
+    if [[ $found == "$version" && ! $binary -ef $next ]] && verify_binary "$binary"; then return; fi
     if [[ $found && ! -L $binary ]] && { dpkg -S "$binary" || rpm -qf "$binary"; } &>/dev/null; then
         fail "$binary is Consul $found from a package, but the inventory has $version. Set consul.install: external."
     fi
@@ -864,10 +822,8 @@ compare_host() {
     compare_files
     if [[ $is_takeover ]]; then list_old_files; fi
     compare_service
-    if [[ ! $is_occupied ]]; then
-        compare_keyring
-        compare_saved_tokens
-    fi
+    compare_keyring
+    compare_saved_tokens
     compare_units
     configure_selinux check
     if [[ ${installed[node]-} && ! ${installed[cluster_id]-} && ${packed[cluster_id]-} ]]; then
@@ -902,9 +858,8 @@ compare_files() {
 }
 
 compare_directory() { # PATH ATTRIBUTES
-    if [[ $2 == "${attributes[$1]}" || (-L $root$1 && $1 == "$data_dir") ]]; then
-        return
-    elif [[ ${installed[node]-} || ($is_takeover && $2) ]]; then
+    [[ $2 != "${attributes[$1]}" && ! (-L $root$1 && $1 == "$data_dir") ]] || return 0
+    if [[ ${installed[node]-} || ($is_takeover && $2) ]]; then
         add_problem "the directory $1 needs another owner or mode"
     fi
 }
@@ -923,9 +878,8 @@ compare_file() { # PATH ATTRIBUTES
 
 require_effect() { # EFFECT PATH, of a file that changes
     local name old
-    if [[ $1 == none ]]; then
-        return
-    elif [[ $1 != @(reload|restart) ]]; then
+    [[ $1 != none ]] || return 0
+    if [[ $1 != @(reload|restart) ]]; then
         stale_units[$1]=1
         return
     fi
@@ -962,7 +916,7 @@ compare_service() {
 
 compare_running_binary() {
     local program=/proc/${process%:*}/exe
-    if [[ $program -ef $binary && ! ${kinds[$binary]-} ]]; then
+    if [[ $program -ef $binary && ! ${kinds[$binary]-}$needs_binary ]]; then
         running_version=$version
     elif [[ $(readlink "$program") == */@(consul|"${binary##*/}")*([^/]) ]]; then
         running_version=$(version_of "$program")
@@ -992,7 +946,6 @@ compare_keyring() {
     elif [[ ${option[keyring]-} == reset ]]; then
         add_problem 'the keyring lacks the gossip key' restart
     elif [[ $subcommand == check ]]; then
-        report keyring stale
         add_problem 'the keyring lacks the gossip key'
     else
         fail "the keyring lacks the gossip key. Run 'consul keyring -install' first, or pass --keyring reset."
@@ -1000,32 +953,23 @@ compare_keyring() {
 }
 
 # Consul prefers a token that `consul acl set-agent-token` has saved to the one in its configuration.
-has_saved_token() { # [NAME...]: by default, of all tokens that the configuration has
+compare_saved_tokens() {
     local saved name
     read_text "$root${old_data_dir:-/nonexistent}/acl-tokens.json" saved
-    for name in ${1:-${conf[configured_token]-}}; do
-        if [[ $saved =~ \"$name\":\ *\"[^\"] ]]; then return 0; fi
-    done
-    return 1
-}
-
-compare_saved_tokens() {
-    local name
     for name in ${conf[configured_token]-}; do
-        if has_saved_token "$name"; then add_problem "a saved $name token overrides the configured one" reload; fi
+        [[ $saved =~ \"$name\":\ *\"[^\"] ]] || continue
+        has_saved_tokens=1
+        add_problem "a saved $name token overrides the configured one" reload
     done
 }
 
 show_difference() { # PATH: never the content of secrets, or of files that we didn't write
-    local line
     [[ ${kinds[$1]} == file ]] || return 0
     if [[ -e $root$1 && ${installed[file]-}$'\n' != *" $1"$'\n'* ]]; then
         report diff "$1 replaces a file that ConsulGen didn't write" "  It replaces a file that ConsulGen didn't write."
-        return
+    else
+        report_each diff "$(hide_secrets "$(diff -uN --label "$1" --label "$1" "$root$1" "${sources[$1]}")")"
     fi
-    while IFS= read -r line; do
-        if [[ $line ]]; then report diff "$line" "$line"; fi
-    done <<<"$(hide_secrets "$(diff -uN --label "$1" --label "$1" "$root$1" "${sources[$1]}")")"
 }
 
 report_differences() { # [would]
@@ -1078,10 +1022,8 @@ validate_configuration() {
         fi
     done
     ulimit -Sn "$(ulimit -Hn)" # Consul compares its limits with that of open files, which its unit raises.
-    if ! output=$(timeout 60 "$program" validate "$copy" 2>&1); then
-        output=${output//"$copy"/"$config_dir"}
-        fail "Consul rejects the new configuration; nothing was changed: $output"
-    fi
+    output=$(timeout 60 "$program" validate "$copy" 2>&1) ||
+        fail "Consul rejects the new configuration; nothing was changed: ${output//"$copy"/"$config_dir"}"
 }
 
 # --- What apply can't repair. Each list_ function prints a line with the cause and the fix for every finding. ---
@@ -1204,16 +1146,14 @@ create_directory() { # PATH
             top=$above as_owner=(setpriv --reuid "$uid" --regid "$gid" --clear-groups)
         fi
     done
-    if [[ $top && ${kinds[$1]} == parent ]]; then # What is below it creates it, as its owner.
+    if [[ $top && ${kinds[$1]} == parent ]]; then # The owner of what is below it creates it.
         kinds[$1]=unrecorded
         return
     fi
     (umask 022 && cd "$root$top/" && "${as_owner[@]}" install -d -m "$mode" ".${1#"$top"}") ||
         fail "cannot create $1${top:+ as its owner. Create it yourself: other users can write to $top}"
-    if [[ $EUID == 0 && ! $top ]]; then
-        chown "$uid:$gid" "$root$1"
-        if [[ -g $root$1 ]]; then chmod g-s "$root$1"; fi # It inherits that from its parent.
-    fi
+    if [[ $EUID == 0 && ! $top ]]; then chown "$uid:$gid" "$root$1"; fi
+    if [[ -g $root$1 && ! $top ]]; then chmod g-s "$root$1"; fi # It inherits that from its parent.
 }
 
 create_directories() {
@@ -1284,9 +1224,7 @@ write_record() { # [NAME=VALUE...]
             "has_gossip_key=${conf[gossip_key]+1}${conf[gossip_secret]+1}" "binary_checksum=$binary_checksum" "$@"
         if [[ $binary && ! $root && $service_manager != none ]]; then echo "binary_stamp=$(stamp_of "$binary")"; fi
         if [[ ${installed[had_data]-} ]] || has_raft_data "$data_dir"; then echo had_data=yes; fi
-        while IFS= read -r name; do
-            if [[ $name ]]; then echo "extra_unit=$name"; fi
-        done <<<"${conf[extra_unit]-}"
+        grep ^extra_unit= "$host_dir/install.conf" || true
         for path in "${paths[@]}"; do
             case ${kinds[$path]} in
                 parent) echo "parent=$path" ;;
@@ -1298,23 +1236,23 @@ write_record() { # [NAME=VALUE...]
     if [[ $old_record != "$record" ]]; then rm -f "${old_record%state}"{state,firewall,backup,rollback}; fi
 }
 
+must_stop() { is_moving || [[ ${option[keyring]} == reset ]]; }
+
 change_files() {
     local path dropped_units
     dropped_units=$(list_other_units "${installed[extra_unit]-}" "${conf[extra_unit]-}")
-    if is_moving || [[ ${option[keyring]} == reset ]]; then
-        if [[ $has_service_manager && $old_service_manager != @(nginx|none) ]]; then
-            with_old_service control disable &>/dev/null || true
-        fi
+    if must_stop && [[ $has_service_manager && $old_service_manager != @(nginx|none) ]]; then
+        with_old_service control disable &>/dev/null || true
     fi
     if [[ $old_data_dir != "$data_dir" ]]; then move_data "$old_data_dir" "$data_dir"; fi
     if [[ ${option[keyring]} == reset ]]; then rm -f "$root$data_dir"/serf/{local,remote}.keyring; fi
-    if old_data_dir=$data_dir has_saved_token; then delete_saved_tokens; fi
+    if [[ $has_saved_tokens ]]; then delete_saved_tokens; fi
     if changes_backup; then rm -f "$state_dir/$unit.backup"; fi
-    if [[ $has_service_manager ]]; then release_units dedicated "$dropped_units"; fi
+    release_units dedicated "$dropped_units"
     for path in "${removed[@]}"; do give_back "$path"; done
-    if [[ $has_service_manager ]]; then
-        release_units shared "$dropped_units"
-        if [[ $old_service_manager/$old_service != "$service_manager/$service" ]]; then forget_service; fi
+    release_units shared "$dropped_units"
+    if [[ $has_service_manager && $old_service_manager/$old_service != "$service_manager/$service" ]]; then
+        forget_service
     fi
     keep_originals
     write_files
@@ -1344,7 +1282,7 @@ commit_upgrade() {
 }
 
 apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
-    local started=$SECONDS notes=()
+    local started=$SECONDS cause notes=()
     list_new_parents
     keep_old_binary
     if [[ ! ${installed[node]-} ]]; then archive_old_files; fi
@@ -1355,18 +1293,16 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
     if [[ $1 ]]; then
         commit_upgrade
         if ! reload_or_restart "${1/#start/restart}" >"$work_dir/cause"; then
-            if [[ -s $work_dir/cause ]]; then fail "$service did not $1: $(<"$work_dir/cause")"; fi
-            fail "$service did not $1: $(describe_log "$(control log $((SECONDS - started + 1)))")"
+            read_text "$work_dir/cause" cause
+            fail "$service did not $1: ${cause:-$(describe_log "$(control log $((SECONDS - started + 1)))")}"
         fi
     fi
     if [[ $2 ]]; then notes+=("pending=$process $2"); fi
     if [[ $upgraded_from && ${option[keep-rollback]-} ]]; then notes+=("upgraded_from=$upgraded_from"); fi
     write_record "${notes[@]}"
-    if [[ ${option[keep-rollback]-} && -e $undo ]]; then
-        mv "$undo" "$state_dir/$unit.rollback"
-    else
-        rm -f "$undo" "$state_dir/$unit.rollback"
-    fi
+    rm -f "$state_dir/$unit.rollback"
+    if [[ ${option[keep-rollback]-} && -e $undo ]]; then mv "$undo" "$state_dir/$unit.rollback"; fi
+    rm -f "$undo"
     upgraded_from=''
 }
 
@@ -1377,13 +1313,13 @@ remove_host() {
         find_process
         [[ ! $process ]] || fail "$service did not stop"
     fi
-    if [[ $has_service_manager ]]; then release_units dedicated "${installed[extra_unit]-}"; fi
+    release_units dedicated "${installed[extra_unit]-}"
     while read -r _ path; do
         if [[ $path ]]; then give_back "$path"; fi
     done <<<"${installed[file]-}"
     remove_empty_directories "${installed[parent]-}"
+    release_units shared "${installed[extra_unit]-}"
     if [[ $has_service_manager ]]; then
-        release_units shared "${installed[extra_unit]-}"
         forget_service
         reload_systemd
         unload_firewall "${installed[firewall]}" "${installed[firewall_name]}"
@@ -1405,11 +1341,9 @@ clean_machine() { # Nothing needs Consul here any more. Snapshots stay, because 
     if [[ -e $state_dir/programs ]]; then mapfile -t programs <"$state_dir/programs"; fi
     rm -f -- "${programs[@]/#/$root}" "$state_dir"/{programs,*.lock,*.deployment}
     if [[ -L $link && ! -e $link ]]; then rm -f "$link"; fi
-    if [[ -d $state_dir/originals ]]; then
-        while IFS= read -rd '' path; do
-            if [[ ! -e $root/$path ]]; then give_back "/$path"; fi
-        done < <(find "$state_dir/originals" ! -type d -printf '%P\0')
-    fi
+    while IFS= read -r path; do
+        if [[ ! -e $root$path ]]; then give_back "$path"; fi
+    done < <(find "$state_dir/originals" ! -type d -printf '/%P\n' 2>/dev/null)
 }
 
 # --- The way back: the files that were there before ours, and the state before a change ---
@@ -1459,15 +1393,16 @@ save_undo() { # an archive of the old files, with a list of what else a rollback
     while IFS= read -r path; do
         if [[ $path ]]; then touched+=("$STATE_DIR/originals$path"); fi
     done < <(list_originals && printf '%s\n' "${removed[@]}")
-    if has_saved_token; then touched+=("$old_data_dir/acl-tokens.json"); fi
+    if [[ $has_saved_tokens ]]; then touched+=("$old_data_dir/acl-tokens.json"); fi
     {
         printf '%s\n' "process=$process" "service_manager=$old_service_manager" "service=$old_service" \
             "data_dir=$old_data_dir" "new_service_manager=$service_manager" "new_service=$service" \
-            "new_data_dir=$data_dir" "version=${running_version:-${installed[version]-}}" "admit=${option[admit]-}"
+            "new_data_dir=$data_dir" "version=${running_version:-${installed[version]-}}" "admit=${option[admit]-}" \
+            "record=$old_record"
         if [[ $has_service_manager && ! $process && $old_service_manager == systemd ]]; then
             if systemctl is-enabled "$old_service" &>/dev/null; then echo is_enabled=1; fi
         fi
-        list_other_units "${conf[extra_unit]-}" "${installed[extra_unit]-}" | sed 's/^/new_unit=/'
+        list_other_units "${conf[extra_unit]-}" "${installed[extra_unit]-}" | sed -n 's/^./new_unit=&/p'
         while read -r name _; do
             if [[ $name && ${stale_units[$name]-} ]]; then echo "old_unit=$name"; fi
         done <<<"${installed[extra_unit]-}"
@@ -1482,18 +1417,18 @@ save_undo() { # an archive of the old files, with a list of what else a rollback
     mv "$work_dir/undo" "$undo"
 }
 
-restore_extra_units() { # NAMES: with the firewall and the temporary addresses of the restored record
+restore_extra_units() { # NAMES RECORD ADDRESSES: the record has their firewall
     local name
-    local -A conf=()
-    read_settings "$old_record" conf
+    local -A conf=() option=([admit]=$3)
+    read_settings "$2" conf
     reload_systemd
     for name in $1; do
-        unit=${conf[unit]-$unit} start_extra_unit "$name" || warn "$(describe_unit_failure "$name")"
+        unit=${conf[unit]} start_extra_unit "$name" || warn "$(describe_unit_failure "$name")"
     done
 }
 
 roll_back() { # to the old files, and to the service as it was with them. False if that doesn't run.
-    local path service_manager service action=restart
+    local path service_manager service action=restart status=0
     local -A saved=()
     read_settings <(tar -xOf "$undo" ".$STATE_DIR/$unit.new/list") saved
     service_manager=${saved[new_service_manager]-} service=${saved[new_service]-}
@@ -1512,40 +1447,34 @@ roll_back() { # to the old files, and to the service as it was with them. False 
         if [[ $path ]]; then rm -f "$root$path"; fi
     done <<<"${saved[new_file]-}"
     remove_empty_directories "${saved[new_directory]-}"
-    if ! (umask 022 && tar -C "$root/" -xpf "$undo"); then
-        warn "the old files could not be restored. They are in $undo."
-        return 1
-    fi
+    (umask 022 && tar -C "$root/" -xpf "$undo") || fail "the old files could not be restored. They are in $undo."
     if [[ $has_service_manager ]]; then
         service_manager=${saved[service_manager]} service=${saved[service]}
         release_units shared "${saved[new_unit]-}"
-        option[admit]=${option[admit]-${saved[admit]}}
-        restore_extra_units "${saved[old_unit]-}"
+        restore_extra_units "${saved[old_unit]-}" "${saved[record]}" "${saved[admit]}"
         if [[ ${saved[is_enabled]-} ]]; then systemctl enable "$service" &>/dev/null || true; fi
         find_process
         if [[ $process == "${saved[process]}" ]]; then action=reload; fi
         if [[ ${saved[process]} ]] && ! reload_or_restart $action >/dev/null; then
-            rm -f "$undo"
             report_failed_rollback "${saved[version]}"
-            return 1
+            status=1
         fi
     fi
     rm -f "$undo"
+    return $status
 }
 
-describe_service() {
+describe_service() { # [HOW IT RUNS]
     find_process
-    if [[ $process ]]; then echo "$service runs"; else echo "$service is down"; fi
+    if [[ $process ]]; then echo "$service runs${1-}"; else echo "$service is down"; fi
 }
 
 report_failed_rollback() { # THE VERSION THAT RAN BEFORE
-    local message
-    message="the old files are back, but $(describe_service)"
-    if [[ $message == *runs ]]; then message+=" and doesn't work with them"; fi
+    local fix=''
     if [[ ${conf[install]-} == external && $1 && $1 != "$version" ]]; then
-        message+=". Consul $1 ran before: install it again, and set consul.version to $1"
+        fix=" Consul $1 ran before: install it again, and set consul.version to $1."
     fi
-    warn "$message."
+    warn "the old files are back, but $(describe_service ' with errors').$fix"
 }
 
 describe_upgrade() { # THE VERSION THAT RAN BEFORE
@@ -1557,12 +1486,10 @@ describe_upgrade() { # THE VERSION THAT RAN BEFORE
 
 # --- The subcommands ---
 
-run_check() { compare_and_change preview; }
+run_check() { run_apply preview; }
 
-run_apply() { compare_and_change ''; }
-
-compare_and_change() { # IS-PREVIEW
-    local is_preview=$1 action='' pending='' is_different count files=files would summary foreign=() path broken=''
+run_apply() { # [preview]
+    local is_preview=${1-} action='' pending='' is_different broken='' foreign=() path
     find_current_state
     if [[ ! $is_preview ]]; then create_user; fi
     compare_host
@@ -1578,9 +1505,7 @@ compare_and_change() { # IS-PREVIEW
         action=start
     fi
     if [[ ${option[no-start]-} && $process ]]; then
-        if is_moving || [[ ${option[keyring]} == reset ]]; then
-            fail "$service must stop for this. Leave out --no-start."
-        fi
+        if must_stop; then fail "$service must stop for this. Leave out --no-start."; fi
         pending=$action action=''
     elif [[ $action == restart && $role == server && ! ${option[restart]-} ]]; then
         # A server keeps its old files until it may restart: it could crash meanwhile, and nobody would bring them back.
@@ -1599,18 +1524,10 @@ compare_and_change() { # IS-PREVIEW
     if [[ $subcommand == check ]]; then
         if [[ ${foreign[*]} ]]; then broken=$(list_security_overrides "${foreign[@]}"); fi
         if [[ ! $is_different$broken && ${conf[dns_forward]-} ]]; then broken=$(list_dns_failure); fi
-        while IFS= read -r path; do
-            if [[ $path ]]; then report broken "$path" "$path"; fi
-        done <<<"$broken"
+        report_each broken "$broken"
     fi
-
     if [[ $is_different ]]; then
-        count=$((${#changed[@]} + ${#removed[@]})) would=${is_preview:+would be }
-        if ((count == 1)); then files='file'; fi
-        report action "${action:-files}"
-        if [[ $pending ]]; then report pending "$pending"; fi
-        summary="$count $files ${would}changed${action:+, $service $would${action}ed}"
-        report_summary "$summary${pending:+, $service needs a $pending}"
+        report_actions "$action" "$pending" "${is_preview:+would be }"
     elif [[ $broken ]]; then
         report_summary 'needs a repair by hand'
     else
@@ -1619,9 +1536,18 @@ compare_and_change() { # IS-PREVIEW
     if [[ $subcommand == check && $is_different$broken ]]; then exit 3; fi
 }
 
+report_actions() { # ACTION PENDING-ACTION ['would be ']
+    local count=$((${#changed[@]} + ${#removed[@]})) files=files
+    if ((count == 1)); then files='file'; fi
+    report action "${1:-files}"
+    if [[ $2 ]]; then report pending "$2"; fi
+    report_summary "$count $files ${3}changed${1:+, $service $3${1}ed}${2:+, $service needs a $2}"
+}
+
 run_rollback() {
-    if [[ ${installed[upgraded_from]-}${installed[unfinished_upgrade_from]-} && ! -e $state_dir/$unit.rollback ]]; then
-        fail "$(describe_upgrade "${installed[upgraded_from]-${installed[unfinished_upgrade_from]}}")"
+    local earlier=${installed[upgraded_from]-${installed[unfinished_upgrade_from]-}}
+    if [[ $earlier ]]; then
+        fail "$(describe_upgrade "$earlier")"
     elif [[ ! -e $state_dir/$unit.rollback ]] || has_other_host; then
         report_summary 'nothing to roll back'
         return
@@ -1633,20 +1559,22 @@ run_rollback() {
 
 run_firewall() {
     if has_other_host; then fail_for_other_host; fi
-    if [[ ! ${conf[firewall]-} ]]; then
-        report_summary 'no firewall'
-        return
+    if [[ ${conf[firewall]-} ]]; then
+        list_files
+        changed=("${conf[firewall_rules]}")
+        validate_firewall
+        write_files
     fi
-    list_files
-    changed=("${conf[firewall_rules]}")
-    validate_firewall
-    write_files
-    if [[ ! $has_service_manager ]]; then
-        report_summary 'firewall rules installed'
-        return
+    load_firewall_and_report
+}
+
+load_firewall_and_report() {
+    if [[ $has_service_manager && ${conf[firewall]-} ]]; then
+        load_firewall 2>/dev/null || fail "$(describe_unit_failure "$unit-firewall.service")"
+        report_summary 'firewall rules loaded'
+    else
+        report_summary 'no firewall to load'
     fi
-    load_firewall 2>/dev/null || fail "$(describe_unit_failure "$unit-firewall.service")"
-    report_summary 'firewall rules loaded'
 }
 
 # The bundle no longer has the host for these two, so they work with the record.
@@ -1664,12 +1592,7 @@ use_record() {
 run_admit() { # Until a host leaves, new hosts must reach it.
     use_record
     conf[firewall]=${installed[firewall]} conf[firewall_name]=${installed[firewall_name]}
-    if [[ ! $has_service_manager || ! ${conf[firewall]} ]]; then
-        report_summary 'no firewall'
-        return
-    fi
-    load_firewall 2>/dev/null || fail "$(describe_unit_failure "$unit-firewall.service")"
-    report_summary 'firewall rules loaded'
+    load_firewall_and_report
 }
 
 run_remove() {
@@ -1699,9 +1622,8 @@ read_record() {
     fi
     read_settings "$old_record" installed
     id=${installed[cluster_id]-}
-    if [[ ${option[force]-} ]]; then
-        return
-    elif [[ ${installed[cluster]-${conf[cluster]}} != "${conf[cluster]}" ]]; then
+    [[ ! ${option[force]-} ]] || return 0
+    if [[ ${installed[cluster]-${conf[cluster]}} != "${conf[cluster]}" ]]; then
         if [[ $subcommand != @(remove|admit) ]]; then
             fail "this host belongs to the cluster ${installed[cluster]}, not to ${conf[cluster]}. Nothing was changed."
         fi
@@ -1747,8 +1669,10 @@ find_current_state() {
         old_record=/nonexistent installed=() is_occupied=1
     fi
     find_old_service_in_record
-    [[ ! $is_occupied ]] || return 0
-    if [[ ${installed[node]-} ]]; then
+    if [[ $is_occupied ]]; then
+        old_data_dir='' # The data is the occupant's.
+        return
+    elif [[ ${installed[node]-} ]]; then
         report installed "${installed[datacenter]}/${installed[node]}"
     elif [[ $data_dir && -e $root$data_dir/serf ]]; then
         is_takeover=1
@@ -1804,7 +1728,7 @@ finish() { # STATUS
     trap - EXIT
     trap '' HUP INT TERM PIPE
     print_errors
-    if [[ -e $undo && $subcommand == apply ]] && roll_back; then warn 'the old files are back'; fi
+    if [[ -e $undo && $subcommand == apply ]] && (roll_back); then warn 'the old files are back'; fi
     if [[ $1 != 0 && $subcommand == apply && $unfinished ]]; then warn "$(describe_upgrade "$unfinished")"; fi
     print_errors
     exec 2>&3
