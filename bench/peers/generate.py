@@ -10,7 +10,7 @@ import jinja2
 import yaml
 
 SCRIPT = os.path.join(
-    os.path.dirname(os.path.abspath(__file__)), '..', '..', 'src', 'ConsulGen.Core', 'Emitters', 'Install', 'install.sh'
+    os.path.dirname(os.path.abspath(__file__)), '..', '..', 'output', 'ha-lb', 'install.sh'
 )
 
 UNIT = """\
