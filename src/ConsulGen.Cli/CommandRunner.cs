@@ -18,6 +18,10 @@ internal static class CommandRunner
         {
             return Fail(context, e.Message, ExitCode.Usage);
         }
+        catch (DeployException e)
+        {
+            return Fail(context, e.Message, ExitCode.GateFails, e.Details.Length == 0 ? "" : "\n" + e.Details);
+        }
         catch (BundleWriteException e)
         {
             return Fail(context, e.Message, ExitCode.Usage);
@@ -44,7 +48,13 @@ internal static class CommandRunner
             settings.AutoHelp = false;
             settings.AutoVersion = false;
         });
-        var result = parser.ParseArguments(args, [.. AllCommands.Options]);
+        // A command that starts Ansible passes on what follows --.
+        var launchers = AllCommands.Options.Where(type => type.IsAssignableTo(typeof(LauncherOptions)));
+        var hasRest = args.Contains("--") && launchers.Any(type => ProgramUsage.Verb(type).Name == args[0]);
+        var end = hasRest ? Array.IndexOf(args, "--") : args.Length;
+        var result = parser.ParseArguments(args[..end], [.. AllCommands.Options]);
+        if (result.Value is LauncherOptions launcher)
+            launcher.AnsibleArguments = [.. args.Skip(end + 1)];
         return result.Value is CommandOptions options
             ? Run(options, context)
             : Explain(args, [.. result.Errors], context);

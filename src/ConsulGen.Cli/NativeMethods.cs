@@ -62,6 +62,28 @@ internal static class NativeMethods
         return !OperatingSystem.IsWindows() && Poll(ref request, 1, 0) > 0 && (request.Happened & Broken) != 0;
     }
 
+    /// <summary>
+    /// Calls a function that starts a process, which then never gets the terminal's Ctrl-C. It stays in the foreground,
+    /// so it can still ask for passwords. Unlike an ignored signal, a blocked one stays so if it installs a handler.
+    /// </summary>
+    public static T WithInterruptBlocked<T>(Func<T> start)
+    {
+        if (OperatingSystem.IsWindows())
+            return start();
+        var (block, setMask) = OperatingSystem.IsLinux() ? (0, 2) : (1, 3); // SIG_BLOCK and SIG_SETMASK
+        var (interrupt, before) = (new ulong[16], new ulong[16]);
+        interrupt[0] = 1 << 1; // SIGINT is 2
+        _ = SetSignalMask(block, interrupt, before);
+        try
+        {
+            return start();
+        }
+        finally
+        {
+            _ = SetSignalMask(setMask, before, null);
+        }
+    }
+
     private static bool TryOnLinux(Func<int> call)
     {
         try
@@ -93,6 +115,9 @@ internal static class NativeMethods
 
     [DllImport("libc", EntryPoint = "poll")]
     private static extern int Poll(ref PollRequest request, nint count, int milliseconds);
+
+    [DllImport("libc", EntryPoint = "pthread_sigmask")]
+    private static extern int SetSignalMask(int how, ulong[] signals, [Out] ulong[]? before);
 
     private readonly record struct PollRequest(int Descriptor, short Events, short Happened);
 }

@@ -34,6 +34,12 @@ public sealed record Compilation
     /// <summary>Whether its files are those of agents. These can have secrets at other positions too.</summary>
     public bool IsOfAgentFiles { get; private init; }
 
+    /// <summary>Null if the input isn't valid YAML.</summary>
+    public InventorySource? Source { get; private init; }
+
+    /// <summary>The new content of the files of <c>hosts_from</c>. Empty unless the hosts were exported.</summary>
+    public ImmutableArray<SourceText> HostExports { get; private init; } = [];
+
     private SecretFinder? Secrets { get; init; }
 
     private FileReader? Reader { get; init; }
@@ -63,16 +69,18 @@ public sealed record Compilation
     /// <param name="lint">False for commands that only show the topology. Findings then include only mistakes that
     /// affect it, such as unknown keys.</param>
     /// <param name="expected">Files that get a finding if nothing names them.</param>
+    /// <param name="export">Exports the hosts from Ansible again. Only <c>prepare</c> and <c>apply</c> do.</param>
     public static Compilation Run(
         IReadOnlyList<SourceText> sources,
         string defaultName,
         Profile profile = Profile.Default,
         FileReader? read = null,
         bool lint = true,
-        IEnumerable<SourceText>? expected = null
+        IEnumerable<SourceText>? expected = null,
+        AnsibleExporter? export = null
     )
     {
-        var (findings, files) = (new FindingBag(), new ReferencedFiles(read));
+        var (findings, files) = (new FindingBag(), new ReferencedFiles(read) { Export = export });
         var document = new InventoryDocument(files, findings);
         var root = document.Read(sources);
         ImmutableArray<SourceText> yaml = [.. document.Bases, .. sources.Where(s => !document.Bases.Any(s.IsSameFile))];
@@ -120,6 +128,8 @@ public sealed record Compilation
             Findings = [.. shown],
             Inventory = inventory,
             Topology = topology,
+            Source = new InventorySource(root, inventory.Name, files, secrets.Spans),
+            HostExports = [.. document.HostExports],
             Files = [.. used.DistinctBy(file => file.Location)],
             SecretSpans = secrets.Spans,
             Secrets = secrets,
@@ -195,7 +205,7 @@ public sealed record Compilation
         return shown.FirstOrDefault(f => f.Rule == Limits.Rule) is { } tooLarge ? [tooLarge] : shown;
     }
 
-    /// <summary>Null if the inventory or its result is too large. The YAML tree isn't needed afterwards.</summary>
+    /// <summary>Null if the inventory or its result is too large.</summary>
     private static (SecretFinder Secrets, Inventory Inventory, Topology Topology)? Read(
         YamlMapping root,
         string defaultName,
@@ -208,7 +218,6 @@ public sealed record Compilation
         UnusedSettings.Check(inventory, findings);
         if (!TopologySize.Check(inventory, findings))
             return null;
-        // The tree's last use, so that its memory is free for the topology.
         var secrets = SecretFinder.Find(root);
         var topology = TopologyResolver.Resolve(inventory, findings);
         return Limits.AreExceeded(findings) ? null : (secrets, inventory, topology);
@@ -218,5 +227,12 @@ public sealed record Compilation
     public string WithoutSecrets(string text) => Secrets?.Hide(text) ?? text;
 
     /// <summary>Null if there are errors.</summary>
-    public Bundle? Build() => Topology is null || HasErrors ? null : BundleBuilder.Build(Topology);
+    public Bundle? Build() => Topology is null || HasErrors ? null : BundleBuilder.Build(Topology, Source);
+
+    /// <summary>Resolves the <c>deploy/source.json</c> of an earlier deployment. Null if it can't be read.</summary>
+    public Compilation? CompileDeployed(string source) =>
+        Source?.ParseEarlier(source) is var (inventory, reader)
+        && Run([inventory], DefaultName, read: reader, lint: false) is { Topology: not null } deployed
+            ? deployed
+            : null;
 }

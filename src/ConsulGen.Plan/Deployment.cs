@@ -1,45 +1,35 @@
 namespace ConsulGen.Plan;
 
-/// <summary>The commands that apply a change.</summary>
-/// <param name="Prune">The names for <c>consulgen_prune</c>: everything that the playbook must remove.</param>
-/// <param name="StartsCluster">Whether the playbook needs <c>consulgen_new_cluster=true</c>.</param>
-/// <param name="Commands">For a shell. <c>HOSTS</c> and <c>SECRETS</c> stand for the user's paths.</param>
-public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster, ImmutableArray<string> Commands)
+/// <summary>How to apply a change.</summary>
+/// <param name="Prune">The names for <c>--prune</c>: everything that the deployment must remove.</param>
+/// <param name="StartsCluster">Whether servers start a datacenter that never ran.</param>
+/// <param name="CreatesSecrets">Whether a cluster gets its first secrets.</param>
+/// <param name="Command">The <c>consulgen apply</c> command, for a shell.</param>
+public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster, bool CreatesSecrets, string Command)
 {
-    /// <summary>With more names, the command consents to all removals. Nobody could review or paste them.</summary>
+    /// <summary>With more names, the command confirms all removals. Nobody could review or paste them.</summary>
     private const int MaxNames = 100;
-
-    public bool NeedsSecrets { get; private init; }
-
-    /// <summary>Ansible's pattern for the hosts that change. Null if the playbook must run on all hosts.</summary>
-    public string? Limit { get; private init; }
 
     internal static Deployment Create(TopologyChange change, ClusterObjects objects, string inventory)
     {
         ImmutableArray<string> prune = [.. FindRemovals(change, objects).Distinct(StringComparer.Ordinal)];
         var starts = change.Datacenters.Any(d => !d.IsLive && d.New?.Servers.Any(s => s.IsManaged) is true);
-        var needsSecrets = !change.New.RequiredSecrets.IsEmpty;
-        var commands = new List<string>();
-        if (needsSecrets)
-            commands.Add(
-                Shell.Line("consulgen", "secrets", inventory, "-o", "SECRETS")
-                    + (change.New.RequiredSecrets.Clusters.Any(c => HasFirstSecrets(c, change)) ? " --new-cluster" : "")
-            );
-        commands.Add(Shell.Line("consulgen", "build", inventory));
-        var playbook = DeployCommand.Create(change.New.Name, needsSecrets ? "SECRETS" : null).ToList();
-        var consent = prune.Length > MaxNames ? "true" : string.Join(',', prune);
+        var createsSecrets = change.New.RequiredSecrets.Clusters.Any(c => HasFirstSecrets(c, change));
+        List<string> words = ["consulgen", "apply", inventory];
         if (!prune.IsEmpty)
-            playbook.AddRange(["-e", DeployCommand.Variable("consulgen_prune", consent)]);
-        if (starts)
-            playbook.AddRange(["-e", "consulgen_new_cluster=true"]);
-        var limit = prune.IsEmpty && !starts ? HostLimit.Create(change, objects) : null;
-        if (limit is not null)
-            playbook.AddRange(["--limit", limit]);
-        return new Deployment(prune, starts, [.. commands, Shell.Line(playbook)])
-        {
-            NeedsSecrets = needsSecrets,
-            Limit = limit,
-        };
+            words.AddRange(["--prune", prune.Length > MaxNames ? "true" : string.Join(',', prune)]);
+        if (starts || createsSecrets)
+            words.Add("--new-cluster");
+        else if (prune.IsEmpty && LeavesMostHostsAlone(change))
+            words.Add("--changed");
+        return new Deployment(prune, starts, createsSecrets, Shell.Line(words));
+    }
+
+    /// <summary>Otherwise, <c>--changed</c> saves little, and doesn't look for drift.</summary>
+    private static bool LeavesMostHostsAlone(TopologyChange change)
+    {
+        var hosts = change.Hosts.Where(h => h.Host.IsManaged).ToList();
+        return hosts.Count(h => h.Update == HostUpdate.None) > hosts.Count / 2;
     }
 
     /// <summary>Unmanaged servers have secrets that only their owners can provide.</summary>

@@ -17,7 +17,11 @@ public static class Planner
         };
         var objects = new ClusterObjects(change);
         var stages = next.HasErrors ? [] : Schedule.Create(change, objects);
-        var acceptances = next.Inventory?.Risks ?? [];
+        ImmutableArray<RiskAcceptance> acceptances =
+        [
+            .. next.Inventory?.Risks ?? [],
+            .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, SourceSpan.None, [], "--accept", null)),
+        ];
         var found = FindRisks((rule, report) => rule.Check(change, report));
         var (risks, accepted) = AcceptedRisks.Split(found, acceptances, settings.Today);
         // The order of a blocked change would only repeat its errors.
@@ -79,6 +83,9 @@ public sealed record PlanSettings
     /// <summary>Whether the old inventory is an earlier revision, so that its default name is the real one.</summary>
     public bool IsSameFile { get; init; }
 
+    /// <summary>The names of risks that are accepted for one run.</summary>
+    public ImmutableArray<string> AcceptedRisks { get; init; } = [];
+
     /// <summary>Such as <c>2027-01-31</c>, to find expired acceptances. Null skips this check.</summary>
     public string? Today { get; init; }
 }
@@ -112,6 +119,9 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
 
     /// <summary>Null if the plan is blocked, or if nothing changes.</summary>
     public Deployment? Deployment { get; init; }
+
+    /// <summary>The Git commit of the old inventory, which the cluster needn't run. Null for a file.</summary>
+    public string? Base { get; init; }
 
     /// <summary>Whether the inventory was deleted.</summary>
     public bool IsDeletion { get; init; }

@@ -213,7 +213,7 @@ test('the plan has the order of a change', async () => {
 
 test('an example opens as a plan, with its command', async () => {
   await page.selectOption('#example', 'next');
-  await page.locator('#plan pre').getByText('consulgen_prune=server1').waitFor();
+  await page.locator('#plan pre').getByText('--prune server1').waitFor();
 });
 
 test('a link opens the same inventory, and its text is never HTML', async () => {

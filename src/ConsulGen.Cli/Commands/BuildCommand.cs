@@ -4,7 +4,7 @@ namespace ConsulGen.Cli;
 
 [Example("consulgen build prod.yml")]
 [Example("consulgen build prod.yml --check")]
-[CommandGroup("Build")]
+[CommandGroup("Check and build")]
 [Verb("build", HelpText = "Check an inventory and write the files for every host.")]
 internal sealed class BuildOptions : CommonOptions
 {

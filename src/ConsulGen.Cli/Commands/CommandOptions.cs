@@ -11,6 +11,10 @@ internal abstract class CommandOptions
     protected const string InventoryHelp =
         "A file, a directory, or - for standard input. Default: " + DefaultInventory + ".";
 
+    protected const string SecretsHelp = "Directory of the secrets. Default: deploy.secrets, or secrets/NAME.";
+
+    protected const string VaultHelp = "Encrypt the secrets with Ansible Vault. Default: Ansible's own setting.";
+
     protected const string ColorHelp = "auto, always or never. NO_COLOR also disables colors.";
 
     [Option('q', "quiet", HelpText = "Hide progress and summaries.")]

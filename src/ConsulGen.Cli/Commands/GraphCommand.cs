@@ -3,7 +3,7 @@ using CommandLine;
 namespace ConsulGen.Cli;
 
 [Example("consulgen graph prod.yml >prod.svg")]
-[CommandGroup("Build")]
+[CommandGroup("Explore")]
 [Verb("graph", HelpText = "Draw the topology.")]
 internal sealed class GraphOptions : CommandOptions
 {

@@ -77,18 +77,7 @@ internal static class InitCommand
         }
 
         context.Note($"Created {path}. Put your hosts into it. Then start the cluster:");
-        PrintNextSteps(path, Compilation.Run([new SourceText(path, text)], "", lint: false).Topology!, context);
+        context.Note("  " + Shell.Line("consulgen", "apply", path));
         return ExitCode.Ok;
-    }
-
-    private static void PrintNextSteps(string path, Topology topology, CliContext context)
-    {
-        var secrets = topology.RequiredSecrets.IsEmpty ? null : $"secrets/{topology.Name}";
-        if (secrets is not null)
-            context.Note("  " + Shell.Line("consulgen", "secrets", path, "-o", secrets, "--new-cluster"));
-        context.Note("  " + Shell.Line("consulgen", "build", path));
-        var deploy = DeployCommand.Create(topology.Name, secrets, $"output/{topology.Name}/deploy/inventory.yml");
-        context.Note("  " + Shell.Line([.. deploy, "-e", "consulgen_new_cluster=true"]));
-        context.Note("If you have an Ansible inventory, pass that to -i instead.");
     }
 }

@@ -3,7 +3,7 @@ using CommandLine;
 namespace ConsulGen.Cli;
 
 [Example("consulgen inspect prod.yml --host server1")]
-[CommandGroup("Build")]
+[CommandGroup("Explore")]
 [Verb("inspect", HelpText = "Show each host's settings and where they come from.")]
 internal sealed class InspectOptions : CommandOptions
 {

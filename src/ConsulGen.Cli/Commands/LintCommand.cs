@@ -5,7 +5,7 @@ namespace ConsulGen.Cli;
 [Example("consulgen lint prod.yml")]
 [Example("consulgen lint prod.yml --profile production --fail-on warning")]
 [Example("consulgen lint consul.d")]
-[CommandGroup("Build")]
+[CommandGroup("Check and build")]
 [Verb("lint", HelpText = "Find mistakes in an inventory, or in a directory of agents' files.")]
 internal sealed class LintOptions : CommonOptions
 {

@@ -4,7 +4,7 @@ namespace ConsulGen.Cli;
 
 [Example("consulgen plan old.yml prod.yml")]
 [Example("consulgen plan --base HEAD prod.yml")]
-[CommandGroup("Change a running cluster")]
+[CommandGroup("Check and build")]
 [Verb("plan", HelpText = "Show what a change does, whether it is safe, and how to apply it.")]
 internal sealed class PlanOptions : CommandOptions
 {
@@ -51,7 +51,7 @@ internal static class PlanCommand
 
     /// <param name="Old">Null for a new inventory.</param>
     /// <param name="New">Null for a deleted one.</param>
-    private sealed record Pair(string Path, Compilation? Old, Compilation? New);
+    private sealed record Pair(string Path, Compilation? Old, Compilation? New, string? Commit = null);
 
     public static int Run(PlanOptions options, CliContext context)
     {
@@ -99,7 +99,7 @@ internal static class PlanCommand
         foreach (var path in paths)
             if (Path.Exists(path) || git.Compile(path) is not { } old)
                 foreach (var found in BaseInventory.Resolve(path, paths, context))
-                    pairs.Add(new Pair(found.Path, git.Compile(found.Path), found.Inventory));
+                    pairs.Add(new Pair(found.Path, git.Compile(found.Path), found.Inventory, git.Abbreviate(path)));
             // A deleted base is no deleted cluster.
             else if (!old.IsIncomplete || old.Topology!.Hosts.Any())
                 pairs.Add(new Pair(path, old, null));
@@ -129,6 +129,7 @@ internal static class PlanCommand
         var plan = pair.New is null
             ? Planner.CreateForDeletion(pair.Old!)
             : Planner.CreatePlan(pair.Old, pair.New, settings);
+        plan = plan is null ? null : plan with { Base = pair.Commit };
         if (isList && plan is { Verdict: Verdict.NoChange, NewWarnings.IsEmpty: true })
             return plan.Verdict;
         var (color, output) = (FindingReport.UseColor(options.Color, context), context.Out);

@@ -2,18 +2,21 @@ using CommandLine;
 
 namespace ConsulGen.Cli;
 
-[Example("consulgen secrets prod.yml -o secrets/prod --new-cluster")]
-[Example("consulgen secrets prod.yml -o secrets/prod --rotate gossip.key")]
-[Example("consulgen secrets prod.yml -o secrets/prod --check")]
-[CommandGroup("Tools")]
+[Example("consulgen secrets prod.yml --new-cluster")]
+[Example("consulgen secrets prod.yml --rotate gossip.key")]
+[Example("consulgen secrets prod.yml --show gossip.key")]
+[Example("consulgen secrets prod.yml --check")]
+[CommandGroup("Check and build")]
 [Verb("secrets", HelpText = "Create, renew or rotate certificates, the gossip key and ACL tokens.")]
 internal sealed class SecretsOptions : CommandOptions
 {
+    public const string DefaultRenewal = "30d";
+
     [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = InventoryHelp)]
     public string Inventory { get; set; } = DefaultInventory;
 
-    [Option('o', "output", Required = true, MetaValue = "DIR", HelpText = "Directory for this inventory's secrets.")]
-    public string Output { get; set; } = "";
+    [Option('o', "output", MetaValue = "DIR", HelpText = SecretsHelp)]
+    public string? Output { get; set; }
 
     [Option("new-cluster", HelpText = "Create the CA, gossip key and management token of a cluster that never ran.")]
     public bool NewCluster { get; set; }
@@ -24,22 +27,25 @@ internal sealed class SecretsOptions : CommandOptions
     [Option("check", HelpText = "Write nothing. Exit with 1 if a secret is missing, damaged or expires soon.")]
     public bool Check { get; set; }
 
+    [Option("show", MetaValue = "NAME", HelpText = "Print one secret, such as management.token or a token's name.")]
+    public string? Show { get; set; }
+
     [Option("rotate", MetaValue = "NAME", HelpText = "Replace one secret: gossip.key, ca, a token or a host's key.")]
     public string? Rotate { get; set; }
 
     [Option("drop-previous", MetaValue = "NAME", HelpText = "Forget the value that this secret had before --rotate.")]
     public string? DropPrevious { get; set; }
 
-    [Option("vault-password-file", MetaValue = "FILE", HelpText = "Encrypt secret files with ansible-vault.")]
+    [Option("vault-password-file", MetaValue = "FILE", HelpText = VaultHelp)]
     public string? VaultPasswordFile { get; set; }
 
     [Option(
         "renew-before",
-        Default = "30d",
+        Default = DefaultRenewal,
         MetaValue = "TIME",
         HelpText = "Renew certificates that expire within this time."
     )]
-    public string RenewBefore { get; set; } = "30d";
+    public string RenewBefore { get; set; } = DefaultRenewal;
 }
 
 internal static class SecretsCommand
@@ -62,11 +68,12 @@ internal static class SecretsCommand
         [
             options.NewCluster,
             options.Check,
+            options.Show is not null,
             options.Rotate is not null,
             options.DropPrevious is not null,
         ];
         if (modes.Count(isSet => isSet) > 1)
-            throw new InputException("Use only one of --new-cluster, --check, --rotate and --drop-previous.");
+            throw new InputException("Use only one of --new-cluster, --check, --show, --rotate and --drop-previous.");
 
         // A bundle's README can't know the inventory's file, and shows this command with the bundle's name.
         if (options.Inventory != "-" && !Path.Exists(options.Inventory) && File.Exists(InventoryInput.DefaultPath))
@@ -84,81 +91,99 @@ internal static class SecretsCommand
             return compilation.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
         }
 
-        if (options.NewCluster && topology.IsImported)
-            throw new InputException(
-                "The inventory has `imported: true`, so its cluster already runs. Take over its secrets with "
-                    + "--from DIRECTORY. If it has never had any, remove that line first."
-            );
-        if (topology.RequiredSecrets.IsEmpty && (options.Rotate ?? options.DropPrevious) is null)
+        // A stranger's pull request can set the path.
+        if (options is { Check: true, Output: null } && DeploySettings.Resolve(topology.Deploy.Secrets) is { } path)
+            CheckInsideRepository(path, options.Inventory);
+        if (topology.RequiredSecrets.IsEmpty && (options.Rotate ?? options.DropPrevious ?? options.Show) is null)
         {
             context.Note("This inventory needs no secrets. The presets gossip, tls and acl would need some.");
             return ExitCode.Ok;
         }
 
-        var run = new SecretsRun(options, renewBefore, topology, context);
-        run.Try(options.Check ? run.Check : run.Update);
+        using var run = new SecretsRun(options, renewBefore, topology, context);
+        if (options.Show is { } name)
+            run.Try(() => context.Out.Write(run.Show(name) + "\n"));
+        else if (options.Check)
+            run.Try(run.Check);
+        else
+        {
+            run.Try(() => run.Update(isRepeatable: false));
+            run.Try(run.Save);
+        }
+
         if (run.Problems.Count > 0)
         {
             PrintProblems(run, context);
             return ExitCode.GateFails;
         }
 
-        PrintChanges(run, context);
-        PrintNextSteps(run, topology, context);
+        if (options.Show is null)
+        {
+            PrintChanges(run, context);
+            PrintNextSteps(run, context);
+        }
+
         return ExitCode.Ok;
     }
 
-    private static void PrintProblems(SecretsRun run, CliContext context)
+    /// <summary>Each kind of change in a line, such as <c>("created", "certificate of web1")</c>.</summary>
+    public static IEnumerable<(string Action, string Subject)> Describe(IEnumerable<SecretsRun.Change> changes)
     {
-        var problems = run.Problems.Distinct().ToList();
-        foreach (var line in problems.Take(MaxProblems).SelectMany(p => $"consulgen: {p}".Split('\n')))
-            context.Error.WriteLine(line);
-        if (problems.Count > MaxProblems)
-            context.Error.WriteLine($"consulgen: And {problems.Count - MaxProblems} more.");
-        context.Note(
-            run.Options.Check ? $"To update the secrets, run: {Command(run.Options)}" : "Nothing was changed."
-        );
-    }
-
-    private static void PrintChanges(SecretsRun run, CliContext context)
-    {
-        foreach (var group in run.Changes.GroupBy(c => c with { Name = "" }, c => c.Name))
+        foreach (var group in changes.GroupBy(c => c with { Name = "" }, c => c.Name))
         {
             var (cluster, action, kind, _, reason) = group.Key;
             var what =
                 group.First() == "" ? kind
                 : group.Count() <= MaxNames ? $"{kind} of {string.Join(", ", group)}"
                 : Quantity.Format(group.Count(), kind);
-            context.Out.WriteLine(
-                $"{action,-10}  {what}{(cluster == "" ? "" : $" in {cluster}")}{(reason is null ? "" : $": {reason}")}"
-            );
+            yield return (action, $"{what}{(cluster == "" ? "" : $" in {cluster}")}{(reason is null ? "" : $": {reason}")}");
         }
+    }
 
+    private static void CheckInsideRepository(string directory, string inventory)
+    {
+        try
+        {
+            LinkPolicy.CheckBelow(LinkPolicy.RepositoryOf(InventoryInput.DirectoryOf(inventory)), directory);
+        }
+        catch (InputException e)
+        {
+            throw new InputException($"--check doesn't read `deploy.secrets`. {e.Message} Name it with --output.");
+        }
+    }
+
+    /// <summary>The lines of the first problems.</summary>
+    public static IEnumerable<string> DescribeProblems(SecretsRun run)
+    {
+        var problems = run.Problems.Distinct().ToList();
+        var lines = problems.Take(MaxProblems).SelectMany(problem => problem.Split('\n'));
+        return problems.Count > MaxProblems ? lines.Append($"And {problems.Count - MaxProblems} more.") : lines;
+    }
+
+    private static void PrintProblems(SecretsRun run, CliContext context)
+    {
+        foreach (var line in DescribeProblems(run))
+            context.Error.WriteLine(line.StartsWith(' ') ? line : $"consulgen: {line}");
+        context.Note(run.Options.Check ? $"To update the secrets, run: {run.Command()}" : "Nothing was changed.");
+    }
+
+    public static void PrintChanges(SecretsRun run, CliContext context)
+    {
+        foreach (var (action, subject) in Describe(run.Changes))
+            context.Out.WriteLine($"{action,-10}  {subject}");
         context.Out.Flush();
         var expiry = run.Clusters.SelectMany(c => c.Store.Entries.Values).Min(e => e.Expires);
         context.Note(
-            $"{run.Options.Output}: {(run.Changes.Count > 0 ? "updated" : "nothing to do")}."
+            $"{run.DirectoryPath}: {(run.Changes.Count > 0 ? "updated" : "nothing to do")}."
                 + (expiry is null ? "" : $" The first certificate expires on {expiry:yyyy-MM-dd}.")
         );
     }
 
-    private static void PrintNextSteps(SecretsRun run, Topology topology, CliContext context)
+    private static void PrintNextSteps(SecretsRun run, CliContext context)
     {
-        var options = run.Options;
         var forgotten = run.Clusters.SelectMany(c => c.Dropped).Count(reference => !IsKeptInCluster(reference));
         if (run.Changes.Count > forgotten)
-        {
-            string[] deploy =
-            [
-                .. DeployCommand.Create(topology.Name, options.Output),
-                .. options.NewCluster ? ["-e", "consulgen_new_cluster=true"] : Array.Empty<string>(),
-                .. VaultOption(options),
-            ];
-            context.Note("Next, build the bundle and deploy it:");
-            context.Note("  " + Shell.Line("consulgen", "build", options.Inventory));
-            context.Note("  " + Shell.Line(deploy));
-        }
-
+            context.Note($"Next, deploy them: {run.ApplyCommand}");
         foreach (var cluster in run.Clusters)
         {
             var entries = cluster.Store.Entries;
@@ -171,9 +196,7 @@ internal static class SecretsCommand
                         ? "When every host trusts both CAs, let the new one issue the certificates:"
                         : Effect(reference)
                 );
-                context.Note(
-                    $"  {Command(options, isHalfway ? "--rotate" : "--drop-previous", cluster.Qualify(name))}"
-                );
+                context.Note("  " + run.Command(isHalfway ? "--rotate" : "--drop-previous", cluster.Qualify(name)));
             }
         }
     }
@@ -195,10 +218,4 @@ internal static class SecretsCommand
             _ =>
                 "The old certificate stays valid, unless you rotate the CA too. After the deployment, run:",
         };
-
-    private static string Command(SecretsOptions options, params string[] more) =>
-        Shell.Line(["consulgen", "secrets", options.Inventory, "-o", options.Output, .. VaultOption(options), .. more]);
-
-    private static string[] VaultOption(SecretsOptions options) =>
-        options.VaultPasswordFile is { } file ? ["--vault-password-file", file] : [];
 }

@@ -4,7 +4,7 @@ namespace ConsulGen.Cli;
 
 [Example("consulgen simulate prod.yml")]
 [Example("consulgen simulate prod.yml --fail node=server1")]
-[CommandGroup("Change a running cluster")]
+[CommandGroup("Explore")]
 [Verb("simulate", HelpText = "Show which failures the cluster survives.")]
 internal sealed class SimulateOptions : CommandOptions
 {

@@ -2,7 +2,7 @@ using CommandLine;
 
 namespace ConsulGen.Cli;
 
-[CommandGroup("Change a running cluster")]
+[CommandGroup("Explore")]
 [Verb("transition", HelpText = "Split a change that needs several deployments, such as TLS.")]
 internal sealed class TransitionOptions : CommandOptions
 {

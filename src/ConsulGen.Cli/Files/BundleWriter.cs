@@ -24,6 +24,32 @@ public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
             }
         );
 
+    /// <summary>What <see cref="Write"/> would report, and the files that it would write. Writes nothing.</summary>
+    /// <exception cref="BundleWriteException">The directory can't be read, or is a symbolic link.</exception>
+    public (BundleChanges Changes, List<BundleFile> ToWrite) Preview(Bundle bundle, bool force)
+    {
+        var toWrite = new List<BundleFile>();
+        var changes = RunInBundleDirectory(
+            bundle,
+            directory => $"Can't read {directory}",
+            place =>
+            {
+                var survey = UnchangedBundle.Compare(bundle, place, onFile);
+                if (survey.IsUnchanged)
+                    return survey.Changes([]);
+                var comparison = Compare(place, survey.Index, force);
+                foreach (var part in comparison.ToWrite.GroupBy(file => file.Part, file => file.Path))
+                    toWrite.AddRange(
+                        part.Key == BundleIndex.PartOfManifest
+                            ? [survey.Index.Manifest]
+                            : bundle.Part(part.Key).IntersectBy(part, file => file.Path)
+                    );
+                return survey.Changes(comparison.Changes);
+            }
+        );
+        return (changes, toWrite);
+    }
+
     /// <param name="bundle">The whole bundle.</param>
     /// <param name="force">Replaces edited files, and other files and links in their place, but never a directory with
     /// other files.</param>

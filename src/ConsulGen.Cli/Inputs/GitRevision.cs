@@ -29,6 +29,9 @@ internal sealed class GitRevision(string revision)
         return Compilation.Run(sources, name, read: (file, _) => ReadReferenced(file, RootOf(path)), expected: json);
     }
 
+    /// <summary>The start of the commit's hash, in the repository of a path that was compiled.</summary>
+    public string Abbreviate(string path) => _commits[RootOf(path)][..7];
+
     public static bool IsPattern(string path) => path.AsSpan().ContainsAny('*', '?');
 
     /// <summary>The paths in the commit or on disk that match a pattern with <c>*</c> and <c>?</c>.</summary>

@@ -20,8 +20,12 @@ internal static class InventoryInput
         /// <summary>Empty unless the inventory is a directory.</summary>
         public IReadOnlyList<SourceText> JsonFiles { get; init; } = [];
 
-        public Compilation Compile(Profile profile = Profile.Default, bool lint = true) =>
-            Compilation.Run(Sources, Name, profile, Reader, lint, JsonFiles);
+        public Compilation Compile(Profile profile = Profile.Default, bool lint = true, AnsibleExporter? export = null)
+        {
+            // An export replaces its file, which then isn't read.
+            var expected = export is null ? JsonFiles : [];
+            return Compilation.Run(Sources, Name, profile, Reader, lint, expected, export);
+        }
     }
 
     /// <exception cref="InputException">It can't be read.</exception>

@@ -3,9 +3,36 @@ using System.Diagnostics;
 namespace ConsulGen.Cli;
 
 /// <summary>Encrypts and decrypts with <c>ansible-vault</c>. Plain text only passes through pipes.</summary>
-internal sealed class AnsibleVault(string passwordFile, ProgressLine progress)
+/// <param name="passwordFile">Null for the one in Ansible's own settings.</param>
+internal sealed partial class AnsibleVault(string? passwordFile, ProgressLine progress)
 {
+    private const string PasswordVariable = "ANSIBLE_VAULT_PASSWORD_FILE";
+
     private bool _hasRun;
+
+    /// <summary>Whether Ansible's own settings name a password file. Asking Ansible would take half a second.</summary>
+    /// <remarks>Ansible reads only the first file that it finds: "The configuration file" in its manual.</remarks>
+    public static bool IsConfigured(Func<string, string?> variable)
+    {
+        string?[] files =
+        [
+            variable("ANSIBLE_CONFIG"),
+            "ansible.cfg",
+            variable("HOME") + "/.ansible.cfg",
+            "/etc/ansible/ansible.cfg",
+        ];
+        return variable(PasswordVariable) is [_, ..]
+            || (Array.Find(files, File.Exists) is { } file && PasswordSetting().IsMatch(File.ReadAllText(file)));
+    }
+
+    /// <summary>Gives one of Ansible's programs this password file, unless it is null.</summary>
+    public static ProcessStartInfo WithPassword(ProcessStartInfo start, string? passwordFile)
+    {
+        // Unlike the option, the variable replaces a password file in ansible.cfg.
+        if (passwordFile is not null)
+            start.Environment[PasswordVariable] = Path.GetFullPath(passwordFile);
+        return start;
+    }
 
     public static bool IsEncrypted(string text) => text.StartsWith("$ANSIBLE_VAULT;", StringComparison.Ordinal);
 
@@ -50,9 +77,7 @@ internal sealed class AnsibleVault(string passwordFile, ProgressLine progress)
 
     private string Run(string text, string file, params string[] arguments)
     {
-        var start = new ProcessStartInfo("ansible-vault", [.. arguments, "--output=-"]);
-        // Unlike the option, the variable replaces a password file in ansible.cfg.
-        start.Environment["ANSIBLE_VAULT_PASSWORD_FILE"] = Path.GetFullPath(passwordFile);
+        var start = WithPassword(new ProcessStartInfo("ansible-vault", [.. arguments, "--output=-"]), passwordFile);
         // The password file can be a program that asks for a passphrase the first time.
         var result = _hasRun
             ? ExternalProgram.Run(start, text)
@@ -62,4 +87,7 @@ internal sealed class AnsibleVault(string passwordFile, ProgressLine progress)
             ? result.Output
             : throw new SecretsException($"ansible-vault can't {arguments[0]} {file}: {result.Error.Split('\n')[^1]}");
     }
+
+    [GeneratedRegex(@"^vault_password_file[ \t]*[=:][ \t]*\S", RegexOptions.Multiline)]
+    private static partial Regex PasswordSetting();
 }

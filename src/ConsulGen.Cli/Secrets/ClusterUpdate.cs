@@ -46,7 +46,7 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
         )
             throw new SecretsException(
                 $"{store.Describe(SecretFiles.Index)} is missing. Restore it, because hosts remember the cluster's "
-                    + $"ID. If the directory never had one, add {Shell.Line("--from", run.Options.Output)}."
+                    + $"ID. If the directory never had one, add {Shell.Line("--from", run.DirectoryPath)}."
             );
         foreach (var reference in Dropped)
         {
@@ -160,7 +160,7 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
 
     private string DescribeMissing()
     {
-        var command = Shell.Line("consulgen", "secrets", run.Options.Inventory, "-o", run.Options.Output);
+        var command = run.Command();
         var lacks = source is null ? $"{store.Directory} lacks" : $"{store.Directory} and {source.Directory} lack";
         var create = run.IsImported ? "remove `imported: true` first." : $"create them: {command} --new-cluster";
         var mayBeNew = store.Index is null && required.Datacenters.Any(d => d.Servers.Any(s => s.IsManaged));

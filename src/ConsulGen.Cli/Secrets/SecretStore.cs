@@ -49,6 +49,11 @@ internal sealed class SecretStore
     public IEnumerable<string> PlainFiles =>
         SecretFileReferences.Select(f => f.File).Where(f => ReadFile(f) is { } text && !AnsibleVault.IsEncrypted(text));
 
+    /// <summary>Whether the directory has secrets, and none of them is encrypted.</summary>
+    public bool IsPlainText =>
+        Index is not null
+        && !SecretFileReferences.Any(f => ReadFile(f.File) is { } text && AnsibleVault.IsEncrypted(text));
+
     public static string FileOf(string reference) => reference.Split('#')[0];
 
     /// <summary>For messages: <c>secrets/gossip.key</c>, or <c>dc1.web1.agent in secrets/tokens.json</c>.</summary>
@@ -238,7 +243,10 @@ internal sealed class SecretStore
         var text = ReadFile(file);
         if (text is not null && AnsibleVault.IsEncrypted(text))
             text = _vault?.Decrypt(text, Describe(file))
-                ?? throw new SecretsException($"{Describe(file)} is encrypted. Add --vault-password-file FILE.");
+                ?? throw new SecretsException(
+                    $"{Describe(file)} is encrypted. Add --vault-password-file FILE, or set vault_password_file in "
+                        + "ansible.cfg."
+                );
         return _original[file] = text?.TrimEnd('\n');
     }
 

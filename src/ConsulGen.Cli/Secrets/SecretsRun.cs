@@ -4,10 +4,10 @@ namespace ConsulGen.Cli;
 
 /// <summary>One run of <c>consulgen secrets</c>. It decides everything for all clusters before it writes.</summary>
 internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, Topology topology, CliContext context)
+    : IDisposable
 {
-    private readonly AnsibleVault? _vault = options.VaultPasswordFile is { } file
-        ? new AnsibleVault(file, context.Progress)
-        : null;
+    private AnsibleVault? _vault;
+    private SecretsDirectory? _locked;
 
     /// <param name="Cluster">The directory of a separate cluster; otherwise empty.</param>
     /// <param name="Action">Such as "created" or "taken over".</param>
@@ -16,6 +16,14 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     public readonly record struct Change(string Cluster, string Action, string Kind, string Name, string? Reason);
 
     public SecretsOptions Options => options;
+
+    /// <summary>The directory of secrets, from the current directory.</summary>
+    public string DirectoryPath { get; } = options.Output ?? DefaultDirectory(topology);
+
+    public bool IsEncrypted => _vault is not null;
+
+    /// <summary>What <see cref="Save"/> writes: relative paths with their text. Null deletes a file.</summary>
+    public List<(string Path, string? Text)> Files { get; } = [];
 
     public bool IsImported => topology.IsImported;
 
@@ -36,6 +44,16 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     /// <summary>If there are any, nothing was written.</summary>
     public List<string> Problems { get; } = [];
+
+    public static string DefaultDirectory(Topology topology) =>
+        DeploySettings.Resolve(topology.Deploy.Secrets) ?? $"secrets/{topology.Name}";
+
+    /// <summary>The <c>consulgen secrets</c> command for the same inventory and directory.</summary>
+    public string Command(params string[] more) => Shell.Line([.. ListWords("secrets", "-o"), .. more]);
+
+    public string ApplyCommand => Shell.Line(ListWords("apply", "--secrets"));
+
+    public void Dispose() => _locked?.Dispose();
 
     public void Warn(string message) => context.Error.WriteLine("warning: " + message);
 
@@ -59,25 +77,93 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
             Try(cluster.Check);
     }
 
-    /// <exception cref="InputException">An option names no secret, or several.</exception>
-    public void Update()
+    /// <summary>The value of one secret.</summary>
+    /// <exception cref="InputException">No secret has this name, or several.</exception>
+    public string Show(string name)
     {
-        using var directory = new SecretsDirectory(options.Output, isEncrypted: _vault is not null);
         Open();
-        if (options.NewCluster && !directory.WasInterrupted && Clusters.TrueForAll(c => c.Store.Index is not null))
+        var secrets =
+            from cluster in Clusters
+            from reference in cluster.Store.Entries.Keys
+            select (Store: cluster.Store, Reference: reference, Names: ListNames(cluster, reference));
+        var found = secrets.Where(secret => secret.Names.Contains(name)).ToList();
+        if (found is not [var (store, wanted, _)])
+            throw new InputException(
+                found.Count > 1
+                    ? $"Several secrets have the name \"{name}\": {HostNames.Short(found.Select(f => f.Names[0]))}"
+                    : $"{DirectoryPath} has no secret \"{name}\". "
+                        + Suggestion.DescribeChoices(name, [.. secrets.Select(secret => secret.Names[1])])
+            );
+        return store.Get(wanted) is { } value && store.Matches(wanted, value) ? value : throw store.Damaged(wanted);
+
+        static string[] ListNames(ClusterUpdate cluster, string reference) =>
+            [cluster.Qualify(reference), cluster.Qualify(reference.Split('#')[^1]), reference.Split('#')[^1]];
+    }
+
+    /// <summary>Decides what changes, and keeps the directory locked. It creates no directory.</summary>
+    /// <param name="isRepeatable">Whether <c>--new-cluster</c> accepts a directory that has its secrets.</param>
+    /// <exception cref="InputException">An option names no secret, or several.</exception>
+    public void Update(bool isRepeatable)
+    {
+        if (options.NewCluster && topology.IsImported)
+            throw new InputException(
+                "The inventory has `imported: true`, so its cluster already runs. Take over its secrets with "
+                    + $"`{Command("--from", "DIRECTORY")}`. If it has never had any, remove that line first."
+            );
+        _vault = FindVault();
+        _locked = Path.Exists(DirectoryPath) ? new SecretsDirectory(DirectoryPath, IsEncrypted) : null;
+        Open();
+        var hasSecrets = _locked is { WasInterrupted: false } && Clusters.TrueForAll(c => c.Store.Index is not null);
+        if (options.NewCluster && hasSecrets && !isRepeatable)
             throw new SecretsException(
-                $"{options.Output} already has the secrets of {topology.Name}. Leave out --new-cluster."
+                $"{DirectoryPath} already has the secrets of {topology.Name}. Leave out --new-cluster."
             );
         Select(options.Rotate, c => c.Rotated);
         Select(options.DropPrevious, c => c.Dropped);
         foreach (var cluster in Clusters)
             Try(cluster.Update);
+        if (Problems.Count == 0)
+            Files.AddRange(Clusters.SelectMany(Finish));
+    }
+
+    /// <summary>Writes what <see cref="Update"/> has decided, unless there are problems.</summary>
+    public void Save()
+    {
         if (Problems.Count > 0)
             return;
-        var files = Clusters.SelectMany(Finish).ToList();
+        if (_locked is null)
+        {
+            _locked = new SecretsDirectory(DirectoryPath, IsEncrypted);
+            if (Clusters.Exists(c => c.Store.Has(SecretFiles.Index)))
+                throw new SecretsException($"Another run has created {DirectoryPath}. Run the command again.");
+        }
+
         Progress.Begin("Writing the secrets");
-        directory.Commit(files);
+        _locked.Commit(Files);
         WarnAboutGit();
+    }
+
+    private List<string> ListWords(string command, string directoryOption)
+    {
+        List<string> words = ["consulgen", command, options.Inventory];
+        if (DirectoryPath != DefaultDirectory(topology))
+            words.AddRange([directoryOption, DirectoryPath]);
+        if (options.VaultPasswordFile is { } file)
+            words.AddRange(["--vault-password-file", file]);
+        return words;
+    }
+
+    /// <summary>
+    /// Ansible's own password encrypts a new directory, but not one that has plain secrets. <c>--check</c> never uses
+    /// it, because a stranger's ansible.cfg can name a program.
+    /// </summary>
+    private AnsibleVault? FindVault()
+    {
+        if (options.VaultPasswordFile is null && (options.Check || !AnsibleVault.IsConfigured(Variable)))
+            return null;
+        var stores = topology.RequiredSecrets.Clusters.Select(c => new SecretStore(Path.Join(DirectoryPath, c.Directory), null, Now));
+        var isPlain = options.VaultPasswordFile is null && stores.Any(store => store.IsPlainText);
+        return isPlain ? null : new AnsibleVault(options.VaultPasswordFile, Progress);
     }
 
     private IEnumerable<(string Path, string? Text)> Finish(ClusterUpdate cluster)
@@ -100,12 +186,13 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     private void Open()
     {
+        _vault ??= FindVault();
         if (options.From is { } from && !Directory.Exists(from))
             throw new SecretsException($"{from} is not a directory.");
         foreach (var required in topology.RequiredSecrets.Clusters.Where(c => !c.IsEmpty))
         {
             var source = options.From is null ? null : Open(options.From, required);
-            Clusters.Add(new ClusterUpdate(this, required, Open(options.Output, required), source));
+            Clusters.Add(new ClusterUpdate(this, required, Open(DirectoryPath, required), source));
         }
 
         if (options.From is not null && Clusters.Exists(c => c.Source?.Index is null))
@@ -185,12 +272,12 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     private void WarnAboutGit()
     {
-        string[] arguments = ["-C", options.Output, "ls-files", "-z", "--cached", "--others", "--exclude-standard"];
+        string[] arguments = ["-C", DirectoryPath, "ls-files", "-z", "--cached", "--others", "--exclude-standard"];
         var committed = ExternalProgram.Run(new ProcessStartInfo("git", arguments), input: "").Output.Split('\0');
         var plain = Clusters.SelectMany(c => c.Store.PlainFiles.Select(c.Qualify)).Intersect(committed).ToList();
         if (plain.Count > 0)
             Warn(
-                $"Git would commit {Quantity.Format(plain.Count, "file")} with plain secrets in {options.Output}: "
+                $"Git would commit {Quantity.Format(plain.Count, "file")} with plain secrets in {DirectoryPath}: "
                     + $"{HostNames.Short(plain)}. Add --vault-password-file FILE, or add the directory to .gitignore."
             );
     }

@@ -12,6 +12,12 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     /// <summary>Whether the program that reads the output has ended, as <c>head</c> does.</summary>
     public Func<bool> HasLostReader { get; init; } = () => false;
 
+    /// <summary>Whether a person can answer questions.</summary>
+    public bool IsInteractive { get; init; }
+
+    /// <summary>The columns of the terminal. Null if standard error is none.</summary>
+    public Func<int>? TerminalWidth { get; init; }
+
     public bool IsQuiet { get; init; }
 
     /// <summary>
@@ -24,7 +30,7 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     /// </summary>
     public Func<string, SourceText?> BeforeRead { get; init; } = _ => null;
 
-    /// <summary>For <c>secrets</c> only: nothing else depends on the time or on the environment.</summary>
+    /// <summary>For secrets and deployments: nothing else depends on the time or on the environment.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <inheritdoc cref="Clock"/>
@@ -68,7 +74,14 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
         if (Console.IsErrorRedirected)
             return context;
         var progress = new ProgressLine(error, context.Out, TimeProvider.System);
-        return context with { Progress = progress, Out = progress.Guard(context.Out), Error = progress.Guard(error) };
+        return context with
+        {
+            Progress = progress,
+            Out = progress.Guard(context.Out),
+            Error = progress.Guard(error),
+            IsInteractive = !Console.IsInputRedirected,
+            TerminalWidth = () => Console.WindowWidth,
+        };
     }
 
     // NO_COLOR has priority over FORCE_COLOR, which has priority over the terminal (no-color.org, force-color.org).

@@ -61,6 +61,22 @@ internal sealed class ProgressLine(TextWriter screen, TextWriter output, TimePro
         }
     }
 
+    /// <summary>Shows this text at once, also during a <see cref="Pause"/>. It must fit in a line.</summary>
+    public void Draw(string line)
+    {
+        lock (_lock)
+            try
+            {
+                output.Flush();
+                screen.Write('\r' + line.PadRight(_width));
+                _width = line.Length;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                // The command gets the same error when it writes.
+            }
+    }
+
     /// <summary>A writer that erases the line before it writes.</summary>
     public TextWriter Guard(TextWriter writer) => new GuardedWriter(this, writer);
 
@@ -73,17 +89,7 @@ internal sealed class ProgressLine(TextWriter screen, TextWriter output, TimePro
                 return;
             var count = _count == 0 ? "" : $" {Limits.Count(_count)}";
             var total = _count > 0 && _total is { } all ? $" of {Limits.Count(all)}" : "";
-            var line = $"{_work}{count}{total} ({Limits.Count((int)silence.TotalSeconds)} s)";
-            try
-            {
-                output.Flush();
-                screen.Write('\r' + line.PadRight(_width));
-                _width = line.Length;
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // The command gets the same error when it writes.
-            }
+            Draw($"{_work}{count}{total} ({Limits.Count((int)silence.TotalSeconds)} s)");
         }
     }
 

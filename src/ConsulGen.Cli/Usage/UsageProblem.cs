@@ -19,6 +19,10 @@ internal static class UsageProblem
         ["generate"] = "build",
         ["render"] = "build",
         ["write"] = "build",
+        ["deploy"] = "apply",
+        ["install"] = "apply",
+        ["health"] = "status",
+        ["uninstall"] = "destroy",
         ["compare"] = "plan",
         ["diff"] = "plan",
         ["preview"] = "plan",
@@ -70,7 +74,6 @@ internal static class UsageProblem
         $"Unknown command \"{name}\"."
         + name switch
         {
-            "apply" or "deploy" or "install" => " To deploy, run build, and follow the README in the bundle.",
             _ when Synonyms.TryGetValue(name, out var synonym) => $" Did you mean {synonym}?",
             _ => DidYouMean(name, usage.Commands.Select(v => v.Name)),
         };

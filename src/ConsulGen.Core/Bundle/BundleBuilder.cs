@@ -9,16 +9,20 @@ public static class BundleBuilder
     public static void LoadTemplates() =>
         _ = (TemplateSet.LoadBuiltIn("README.md"), TemplateSet.LoadBuiltIn("consul.service"), TemplateModels.Default);
 
-    public static Bundle Build(Topology topology)
+    /// <param name="source">Null for a bundle that is never deployed.</param>
+    public static Bundle Build(Topology topology, InventorySource? source = null)
     {
         var hosts = topology.Managed.Hosts.OrderBy(h => h.BundlePath + "/", StringComparer.Ordinal).ToList();
         CheckDistinct(hosts.Select(h => h.BundlePath));
         // Creating these few files takes as long as those of all hosts, so do it only once.
-        var shared = new Lazy<List<BundleFile>>(() => InOrder([.. SharedFiles(topology)]));
+        var shared = new Lazy<List<BundleFile>>(() => InOrder([.. SharedFiles(topology), .. SourceFile()]));
         return new Bundle(topology.Name, hosts.Count + 2, part => part == 0
                 ? shared.Value.FindAll(f => string.CompareOrdinal(f.Path, Hosts) < 0)
             : part <= hosts.Count ? FilesOf(hosts[part - 1], topology)
             : shared.Value.FindAll(f => string.CompareOrdinal(f.Path, Hosts) >= 0));
+
+        BundleFile[] SourceFile() =>
+            source is not null && topology.IsDeployable ? [new(InventorySource.FileName, source.Text)] : [];
     }
 
     /// <summary>The files in a host's directory of the bundle. A host with <c>managed: false</c> has none.</summary>

@@ -9,7 +9,8 @@ internal static class ContractWriter
     public static string Write(Topology topology)
     {
         var versions = topology.Managed.Agents.Select(a => a.Version).Distinct().Order();
-        var order = PrimaryDatacenter.First(topology.Managed).Where(d => d.Hosts.Any()).Select(d => d.Name).ToList();
+        var reached = topology.Deploy.Api is null ? topology.Managed : topology;
+        var order = PrimaryDatacenter.First(reached).Where(d => d.Hosts.Any()).Select(d => d.Name).ToList();
         return JsonLines.Write(
             ("name", JsonLines.Format(topology.Name)),
             ("accepted_risks", JsonLines.Format(topology.AcceptedRisks.Select(Describe))),
@@ -102,6 +103,7 @@ internal static class ContractWriter
             ("version", agent?.Version.ToString()),
             ("ansible_name", host.AnsibleName),
             ("managed", host.IsManaged ? null : false),
+            ("optional", host.IsOptional ? true : null),
             ("listed", isListed ? null : false),
             ("batch", batch),
             ("wan_address", server?.WanAddress),

@@ -30,13 +30,9 @@ public sealed record DeploySettings(
         ScalarValue? ReadPath(string key) => map[key] is ScalarValue { Text.Length: > 0 } path ? path : null;
     }
 
-    /// <summary>The path from the current directory, for a path that is relative to the file that sets it.</summary>
+    /// <summary>One of the paths, from the current directory. Null for null.</summary>
     public static string? Resolve(ScalarValue? path) =>
-        path is null
-            ? null
-            : ReferencedFiles.Normalize(
-                Path.Combine(Path.GetDirectoryName(path.Span.Source?.Location) ?? "", path.Text)
-            );
+        path is null ? null : ReferencedFiles.Resolve(path.Text, path.Span);
 
     private static bool IsSafeUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)

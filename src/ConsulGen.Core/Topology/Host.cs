@@ -37,6 +37,9 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>The machine's name in Ansible's inventory. Null if it is <see cref="Name"/>.</summary>
     public string? AnsibleName => Settings.Text("ansible_name");
 
+    /// <summary>Whether a deployment goes on without the host if it is unreachable.</summary>
+    public bool IsOptional => Settings.Flag("optional") is true;
+
     /// <summary>For the bundle's own Ansible inventory. Null if it is <see cref="Address"/>.</summary>
     public string? SshHost => Settings.Map("ssh").Text("host");
 

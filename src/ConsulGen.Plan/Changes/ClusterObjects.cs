@@ -3,7 +3,7 @@ namespace ConsulGen.Plan;
 /// <summary>Something that lives in Consul and not in a host's files.</summary>
 /// <param name="Type">One of the constants of <see cref="ClusterObjects"/>.</param>
 /// <param name="Name">Unique for its type in its scope.</param>
-/// <param name="PruneName">Its name in <c>consulgen_prune</c>.</param>
+/// <param name="PruneName">Its name for <c>--prune</c>.</param>
 internal sealed record ClusterObject(string Type, string Scope, string Name, string PruneName)
 {
     /// <summary>The agent whose removal also removes it. Null if there is none.</summary>

@@ -53,6 +53,7 @@ public static class KeyEffects
         ),
         ("node_id", ChangeClass.NotInPlace, ChangeClass.NotInPlace, "the cluster treats it as another node"),
         ("node_name", ChangeClass.Procedure, ChangeClass.Procedure, "the old name leaves the cluster first"),
+        ("optional", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment uses it"),
         ("ports.serf_lan", ChangeClass.Procedure, ChangeClass.Restart, "other agents connect to it"),
         ("ports.serf_wan", ChangeClass.Procedure, ChangeClass.NoEffect, "other datacenters connect to it"),
         ("ports.server", ChangeClass.Procedure, ChangeClass.NoEffect, "Raft identifies the server by it"),

@@ -191,7 +191,7 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
     /// <summary>Whether no file on the host has the key, so that the playbook changes nothing there.</summary>
     public bool IsInNoFile =>
         Class == ChangeClass.NoEffect
-        && Path.Split('.') is ["ansible_name" or "managed" or "ssh" or "zone", ..] or ["consul", "version"];
+        && Path.Split('.') is ["ansible_name" or "managed" or "optional" or "ssh" or "zone", ..] or ["consul", "version"];
 
     /// <summary>
     /// True if the effective value stays, for example if only its key is renamed or a default is written down.

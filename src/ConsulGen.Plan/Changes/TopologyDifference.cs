@@ -93,7 +93,7 @@ internal static class TopologyDifference
             .Order(StringComparer.Ordinal)
             .Where(k => !ValueComparison.AreEqual(before[k], after[k]))
             .Select(k =>
-                k is "ansible_name" or "ssh"
+                k is "ansible_name" or "optional" or "ssh"
                     ? new KeyChange(k, before[k], after[k], ChangeClass.NoEffect) { Note = KeyEffects.Known(k)?.Note }
                     : new KeyChange(k, before[k], after[k], ChangeClass.Reload)
             );

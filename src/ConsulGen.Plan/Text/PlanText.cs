@@ -15,25 +15,29 @@ public static class PlanText
     public static string Describe<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
-    /// <summary>The first line.</summary>
-    public static string Sentence(ChangePlan plan)
+    /// <summary>How much care a plan needs that isn't blocked, such as "Safe."</summary>
+    public static string Judgment(ChangePlan plan)
     {
         var warnings = plan
             .Risks.Where(r => r.Severity == Severity.Warning)
             .Select(r => RiskCatalog.All[r.Rule])
             .ToList();
-        var judgment =
-            plan.Accepted.Any(a => a.Risk.Severity == Severity.Error)
-                ? "Risky, but allowed by `risks` in the inventory."
+        return plan.Accepted.Any(a => a.Risk.Severity == Severity.Error) ? "Risky, but you have accepted the risk."
             : plan.Stages.Any(s => s.StopsWrites) ? "Causes an outage: writes fail while a server is down."
             : warnings.Exists(r => r.InterruptsServices) ? "Can interrupt your services. Read the warnings first."
             : warnings.Exists(r => r.ManualTask is null) || !plan.NewWarnings.IsEmpty ? "Read the warnings first."
             : "Safe.";
+    }
+
+    /// <summary>The first line.</summary>
+    public static string Sentence(ChangePlan plan)
+    {
+        var judgment = Judgment(plan);
         var task = plan.Change.Old.Datacenters.IsEmpty ? "starts a new cluster" : "applies this change";
         return plan.Verdict switch
         {
             _ when plan.IsDeletion => "The inventory was deleted, but its cluster keeps running.",
-            Verdict.NoChange => "Nothing changes.",
+            Verdict.NoChange => plan.Base is null ? "Nothing changes." : $"No change since {plan.Base}.",
             Verdict.Blocked when !plan.Errors.IsEmpty =>
                 $"Blocked: the new inventory has {Quantity.Format(plan.Errors.Length, "error")}.",
             Verdict.Blocked => "Blocked: this change would break the running cluster.",
@@ -101,10 +105,6 @@ public static class PlanText
                 ? next.Hosts.IsEmpty && next.Action != StageAction.Prune
                 : first.Action == StageAction.Reload && next.Action == StageAction.Reload;
     }
-
-    /// <summary>What the placeholders in the commands stand for.</summary>
-    public static string Placeholders(Deployment deployment) =>
-        "HOSTS is your Ansible inventory" + (deployment.NeedsSecrets ? ", SECRETS the directory of secrets" : "");
 
     /// <summary>The last line: how to roll back, or how to accept a risk. Null if there is nothing to say.</summary>
     public static string? Closing(ChangePlan plan)

@@ -26,8 +26,7 @@ public static class PlanJson
             ["order"] = List(PlanText.Order(plan)),
             ["prune"] = List(plan.Deployment?.Prune ?? []),
             ["new_cluster"] = plan.Deployment?.StartsCluster ?? false,
-            ["limit"] = plan.Deployment?.Limit,
-            ["commands"] = List(plan.Deployment?.Commands ?? []),
+            ["command"] = plan.Deployment?.Command,
             ["after"] = List(plan.After),
             ["closing"] = PlanText.Closing(plan),
         };

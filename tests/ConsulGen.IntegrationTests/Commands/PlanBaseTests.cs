@@ -22,7 +22,7 @@ public sealed class PlanBaseTests : IDisposable
         _repository.Write("prod/unused.json", "{}");
         Commit();
         Assert.DoesNotContain("unused-file", Plan(0, "prod"), StringComparison.Ordinal);
-        Assert.StartsWith("Nothing changes.", Plan(0, "prod"), StringComparison.Ordinal);
+        Assert.Matches(@"\ANo change since [0-9a-f]{7}\.", Plan(0, "prod"));
 
         _repository.Write("shared/security.yml", "gossip: null\n");
         Assert.Contains("error tls-changed", Plan(1, "prod/"), StringComparison.Ordinal);
@@ -62,8 +62,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("log_level  WARN -> not set", plans, StringComparison.Ordinal);
         Assert.Contains("The inventory was deleted, but its cluster keeps running.", plans, StringComparison.Ordinal);
         var first = Plan(3, "inventories/first.yml");
-        Assert.Contains("-o SECRETS --new-cluster\n", first, StringComparison.Ordinal);
-        Assert.Contains("-e consulgen_new_cluster=true\n", first, StringComparison.Ordinal);
+        Assert.Contains("first.yml --new-cluster\n", first, StringComparison.Ordinal);
     }
 
     [ConsumerFact("git")]
@@ -102,7 +101,7 @@ public sealed class PlanBaseTests : IDisposable
         _repository.Write("envs/prod.json", servers.Replace('3', '4'));
         var plan = Plan(3, "envs/*.yml");
         Assert.Contains("log_level", plan, StringComparison.Ordinal);
-        Assert.Contains("consulgen_prune=s3", plan, StringComparison.Ordinal);
+        Assert.Contains("--prune s3", plan, StringComparison.Ordinal);
         Assert.DoesNotContain("base.yml", plan, StringComparison.Ordinal);
 
         Git("rm", "-q", "--cached", "envs/prod.json");

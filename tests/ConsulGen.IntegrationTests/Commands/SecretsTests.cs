@@ -20,7 +20,7 @@ public sealed class SecretsTests : SecretsFixture
     {
         var first = Succeed(Secured, "--new-cluster");
         Says("created     certificate of server1, web1, web2", first.Out);
-        Says($"output/prod/deploy/site.yml -e consulgen_secrets={Keys} -e consulgen_new_cluster=true", first.Error);
+        Says($"prod.yml --secrets {Keys}\n", first.Error);
         var index = JsonNode.Parse(Read("index.json"))!;
         Assert.Equal("prod", (string)index["cluster"]!);
         Assert.Equal("2027-12-23T00:00:00Z", (string)index["secrets"]!["hosts/dc1/web1.pem"]!["expires"]!);

@@ -29,9 +29,8 @@ public sealed class HelpTests : IDisposable
     )]
     [InlineData("lint x.yml --profile prod", "Unknown value \"prod\" for --profile. Did you mean production?", "lint")]
     [InlineData("build --out x", "build has no option --out. Did you mean --output?", "build")]
-    [InlineData("deploy", "Unknown command \"deploy\". To deploy, run build, and follow the README in the bundle.", "")]
+    [InlineData("deploy", "Unknown command \"deploy\". Did you mean apply?", "")]
     [InlineData("transition -o x", "transition needs KIND and OLD.", "transition")]
-    [InlineData("secrets x.yml", "secrets needs --output DIR.", "secrets")]
     public void a_mistake_is_explained(string line, string problem, string command)
     {
         var result = Tool.Run(line.Split(' '));
@@ -136,7 +135,9 @@ public sealed class HelpTests : IDisposable
         const string Commit =
             "git init -q && git add . && git -c user.name=t -c user.email=t@example.org commit -qm old";
         Assert.Equal(0, Run.Program("sh", ["-c", Commit], directory: _directory.Path).ExitCode);
-        foreach (var example in AllCommands.Usage().Commands.SelectMany(v => v.Examples))
+        // The other commands need a cluster. LauncherTests checks that their examples parse.
+        var offline = AllCommands.Options.Where(options => !options.IsAssignableTo(typeof(LauncherOptions)));
+        foreach (var example in ProgramUsage.FromOptions(offline).Commands.SelectMany(v => v.Examples))
         {
             var words = example[example.IndexOf("consulgen ", StringComparison.Ordinal)..]
                 .Split('>')[0]

@@ -29,14 +29,48 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
 
     public void Write(ChangePlan plan)
     {
+        WriteVerdict(plan, PlanText.Sentence(plan));
+        WriteLines(PlanText.Summary(plan));
+        WriteFindings(plan);
+        WriteSection("Changes", Describe(plan.Changes));
+        WriteSection("Before", plan.Before);
+        WriteSection("Order", PlanText.Order(plan).Select((line, i) => $"{i + 1}. {line}"));
+        if (plan.Deployment is { } deployment)
+            WriteSection("Apply", [deployment.Command]);
+        WriteSection("After", plan.After);
+        if (PlanText.Closing(plan) is { } closing)
+            output.Write($"\n{SafeText.Sanitize(closing)}\n");
+    }
+
+    /// <summary>What <c>apply</c> shows before it asks.</summary>
+    /// <param name="plan">Null if the inventory is the deployed one, or if that isn't known.</param>
+    /// <param name="others">What differs in the cluster besides the plan.</param>
+    /// <param name="steps">Empty to leave them out.</param>
+    public void WritePreview(ChangePlan? plan, IEnumerable<Change> others, IEnumerable<string> steps)
+    {
+        if (plan is not null)
+            WriteVerdict(plan, PlanText.Judgment(plan));
+        WriteLines(Describe([.. plan?.Changes ?? [], .. others]));
+        if (plan is not null)
+            WriteFindings(plan);
+        WriteSection("Before", plan?.Before ?? []);
+        WriteSection("Order", steps.Select((step, i) => $"{i + 1}. {step}"));
+        WriteSection("After", plan?.After ?? []);
+    }
+
+    private void WriteVerdict(ChangePlan plan, string sentence)
+    {
         var tone = plan.Verdict switch
         {
             Verdict.Blocked => "31;1",
             _ when PlanText.IsRoutine(plan) => "32;1",
             _ => "33;1",
         };
-        output.WriteLine(_text.Paint(PlanText.Sentence(plan), tone));
-        WriteLines(PlanText.Summary(plan));
+        output.WriteLine(_text.Paint(sentence, tone));
+    }
+
+    private void WriteFindings(ChangePlan plan)
+    {
         foreach (var (index, (label, finding, note)) in PlanText.Findings(plan).Index())
         {
             if (index == 0)
@@ -46,15 +80,6 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
             if (note is var (name, text))
                 _text.WriteNote(name, text, output);
         }
-
-        WriteSection("Changes", Describe(plan.Changes));
-        WriteSection("Before", plan.Before);
-        WriteSection("Order", PlanText.Order(plan).Select((line, i) => $"{i + 1}. {line}"));
-        if (plan.Deployment is { } deployment)
-            WriteSection($"Apply ({PlanText.Placeholders(deployment)})", deployment.Commands);
-        WriteSection("After", plan.After);
-        if (PlanText.Closing(plan) is { } closing)
-            output.Write($"\n{SafeText.Sanitize(closing)}\n");
     }
 
     private static int ColumnWidth(IEnumerable<string> texts) =>

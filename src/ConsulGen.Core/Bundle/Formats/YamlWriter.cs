@@ -98,7 +98,8 @@ public sealed partial class YamlWriter
         : PlainKey().IsMatch(key) && !ReservedWord().IsMatch(key) ? key
         : Quote(key);
 
-    private static string Word(string text) =>
+    /// <summary>A string, with quotes only if it needs them.</summary>
+    public static string Word(string text) =>
         PlainScalar().IsMatch(text) && !ReservedWord().IsMatch(text) ? text : Quote(text);
 
     private static string? Escape(char c) => c is '\ufffe' or '\uffff' ? Literal.Hex(c) : Literal.Escape(c);

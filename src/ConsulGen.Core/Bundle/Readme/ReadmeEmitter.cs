@@ -27,6 +27,9 @@ internal sealed class ReadmeModel(Topology topology)
 
     public sealed record HostCommand(string Host, string Command);
 
+    /// <param name="Names">Its secrets, for <c>secrets --show</c>.</param>
+    public sealed record SecretFile(string Path, string[] Names);
+
     public sealed record Variable(string Name, string Value);
 
     /// <param name="Voters">Such as "3 voters". Null without servers.</param>
@@ -80,6 +83,8 @@ internal sealed class ReadmeModel(Topology topology)
     /// <summary>The directory of secrets.</summary>
     public string Secrets => topology.Deploy.Secrets?.Text ?? $"secrets/{Name}";
 
+    public bool IsDeployable => topology.IsDeployable;
+
     /// <summary>Whether the bundle contains the playbook and <c>install.sh</c>.</summary>
     public bool HasEngine => topology.Deploy.Vendor;
 
@@ -127,8 +132,12 @@ internal sealed class ReadmeModel(Topology topology)
 
     public bool HasPrometheus => topology.Monitoring is not null;
 
-    public IEnumerable<string> PrometheusFiles =>
-        _secrets.Clusters.SelectMany(c => c.Prometheus).Select(f => f.Path!).Distinct();
+    /// <summary>If separate clusters name the same CA file, it gets all their CAs.</summary>
+    public IEnumerable<SecretFile> PrometheusFiles =>
+        from cluster in _secrets.Clusters
+        from copy in cluster.Prometheus
+        group cluster.PathOf(copy.Reference) by copy.Path! into file
+        select new SecretFile(file.Key, [.. file]);
 
     /// <summary>Prometheus's CA file, if it also needs the roots of the mesh.</summary>
     public string? MeshRootsFile =>

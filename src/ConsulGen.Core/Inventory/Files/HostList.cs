@@ -44,6 +44,26 @@ internal sealed partial class HostList
                 )
         );
 
+    /// <summary>JSON with only the keys and values that were used. It selects the same hosts.</summary>
+    public string WriteUsed()
+    {
+        var options = new JsonSerializerOptions { NewLine = "\n", WriteIndented = true };
+        return CopyUsed(_root!)!.ToJsonString(options) + "\n";
+
+        bool IsUsed(SourceSpan span) => _used.Contains(Source.IndexOf(span.Line, span.Column));
+
+        JsonNode? CopyUsed(Value value) =>
+            value switch
+            {
+                MapValue map => JsonLines.Map(
+                    map.Entries.Where(e => IsUsed(e.KeySpan)).Select(e => (e.Key, CopyUsed(e.Value)))
+                ),
+                ListValue list => JsonLines.List(list.Items.Select(CopyUsed).OfType<JsonNode>()),
+                ScalarValue scalar when IsUsed(scalar.Span) => scalar.Text,
+                _ => null,
+            };
+    }
+
     /// <summary>Records that a key or value is used, and returns its position for reports.</summary>
     public SourceSpan Use(SourceSpan span)
     {

@@ -16,6 +16,10 @@ public sealed class HostsFrom
 
     /// <summary>The group of each host that the current datacenter has taken from a file.</summary>
     private readonly Dictionary<string, (YamlScalar Name, string Path)> _taken = new(StringComparer.Ordinal);
+
+    /// <summary>The new exports from Ansible, by the path of the file that they replace.</summary>
+    private readonly Dictionary<string, SourceText> _exports = new(StringComparer.Ordinal);
+    private YamlScalar? _ansibleInventory;
     private FindingBag _findings = new();
     private int _remainingHosts = 4 * Limits.Hosts;
     private bool _isUnreadable;
@@ -25,9 +29,14 @@ public sealed class HostsFrom
     /// <summary>The files that were read, without the parts that weren't used.</summary>
     internal IEnumerable<SourceText> Lists => _lists.Values.Select(list => list.Source);
 
+    /// <summary>The new content of the files that were exported from Ansible: only what the inventory uses.</summary>
+    internal IEnumerable<SourceText> Exports =>
+        _exports.Select(export => new SourceText(export.Key, _lists[export.Value].WriteUsed()));
+
     /// <returns>Null if a file can't be read.</returns>
     internal YamlMapping? Expand(YamlMapping root, FindingBag findings)
     {
+        _ansibleInventory = (root["deploy"] as YamlMapping)?["ansible_inventory"] as YamlScalar;
         // The first pass learns what is needed from each file. The second one points into copies without the rest.
         ExpandDatacenters(root);
         foreach (var list in _lists.Values)
@@ -94,7 +103,7 @@ public sealed class HostsFrom
 
         if (_remainingHosts < 0)
             Limits.Report(_findings, at, $"{Limits.Count(Limits.Hosts)} hosts", "Use several inventories.");
-        else if (_files.ReadPart(name, Rule, _findings) is { } file)
+        else if ((Export(name, options) ?? _files.ReadPart(name, Rule, _findings)) is { } file)
         {
             var list = _lists.TryGetValue(file, out var known) ? known : _lists[file] = new HostList(file);
             if (list.SyntaxError is not { } error)
@@ -109,6 +118,18 @@ public sealed class HostsFrom
 
         _isUnreadable = true;
         return null;
+    }
+
+    /// <summary>Null if the file isn't exported from <c>deploy.ansible_inventory</c>.</summary>
+    private SourceText? Export(YamlScalar file, Options options)
+    {
+        if (_files.Export is null || _ansibleInventory is not { IsNull: false } || !options.ContainsKey("group"))
+            return null;
+        var path = ReferencedFiles.Resolve(file.Text, file.Span);
+        if (_exports.TryGetValue(path, out var known))
+            return known;
+        var inventory = ReferencedFiles.Resolve(_ansibleInventory.Text, _ansibleInventory.Span);
+        return _exports[path] = new SourceText($"(export of {inventory})", _files.Export(inventory));
     }
 
     /// <summary>Each host with its address or variables. Empty after a finding.</summary>

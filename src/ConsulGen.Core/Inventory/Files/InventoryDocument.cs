@@ -18,6 +18,9 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
     /// <summary>The files that <c>hosts_from</c> names, without the values that it doesn't use.</summary>
     public IEnumerable<SourceText> HostLists => _hostsFrom.Lists;
 
+    /// <inheritdoc cref="HostsFrom.Exports"/>
+    public IEnumerable<SourceText> HostExports => _hostsFrom.Exports;
+
     /// <param name="sources">One file, or the files of a directory in the order of their names.</param>
     /// <returns>Null if a file can't be read, which the findings explain.</returns>
     public YamlMapping? Read(IReadOnlyList<SourceText> sources)

@@ -9,6 +9,14 @@ public delegate FileResult FileReader(string path, string? directory);
 /// <param name="Problem">The reason, as a sentence.</param>
 public sealed record FileResult(SourceText? Text, string Problem = "");
 
+/// <summary>Returns the output of <c>ansible-inventory --list</c>.</summary>
+/// <param name="path">The path of <c>deploy.ansible_inventory</c>, from the current directory.</param>
+public delegate string AnsibleExporter(string path);
+
+/// <summary>A template or policy, with the value that names it.</summary>
+/// <param name="Directory">That of the file with this value.</param>
+internal sealed record ContentRead(ScalarValue Name, string Directory, SourceText Text);
+
 /// <summary>
 /// The files that an inventory names: bases, lists of hosts, templates and policies. Each path is relative to the file
 /// that contains it.
@@ -17,6 +25,12 @@ public sealed record FileResult(SourceText? Text, string Problem = "");
 public sealed class ReferencedFiles(FileReader? read)
 {
     private readonly Dictionary<(string Path, string? Directory), FileResult> _results = [];
+
+    /// <summary>Null if the files of <c>hosts_from</c> are read as they are.</summary>
+    public AnsibleExporter? Export { get; init; }
+
+    /// <summary>In the order in which they were read.</summary>
+    internal List<ContentRead> ContentReads { get; } = [];
 
     /// <summary>The templates and policies that were read.</summary>
     public IEnumerable<SourceText> Content =>
@@ -30,8 +44,17 @@ public sealed class ReferencedFiles(FileReader? read)
     /// Reads a file whose text reaches the bundle, and which must therefore be next to the file that names it, or
     /// below. Null after a finding, and without one if there is no reader.
     /// </summary>
-    internal SourceText? ReadContent(ScalarValue name, string rule, FindingBag findings) =>
-        read is null ? null : Read(name.Text, name.Span, Normalize(DirectoryOf(name.Span)), rule, findings);
+    internal SourceText? ReadContent(ScalarValue name, string rule, FindingBag findings)
+    {
+        var directory = Normalize(DirectoryOf(name.Span));
+        if (read is null || Read(name.Text, name.Span, directory, rule, findings) is not { } text)
+            return null;
+        ContentReads.Add(new ContentRead(name, directory, text));
+        return text;
+    }
+
+    /// <summary>A path that is relative to the file that contains it, as a path from the current directory.</summary>
+    public static string Resolve(string path, SourceSpan span) => Normalize(Path.Combine(DirectoryOf(span), path));
 
     /// <summary>Removes <c>.</c> and <c>..</c> where possible, and uses forward slashes.</summary>
     public static string Normalize(string path)

@@ -25,6 +25,32 @@ internal sealed class YamlOverride
 
     public YamlMapping ApplyToHosts(YamlMapping lower, YamlMapping upper) => Apply(lower, upper, Section.Hosts);
 
+    /// <summary>
+    /// A merged inventory that means the same as a file of its own: without <c>hosts_from</c>, and without ranges that
+    /// skip members.
+    /// </summary>
+    public YamlMapping Flatten(YamlMapping root) => Flatten(root, Section.Level);
+
+    private YamlMapping Flatten(YamlMapping map, Section section)
+    {
+        return map.With(
+            from written in map.Entries
+            where section != Section.Level || written.Key.Text != HostsFrom.Key
+            from entry in ListMembers(written)
+            let inner = SectionOf(section, entry.Key.Text)
+            select entry.Value is YamlMapping child && inner is not (Section.Setting or Section.Other)
+                ? entry with { Value = Flatten(child, inner) }
+                : entry
+        );
+
+        IEnumerable<YamlEntry> ListMembers(YamlEntry entry) =>
+            section != Section.Hosts || map.Excluded.IsEmpty || HostRange.Parse(entry.Key.Text) is not { } range
+                ? [entry]
+                : from i in Enumerable.Range(0, (int)range.Count)
+                  where !map.Excluded.Contains(range[i])
+                  select new YamlEntry(new(entry.Key.Span, range[i], plain: false), Pick(entry.Value, range, i));
+    }
+
     private YamlMapping Apply(YamlMapping lower, YamlMapping upper, Section section)
     {
         var entries = new OrderedDictionary<string, YamlEntry>(StringComparer.Ordinal);

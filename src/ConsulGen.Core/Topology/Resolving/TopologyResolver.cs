@@ -98,6 +98,13 @@ public sealed class TopologyResolver
             CheckConnectionName(settings.At("ssh", "user"));
         }
 
+        foreach (var server in datacenters.SelectMany(d => d.Servers).Where(s => s.IsOptional))
+            _findings.Add(
+                "value-not-allowed",
+                server.Settings["optional"]!.Span,
+                "Servers can't be optional, because the quorum depends on them.",
+                "Set `optional` only for clients and load balancers."
+            );
         CheckAnsibleNames([.. datacenters.SelectMany(d => d.Hosts)]);
         return new Topology(_inventory.Name, datacenters)
         {

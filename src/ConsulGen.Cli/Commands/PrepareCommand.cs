@@ -1,0 +1,27 @@
+using CommandLine;
+
+namespace ConsulGen.Cli;
+
+[Example("consulgen prepare prod.yml")]
+[CommandGroup("Check and build")]
+[Verb("prepare", HelpText = "Export the hosts from Ansible, update the secrets, and build: all that you commit.")]
+internal sealed class PrepareOptions : WorkspaceOptions
+{
+    [Option("new-cluster", HelpText = "Create the first secrets of a cluster that never ran.")]
+    public bool NewCluster { get; set; }
+}
+
+internal static class PrepareCommand
+{
+    public static int Run(PrepareOptions options, CliContext context)
+    {
+        using var workspace = Workspace.Prepare(options, _ => options.NewCluster, context);
+        new TextFormat(FindingReport.UseColor(options.Color, context)).Write([workspace.Inventory], context.Out);
+        workspace.Save();
+        if (workspace.Secrets is { } secrets)
+            SecretsCommand.PrintChanges(secrets, context);
+        context.Out.Flush();
+        context.Note(workspace.DescribeSaved() is [_, ..] text ? text : $"{workspace.BundleDirectory} is up to date.");
+        return ExitCode.Ok;
+    }
+}

@@ -1,0 +1,34 @@
+using CommandLine;
+
+namespace ConsulGen.Cli;
+
+[Example("consulgen status prod.yml")]
+[Example("consulgen status prod.yml --format json")]
+[CommandGroup("Run a cluster")]
+[Verb("status", HelpText = "Show how the cluster is doing. Exit with 1 if something needs attention.")]
+internal sealed class StatusOptions : LauncherOptions
+{
+    [Choices("text", "json")]
+    [Option("format", Default = "text", HelpText = "text or json.")]
+    public string Format { get; set; } = "text";
+}
+
+internal static class StatusCommand
+{
+    public static int Run(StatusOptions options, CliContext context)
+    {
+        if (options.Format is not ("text" or "json"))
+            return context.RefuseFormat(options.Format, "text", "json");
+        using var workspace = Workspace.Open(options, context);
+        var launcher = new Launcher(workspace, options, context);
+        var result = launcher.Run("status");
+        if (options.Format == "json")
+        {
+            result.Lines.Clear();
+            if (result.Data is { } data)
+                JsonText.Write(context.Out, json => data.WriteTo(json));
+        }
+
+        return launcher.Report(result);
+    }
+}

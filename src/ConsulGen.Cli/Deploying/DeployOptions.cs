@@ -1,0 +1,53 @@
+using CommandLine;
+
+namespace ConsulGen.Cli;
+
+/// <summary>Options of the commands that use an inventory together with its bundle and its secrets.</summary>
+internal abstract class WorkspaceOptions : CommandOptions
+{
+    [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = "A file or a directory. Default: inventory.yml.")]
+    public string Inventory { get; set; } = DefaultInventory;
+
+    [Option('o', "output", Default = "output", MetaValue = "DIR", HelpText = "The bundle is in DIR/NAME.")]
+    public string Output { get; set; } = "output";
+
+    [Option("secrets", MetaValue = "DIR", HelpText = SecretsHelp)]
+    public string? Secrets { get; set; }
+
+    [Option("vault-password-file", MetaValue = "FILE", HelpText = "For Ansible Vault. Default: Ansible's own setting.")]
+    public string? VaultPasswordFile { get; set; }
+
+    [Option("color", Default = ColorMode.Auto, HelpText = ColorHelp)]
+    public ColorMode Color { get; set; }
+}
+
+/// <summary>Options of the commands that start the deployment engine.</summary>
+internal abstract class LauncherOptions : WorkspaceOptions
+{
+    /// <summary>What follows <c>--</c> in the command line.</summary>
+    public ImmutableArray<string> AnsibleArguments { get; set; } = [];
+
+    /// <summary>The engine's variables for these options, without their prefix. It skips null and false.</summary>
+    public virtual IEnumerable<(string Name, JsonNode? Value)> ListVariables() => [];
+
+    protected static ImmutableArray<string> SplitNames(string? names) =>
+        [.. names?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? []];
+}
+
+/// <summary>Options of the commands that change a cluster.</summary>
+internal abstract class ChangeOptions : LauncherOptions
+{
+    [Option("accept", MetaValue = "RISK", HelpText = "Accept risks for this run. Separate several with commas.")]
+    public string? Accept { get; set; }
+
+    [Option("take-lock", HelpText = "Take over the lock of a run that has ended.")]
+    public bool TakeLock { get; set; }
+
+    [Option("timeout", MetaValue = "SECONDS", HelpText = "How long to wait for a changed host. Default: 120.")]
+    public int? Timeout { get; set; }
+
+    public ImmutableArray<string> AcceptedRisks => SplitNames(Accept);
+
+    public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
+        [("accept", Accept), ("take_lock", TakeLock), ("timeout", Timeout)];
+}

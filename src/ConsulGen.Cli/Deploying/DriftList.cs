@@ -1,0 +1,40 @@
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// What a deployment changes although the plan of the inventory doesn't say so: drift, renewed secrets, and files that
+/// another version of ConsulGen writes differently.
+/// </summary>
+internal static class DriftList
+{
+    private const int MaxDetails = 3;
+
+    /// <param name="plan">Null if the inventory hasn't changed, or if the deployed one isn't known.</param>
+    public static IEnumerable<Change> Create(EngineMessage preview, ChangePlan? plan, SecretsRun? secrets)
+    {
+        var planned = (plan?.Changes ?? []).SelectMany(change => change.Names).ToHashSet(StringComparer.Ordinal);
+        var hosts =
+            from host in preview.Hosts
+            where host.IsDrift || !planned.Contains(host.Key)
+            group host.Name by (host.IsNew, Effect: Describe(host)) into names
+            let kind = names.Key.IsNew ? DifferenceKind.Added : DifferenceKind.Changed
+            select new Change(kind, "host", [.. names], HostNames.Short(names), names.Key.Effect);
+        // The plan implies the secrets of added and removed hosts.
+        var renewals = secrets?.Changes.Where(change => change.Action is not ("created" or "deleted")) ?? [];
+        // The engine doesn't know the plan, so it repeats its objects and its removed hosts.
+        var differences = preview.Differences.Where(text => !text.Split(' ').Any(word => planned.Contains(word.TrimEnd(',', '.'))));
+        return
+        [
+            .. hosts,
+            .. SecretsCommand.Describe(renewals).Select(s => new Change(DifferenceKind.Changed, "", [], s.Subject, s.Action)),
+            .. differences.Select(text => new Change(DifferenceKind.Changed, "", [], text, "")),
+        ];
+    }
+
+    private static string Describe(HostDifference host)
+    {
+        var action = host.Action == "files" ? "update" : host.Action;
+        var more = host.Details.Count > MaxDetails ? $" and {host.Details.Count - MaxDetails} more" : "";
+        var details = host.IsNew || host.Details.Count == 0 ? "" : $": {string.Join(", ", host.Details.Take(MaxDetails))}{more}";
+        return (host.IsDrift ? $"repair ({action})" : action) + details;
+    }
+}

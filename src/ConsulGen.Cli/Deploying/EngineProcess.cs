@@ -1,0 +1,150 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Net.Sockets;
+
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// The deployment engine as a process, with a Unix socket for messages. It is always the engine of this version of
+/// ConsulGen, in a private directory, and never the code in the bundle.
+/// </summary>
+internal sealed class EngineProcess : IDisposable
+{
+    private const int ShownOutputLines = 20;
+
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("consulgen-");
+    private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+    private readonly CancellationTokenSource _exited = new();
+    private Process? _process;
+    private Task<string[]>? _output;
+    private NetworkStream? _connection;
+    private StreamReader? _reader;
+
+    /// <summary>Until then, nothing is changed or locked.</summary>
+    public bool IsConnected => _connection is not null;
+
+    /// <param name="variables">Without the prefix <c>consulgen_</c>.</param>
+    /// <param name="arguments">For <c>ansible-playbook</c>.</param>
+    /// <exception cref="InputException">Ansible or Python is missing, or there is nothing to reach.</exception>
+    public void Start(
+        Workspace workspace,
+        LauncherOptions options,
+        IEnumerable<(string Name, JsonNode? Value)> variables,
+        IEnumerable<string> arguments
+    )
+    {
+        var topology = workspace.Topology;
+        if (!topology.IsDeployable)
+            throw new InputException("The inventory manages no host. To manage only its cluster, set `deploy.api`.");
+        var (bundle, secrets) = workspace.Stage(_directory.FullName);
+        var engine = BundleBuilder.EngineFiles(topology).ToDictionary(f => f.Path, Content? (f) => f.Content);
+        OverlayDirectory.Create(PathOf("engine"), PathOf("nothing"), engine);
+        _listener.Bind(new UnixDomainSocketEndPoint(PathOf("socket")));
+        _listener.Listen(1);
+        WriteVariables([
+            .. variables,
+            ("bundle", bundle),
+            ("secrets", topology.RequiredSecrets.IsEmpty ? null : secrets),
+            ("api", topology.Deploy.Api),
+            ("launcher", PathOf("socket")),
+        ]);
+        var start = topology.Managed.Hosts.Any()
+            ? CreateAnsibleCommand(topology, bundle, [.. arguments, .. options.AnsibleArguments])
+            : new ProcessStartInfo("python3", [PathOf("engine/deploy/run.py"), PathOf("variables.json")]);
+        Start(AnsibleVault.WithPassword(start, options.VaultPasswordFile));
+    }
+
+    /// <summary>The next message. Null if the engine has ended.</summary>
+    public async Task<EngineMessage?> ReceiveAsync()
+    {
+        try
+        {
+            _connection ??= new NetworkStream(await _listener.AcceptAsync(_exited.Token), ownsSocket: true);
+            _reader ??= new StreamReader(_connection);
+            var line = await _reader.ReadLineAsync(_exited.Token);
+            return line is null ? null : JsonSerializer.Deserialize(line, EngineJson.Default.EngineMessage);
+        }
+        catch (Exception e) when (e is OperationCanceledException or IOException or JsonException)
+        {
+            return null;
+        }
+    }
+
+    public void Send(string name, bool value)
+    {
+        try
+        {
+            _connection?.Write(Encoding.UTF8.GetBytes(new JsonObject { [name] = value }.ToJsonString() + "\n"));
+        }
+        catch (IOException)
+        {
+            // The engine has ended, as the next message shows.
+        }
+    }
+
+    /// <summary>Waits for the process. Returns why it has ended without a result.</summary>
+    public DeployException DescribeFailure()
+    {
+        _process!.WaitForExit();
+        var output = _output!.Wait(TimeSpan.FromSeconds(1)) ? _output.Result : [];
+        var lines = output.SelectMany(text => text.Split('\n')).Where(line => line.Trim().Length > 0);
+        return new DeployException(
+            $"{_process.StartInfo.FileName} has ended with exit code {_process.ExitCode}, and without a result."
+                + (IsConnected ? "" : " Nothing was changed."),
+            string.Join('\n', lines.TakeLast(ShownOutputLines))
+        );
+    }
+
+    public void Kill() => _process?.Kill(entireProcessTree: true);
+
+    /// <summary>Without its socket, the engine stops after the current step. It needs its files until then.</summary>
+    public void Dispose()
+    {
+        _reader?.Dispose();
+        _connection?.Dispose();
+        _listener.Dispose();
+        _process?.WaitForExit();
+        _process?.Dispose();
+        _directory.Delete(recursive: true);
+    }
+
+    private ProcessStartInfo CreateAnsibleCommand(Topology topology, string bundle, string[] arguments)
+    {
+        var hosts = DeploySettings.Resolve(topology.Deploy.AnsibleInventory) ?? $"{bundle}/deploy/inventory.yml";
+        if (!Path.Exists(hosts))
+            throw new InputException($"{hosts} doesn't exist. Correct `deploy.ansible_inventory`.");
+        var playbook = PathOf("engine/deploy/site.yml");
+        return new("ansible-playbook", ["-i", hosts, playbook, "-e", "@" + PathOf("variables.json"), .. arguments]);
+    }
+
+    private void Start(ProcessStartInfo start)
+    {
+        start.RedirectStandardOutput = start.RedirectStandardError = true;
+        try
+        {
+            _process = NativeMethods.WithInterruptBlocked(() => Process.Start(start)!);
+        }
+        catch (Win32Exception)
+        {
+            var package = start.FileName == "python3" ? "Python 3" : "ansible-core 2.14 or later";
+            throw new InputException($"{start.FileName} is not in the PATH. Install {package}. Nothing was changed.");
+        }
+
+        _output = Task.WhenAll(_process.StandardOutput.ReadToEndAsync(), _process.StandardError.ReadToEndAsync());
+        // A process that Ansible has forked can keep the socket open. Messages that were sent still arrive.
+        _process.Exited += (_, _) => _exited.CancelAfter(TimeSpan.FromSeconds(1));
+        _process.EnableRaisingEvents = true;
+    }
+
+    /// <summary>Options that aren't set are left out, so that the variables of the user's inventory apply.</summary>
+    private void WriteVariables(IEnumerable<(string Name, JsonNode? Value)> variables)
+    {
+        var json = new JsonObject();
+        foreach (var (name, value) in variables)
+            if (value is not null && value.GetValueKind() != JsonValueKind.False)
+                json["consulgen_" + name] = value;
+        File.WriteAllText(PathOf("variables.json"), json.ToJsonString());
+    }
+
+    private string PathOf(string name) => Path.Join(_directory.FullName, name);
+}

@@ -1,0 +1,160 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// Runs the deployment engine for a command. It shows the progress, passes on questions, and turns Ctrl-C into a
+/// request to stop after the current step.
+/// </summary>
+internal sealed class Launcher(Workspace workspace, LauncherOptions options, CliContext context)
+{
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(0.2);
+
+    private readonly StepDisplay _steps = new(context);
+    private int _interrupts;
+    private int _handledInterrupts;
+
+    /// <summary>Decides whether the engine may do what it has previewed. Only <c>apply</c> gets a preview.</summary>
+    public Func<EngineMessage, bool> Confirm { get; set; } = _ => false;
+
+    /// <summary>Whether the first steps only read, and aren't shown. That ends with a preview or a question.</summary>
+    public bool StartsQuietly { get; init; } = true;
+
+    /// <summary>Whether the user has refused a question of the engine.</summary>
+    public bool WasDeclined { get; private set; }
+
+    /// <param name="command">The engine's <c>consulgen_command</c>.</param>
+    /// <param name="arguments">For <c>ansible-playbook</c>.</param>
+    /// <returns>The engine's result.</returns>
+    /// <exception cref="DeployException">The engine has ended without one.</exception>
+    public EngineMessage Run(string command, params IEnumerable<string> arguments)
+    {
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, CountInterrupt);
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, CountInterrupt);
+        using var engine = new EngineProcess();
+        engine.Start(workspace, options, [("command", command), .. options.ListVariables()], arguments);
+        _steps.IsComparing = StartsQuietly;
+        return context.Progress.Pause(() => Converse(engine));
+    }
+
+    /// <summary>Reads a line from the terminal. Null after Ctrl-C or Ctrl-D.</summary>
+    /// <param name="help">What to do without a terminal.</param>
+    /// <exception cref="InputException">There is no terminal.</exception>
+    public string? Ask(string question, string help)
+    {
+        context.Out.Flush();
+        if (!context.IsInteractive)
+            throw new InputException($"There is no terminal to ask for a confirmation. {help} Nothing was changed.");
+        context.Error.Write($"\n{question} ");
+        var answer = Task.Run(context.In.ReadLine);
+        while (!answer.Wait(RefreshInterval) && _interrupts == 0)
+            continue;
+        context.Error.WriteLine();
+        _handledInterrupts = _interrupts;
+        return _interrupts == 0 ? answer.Result?.Trim() : null;
+    }
+
+    /// <inheritdoc cref="Ask"/>
+    public bool AskYesOrNo(string question, string help) => Ask(question + " [y/N]", help)?.ToLowerInvariant() is "y" or "yes";
+
+    /// <summary>Prints a result, except its summary.</summary>
+    /// <returns>The exit code.</returns>
+    public int Report(EngineMessage result)
+    {
+        foreach (var line in result.Lines)
+            context.Out.WriteLine(line);
+        context.Out.Flush();
+        foreach (var note in result.Notes)
+            context.Note("Note: " + note);
+        foreach (var task in result.Pending)
+            context.Error.Write($"Pending: {task}\n");
+        foreach (var error in result.Errors)
+            context.Error.Write($"Error: {error}\n");
+        return result.Errors.Count == 0 && !WasDeclined ? ExitCode.Ok : ExitCode.GateFails;
+    }
+
+    /// <summary>Runs a command whose logic and text are all in the engine.</summary>
+    /// <returns>The exit code.</returns>
+    public int RunAndReport(string command, params IEnumerable<string> arguments)
+    {
+        var result = Run(command, arguments);
+        var code = Report(result);
+        if (result.Summary.Length > 0)
+            context.Note(result.Summary);
+        return code;
+    }
+
+    private void CountInterrupt(PosixSignalContext signal)
+    {
+        signal.Cancel = true;
+        Interlocked.Increment(ref _interrupts);
+    }
+
+    private EngineMessage Converse(EngineProcess engine)
+    {
+        while (Receive(engine) is { } message)
+            switch (message.Event)
+            {
+                case "step":
+                    _steps.Start(message.Text);
+                    break;
+                case "wait":
+                    _steps.Wait(message.Text);
+                    break;
+                case "line":
+                    _steps.AddLine(message.Text);
+                    break;
+                case "preview" or "question":
+                    _steps.Finish(hasFailed: false);
+                    _steps.IsComparing = false;
+                    engine.Send("confirmed", _interrupts == 0 && (message.Event == "preview" ? Confirm(message) : Ask(message)));
+                    break;
+                case "result":
+                    _steps.Finish(hasFailed: message.Errors.Count > 0 && _interrupts == 0);
+                    return message;
+            }
+
+        _steps.Finish(hasFailed: true);
+        throw engine.DescribeFailure();
+    }
+
+    private bool Ask(EngineMessage question)
+    {
+        context.Out.Write(question.Text + "\n");
+        WasDeclined = !AskYesOrNo("Go on?", "To confirm this, add --yes.");
+        return !WasDeclined;
+    }
+
+    private EngineMessage? Receive(EngineProcess engine)
+    {
+        var receiving = engine.ReceiveAsync();
+        do
+        {
+            if (_handledInterrupts < _interrupts)
+                Interrupt(engine);
+            _steps.Refresh();
+        } while (!receiving.Wait(RefreshInterval));
+        return receiving.Result;
+    }
+
+    private void Interrupt(EngineProcess engine)
+    {
+        if (++_handledInterrupts == 1 && engine.IsConnected)
+        {
+            context.Error.Write("\nStopping after the current step. To stop at once, press Ctrl-C again.\n");
+            engine.Send("stop", true);
+            return;
+        }
+
+        engine.Kill();
+        // Ansible may have been asking for a password.
+        if (context.IsInteractive)
+            ExternalProgram.Run(new ProcessStartInfo("stty", ["echo"]));
+        throw new DeployException(
+            engine.IsConnected
+                ? "Stopped in the middle of a step. To finish it, run the command again with --take-lock."
+                : "Stopped. Nothing was changed."
+        );
+    }
+}

@@ -1,0 +1,88 @@
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// Shows the engine's steps on standard error. A terminal has one line for each step, which says what it waits for
+/// until it is done. A log gets a line when a step starts, and one for everything that it does.
+/// </summary>
+internal sealed class StepDisplay(CliContext context)
+{
+    /// <summary>A log gets at most one line about waiting in this time.</summary>
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(15);
+
+    private const int StepColumn = 64;
+    private const int DefaultWidth = 80;
+
+    private readonly List<string> _lines = [];
+    private string? _step;
+    private string? _wait;
+    private long _started;
+    private long _logged;
+
+    /// <summary>Whether steps only read so far. They leave no line, and SSH can ask about a host's key.</summary>
+    public bool IsComparing { get; set; }
+
+    private bool IsTerminal => context.TerminalWidth is not null && !context.IsQuiet;
+
+    private int Seconds => (int)context.Clock.GetElapsedTime(_started).TotalSeconds;
+
+    public void Start(string step)
+    {
+        Finish(hasFailed: false);
+        (_step, _wait, _started) = (step, null, context.Clock.GetTimestamp());
+        if (IsTerminal)
+            Draw();
+        else if (!IsComparing)
+            Log(step);
+    }
+
+    public void Wait(string reason) => _wait = reason;
+
+    public void AddLine(string line)
+    {
+        _wait = null;
+        if (IsTerminal && _step is not null)
+            _lines.Add(line);
+        else
+            Log("  " + line);
+    }
+
+    /// <summary>Call it a few times in a second.</summary>
+    public void Refresh()
+    {
+        if (_step is null || IsComparing)
+            return;
+        if (IsTerminal)
+            Draw();
+        else if (_wait is not null && context.Clock.GetElapsedTime(_logged) >= LogInterval)
+            Log($"  waiting for {Seconds} s: {_wait}");
+    }
+
+    /// <summary>Ends the current step, if there is one. What a failed step has done stays visible.</summary>
+    public void Finish(bool hasFailed)
+    {
+        if (IsTerminal && _step is not null && !IsComparing)
+        {
+            context.Note($"  {(hasFailed ? '✗' : '✓')} {_step,-StepColumn} {Seconds,3} s");
+            foreach (var line in hasFailed ? _lines : [])
+                context.Note("      " + line);
+        }
+
+        _step = null;
+        _lines.Clear();
+    }
+
+    private void Log(string line)
+    {
+        _logged = context.Clock.GetTimestamp();
+        context.Note(line);
+    }
+
+    private void Draw()
+    {
+        var time = IsComparing ? "" : $" ({Seconds} s)";
+        var text = SafeText.Sanitize($"  … {_step}{(_wait is null ? "" : $": {_wait}")}");
+        // A line that wraps can't be erased.
+        var room = (context.TerminalWidth!() is > 20 and var width ? width : DefaultWidth) - time.Length - 1;
+        context.Progress.Draw(text[..Math.Min(text.Length, room)] + time);
+    }
+}

@@ -1,0 +1,193 @@
+using System.Diagnostics;
+
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// An inventory with the files that belong to it: its exported hosts, its secrets and its bundle. It reads the
+/// inventory once, decides what changes, and writes nothing before <see cref="Save"/>.
+/// </summary>
+internal sealed class Workspace : IDisposable
+{
+    private readonly WorkspaceOptions _options;
+    private readonly CliContext _context;
+    private readonly Bundle _bundle;
+    private readonly Dictionary<string, Content?> _bundleChanges = new(StringComparer.Ordinal);
+    private readonly List<SourceText> _exports;
+
+    private Workspace(WorkspaceOptions options, Compilation inventory, Bundle bundle, CliContext context)
+    {
+        (_options, Inventory, _bundle, _context) = (options, inventory, bundle, context);
+        _exports = [.. inventory.HostExports.Where(e => !File.Exists(e.Path) || File.ReadAllText(e.Path) != e.Text)];
+    }
+
+    public Compilation Inventory { get; }
+
+    public Topology Topology => Inventory.Topology!;
+
+    public string BundleDirectory => Path.Join(_options.Output, Topology.Name);
+
+    public string SecretsDirectory => _options.Secrets ?? SecretsRun.DefaultDirectory(Topology);
+
+    /// <summary>Null if the inventory needs no secrets, or if they are used as they are.</summary>
+    public SecretsRun? Secrets { get; private set; }
+
+    /// <summary>Whether a cluster has no secrets on disk yet.</summary>
+    public bool HasFirstSecrets => Secrets?.Clusters.Exists(c => c.Store.Index is null) is true;
+
+    /// <summary>The files and directories that <see cref="Save"/> changes.</summary>
+    public IEnumerable<string> ChangedPaths
+    {
+        get
+        {
+            foreach (var export in _exports)
+                yield return export.Path;
+            if (_bundleChanges.Count > 0)
+                yield return BundleDirectory;
+            if (Secrets?.Files.Count > 0)
+                yield return SecretsDirectory;
+        }
+    }
+
+    /// <summary>Exports the hosts again, and updates the secrets and the bundle in memory.</summary>
+    /// <param name="mayCreateSecrets">Whether the topology may get its first secrets.</param>
+    /// <exception cref="DeployException">The inventory, the secrets or the bundle has a problem.</exception>
+    public static Workspace Prepare(WorkspaceOptions options, Func<Topology, bool> mayCreateSecrets, CliContext context)
+    {
+        var workspace = Compile(options, path => ExportHosts(path, options, context), context);
+        try
+        {
+            workspace.CompareBundle(force: false);
+            workspace.UpdateSecrets(mayCreateSecrets(workspace.Topology));
+            return workspace;
+        }
+        catch
+        {
+            workspace.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Uses the hosts and the secrets as they are on disk, and the bundle as the inventory says.</summary>
+    /// <exception cref="DeployException">The inventory has errors.</exception>
+    public static Workspace Open(WorkspaceOptions options, CliContext context)
+    {
+        var workspace = Compile(options, export: null, context);
+        workspace.CompareBundle(force: true);
+        return workspace;
+    }
+
+    /// <summary>Shows the new bundle and the new secrets below a private directory, for the engine.</summary>
+    public (string Bundle, string Secrets) Stage(string directory)
+    {
+        var secrets = (Secrets?.Files ?? []).ToDictionary(f => f.Path, f => f.Text is null ? null : new Content(f.Text));
+        return (
+            OverlayDirectory.Create(Path.Join(directory, "bundle"), BundleDirectory, _bundleChanges),
+            OverlayDirectory.Create(Path.Join(directory, "secrets"), SecretsDirectory, secrets)
+        );
+    }
+
+    /// <summary>Writes the secrets first, because nothing could create them again.</summary>
+    public void Save()
+    {
+        Secrets?.Try(Secrets.Save);
+        CheckSecrets();
+        Dispose();
+        foreach (var export in _exports)
+        {
+            LinkPolicy.CheckToWrite(export.Path);
+            File.WriteAllText(export.Path, export.Text);
+        }
+
+        if (_bundleChanges.Count > 0)
+            new BundleWriter(_options.Output).Write(_bundle, force: false);
+    }
+
+    /// <summary>What to do with the saved files, as sentences. Empty if nothing changes.</summary>
+    public string DescribeSaved()
+    {
+        var paths = ChangedPaths.ToLookup(path => path == SecretsDirectory && Secrets is { IsEncrypted: false });
+        var commit = paths[false].Any() ? $" Commit {string.Join(", ", paths[false])}." : "";
+        return (commit + (paths[true].Any() ? $" Back up {SecretsDirectory}." : "")).TrimStart();
+    }
+
+    /// <summary>Releases the lock of the secrets.</summary>
+    public void Dispose() => Secrets?.Dispose();
+
+    private static Workspace Compile(WorkspaceOptions options, AnsibleExporter? export, CliContext context)
+    {
+        if (options.Inventory == "-")
+            throw new InputException("This command can't read the inventory from standard input. Name its file.");
+        if (options.Output is "" || options.Secrets is "" || options.VaultPasswordFile is "")
+            throw new InputException("--output, --secrets or --vault-password-file is empty.");
+        LinkPolicy.Check(options.Output);
+        context.Progress.Begin("Checking the inventory");
+        _ = Task.Run(BundleBuilder.LoadTemplates);
+        var inventory = InventoryInput.From(options.Inventory, context).Compile(export: export);
+        if (inventory.Build() is { } bundle)
+            return new Workspace(options, inventory, bundle, context);
+        new TextFormat(FindingReport.UseColor(options.Color, context)).Write([inventory], context.Out);
+        context.Out.Flush();
+        const string Message = "The inventory has errors. Nothing was changed.";
+        throw inventory.Topology is null ? new InputException(Message) : new DeployException(Message);
+    }
+
+    private static string ExportHosts(string path, WorkspaceOptions options, CliContext context)
+    {
+        var start = new ProcessStartInfo("ansible-inventory", ["-i", path, "--list"]);
+        // Otherwise, Ansible only warns about an inventory that it can't read.
+        start.Environment["ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED"] = "true";
+        var result = context.Progress.Pause(() =>
+            ExternalProgram.Run(AnsibleVault.WithPassword(start, options.VaultPasswordFile), input: "")
+        );
+        return result.ExitCode == 0
+            ? result.Output
+            : throw new DeployException($"Can't export the hosts of {path}. Nothing was changed.", result.Error);
+    }
+
+    private void CompareBundle(bool force)
+    {
+        _context.Progress.Begin("Building file");
+        var (changes, toWrite) = new BundleWriter(_options.Output, _context.Progress.Count).Preview(_bundle, force);
+        var kept = changes.Changes.Where(c => c.Kind is ChangeKind.Edited or ChangeKind.InTheWay).ToList();
+        if (kept.Count > 0)
+            throw new DeployException(
+                $"{BundleDirectory} has files that no build wrote: {HostNames.Short(kept.Select(c => c.Path))}. Move "
+                    + "the changes to `files` or `templates` in the inventory, and run `consulgen build --force`."
+            );
+        foreach (var removed in changes.Changes.Where(c => c.Kind == ChangeKind.Removed))
+            _bundleChanges[removed.Path] = null;
+        foreach (var file in toWrite)
+            _bundleChanges[file.Path] = file.Content;
+    }
+
+    private void UpdateSecrets(bool mayCreate)
+    {
+        if (Topology.RequiredSecrets.IsEmpty)
+            return;
+        var options = new SecretsOptions
+        {
+            Inventory = _options.Inventory,
+            Output = _options.Secrets,
+            NewCluster = mayCreate,
+            VaultPasswordFile = _options.VaultPasswordFile,
+        };
+        Secrets = new SecretsRun(options, Duration.Parse(SecretsOptions.DefaultRenewal)!.Value, Topology, _context);
+        Secrets.Try(() => Secrets.Update(isRepeatable: true));
+        CheckSecrets();
+    }
+
+    private void CheckSecrets()
+    {
+        if (Secrets is not { Problems.Count: > 0 })
+            return;
+        var lines = SecretsCommand.DescribeProblems(Secrets).ToList();
+        throw new DeployException(lines[0], string.Join('\n', [.. lines[1..], "Nothing was changed."]));
+    }
+}
+
+/// <summary>A command can't prepare or deploy a bundle. The message tells the user why. The exit code is 1.</summary>
+/// <param name="details">More lines, such as the output of another program.</param>
+internal sealed class DeployException(string message, string details = "") : Exception(message)
+{
+    public string Details { get; } = details;
+}

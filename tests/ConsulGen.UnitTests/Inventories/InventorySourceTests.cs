@@ -1,0 +1,79 @@
+namespace ConsulGen.Tests.Inventories;
+
+/// <summary><c>deploy/source.json</c> resolves to the same cluster as the inventory that it comes from.</summary>
+public sealed class InventorySourceTests
+{
+    private const string Key = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
+
+    private const string Servers = """
+        consul: { version: 1.21.4 }
+        datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
+
+        """;
+
+    public static TheoryData<string> EmitCases => Cases.Names("emit");
+
+    [Theory]
+    [MemberData(nameof(EmitCases))]
+    public void gives_the_same_bundle(string name) => AssertSameBundle(Inputs.Compile(Cases.Inventory("emit", name)));
+
+    [Fact]
+    public void has_bases_hosts_and_templates()
+    {
+        using var scratch = new ScratchDirectory();
+        scratch.Write(".git", "");
+        scratch.Write("shared/motd.liquid", "shared \"${node_name}\"\r\n");
+        scratch.Write("shared/base.yml", Servers + "files: { /etc/a: { template: motd.liquid } }\nagent: { recursors: [10.9.0.1] }");
+        scratch.Write("motd.liquid", "own\n");
+        scratch.Write("hosts.json", """{ "web1": "10.0.1.1", "web2": "10.0.1.2" }""");
+        var path = scratch.Write(
+            "prod.yml",
+            """
+            extends: shared/base.yml
+            files: { /etc/b: { template: motd.liquid } }
+            datacenters:
+              dc1:
+                servers: { hosts: { s1: null, s2: { zone: "1" }, s4: { address: 10.0.0.4 } } }
+                clients: { hosts_from: { file: hosts.json }, hosts: { web2: null }, agent: { recursors+: [10.9.0.2] } }
+            """
+        );
+        AssertSameBundle(InventoryInput.From(path, new(TextReader.Null, TextWriter.Null, TextWriter.Null)).Compile());
+    }
+
+    [Fact]
+    public void hides_secrets_but_shows_that_they_change()
+    {
+        var old = Inputs.Compile($"agent: {{ encrypt: \"{Key}\" }}\n{Servers}");
+        var next = Inputs.Compile($"agent: {{ encrypt: \"A{Key[1..]}\" }}\n{Servers}");
+        var source = old.Source!.Text;
+
+        Assert.DoesNotContain(Key[..8], source, StringComparison.Ordinal);
+        Assert.Equal(Verdict.NoChange, Planner.CreatePlan(old.CompileDeployed(source), old)!.Verdict);
+        var plan = Planner.CreatePlan(next.CompileDeployed(source), next)!;
+        Assert.Empty(plan.OldErrors);
+        Assert.All(plan.Change.Agents, agent => Assert.NotNull(agent.Key("encrypt")));
+    }
+
+    [Fact]
+    public void ignores_comments_and_quotes() =>
+        Assert.Equal(
+            Inputs.Compile(Servers).Source!.Text,
+            Inputs.Compile("# a comment\n" + Servers.Replace("1.21.4", "'1.21.4'", StringComparison.Ordinal)).Source!.Text
+        );
+
+    [Theory]
+    [InlineData("[]")]
+    [InlineData("{")]
+    [InlineData("""{ "inventory": ["a: ["], "files": {} }""")]
+    public void a_damaged_one_is_unknown(string source) => Assert.Null(Inputs.Compile(Servers).CompileDeployed(source));
+
+    private static void AssertSameBundle(Compilation inventory)
+    {
+        var deployed = inventory.CompileDeployed(inventory.Source!.Text);
+        Assert.NotNull(deployed);
+        Assert.Equal(ListFiles(Inputs.Built(inventory)), ListFiles(BundleBuilder.Build(deployed.Topology!)));
+
+        static IEnumerable<(string, string)> ListFiles(Bundle bundle) =>
+            bundle.Files.Where(f => f.Path is not (Manifest.FileName or InventorySource.FileName)).Select(f => (f.Path, f.Text));
+    }
+}
