@@ -105,7 +105,7 @@ public static class BundleBuilder
         EmitterCatalog.Engine.SelectMany(e => e.Emit(topology));
 
     /// <summary>Replaces secrets whose value is in the inventory.</summary>
-    private static Host InlinePlaintextSecrets(Host host, Topology topology) =>
+    internal static Host InlinePlaintextSecrets(Host host, Topology topology) =>
         host is not Agent agent || topology.Secrets.All(s => s.Value.Source != SecretSource.Literal)
             ? host
             : agent with

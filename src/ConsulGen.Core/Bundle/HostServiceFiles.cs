@@ -17,14 +17,14 @@ public static class HostServiceFiles
         AreEqual(Units.Emit(old, before.Templates), Units.Emit(next, after.Templates))
         && AreEqual(Programs.Emit(old, before.Templates), Programs.Emit(next, after.Templates));
 
-    /// <summary>
-    /// The directives of the agent's systemd unit, by names such as <c>Service.LimitNOFILE</c>. Some follow from keys
-    /// that Consul reloads, but <c>install.sh</c> restarts the agent if one of them changes.
-    /// </summary>
-    public static MapValue ListDirectives(Agent agent, Topology topology) =>
-        topology.Templates == TemplateSet.BuiltIn
-            ? topology.Alike.Share(agent, a => ReadDirectives(a, topology.Templates)).Values
-            : ReadDirectives(agent, topology.Templates).Values;
+    /// <summary>The lines of the agent's systemd unit. Some follow from keys that Consul reloads.</summary>
+    public static ListValue ListDirectives(Agent agent, Topology topology)
+    {
+        return (topology.Templates == TemplateSet.BuiltIn ? topology.Alike.Share(agent, Read) : Read(agent)).Lines;
+
+        Directives Read(Agent one) =>
+            new(ListValue.From(Units.Emit(one, topology.Templates).SelectMany(unit => unit.Directives!.Split('\n'))));
+    }
 
     /// <summary>
     /// The keys whose files differ, with their old and new values. These can be equal.
@@ -48,21 +48,6 @@ public static class HostServiceFiles
             ? null
             : (Describe(old.Firewall), Describe(next.Firewall));
 
-    /// <summary>Without the two that only name the host and its configuration file.</summary>
-    private static Directives ReadDirectives(Agent agent, TemplateSet templates)
-    {
-        var (section, found) = ("", new List<(string Name, string Text)>());
-        foreach (var line in Units.Emit(agent, templates).SelectMany(unit => unit.Content.Text.Split('\n')))
-            if (line is ['[', .. var name, ']'])
-                section = name;
-            else if (line.Split('=', 2) is [var key and not (['#' or ';', ..] or ""), var text])
-                found.Add(($"{section}.{key}", text));
-        var values = found
-            .GroupBy(directive => directive.Name, directive => directive.Text)
-            .Select(texts => (texts.Key, (Value)ScalarValue.From(string.Join(' ', texts))));
-        return new(MapValue.Derived(values).Without("Unit.AssertFileNotEmpty", "Unit.Description"));
-    }
-
     private static bool AreEqual(IEnumerable<HostFile> old, IEnumerable<HostFile> next) => old.SequenceEqual(next);
 
     private static string? Describe(Core.Backup? backup) =>
@@ -75,5 +60,5 @@ public static class HostServiceFiles
 
     private static string? Describe(Core.Firewall? firewall) => firewall?.Tool.ToString().ToLowerInvariant();
 
-    private sealed record Directives(MapValue Values);
+    private sealed record Directives(ListValue Lines);
 }

@@ -97,14 +97,14 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                 : KeyEffects.Classify(path, before, after, old, next);
     }
 
+    /// <summary>Explains a restart that no key asks for.</summary>
     private IEnumerable<KeyChange> CompareUnits(Agent old, Agent next)
     {
-        var pairs = new List<(string Path, Value? Old, Value? New)>();
         var before = HostServiceFiles.ListDirectives(old, oldTopology);
-        Collect("systemd.", before, HostServiceFiles.ListDirectives(next, newTopology), pairs);
-        return pairs.Select(p =>
-            new KeyChange(p.Path, p.Old, p.New, ChangeClass.Restart) { Note = "follows from the other changes" }
-        );
+        var after = HostServiceFiles.ListDirectives(next, newTopology);
+        return IsSame(before, after)
+            ? []
+            : [new KeyChange("systemd", before, after, ChangeClass.Restart) { Note = "follows from the other changes" }];
     }
 
     private static ListValue? CertificateNamesOf(Agent agent, Topology topology) =>

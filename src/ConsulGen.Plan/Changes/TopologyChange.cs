@@ -172,13 +172,7 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
     public LoadBalancer Balancer =>
         New ?? Old ?? throw new InvalidOperationException("a load balancer changes from nothing to nothing");
 
-    public HostUpdate Update =>
-        Old is null ? HostUpdate.Add
-        : New is null ? HostUpdate.Remove
-        : HostUpdates.IsReplaced(Old, New) ? HostUpdate.Replace
-        : Keys.All(k => k.IsInNoFile) ? HostUpdate.None
-        : Keys.All(k => k.Class == ChangeClass.NoEffect) ? HostUpdate.Files
-        : HostUpdate.Reload;
+    public HostUpdate Update { get; init; }
 }
 
 /// <summary>A changed value of one host.</summary>
@@ -191,7 +185,9 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
     /// <summary>Whether no file on the host has the key, so that the playbook changes nothing there.</summary>
     public bool IsInNoFile =>
         Class == ChangeClass.NoEffect
-        && Path.Split('.') is ["ansible_name" or "managed" or "optional" or "ssh" or "zone", ..] or ["consul", "version"];
+        && Path.Split('.')
+            is ["ansible_name" or "managed" or "optional" or "os_family" or "ssh" or "zone", ..]
+                or ["consul", "version"];
 
     /// <summary>
     /// True if the effective value stays, for example if only its key is renamed or a default is written down.

@@ -8,6 +8,7 @@ internal static class TopologyDifference
     {
         var firewalls = new FirewallDifference(old, next);
         var difference = new AgentDifference(old, next, withFiles);
+        var updates = new HostUpdates(old, next, withFiles);
         var matches = HostMatching.Match(old, next).ToArray();
         ParallelWork.For(matches.Length, i =>
         {
@@ -16,8 +17,7 @@ internal static class TopologyDifference
                 before is null || after is null
                     ? []
                     : With(difference.Compare(before, after), firewalls.Compare(before, after));
-            var change = matches[i] with { Keys = keys };
-            matches[i] = change with { Update = HostUpdates.Find(change, old, next) };
+            matches[i] = matches[i] with { Keys = keys, Update = updates.Find(before, after, keys) };
         });
         var agents = StableOrder.Sort(matches, (a, b) => Compare(a.Agent, b.Agent));
         var byDatacenter = agents
@@ -31,7 +31,10 @@ internal static class TopologyDifference
         var datacenters = names.Select(n => new DatacenterChange(n, Find(old, n), Find(next, n), [.. byDatacenter[n]]));
         return new TopologyChange(old, next, [.. datacenters], agents)
         {
-            LoadBalancers = LoadBalancers(old, next, firewalls, withFiles),
+            LoadBalancers = ImmutableArray.CreateRange(
+                LoadBalancers(old, next, firewalls, withFiles),
+                balancer => balancer with { Update = updates.Find(balancer.Old, balancer.New, balancer.Keys) }
+            ),
         };
     }
 
@@ -93,7 +96,7 @@ internal static class TopologyDifference
             .Order(StringComparer.Ordinal)
             .Where(k => !ValueComparison.AreEqual(before[k], after[k]))
             .Select(k =>
-                k is "ansible_name" or "optional" or "ssh"
+                k is "ansible_name" or "optional" or "os_family" or "ssh"
                     ? new KeyChange(k, before[k], after[k], ChangeClass.NoEffect) { Note = KeyEffects.Known(k)?.Note }
                     : new KeyChange(k, before[k], after[k], ChangeClass.Reload)
             );

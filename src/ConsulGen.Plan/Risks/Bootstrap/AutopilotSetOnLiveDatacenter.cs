@@ -8,7 +8,7 @@ internal sealed class AutopilotSetOnLiveDatacenter()
     : RiskRule(
         "autopilot-set-on-live-datacenter",
         Severity.Info,
-        "A running datacenter ignores changed autopilot settings in files"
+        "A deployment can't write these autopilot settings to Raft"
     )
 {
     private const string Prefix = "autopilot.";
@@ -38,9 +38,11 @@ internal sealed class AutopilotSetOnLiveDatacenter()
         $"-{key.Path[Prefix.Length..].Replace('_', '-')}="
         + (key.New?.ToString() ?? AgentKeys.Instance.Find(key.Path)?.Default);
 
-    /// <summary>
-    /// Empty if only <c>autopilot</c> itself changes: an empty map, or a wrong type, which lint reports.
-    /// </summary>
+    /// <summary>A deployment writes the keys that managed servers have, and leaves all others alone.</summary>
     private static IEnumerable<KeyChange> Settings(AgentChange agent) =>
-        agent.Keys.Where(k => !k.KeepsValue && k.Path.StartsWith(Prefix, StringComparison.Ordinal));
+        agent.Keys.Where(k =>
+            !k.KeepsValue
+            && k.Path.StartsWith(Prefix, StringComparison.Ordinal)
+            && (k.New is null || !agent.Agent.IsManaged)
+        );
 }

@@ -9,11 +9,8 @@ public static class RestartSettings
     /// <summary>Keys that matter only at the first start of a cluster, of its mesh, or of an agent.</summary>
     public static readonly ImmutableArray<string> OnlyAtFirstStart =
     [
-        "autopilot",
         "bootstrap_expect",
         "config_entries.bootstrap",
-        "connect.ca_config",
-        "connect.ca_provider",
         "retry_interval",
         "retry_interval_wan",
         "retry_join",
