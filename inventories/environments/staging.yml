@@ -1,5 +1,5 @@
-# After a change of the hosts, run: ansible-inventory -i ansible/staging.ini --list --output staging.json
 extends: base.yml
+deploy: { ansible_inventory: ansible/staging.ini }
 hosts_from: { file: staging.json }
 agent: { log_level: DEBUG }
 datacenters:

@@ -12,6 +12,7 @@
 #   deploy [OPTIONS]        prepare, playbook, and check_promise if the run was complete
 #   prepare                 builds the bundle and its secrets, and starts the machines of new hosts
 #   playbook [OPTIONS]      runs the playbook with $HOSTS or ~/hosts.ini. The first run may start a new cluster.
+#   launch COMMAND [OPTIONS]  runs consulgen apply, status, and so on, with these directories and ~/hosts.ini
 #   check_promise           asks the hosts and the cluster whether they are what the bundle says: see promise.py
 #   edit EXPRESSION...      changes the inventory with sed
 #   api HOST PATH [OPTIONS] curl for /v1/PATH on a host, with the management token
@@ -52,6 +53,11 @@ playbook() {
     ansible-playbook -i "${HOSTS:-$HOME/hosts.ini}" deploy/site.yml -e consulgen_secrets="$HOME/secrets" \
         -e consulgen_mirror=http://127.0.0.1:8099 "${consent[@]}" "$@" </dev/null || return
     [[ " $* " == *' --check '* ]] || touch "$LAB/run/deployed"
+}
+
+launch() {
+    consulgen "$1" "$INVENTORY" -o "$HOME/bundles" --secrets "$HOME/secrets" "${@:2}" \
+        -- -i "$HOME/hosts.ini" -e consulgen_mirror=http://127.0.0.1:8099
 }
 
 check_promise() { python3 "$LAB/run/promise.py" "$PWD" "$HOME/secrets"; }
@@ -378,6 +384,6 @@ ip address add 10.255.255.254/32 dev lab
 ip route add default dev lab
 export -f deploy start_hosts add_host add_machine on unplug plug crash stop power_off start boot wait_for
 export -f leader ask keep_closed list_open_ports during prepare playbook check_promise edit api copy_programs
-export -f serve_downloads
+export -f serve_downloads launch
 add_machine bastion 10.255.255.253 && start_hosts && wait_for bastion || exit
 bash "$@"

@@ -1,10 +1,11 @@
-"""Compares the stages of a plan with what the playbook printed.
+"""Compares the stages of a plan with what `consulgen apply` printed.
 
-Usage: order.py PLAN.json OUTPUT. With only the plan, it prints the playbook's options, one in a line.
+Usage: order.py PLAN.json OUTPUT. With only the plan, it prints the options of the plan's command, one in a line.
 """
 
 import json
 import re
+import shlex
 import sys
 
 # What the playbook prints for each host of a stage. Firewall rules and other files aren't compared.
@@ -19,11 +20,11 @@ VERBS = {
 
 
 def list_options(plan):
-    return ["--limit", plan["limit"]] if plan["limit"] else ["-e", "consulgen_prune=" + ",".join(plan["prune"])]
+    return shlex.split(plan["command"])[3:]  # after `consulgen apply INVENTORY`
 
 
 def compare(plan, output):
-    done = re.findall(r"^([\w.-]+): (?:\d+ files? changed, \S+ )?(started|restarted|reloaded|removed$)", output, re.M)
+    done = re.findall(r"^ +([\w.-]+): (?:\d+ files? changed, \S+ )?(started|restarted|reloaded|removed$)", output, re.M)
     print("playbook:", ", ".join(" ".join(event) for event in done))
     for stage in plan["stages"]:
         planned = [(host.split("/")[1], verb) for host in stage["hosts"] for verb in VERBS.get(stage["action"], [])]
@@ -41,6 +42,6 @@ def compare(plan, output):
 if __name__ == "__main__":
     with open(sys.argv[1]) as plan_file:
         if len(sys.argv) == 2:
-            sys.exit(print(*list_options(json.load(plan_file)), sep="\n"))
+            sys.exit(print(*(f"{option}\n" for option in list_options(json.load(plan_file))), sep="", end=""))
         with open(sys.argv[2]) as output_file:
             sys.exit(compare(json.load(plan_file), output_file.read()))

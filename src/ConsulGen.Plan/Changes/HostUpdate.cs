@@ -68,9 +68,9 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
         };
     }
 
-    /// <summary>No file of the bundle shows another binary, certificate, or value of a secret.</summary>
+    /// <summary>No file of the bundle shows a takeover, another binary or certificate, or a secret's value.</summary>
     private static bool IsOutsideBundle(KeyChange key) =>
-        key.Path == "certificate"
+        key.Path is "certificate" or "managed"
         || key.Path.StartsWith("consul.", StringComparison.Ordinal)
         || key.Old?.HoldsSecret is true
         || key.New?.HoldsSecret is true;

@@ -9,7 +9,7 @@ public static class KeyEffects
 {
     private const string Tokens = "ACLs start or stop checking requests";
     private const string ForAnsible = "only Ansible uses it";
-    private const string InRaft = "the deployment then writes it to Raft";
+    private const string InRaft = "the deployment copies the servers' value to Raft";
     private const string CaInRaft = "the running service mesh reads it from Raft";
 
     /// <summary>

@@ -24,7 +24,7 @@ public sealed class LiveReadmeTests
             inventory,
             $"""
             {Prepare}
-            {Block(readme, "Deploy")}
+            {Block(readme, "Deploy").TrimEnd()} --yes --new-cluster
             add_host prometheus 10.255.0.1
             on prometheus 'groupadd --system prometheus'
             {Block(readme, "Prometheus")}
@@ -62,7 +62,7 @@ public sealed class LiveReadmeTests
             inventory,
             $"""
             {Prepare}
-            {Blocks(readme, "Deploy")[0]}
+            consulgen prepare inventory.yml --new-cluster
             {install}
             {installClient}
             leader web1

@@ -45,8 +45,8 @@ public sealed class ReplacedTemplateTests : IDisposable
         Assert.True(built.ExitCode == 0, built.Out + built.Error);
         Assert.All(Directory.GetFiles(_scratch["out"], "*", SearchOption.AllDirectories), file =>
         {
-            // Replaced alerts have no tests.
-            if (Path.GetFileName(file) != "manifest.json")
+            // Replaced alerts have no tests, and the source has the templates.
+            if (Path.GetFileName(file) is not ("manifest.json" or "source.json"))
                 Assert.Equal(
                     File.ReadAllText(Repository.PathOf("output" + file[_scratch["out"].Length..])),
                     File.ReadAllText(file)

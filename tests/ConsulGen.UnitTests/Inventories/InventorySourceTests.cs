@@ -23,14 +23,14 @@ public sealed class InventorySourceTests
         using var scratch = new ScratchDirectory();
         scratch.Write(".git", "");
         scratch.Write("shared/motd.liquid", "shared \"${node_name}\"\r\n");
-        scratch.Write("shared/base.yml", Servers + "files: { /etc/a: { template: motd.liquid } }\nagent: { recursors: [10.9.0.1] }");
+        scratch.Write("shared/base.yml", Servers + "files: { a: { dest: /etc/a, template: motd.liquid } }\nagent: { recursors: [10.9.0.1] }");
         scratch.Write("motd.liquid", "own\n");
         scratch.Write("hosts.json", """{ "web1": "10.0.1.1", "web2": "10.0.1.2" }""");
         var path = scratch.Write(
             "prod.yml",
             """
             extends: shared/base.yml
-            files: { /etc/b: { template: motd.liquid } }
+            files: { b: { dest: /etc/b, template: motd.liquid } }
             datacenters:
               dc1:
                 servers: { hosts: { s1: null, s2: { zone: "1" }, s4: { address: 10.0.0.4 } } }
@@ -48,7 +48,7 @@ public sealed class InventorySourceTests
         var source = old.Source!.Text;
 
         Assert.DoesNotContain(Key[..8], source, StringComparison.Ordinal);
-        Assert.Equal(Verdict.NoChange, Planner.CreatePlan(old.CompileDeployed(source), old)!.Verdict);
+        Assert.Empty(Planner.CreatePlan(old.CompileDeployed(source), old)!.Changes);
         var plan = Planner.CreatePlan(next.CompileDeployed(source), next)!;
         Assert.Empty(plan.OldErrors);
         Assert.All(plan.Change.Agents, agent => Assert.NotNull(agent.Key("encrypt")));

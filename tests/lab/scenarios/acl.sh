@@ -56,8 +56,8 @@ title 'deletions'
 rotate --drop-previous app-billing
 cp "$INVENTORY" "$HOME/old.yml"
 edit '/operators\|anonymous\|billing\|api_tokens/d'
-prune=$(consulgen plan "$HOME/old.yml" "$INVENTORY" | grep -oP "consulgen_prune=[^' ]+")
-succeeds deploy -e "$prune"
+prune=$(consulgen plan "$HOME/old.yml" "$INVENTORY" | grep -oP -- "--prune '?\K[^' ]+")
+succeeds deploy -e "consulgen_prune=$prune"
 says 'deleted role operators' 'deleted policy billing'
 can_write server1 other/a "$old" && false
 on server2 '[[ ! -e /etc/consul-apps ]]'

@@ -28,10 +28,15 @@ follow_plan() { # deploys the inventory with the options that its plan prints, a
     local order=${BASH_SOURCE[0]%/*}/../order.py plan=$HOME/plan.json options
     consulgen plan "$HOME/deployed.yml" "$INVENTORY" --format json >"$plan" || grep -q '"stages": \[$' "$plan"
     mapfile -t options < <(python3 "$order" "$plan")
-    succeeds deploy "${options[@]}"
+    prepare
+    succeeds launch apply --yes "${options[@]}"
     python3 "$order" "$plan" "$output"
-    [[ ${options[*]} != *--limit* ]] || check_promise
+    check_promise
     cp "$INVENTORY" "$HOME/deployed.yml"
+}
+
+answer() { # TEXT COMMAND...: runs the command on a terminal, and types the text
+    SHELL=$BASH script --quiet --return --command "$(printf '%q ' "${@:2}")" /dev/null <<<"$1"
 }
 
 rotate() { consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet "$@" >/dev/null; }

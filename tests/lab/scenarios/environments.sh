@@ -1,72 +1,99 @@
 #!/usr/bin/env bash
-# Follows docs/environments.md with its own files and scripts. It starts with environments.yml.
+# Follows docs/environments.md and the job of docs/ci.md with their own files. It starts with environments.yml. With
+# NEXT=VERSION, it also upgrades the cluster.
 # shellcheck source=common.sh
 source "${BASH_SOURCE[0]%/*}/common.sh"
-guide=${BASH_SOURCE[0]%/*}/../../../docs/environments.md
+docs=${BASH_SOURCE[0]%/*}/../../../docs
 
-task() { # TITLE [OPTION OF THE PLAYBOOK...]
+task() { # TITLE
     title "$1"
-    succeeds ./prepare staging
-    cp "$output" "$HOME/plan"
-    succeeds ./deploy staging "${@:2}"
+    succeeds answer y consulgen apply staging.yml
     commit
 }
 
 commit() { git add . && git -c user.name=lab -c user.email=lab@example.org commit -q --allow-empty -m change; }
 
 members() {
-    ansible-vault view --vault-password-file "$HOME/.vault-password" secrets/staging/management.token 2>&1 |
+    consulgen secrets staging.yml --show management.token |
         on consul2 'consul members -token-file /dev/stdin' | awk '$3 == "alive" { print $1 }' | xargs
 }
 
+retire() { # HOST ADDRESS
+    sed -i -e "/^$1 /d" -e "/^\[retired\]/a $1 ansible_host=$2" ansible/staging.ini
+}
+
 serve_downloads
-mkdir -p "$HOME/team/ansible" && cd "$HOME/team" && git init -q && commit
-awk '/^```/ { file = $2; next } file { print >file }' "$guide"
-chmod +x prepare deploy
+mkdir -p "$HOME/team/ansible" && cd "$HOME/team" && git init -q
+awk '/^```/ { file = $2; next } file { print >file }' "$docs/environments.md" "$docs/ci.md"
 sed -i "s/version: [0-9.]*/$(grep -o 'version: [0-9.]*' "$INVENTORY")/" base.yml
 echo password >"$HOME/.vault-password"
 mkdir ansible/group_vars
 echo '{ consulgen_mirror: "http://127.0.0.1:8099", db_password: s3cr3t }' >ansible/group_vars/all.yml
-ansible-vault encrypt --vault-password-file "$HOME/.vault-password" ansible/group_vars/all.yml </dev/null &>"$output"
+ansible-vault encrypt ansible/group_vars/all.yml </dev/null &>"$output"
 grep ^ansible_ssh "$HOME/hosts.ini" >>ansible/staging.ini
+sed -i '1i [retired]' ansible/staging.ini
 exec </dev/null
 
-title 'first start'
-succeeds ./prepare staging --new-cluster
-succeeds ./deploy staging -e consulgen_new_cluster=true
-commit
+title 'nothing is written before the confirmation'
+fails 'This starts dc1' answer n consulgen apply staging.yml
+fails '--new-cluster' consulgen apply staging.yml --yes
+[[ ! -e secrets && ! -e output && ! -e staging.json ]]
+
+task 'first start'
 if git grep -l -e s3cr3t -e '^-----BEGIN.*PRIVATE'; then exit 1; fi
+succeeds consulgen status staging.yml
+
+title 'a wrong password'
+fails 'Nothing was changed' consulgen apply staging.yml --yes --vault-password-file base.yml
 
 sed -i '/^web1/a web2 ansible_host=10.1.1.2' ansible/staging.ini
-task 'add a client'
+title 'add a client, with the job that deploys on merge'
+fails 'consulgen prepare' consulgen apply staging.yml --yes --locked
+succeeds consulgen prepare staging.yml
+commit
+succeeds bash -e deploy-on-merge.sh
+cat "$output"
+(($(wc -l <"$output") <= 15))
+
+title "an old commit can't remove it"
+git checkout -q HEAD^
+fails '--prune web2' consulgen apply staging.yml --yes --locked
+git checkout -q -
 
 on web1 'useradd billing' && on web2 'useradd billing'
-sed -i -e 's/^acl: {}/acl: { policies: { billing: { key_prefix: { billing\/: write } } } }/' \
+sed -i -e 's/^acl: .*/acl: { policies: { billing: { key_prefix: { billing\/: write } } } }/' \
     -e '$a\          apps: { billing: { user: billing, policies: [billing] } }' base.yml
 task 'add an app'
-on web1 "$(grep '^sudo -u billing' "$guide")"
+on web1 "$(grep '^sudo -u billing' "$docs/environments.md")"
 
-sed -i -e '/^web2/d' -e '1i [retired]\nweb2 ansible_host=10.1.1.2' ansible/staging.ini
-task 'remove a client' -e consulgen_prune=web2
-grep -q 'consulgen_prune=web2\b' "$HOME/plan"
+title 'a removal that was committed, but not deployed'
+retire web2 10.1.1.2
+succeeds consulgen prepare staging.yml
+commit && commit
+fails 'removed client' consulgen apply staging.yml --check
+task 'remove a client'
+says 'This removes web2'
 
-sed -i -e 's/^consul1 .*/consul4 ansible_host=10.1.0.4/' -e 's/^web2 .*/consul1 ansible_host=10.1.0.1/' \
-    ansible/staging.ini
-task 'replace a server' -e consulgen_prune=consul1
+sed -i '/^consul3/a consul4 ansible_host=10.1.0.4' ansible/staging.ini
+retire consul1 10.1.0.1
+task 'replace a server'
 [[ $(members) == 'consul2 consul3 consul4 web1' ]]
 
-title 'rotate the gossip key'
+if [[ ${NEXT-} ]]; then
+    echo "consul: { version: $NEXT }" >>staging.yml
+    task 'upgrade'
+    on web1 'consul version' | grep -F "v$NEXT"
+fi
+
 old=$(on web1 'cat /opt/consul/serf/local.keyring')
-succeeds ./prepare staging --rotate gossip.key
-succeeds ./deploy staging
-commit
-succeeds ./prepare staging --drop-previous gossip.key
+succeeds consulgen secrets staging.yml --rotate gossip.key
+task 'rotate the gossip key'
+succeeds consulgen secrets staging.yml --drop-previous gossip.key
 [[ $(on web1 'cat /opt/consul/serf/local.keyring') != *"${old//[][]/}"* ]]
 
 title 'find a change by hand'
 on web1 'echo "# by hand" >>/etc/consul.d/consul.hcl'
-succeeds ./deploy staging --check --diff
-says '# by hand'
-succeeds ./deploy staging
-succeeds ./deploy staging --check -e consulgen_fail_on_drift=true
+fails '# by hand' consulgen apply staging.yml --check --diff
+task 'repair it'
+succeeds consulgen apply staging.yml --check
 title 'done'

@@ -59,11 +59,12 @@ class AnsibleMachines:
         task = original._task.copy(exclude_parent=True)
         task._parent = original._task._parent
         task.delegate_to = None
+        play = task._parent._play
         manager = task.get_variable_manager()
         host = manager._inventory.get_host(name) or Host(name)
-        variables = manager.get_vars(play=task.get_play(), host=host, task=task)
+        variables = manager.get_vars(play=play, host=host, task=task)
         templar = original._templar.copy_with_new_env(available_variables=variables)
-        play_context = PlayContext(task.get_play(), self._passwords)
+        play_context = PlayContext(play, self._passwords)
         play_context = play_context.set_task_and_variable_override(task, variables, templar)
         play_context.post_validate(templar)
         play_context.remote_addr = play_context.remote_addr or host.address

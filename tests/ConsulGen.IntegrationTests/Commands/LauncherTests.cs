@@ -1,0 +1,170 @@
+using System.Runtime.Versioning;
+
+namespace ConsulGen.Tests.Commands;
+
+/// <summary>
+/// What <c>apply</c> does with the engine's messages. A script stands in for <c>ansible-playbook</c>. The lab's
+/// scenarios use the real one.
+/// </summary>
+[SupportedOSPlatform("linux")]
+public sealed class LauncherTests : IDisposable
+{
+    private const string Inventory = """
+        consul: { version: 1.21.4 }
+        gossip: {}
+        datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
+
+        """;
+
+    /// <summary>A test appends what the engine says. It notes each answer, and whether the files were saved.</summary>
+    private const string Engine = """
+        import json, os, signal, socket, sys
+        variables = json.load(open(sys.argv[sys.argv.index("-e") + 1][1:]))
+        connection = socket.socket(socket.AF_UNIX)
+        def send(event, **message):
+            connection.sendall(json.dumps({"event": event, **message}).encode() + b"\n")
+        def receive():
+            answer = connection.recv(100).decode().strip()
+            print(answer, os.path.exists("secrets/prod/gossip.key"), file=open("answers", "a"))
+        def preview(**message):
+            connection.connect(variables["consulgen_launcher"])
+            assert os.path.getsize(variables["consulgen_secrets"] + "/gossip.key")
+            assert os.path.getsize(variables["consulgen_bundle"] + "/hosts/dc1/s1/install.conf")
+            source = open("deployed.json").read() if os.path.exists("deployed.json") else ""
+            send("preview", compared=3, source=source, **message)
+            receive()
+
+        """;
+
+    private const string FirstStart = """preview(steps=["Start dc1"], new_datacenters=["dc1"]); send("result")""";
+    private const string Change = """preview(steps=["Restart s1"]); send("result")""";
+
+    private readonly ScratchDirectory _scratch = new();
+
+    public LauncherTests() => _scratch.Write("prod.yml", Inventory);
+
+    public void Dispose() => _scratch.Dispose();
+
+    [ConsumerFact("python3")]
+    public void saves_after_the_confirmation_and_before_the_first_change()
+    {
+        var ran = Apply(FirstStart, "--yes", "--new-cluster");
+        Assert.True(ran.ExitCode == 0, ran.Error);
+        Assert.Equal("{\"confirmed\":true} True\n", File.ReadAllText(_scratch["answers"]));
+        Assert.EndsWith("Commit output/prod. Back up secrets/prod.\n", ran.Error, StringComparison.Ordinal);
+        Assert.Equal(0, Apply(FirstStart, "--yes", "--new-cluster", "--locked", "--prune", "").ExitCode);
+    }
+
+    [ConsumerTheory("python3")]
+    [InlineData(FirstStart, "--check", 1, "Out of date: output/prod, secrets/prod.")]
+    [InlineData(FirstStart, "--diff", 2, "no terminal to ask for a confirmation. To apply these changes, add --yes --new")]
+    [InlineData(FirstStart, "--yes", 1, "consulgen secrets prod.yml --new-cluster")]
+    [InlineData(FirstStart, "--locked", 1, "Run `consulgen prepare prod.yml`")]
+    [InlineData(Change, "--diff", 1, "This cluster already runs, but its secrets aren't in secrets/prod")]
+    [InlineData("sys.exit('ERROR! no such thing')", "--diff", 1, "Nothing was changed.\nERROR! no such thing")]
+    public void writes_nothing_without_a_confirmation(string engine, string option, int exitCode, string message)
+    {
+        var ran = Apply(engine, option);
+        Assert.Contains(message, ran.Error, StringComparison.Ordinal);
+        Assert.Equal(exitCode, ran.ExitCode);
+        Assert.False(Path.Exists(_scratch["output"]) || Path.Exists(_scratch["secrets"]));
+        Assert.Empty(Directory.GetDirectories(_scratch["tmp"], "consulgen-*"));
+    }
+
+    [ConsumerFact("python3")]
+    public void stops_at_a_plan_that_is_blocked_against_the_deployed_inventory()
+    {
+        Apply(FirstStart, "--yes", "--new-cluster");
+        File.Copy(_scratch["output/prod/deploy/source.json"], _scratch["deployed.json"]);
+        _scratch.Write("prod.yml", Inventory.Replace("1.21.4", "1.20.2", StringComparison.Ordinal));
+
+        var blocked = Apply(Change, "--yes");
+        Assert.Equal(1, blocked.ExitCode);
+        Assert.Contains("error version-downgraded", blocked.Out, StringComparison.Ordinal);
+        Assert.EndsWith("{\"confirmed\":false} True\n", File.ReadAllText(_scratch["answers"]), StringComparison.Ordinal);
+        Assert.Equal(File.ReadAllText(_scratch["deployed.json"]), File.ReadAllText(_scratch["output/prod/deploy/source.json"]));
+
+        Assert.Equal(0, Apply(Change, "--yes", "--accept", "version-downgraded").ExitCode);
+    }
+
+    [ConsumerFact("python3")]
+    public void ctrl_c_asks_the_engine_to_stop_and_does_not_reach_it()
+    {
+        const string Interrupted = """
+            preview(steps=["Start dc1"], new_datacenters=["dc1"])
+            signal.signal(signal.SIGINT, lambda *_: os._exit(9))
+            for process in os.getpid(), os.getppid():
+                os.kill(process, signal.SIGINT)
+            receive()
+            send("result", errors=["You have stopped the run."])
+            """;
+
+        var ran = Apply(Interrupted, "--yes", "--new-cluster");
+
+        Assert.Equal(1, ran.ExitCode);
+        Assert.Contains("Error: You have stopped the run.", ran.Error, StringComparison.Ordinal);
+        Assert.EndsWith("{\"stop\":true} True\n", File.ReadAllText(_scratch["answers"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void says_that_ansible_is_missing()
+    {
+        var ran = Launch(["apply", "prod.yml", "--yes", "--new-cluster"]);
+        Assert.Equal(
+            (2, "consulgen: ansible-playbook is not in the PATH. Install ansible-core 2.14 or later. Nothing was changed.\n"),
+            (ran.ExitCode, ran.Error)
+        );
+    }
+
+    [Fact]
+    public void the_examples_of_help_get_as_far_as_their_inventory()
+    {
+        var launchers = AllCommands.Options.Where(options => options.IsAssignableTo(typeof(LauncherOptions)));
+        Assert.All(ProgramUsage.FromOptions(launchers).Commands.SelectMany(command => command.Examples), example =>
+            Assert.Matches(@"\Aconsulgen: [^\n]*\w+\.yml", Tool.Run(example.Split(' ')[1..]).Error)
+        );
+    }
+
+    [ConsumerFact("ansible-inventory", "ansible-vault")]
+    public void prepare_exports_only_what_the_inventory_uses_and_encrypts_with_the_password_of_ansible()
+    {
+        _scratch.Write("ansible.cfg", "[defaults]\nvault_password_file = password\n");
+        _scratch.Write("password", "correct horse\n");
+        _scratch.Write("hosts.ini", "[consul]\ns1 ansible_host=10.0.0.1 rack=a password=s3cr3t\n[db]\ndb1 ansible_host=10.0.1.1\n");
+        _scratch.Write(
+            "prod.yml",
+            """
+            gossip: {}
+            deploy: { ansible_inventory: hosts.ini }
+            datacenters: { dc1: { servers: { hosts_from: { file: prod.json, group: consul, zone: rack } } } }
+            """
+        );
+
+        var ran = Launch(["prepare", "prod.yml", "--new-cluster"]);
+
+        Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
+        var export = File.ReadAllText(_scratch["prod.json"]);
+        Assert.Equal("""{"s1":{"ansible_host":"10.0.0.1","rack":"a"}}""", JsonNode.Parse(export)!["_meta"]!["hostvars"]!.ToJsonString());
+        Assert.DoesNotContain("db1", export, StringComparison.Ordinal);
+        Assert.Equal(0, Launch(["build", "prod.yml", "--check"]).ExitCode);
+        Assert.StartsWith("$ANSIBLE_VAULT", File.ReadAllText(_scratch["secrets/prod/gossip.key"]), StringComparison.Ordinal);
+        Assert.Matches(@"\A[\w+/]{43}=\n\z", Launch(["secrets", "prod.yml", "--show", "gossip.key"]).Out);
+        _scratch.Write("password", "wrong\n");
+        Assert.Contains("can't decrypt secrets/prod/gossip.key", Launch(["prepare", "prod.yml"]).Error, StringComparison.Ordinal);
+    }
+
+    private ProgramResult Apply(string engine, params string[] options)
+    {
+        var script = _scratch.Write("bin/ansible-playbook", $"#!{Programs.Path("python3")}\n{Engine}{engine}\n");
+        File.SetUnixFileMode(script, (UnixFileMode)0b111_000_000);
+        return Launch(["apply", "prod.yml", .. options], ("PATH", _scratch["bin"]));
+    }
+
+    private ProgramResult Launch(string[] arguments, params (string, string)[] environment) =>
+        Run.Program(
+            Tool.Program[0],
+            [.. Tool.Program.Skip(1), .. arguments],
+            directory: _scratch.Path,
+            environment: [("TMPDIR", Directory.CreateDirectory(_scratch["tmp"]).FullName), .. environment]
+        );
+}
