@@ -157,14 +157,13 @@ public sealed class LauncherTests : IDisposable
     {
         var script = _scratch.Write("bin/ansible-playbook", $"#!{Programs.Path("python3")}\n{Engine}{engine}\n");
         File.SetUnixFileMode(script, (UnixFileMode)0b111_000_000);
-        return Launch(["apply", "prod.yml", .. options], ("PATH", _scratch["bin"]));
+        return Launch(["apply", "prod.yml", .. options]);
     }
 
-    private ProgramResult Launch(string[] arguments, params (string, string)[] environment) =>
+    private ProgramResult Launch(string[] arguments) =>
         Run.Program(
-            Tool.Program[0],
-            [.. Tool.Program.Skip(1), .. arguments],
-            directory: _scratch.Path,
-            environment: [("TMPDIR", Directory.CreateDirectory(_scratch["tmp"]).FullName), .. environment]
+            "sh",
+            ["-c", "mkdir -p tmp && PATH=$PWD/bin:$PATH TMPDIR=$PWD/tmp exec \"$@\"", "sh", .. Tool.Program, .. arguments],
+            directory: _scratch.Path
         );
 }

@@ -55,7 +55,8 @@ public sealed class CommandTests
         Assert.Equal(HostUpdate.Restart, RiskPage.Plan(old, next).Change.Agents.Single(a => a.Name == "web").Update);
         // A key that only Ansible uses must not hide the change.
         var balancers = RiskPage.Plan(old, "ssh: { user: deploy }\n" + next).Change.LoadBalancers;
-        Assert.Equal([HostUpdate.Reload, HostUpdate.Reload, HostUpdate.Add], balancers.Select(b => b.Update));
+        // Only keepalived has another peer, and the proxy stays as it is.
+        Assert.Equal([HostUpdate.Files, HostUpdate.Files, HostUpdate.Add], balancers.Select(b => b.Update));
     }
 
     /// <summary>The playbook compares files, and the plan compares keys.</summary>

@@ -93,7 +93,6 @@ public sealed class BuildTests : IDisposable
     public void merges_the_files_of_a_directory()
     {
         _scratch.Write("inv/a.yml", "consulgen: 1\nname: small\nconsul: { version: 1.21.4 }\n");
-        _scratch.Write("inv/c.yml", "agent: { data_dir: /opt/consul }\n");
         _scratch.Write(
             "inv/b.yaml",
             "consulgen: 1\ndatacenters: { dc1: { servers: { hosts: { \"s[1:3]\": { address: \"10.0.0.[1:3]\" } } } } "

@@ -12,7 +12,7 @@ public sealed partial class InventorySource
     public const string FileName = "deploy/source.json";
 
     /// <summary>Keys that are merged already, or that say nothing about the running cluster.</summary>
-    private static readonly ImmutableArray<string> SkippedKeys = ["deploy", "extends", "name", "risks"];
+    private static readonly ImmutableArray<string> SkippedKeys = ["consulgen", "deploy", "extends", "name", "risks"];
 
     private static readonly JsonSerializerOptions Readable = new()
     {
