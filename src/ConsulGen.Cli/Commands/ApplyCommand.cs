@@ -109,6 +109,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             : result.Pending.Count > 0 ? $"{workspace.Topology.Name} is up to date, except for what is pending."
             : $"{workspace.Topology.Name} is up to date.";
         context.Note($"{state} {workspace.DescribeSaved()}".TrimEnd());
+        if (code == ExitCode.Ok && WebUi.ListUrls(workspace.Topology).FirstOrDefault() is { } url)
+            context.Note($"The web UI is at {url}");
         return code;
     }
 

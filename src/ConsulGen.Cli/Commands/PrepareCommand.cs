@@ -18,8 +18,8 @@ internal static class PrepareCommand
         using var workspace = Workspace.Prepare(options, _ => options.NewCluster, context);
         new TextFormat(FindingReport.UseColor(options.Color, context)).Write([workspace.Inventory], context.Out);
         workspace.Save();
-        if (workspace.Secrets is { } secrets)
-            SecretsCommand.PrintChanges(secrets, context);
+        foreach (var (action, subject) in SecretsCommand.Describe(workspace.Secrets?.Changes ?? []))
+            context.Out.WriteLine($"{action,-10}  {subject}");
         context.Out.Flush();
         context.Note(workspace.DescribeSaved() is [_, ..] text ? text : $"{workspace.BundleDirectory} is up to date.");
         return ExitCode.Ok;

@@ -167,7 +167,7 @@ internal static class SecretsCommand
         context.Note(run.Options.Check ? $"To update the secrets, run: {run.Command()}" : "Nothing was changed.");
     }
 
-    public static void PrintChanges(SecretsRun run, CliContext context)
+    private static void PrintChanges(SecretsRun run, CliContext context)
     {
         foreach (var (action, subject) in Describe(run.Changes))
             context.Out.WriteLine($"{action,-10}  {subject}");

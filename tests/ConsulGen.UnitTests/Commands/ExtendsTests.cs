@@ -152,7 +152,7 @@ public sealed class ExtendsTests : IDisposable
         // These two also depend on how the inventory says it, for example with a range.
         string[] spelled = [InventorySource.FileName, Manifest.FileName];
         Assert.InRange(compared.ExitCode, 0, 1);
-        Assert.Empty(compared.Lines.Except(spelled.Select(path => "changed  output/inventory/" + path)));
+        Assert.Empty(compared.Lines.Except(["", .. spelled.Select(path => "changed  output/inventory/" + path)]));
     }
 
     private string Run(int exitCode, string line)

@@ -27,7 +27,10 @@ public class ReadmeTests
         var titles = Readme($"dc1: {{ {Servers} }}")
             .Split('\n')
             .Where(l => l.StartsWith("## ", StringComparison.Ordinal));
-        Assert.Equal(["## Members", "## Deploy", "## Deploy one host by hand", "## Verify", "## Roll back"], titles);
+        Assert.Equal(
+            ["Members", "Deploy", "Deploy without ConsulGen", "Deploy one host by hand", "Verify", "Roll back"],
+            titles.Select(title => title[3..])
+        );
     }
 
     [Fact]

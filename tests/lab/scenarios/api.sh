@@ -1,0 +1,38 @@
+# shellcheck shell=bash source=common.sh
+# Something else installs all agents. `consulgen apply` manages the cluster's objects through its API, without Ansible.
+. "${BASH_SOURCE[0]%/*}/common.sh"
+exec </dev/null
+
+change 'the other team starts its server' '/server[23]:/d' '/^\(firewall\|backup\|config_entries\)/d' \
+    '/service-defaults/d' '/^    clients:/,$d'
+id=$(api server1 acl/policy/name/dns | grep -oPm 1 '^\{"ID":"\K[^"]+')
+api server1 "acl/policy/$id" -X PUT -d '{"Name": "their-dns"}' >/dev/null
+cd && mkdir theirs && cp secrets/{ca.pem,gossip.key,management.token} theirs && rm -r secrets bundles
+printf '#!/bin/sh\nexit 1\n' | tee bin/ansible-playbook >bin/ssh && chmod +x bin/ansible-playbook bin/ssh
+
+title 'a policy and an entry'
+edit 's/^name: prod/name: shop\nmanaged: false\ndeploy: { api: "https:\/\/10.0.0.1:8501", secrets: secrets }/' \
+    's/^acl: .*/acl: { policies: { app: { key_prefix: { app\/: write } } } }/' \
+    '$a\config_entries: [{ kind: service-defaults, name: web, protocol: http }]'
+succeeds consulgen secrets "$INVENTORY" --from theirs
+succeeds consulgen apply "$INVENTORY" --yes
+api server1 acl/policy/name/app | grep -q app/
+api server1 config/service-defaults/web | grep -q '"Protocol":"http"'
+succeeds consulgen apply "$INVENTORY" --check
+succeeds consulgen status "$INVENTORY"
+
+title 'the keyring'
+succeeds consulgen secrets "$INVENTORY" --rotate gossip.key
+succeeds consulgen apply "$INVENTORY" --yes
+[[ $(on server1 'cat /opt/consul/serf/local.keyring') == "[\"$(<secrets/gossip.key)\"]" ]]
+
+title 'a removal'
+edit '/^config_entries/d'
+fails '--prune entry:service-defaults/web' consulgen apply "$INVENTORY" --yes
+succeeds answer y consulgen apply "$INVENTORY"
+[[ ! $(api server1 config/service-defaults/web 2>/dev/null) ]]
+
+title "a certificate that the cluster's CA didn't issue"
+succeeds consulgen secrets "$INVENTORY" -o other --new-cluster
+fails 'certificate' consulgen apply "$INVENTORY" --secrets other --yes
+title 'done'

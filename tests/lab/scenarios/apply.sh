@@ -1,0 +1,74 @@
+# shellcheck shell=bash source=common.sh
+# What `consulgen apply`, `status` and `destroy` do when something is in the way.
+. "${BASH_SOURCE[0]%/*}/common.sh"
+exec </dev/null
+
+has_line() { grep -q -- "$1" "$output"; }
+
+title 'first start'
+edit '/^firewall:/d' 's/^tls: .*/&\nui: true/' 's/web2: { /&optional: true, /'
+prepare
+succeeds launch apply --yes --new-cluster
+says 'The web UI is at https://10.0.0.1:8501'
+check_promise
+succeeds launch status
+cat "$output"
+launch status --format json | python3 -m json.tool >/dev/null
+
+title 'no terminal for the question'
+edit 's/^agent:/&\n  disable_coordinates: true/'
+before=$(processes server1 server2 server3 web1 && cat manifest.json)
+fails 'add --yes' launch apply
+[[ $(processes server1 server2 server3 web1 && cat manifest.json) == "$before" ]]
+
+title 'Ctrl-C stops after the current step, and releases the lock'
+# Job control gives the command a process group of its own, as on a terminal.
+set -m
+launch apply --yes &>"$output" &
+job=$!
+set +m
+eventually has_line '^Restart'
+kill -INT -- "-$job"
+eventually has_line 'The deployment has stopped'
+cat "$output"
+(($(grep -c 'consul restarted' "$output") == 1))
+
+title 'the next run finishes it, on a terminal'
+succeeds answer y bash -c 'launch apply'
+says '✓ Restart'
+cd "$PWD" && check_promise
+
+title 'only an optional host may be off'
+stop web2
+edit 's/rack: a/rack: b/'
+succeeds launch apply --yes
+says 'Pending: web2'
+stop web1
+fails 'Error: web1' launch apply --yes
+start web1 && start web2
+succeeds launch apply --yes --changed
+says "didn't check"
+cd "$PWD" && check_promise
+
+title 'status without a leader'
+on server1 'systemctl stop consul' && on server2 'systemctl stop consul'
+fails 'leader' launch status
+cat "$output"
+on server1 'systemctl start consul' && on server2 'systemctl start consul'
+eventually launch status
+
+title 'destroy, and start another cluster'
+api server1 kv/old -X PUT -d value >/dev/null
+fails 'The name of this cluster is prod' answer staging bash -c 'launch destroy'
+succeeds answer prod bash -c 'launch destroy'
+for host in server1 server2 server3 web1 web2; do
+    on "$host" '! pgrep -x consul && [[ ! -e /etc/consul.d/consul.hcl ]]'
+done
+[[ -s $HOME/secrets/gossip.key ]]
+cd && rm -r secrets bundles
+edit 's/^name: prod/name: next/'
+prepare
+succeeds launch apply --yes --new-cluster
+check_promise
+[[ ! $(api server1 kv/old 2>/dev/null) ]]
+title 'done'
