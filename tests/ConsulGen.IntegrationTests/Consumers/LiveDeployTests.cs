@@ -35,7 +35,15 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void own_acl_objects_are_created_repaired_and_deleted(string version) =>
         Run("acl", version, inventoryName: "acl");
 
-    [LabTheory("git", "jq")]
+    [LabTheory("script")]
+    [ConsulSince("1.21.4")]
+    public void apply_status_and_destroy_handle_obstacles(string version) => Run("apply", version);
+
+    [LabTheory("script")]
+    [ConsulSince("1.21.4")]
+    public void apply_manages_a_cluster_through_its_api(string version) => Run("api", version);
+
+    [LabTheory("git", "jq", "script")]
     [ConsulSince("1.21.4")]
     public void the_guide_for_environments_works(string version) =>
         Run("environments", version, inventoryName: "environments");

@@ -101,7 +101,9 @@ public sealed class BuildTests : IDisposable
         _scratch.Write("inv/notes.txt", "not: [read");
         Assert.Equal(0, Tool.Run("build", _scratch["inv"], "-o", _scratch["out"]).ExitCode);
         var one = _scratch.Write("small.yml", Small);
-        Assert.Equal(0, Tool.Run("build", one, "-o", _scratch["out"], "--check").ExitCode);
+        // The README's commands name the inventory's file.
+        var differing = Tool.Run("build", one, "-o", _scratch["out"], "--check").Lines;
+        Assert.Equal(["README.md", Manifest.FileName], differing.Select(Path.GetFileName));
     }
 
     [Fact]

@@ -73,7 +73,10 @@ public sealed class InventorySourceTests
         Assert.NotNull(deployed);
         Assert.Equal(ListFiles(Inputs.Built(inventory)), ListFiles(BundleBuilder.Build(deployed.Topology!)));
 
+        // The README names the inventory's file.
         static IEnumerable<(string, string)> ListFiles(Bundle bundle) =>
-            bundle.Files.Where(f => f.Path is not (Manifest.FileName or InventorySource.FileName)).Select(f => (f.Path, f.Text));
+            from file in bundle.Files
+            where file.Path is not (Manifest.FileName or InventorySource.FileName or "README.md")
+            select (file.Path, file.Text);
     }
 }

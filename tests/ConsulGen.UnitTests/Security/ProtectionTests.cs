@@ -81,7 +81,8 @@ public sealed class ProtectionTests : IDisposable
         Assert.Equal(Build(Hosts), Build($"{Hosts}{key}: false"));
         Assert.NotEqual(Build(Hosts), Build($"{Hosts}{key}: true"));
 
-        static List<string> Build(string yaml) => [.. Inputs.Build(yaml).Files.Select(f => f.Path + f.Text)];
+        static List<string> Build(string yaml) =>
+            [.. BundleBuilder.Build(Inputs.Compile(yaml).Topology!).Files.Select(f => f.Path + f.Text)];
     }
 
     [Theory]

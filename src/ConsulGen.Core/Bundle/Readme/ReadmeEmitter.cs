@@ -91,9 +91,7 @@ internal sealed class ReadmeModel(Topology topology)
     /// <inheritdoc cref="Core.Inventory.Path"/>
     public string Inventory => topology.InventoryPath;
 
-    /// <summary>The first agent's web UI in each datacenter that has one.</summary>
-    public IEnumerable<string> UiUrls =>
-        topology.Datacenters.SelectMany(d => d.Agents.Select(WebUi.UrlOf).OfType<string>().Take(1));
+    public IEnumerable<string> UiUrls => WebUi.ListUrls(topology);
 
     /// <summary>The usual directory of the playbook.</summary>
     public string Deploy => $"output/{Name}/deploy";

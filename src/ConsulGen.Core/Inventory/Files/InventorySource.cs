@@ -77,8 +77,8 @@ public sealed partial class InventorySource
         }
 
         List<string> lines = [$"name: {YamlWriter.Word(name)}"];
-        var merged = new YamlOverride().Flatten(root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text))));
-        AddLines(merged, "", lines);
+        var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text)));
+        AddLines(new YamlOverride(new FindingBag()).Flatten(kept), "", lines);
         var source = new JsonObject { ["inventory"] = JsonLines.List(lines), ["files"] = new JsonObject(files) };
         return source.ToJsonString(Readable) + "\n";
     }
