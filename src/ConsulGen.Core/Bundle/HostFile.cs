@@ -21,9 +21,12 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
     public ExtraUnit? ExtraUnit { get; init; }
 
     /// <summary>
-    /// A hash of the path and the directives that affect the running agent. Null unless the file is the agent's unit or
-    /// supervisor program.
+    /// The path, and the lines that affect the running agent. Null unless the file is the agent's unit or supervisor
+    /// program.
     /// </summary>
+    public string? Directives { get; private init; }
+
+    /// <summary>The hash of <see cref="Directives"/>.</summary>
     public string? UnitHash { get; private init; }
 
     /// <summary>The effect of replacing a file. Null stands for a file that doesn't exist.</summary>
@@ -41,8 +44,13 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
         string[] ignored = ["#", ";", "Description=", "AssertFileNotEmpty="];
         var directives = text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(line => !Array.Exists(ignored, start => line.StartsWith(start, StringComparison.Ordinal)));
-        var hash = new Content(string.Join('\n', directives.Prepend(path))).Hash;
-        return new HostFile(path, text) { Effect = FileEffect.Restart, UnitHash = hash };
+        var lines = string.Join('\n', directives.Prepend(path));
+        return new HostFile(path, text)
+        {
+            Effect = FileEffect.Restart,
+            Directives = lines,
+            UnitHash = new Content(lines).Hash,
+        };
     }
 }
 

@@ -50,9 +50,6 @@ class Operator:
     def confirm_preview(self, preview: dict[str, Any]) -> bool:
         return True
 
-    def ask(self, question: str) -> bool:
-        return False
-
     def wants_to_stop(self) -> bool:
         """A run must not go on alone after a CI system has killed ansible-playbook."""
         return os.getppid() != self._parent
@@ -82,10 +79,6 @@ class Launcher(Operator):
 
     def confirm_preview(self, preview: dict[str, Any]) -> bool:
         self._send("preview", **preview)
-        return self._receive_confirmation()
-
-    def ask(self, question: str) -> bool:
-        self._send("question", text=question)
         return self._receive_confirmation()
 
     def wants_to_stop(self) -> bool:

@@ -31,7 +31,8 @@ def run_on_host(run: Deployment, host: Host, arguments: list[str], with_initial_
 def run_on_old_host(run: Deployment, record: HostRecord, arguments: list[str]) -> tuple[str, Report] | None:
     """Runs install.sh where the host is installed. Returns the machine's name too. Raises DeployError."""
     for number, name in enumerate(list_machine_names(run, record)):
-        files = pack_old_host(run.contract.name, record, is_reused=name in run.machine_names.values())
+        is_reused = run.options.command != "destroy" and name in run.machine_names.values()
+        files = pack_old_host(run.contract.name, record, is_reused)
         try:
             report = run_installer(run.environment.machines.connect(name), record.name, arguments, files)
         except Unreachable:

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace ConsulGen.Plan;
 
 /// <summary>What the playbook does to a host, from least to most.</summary>
@@ -30,37 +32,55 @@ public readonly record struct HostChange(Host Host, HostUpdate Update, Immutable
     public static string RoleOf(Host host) => (host as Agent)?.Role.Name ?? "load balancer";
 }
 
-/// <summary>Makes the decisions of the playbook and of <c>install.sh</c> from the inventories.</summary>
-internal static class HostUpdates
+/// <summary>Finds what a deployment does to each host, from what the generator tells the engine.</summary>
+/// <param name="withFiles">False if an inventory has errors. Then only the changed keys can decide.</param>
+internal sealed class HostUpdates(Topology before, Topology after, bool withFiles)
 {
-    public static HostUpdate Find(AgentChange change, Topology before, Topology after)
+    /// <summary>If the same keys change for agents that are alike, the same files change.</summary>
+    private readonly ConcurrentDictionary<(AlikeGroup, AlikeGroup, string Keys), FileEffect?> _ofAlike = [];
+
+    public HostUpdate Find(Host? old, Host? next, ImmutableArray<KeyChange> keys)
     {
-        var (old, next, keys) = (change.Old, change.New, change.Keys);
         if (old is null || next is null)
             return old is null ? HostUpdate.Add : HostUpdate.Remove;
-        if (IsReplaced(old, next))
+        // The engine knows a host by its datacenter and name.
+        if (
+            (old.Datacenter, old.Name) != (next.Datacenter, next.Name)
+            || HostIdentity.FromHost(old) != HostIdentity.FromHost(next)
+        )
             return HostUpdate.Replace;
         if (keys.All(k => k.IsInNoFile))
             return HostUpdate.None;
-        if (keys.Any(k => k.Class >= ChangeClass.Restart))
+        var decisive = keys.Where(k => !withFiles || IsOutsideBundle(k)).ToList();
+        if (decisive.Exists(k => k.Class >= ChangeClass.Restart))
             return HostUpdate.Restart;
-        if (keys.All(k => k.IsInNoFile || IsBesideConsul(k.Path, next)))
-            return HostUpdate.Files;
-        return RestartHash.Compute(old, before) == RestartHash.Compute(next, after)
-            ? HostUpdate.Reload
-            : HostUpdate.Restart;
+        if (!withFiles)
+            return HostUpdate.Reload;
+        if (HostEffects.ChangesRestartHash(old, before, next, after))
+            return HostUpdate.Restart;
+        return CompareFiles(old, next, keys) switch
+        {
+            FileEffect.Restart => HostUpdate.Restart,
+            FileEffect.Reload => HostUpdate.Reload,
+            _ when decisive.Exists(k => !k.IsInNoFile) => HostUpdate.Reload,
+            FileEffect.None => HostUpdate.Files,
+            _ => HostUpdate.None,
+        };
     }
 
-    /// <summary>The engine knows a host by its datacenter and name, and compares its identity.</summary>
-    public static bool IsReplaced(Host old, Host next) =>
-        (old.Datacenter, old.Name) != (next.Datacenter, next.Name)
-        || HostIdentity.FromHost(old) != HostIdentity.FromHost(next);
+    /// <summary>No file of the bundle shows a takeover, another binary or certificate, or a secret's value.</summary>
+    private static bool IsOutsideBundle(KeyChange key) =>
+        key.Path is "certificate" or "managed"
+        || key.Path.StartsWith("consul.", StringComparison.Ordinal)
+        || key.Old?.HoldsSecret is true
+        || key.New?.HoldsSecret is true;
 
-    private static bool IsBesideConsul(string path, Agent agent) =>
-        path is "backup" or "dns_forward" or "firewall"
-        || path.StartsWith("apps.", StringComparison.Ordinal)
-        || (
-            path.StartsWith("files.", StringComparison.Ordinal)
-            && !path.StartsWith($"files.{agent.Install.ConfigDir}/", StringComparison.Ordinal)
-        );
+    private FileEffect? CompareFiles(Host old, Host next, ImmutableArray<KeyChange> keys) =>
+        (before.Templates, after.Templates) == (TemplateSet.BuiltIn, TemplateSet.BuiltIn)
+        && before.Alike.GroupOf(old) is { } oldGroup
+        && after.Alike.GroupOf(next) is { } newGroup
+            ? _ofAlike.GetOrAdd((oldGroup, newGroup, string.Join('\n', keys.Select(k => k.Path))), _ =>
+                HostEffects.CompareFiles(old, before, next, after)
+            )
+            : HostEffects.CompareFiles(old, before, next, after);
 }

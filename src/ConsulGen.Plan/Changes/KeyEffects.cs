@@ -9,7 +9,7 @@ public static class KeyEffects
 {
     private const string Tokens = "ACLs start or stop checking requests";
     private const string ForAnsible = "only Ansible uses it";
-    private const string InRaft = "the running cluster reads it from Raft";
+    private const string InRaft = "the deployment copies the servers' value to Raft";
     private const string CaInRaft = "the running service mesh reads it from Raft";
 
     /// <summary>
@@ -25,14 +25,14 @@ public static class KeyEffects
         ("acl_default_policy", ChangeClass.Procedure, ChangeClass.Restart, Tokens),
         ("advertise_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
         ("ansible_name", ChangeClass.NoEffect, ChangeClass.NoEffect, ForAnsible),
-        ("autopilot", ChangeClass.NoEffect, ChangeClass.NoEffect, InRaft),
+        ("autopilot", ChangeClass.Restart, ChangeClass.NoEffect, InRaft),
         ("bind_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
         ("backup", ChangeClass.NoEffect, ChangeClass.NoEffect, "Consul doesn't restart for this"),
         ("bootstrap_expect", ChangeClass.NoEffect, ChangeClass.NoEffect, "used only to start a new cluster"),
         ("certificate", ChangeClass.Reload, ChangeClass.Reload, "the names in the host's certificate"),
         ("config_entries.bootstrap", ChangeClass.NoEffect, ChangeClass.NoEffect, "the leader skips entries that exist"),
-        ("connect.ca_config", ChangeClass.NoEffect, ChangeClass.NoEffect, CaInRaft),
-        ("connect.ca_provider", ChangeClass.NoEffect, ChangeClass.NoEffect, CaInRaft),
+        ("connect.ca_config", ChangeClass.Restart, ChangeClass.NoEffect, CaInRaft),
+        ("connect.ca_provider", ChangeClass.Restart, ChangeClass.NoEffect, CaInRaft),
         ("consul.config_format", ChangeClass.NoEffect, ChangeClass.NoEffect, "the same settings in another format"),
         (
             "consul.service_manager",
@@ -53,6 +53,7 @@ public static class KeyEffects
         ),
         ("node_id", ChangeClass.NotInPlace, ChangeClass.NotInPlace, "the cluster treats it as another node"),
         ("node_name", ChangeClass.Procedure, ChangeClass.Procedure, "the old name leaves the cluster first"),
+        ("optional", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment uses it"),
         ("os_family", ChangeClass.NoEffect, ChangeClass.NoEffect, "chooses only the paths of files"),
         ("ports.serf_lan", ChangeClass.Procedure, ChangeClass.Restart, "other agents connect to it"),
         ("ports.serf_wan", ChangeClass.Procedure, ChangeClass.NoEffect, "other datacenters connect to it"),

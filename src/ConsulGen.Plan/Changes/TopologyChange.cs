@@ -172,13 +172,7 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
     public LoadBalancer Balancer =>
         New ?? Old ?? throw new InvalidOperationException("a load balancer changes from nothing to nothing");
 
-    public HostUpdate Update =>
-        Old is null ? HostUpdate.Add
-        : New is null ? HostUpdate.Remove
-        : HostUpdates.IsReplaced(Old, New) ? HostUpdate.Replace
-        : Keys.All(k => k.IsInNoFile) ? HostUpdate.None
-        : Keys.All(k => k.Class == ChangeClass.NoEffect) ? HostUpdate.Files
-        : HostUpdate.Reload;
+    public HostUpdate Update { get; init; }
 }
 
 /// <summary>A changed value of one host.</summary>
@@ -192,7 +186,7 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
     public bool IsInNoFile =>
         Class == ChangeClass.NoEffect
         && Path.Split('.')
-            is ["ansible_name" or "managed" or "os_family" or "ssh" or "zone", ..]
+            is ["ansible_name" or "managed" or "optional" or "os_family" or "ssh" or "zone", ..]
                 or ["consul", "version"];
 
     /// <summary>

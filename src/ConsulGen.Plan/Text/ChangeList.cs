@@ -71,6 +71,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
             HostUpdate.Replace => $"replaced {role}: the old agent leaves, and a new one joins without its data",
             HostUpdate.Restart => "restart",
             HostUpdate.Reload => "reload, no restart",
+            HostUpdate.Files when hosts[0].Host is LoadBalancer => "no reload of the proxy",
             _ => "no restart",
         };
     }

@@ -180,7 +180,7 @@ class Story:
     def _is_beyond_repair(self, outcomes: Outcomes) -> bool:
         """Most servers have really lost their data, and the error says what to do then."""
         has_lost_quorum = any(one.servers and not one.has_quorum() for one in self.world.datacenters.values())
-        return (has_lost_quorum and "`consulgen recover`" in outcomes.text) or "keep one old server" in outcomes.text
+        return (has_lost_quorum and "docs/recover.md" in outcomes.text) or "keep one old server" in outcomes.text
 
 
 def invent_events(generator: random.Random) -> Iterator[Event]:

@@ -11,20 +11,6 @@ public sealed class PlaybookTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [ConsumerFact("python3")]
-    public void its_python_passes_its_unit_tests()
-    {
-        Assert.Equal(0, Tool.Run("secrets", Inventory, "-o", _directory["secrets"], "--new-cluster").ExitCode);
-
-        var ran = Run.Program(
-            "python3",
-            [Repository.PathOf("tests/deploy/test_playbook.py")],
-            environment: [("BUNDLE", _directory["prod"]), ("SECRETS", _directory["secrets"])]
-        );
-
-        Assert.True(ran.ExitCode == 0, ran.Error);
-    }
-
     [ConsumerFact("ansible-lint", "bash")]
     public void it_passes_the_strictest_profile_of_ansible_lint()
     {

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import getpass
+import glob
 import os
 import socket
 import uuid
@@ -87,6 +88,11 @@ class Relay:
     def copy_data(self) -> str:
         """Returns the path of the copy."""
         return str(self._run("copy_data"))
+
+    def find_backup_age(self, directory: str, datacenter: str) -> float | None:
+        """In seconds. None if the machine has no backup."""
+        age: float | None = self._run("find_backup_age", pattern=f"{glob.escape(directory)}/{datacenter}-*.snap")
+        return age
 
     def _run(self, operation: str, lock_action: str = "keep", **arguments: Any) -> Any:
         request = {"agent": self._agent, "holder": self._holder, "lock_action": lock_action}

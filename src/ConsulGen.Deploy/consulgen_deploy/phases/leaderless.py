@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ..consul.raft import compute_quorum
 from ..contract import Host
 from ..deployment import Deployment
-from ..errors import list_names
+from ..errors import RECOVERY_GUIDE, list_names
 from ..needs import waits_for_operator
 from ..options import DATA_LOST
 from ..quorum import had_data, has_data, list_expected_voters
@@ -85,11 +85,11 @@ def find_refusals(run: Deployment, datacenter: str) -> Iterator[str]:
 def describe_lost_quorum(run: Deployment, datacenter: str, lost: list[Host], intact: int, expected: int) -> str:
     text = "".join(f"{host.name} had data, but {run.settings_of(host).data_dir} has none now. " for host in lost)
     text += f"{datacenter} has no leader, and only {intact} of {expected} servers have their data, which is no quorum. "
-    text += "If the data is on volumes, mount them. Otherwise run "
+    text += f"If the data is on volumes, mount them. Otherwise follow {RECOVERY_GUIDE}."
     if intact:
-        return text + "`consulgen recover`."
+        return text
     options = f"{run.options.spell('new_cluster')} {run.options.spell_accept(DATA_LOST)}"
-    return text + f"`consulgen restore` with a backup. To start an empty datacenter, add {options}."
+    return f"{text} To start an empty datacenter, add {options}."
 
 
 def find_missing_confirmation(run: Deployment, datacenter: str) -> Iterator[str]:
@@ -99,6 +99,6 @@ def find_missing_confirmation(run: Deployment, datacenter: str) -> Iterator[str]
     if starts_empty(run, datacenter) and (run.is_limited or not run.options.new_cluster):
         yield (
             f"{datacenter} has no data on {list_names(host.name for host in servers)}. To start a new, empty "
-            f"datacenter, deploy without --limit, and add {run.options.spell('new_cluster')}. If it had data, use "
-            "`consulgen restore`. To replace all servers, keep one old server in a first deployment."
+            f"datacenter, deploy without --limit, and add {run.options.spell('new_cluster')}. If it had data, see "
+            f"{RECOVERY_GUIDE}. To replace all servers, keep one old server in a first deployment."
         )

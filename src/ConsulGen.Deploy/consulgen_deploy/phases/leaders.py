@@ -9,7 +9,7 @@ from ..consul.api import ANONYMOUS, call
 from ..consul.raft import find_peer, read_peers
 from ..contract import Host
 from ..deployment import Deployment
-from ..errors import DeployError, TimedOut, list_names
+from ..errors import RECOVERY_GUIDE, DeployError, TimedOut, list_names
 from ..hosts.installer import Action
 from ..leftovers import list_replaced
 from ..needs import find_action, needs_initial_token, stays_up, waits_for_operator
@@ -128,7 +128,7 @@ class AwaitLeader(Step):
             run.wait_until(f"{self.datacenter} has a leader", lambda: self._find_obstacles(run))
         except TimedOut as error:
             raise DeployError(
-                f"{error} Check that the servers reach each other. If most of them are lost, run `consulgen recover`."
+                f"{error} Check that the servers reach each other. If most of them are lost, follow {RECOVERY_GUIDE}."
             ) from None
         if any(key.startswith(f"{self.datacenter}/") for key in run.progress.with_initial_token):
             SurveyAgain(self.datacenter).run(run)

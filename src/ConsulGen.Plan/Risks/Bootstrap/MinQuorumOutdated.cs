@@ -37,11 +37,7 @@ internal sealed class MinQuorumOutdated()
                             ? $"Autopilot could remove failed servers until fewer than {quorum} (the quorum) remain."
                             : $"Autopilot won't remove failed servers below {least}, although {quorum} are enough.")}"
                 ),
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"Set `min_quorum` to {quorum}, and run `consul operator autopilot set-config "
-                        + $"-min-quorum={quorum}`."
-                ),
+                string.Create(CultureInfo.InvariantCulture, $"Set `min_quorum` to {quorum}."),
                 servers.Select(s => s.Name)
             );
         }

@@ -6,6 +6,10 @@ public static class WebUi
     /// <summary>The name of the port that browsers use, which is also the scheme of the URL.</summary>
     public static string PortOf(Agent agent) => agent.Ports.Https.IsOpen ? "https" : "http";
 
+    /// <summary>The first agent's web UI in each datacenter that has one.</summary>
+    public static IEnumerable<string> ListUrls(Topology topology) =>
+        topology.Datacenters.SelectMany(d => d.Agents.Select(UrlOf).OfType<string>().Take(1));
+
     /// <summary>Null without <c>ui</c>, or if other machines can't connect.</summary>
     public static string? UrlOf(Agent agent) =>
         agent.Security.Ui is not null && PortOf(agent) is var port && Listening.IsOpen(agent, port)

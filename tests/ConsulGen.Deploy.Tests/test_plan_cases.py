@@ -1,0 +1,130 @@
+"""Each case of `consulgen plan` also runs through the engine, and both must give the same steps.
+
+EngineTests.cs builds each case into $ENGINE_FIXTURES/plan/NAME: old/ and new/ with the bundles, old-secrets/ and
+new-secrets/, and plan.json.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import unittest
+from pathlib import Path
+from typing import Any
+
+from consulgen_deploy.bundle import Bundle
+from consulgen_deploy.contract import Host
+from consulgen_deploy.options import Options
+from consulgen_deploy.secrets import Secrets, decrypt_with_command
+from simulator.machine import Unit
+from simulator.model import Installation
+from simulator.world import Outcomes, World
+
+CASES = Path(os.environ["ENGINE_FIXTURES"], "plan")
+# The risks whose cause the engine can see in the running cluster.
+VISIBLE_RISKS = {"version-downgraded", "upgrade-skips-stops", "acl-enforced", "all-servers-replaced"}
+# What the engine prints for each host of a stage. Firewall rules and other files aren't compared.
+VERBS = {
+    "bootstrap": ["started"],
+    "add": ["started"],
+    "replace": ["removed", "started"],
+    "reload": ["reloaded"],
+    "restart": ["restarted"],
+    "remove": ["removed"],
+}
+# What it prints for the stages without hosts.
+SIGNS = {
+    "snapshot": "saved a snapshot on",
+    "write_entries": "> Write configuration entries",
+    "open_firewalls": "> Load new firewall rules",
+}
+
+
+class Case:
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        self.plan: dict[str, Any] = json.loads((directory / "plan.json").read_text())
+        self.world = World(seed=0)
+
+    def deploy(self, side: str, **options: Any) -> Outcomes:
+        bundle = Bundle(next((self.directory / side).iterdir()))
+        secrets = str(self.directory / f"{side}-secrets")
+        self.world.use(bundle)
+        self.run_unmanaged_agents(bundle, secrets)
+        outcomes = self.world.run(bundle, Options(secrets=secrets, **options))
+        self.start_agents_by_hand()
+        return outcomes
+
+    def run_unmanaged_agents(self, bundle: Bundle, directory: str) -> None:
+        """Their owners have made their part of the change before."""
+        wanted = {host.key: host for host in bundle.contract.unmanaged if host.is_agent}
+        for machine in self.world.machines.values():
+            for name, unit in list(machine.units.items()):
+                host = wanted.get(name)
+                if "/" in name and unit.agent and (host is None or host.identity != unit.installed.host.identity):
+                    machine.stop(machine.units.pop(name).agent or unit.agent, leaves=True)
+        for key, host in wanted.items():
+            machine = self.world.machine_of(host)
+            if not any(unit.installed.host.key == key for unit in machine.units.values()):
+                machine.units[key] = Unit(self.describe_unmanaged(bundle, host, directory))
+                machine.start(machine.units[key])
+        self.world.sleep(20)
+
+    def describe_unmanaged(self, bundle: Bundle, host: Host, directory: str) -> Installation:
+        conf = {"unit": [host.key], "data_dir": [f"/{host.key}"], "service_manager": ["other"]}
+        is_alone = not bundle.contract.servers_in(host.datacenter) if host.datacenter in bundle.contract.datacenters else True
+        expected = len(bundle.contract.unmanaged_servers_in(host.datacenter)) if is_alone else 99
+        installation = Installation(host, conf, {"consul.hcl": f"bootstrap_expect = {expected}".encode()}, {})
+        if host.datacenter in bundle.contract.datacenters:
+            cluster = bundle.contract.cluster_of(host.datacenter)
+            secrets = Secrets(bundle.contract.name, cluster, directory, decrypt_with_command)
+            installation.gossip_key = secrets.resolve(cluster.gossip_key)
+            installation.configured_token = secrets.resolve(cluster.management_token)
+        return installation
+
+    def start_agents_by_hand(self) -> None:
+        for machine in self.world.machines.values():
+            for unit in machine.units.values():
+                if unit.installed.get("service_manager") == "none" and unit.agent is None:
+                    machine.start(unit)
+        self.world.sleep(60)
+
+    def find_disagreement(self) -> str:
+        for _ in range(2):  # Agents without a service manager start in between.
+            first = self.deploy("old", new_cluster=True)
+        if not first.is_green:
+            return f"The old inventory doesn't deploy.\n{first.text}"
+        confirmations = {"prune": set(self.plan["prune"]), "new_cluster": self.plan["new_cluster"]}
+        if self.plan["verdict"] == "blocked":
+            visible = VISIBLE_RISKS & {risk["rule"] for risk in self.plan["risks"] if risk["severity"] == "error"}
+            outcomes = self.deploy("new", **confirmations) if visible else None
+            is_refused = outcomes is None or "failed. Nothing was changed" in outcomes.text
+            return "" if is_refused or not outcomes else f"The plan blocks {visible}.\n{outcomes.text}"
+        outcomes = self.deploy("new", **confirmations)
+        problem = self.compare_steps(outcomes.text) if outcomes.is_green else "The engine fails."
+        return problem and f"{problem}\n{self.plan['order']} {self.plan['prune']}\n{outcomes.text}"
+
+    def compare_steps(self, output: str) -> str:
+        done = re.findall(r"^([\w.-]+): (?:\d+ files changed, \S+ )?(started|restarted|reloaded|removed$)", output, re.M)
+        for stage in self.plan["stages"]:
+            planned = [(host.split("/")[1], verb) for host in stage["hosts"] for verb in VERBS.get(stage["action"], [])]
+            # Within a stage, the order depends on the leader.
+            if sorted(planned) != sorted(done[: len(planned)]):
+                return f"The plan has {planned}, but the engine went on with {done}."
+            del done[: len(planned)]
+        if done:
+            return f"The plan lacks {done}."
+        actions = {stage["action"] for stage in self.plan["stages"]}
+        different = [action for action, sign in SIGNS.items() if (action in actions) != (sign in output)]
+        return f"They disagree about {different}." if different else ""
+
+
+class PlanCases(unittest.TestCase):
+    def test_the_engine_takes_the_steps_of_the_plan(self) -> None:
+        directories = sorted(CASES.glob(os.environ.get("PLAN_CASE", "*")))
+        self.assertTrue(directories)
+        for directory in directories:
+            with self.subTest(directory.name):
+                disagreement = Case(directory).find_disagreement()
+                self.assertFalse(disagreement, disagreement)

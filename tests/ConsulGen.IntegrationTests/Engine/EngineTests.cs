@@ -1,0 +1,97 @@
+namespace ConsulGen.Tests.Engine;
+
+/// <summary>
+/// Runs the Python tests of <c>tests/ConsulGen.Deploy.Tests</c>. They need real bundles, which are built here. With
+/// <c>ENGINE_FIXTURES</c>, these stay in that directory, so that you can run the Python tests by themselves.
+/// </summary>
+public sealed class EngineTests : IDisposable
+{
+    private readonly ScratchDirectory _scratch = new();
+
+    private string Fixtures => Environment.GetEnvironmentVariable("ENGINE_FIXTURES") ?? _scratch.Path;
+
+    public void Dispose() => _scratch.Dispose();
+
+    [ConsumerFact("python3")]
+    public void the_engine_keeps_its_promises_in_the_simulator()
+    {
+        var directory = Recreate("simulator");
+        var commands = JsonNode.Parse(RunPython("-m", "simulator", directory, "--list-commands"))!.AsArray();
+        foreach (var command in commands.Select(c => c!.AsArray().Select(word => (string)word!).ToArray()))
+            if (command is ["cp", var source, var target])
+                Copy(source, target);
+            else
+                Assert.Equal(0, Tool.Run(command).ExitCode);
+
+        RunPython("-m", "unittest", "test_units", "test_stories");
+        RunPython("-m", "simulator", directory, "--deployments", Fuzz.IsLong ? "300" : "20");
+    }
+
+    [ConsumerFact("python3")]
+    public void the_engine_takes_the_steps_of_each_plan_case()
+    {
+        var directory = Recreate("plan");
+        var built = Cases.All("plan").Where(name => TryBuild(name, Path.Join(directory, name))).ToList();
+
+        Assert.InRange(built.Count, 100, int.MaxValue);
+        RunPython("-m", "unittest", "test_plan_cases");
+    }
+
+    /// <summary>False if an inventory has errors, or needs secrets that only its owner has.</summary>
+    private static bool TryBuild(string name, string directory)
+    {
+        var (old, next) = Cases.Change("plan", name);
+        Directory.CreateDirectory(directory);
+        File.WriteAllText($"{directory}/old.yml", old);
+        File.WriteAllText($"{directory}/new.yml", next);
+        var plan = Tool.Run("plan", $"{directory}/old.yml", $"{directory}/new.yml", "--format", "json");
+        File.WriteAllText($"{directory}/plan.json", plan.Out);
+        if (TryPrepare("old"))
+        {
+            Copy($"{directory}/old-secrets", $"{directory}/new-secrets");
+            if (TryPrepare("new"))
+                return true;
+        }
+
+        Directory.Delete(directory, recursive: true);
+        return false;
+
+        bool TryPrepare(string side)
+        {
+            string[] secrets = ["secrets", $"{directory}/{side}.yml", "-o", $"{directory}/{side}-secrets"];
+            return Tool.Run("build", $"{directory}/{side}.yml", "-o", $"{directory}/{side}").ExitCode == 0
+                && (Tool.Run(secrets).ExitCode == 0 || Tool.Run([.. secrets, "--new-cluster"]).ExitCode == 0);
+        }
+    }
+
+    private static void Copy(string source, string target)
+    {
+        foreach (var file in Directory.Exists(source) ? Directory.GetFiles(source, "*", SearchOption.AllDirectories) : [])
+        {
+            var copy = Path.Join(target, Path.GetRelativePath(source, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+    }
+
+    private string Recreate(string name)
+    {
+        var directory = Path.Join(Fixtures, name);
+        if (Directory.Exists(directory))
+            Directory.Delete(directory, recursive: true);
+        return directory;
+    }
+
+    private string RunPython(params string[] arguments)
+    {
+        var ran = Run.Program(
+            "python3",
+            ["-B", .. arguments],
+            directory: Repository.PathOf("tests/ConsulGen.Deploy.Tests"),
+            minutes: 10,
+            environment: [("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")), ("ENGINE_FIXTURES", Fixtures)]
+        );
+        Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
+        return ran.Out;
+    }
+}
