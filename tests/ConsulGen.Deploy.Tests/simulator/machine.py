@@ -187,6 +187,8 @@ class SimulatedMachine:
             request = Request(options, self.world.create_installation(files))
             if unit and is_other_host(unit.installed, conf) and arguments[0] != "check":
                 return CommandResult(1, "", f"{conf['node'][0]}: another agent has this unit")
+            if unit is None and arguments[0] == "firewall":
+                return CommandResult(1, "", f"{conf['node'][0]}: the firewall's unit is missing")
             getattr(self, f"_run_{arguments[0]}")(request, unit)
             lines = request.lines
         self.world.count_command()
