@@ -109,7 +109,9 @@ public sealed record ConsulInstall(ConsulVersion Version)
     /// The directory for generated scripts. If <see cref="Binary"/> is in /opt or /var, /usr may be read-only.
     /// </summary>
     public string ScriptDir =>
-        Binary.Split('/') is [_, "opt" or "srv" or "var", _, ..] ? Binary[..Binary.LastIndexOf('/')] : "/usr/local/sbin";
+        Binary.Split('/') is [_, "opt" or "srv" or "var", _, ..]
+            ? Binary[..Binary.LastIndexOf('/')]
+            : "/usr/local/sbin";
 
     public string BackupScript => $"{ScriptDir}/{Unit}-backup";
 

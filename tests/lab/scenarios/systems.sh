@@ -42,6 +42,7 @@ done
 
 change 'two hosts are removed' '/web[23]:/d' -- -e consulgen_prune=web2,web3
 for host in web{2,3}; do
+    # shellcheck disable=SC2016 # the host expands it
     on "$host" '! pgrep -x consul && [[ ! -e /etc/consul-apps && ! $(nft list tables) ]]'
 done
 

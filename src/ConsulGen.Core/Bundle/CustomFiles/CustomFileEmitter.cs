@@ -15,7 +15,9 @@ internal sealed class CustomFileEmitter : IHostEmitter
         };
 
     private static bool IsReadByService(string path, Host host) =>
-        StandardDirectories.IsBelow(path, (host as Agent)?.Install.ConfigDir ?? $"/etc/{((LoadBalancer)host).Software}");
+        host is LoadBalancer balancer
+            ? StandardDirectories.IsBelow(path, $"/etc/{balancer.Software}")
+            : StandardDirectories.IsBelow(path, ((Agent)host).Install.ConfigDir);
 
     private static ExtraUnit? FindReader(string path, Host host) =>
         path.Split('/') switch

@@ -29,8 +29,8 @@ internal sealed partial class NginxEmitter : ILoadBalancerEmitter
     }
 
     /// <summary>
-    /// nginx.conf includes this directory at its top, while conf.d is within <c>http</c>. The name sorts after the files
-    /// that load modules.
+    /// nginx.conf includes this directory at its top, while conf.d is within <c>http</c>. The name sorts after the
+    /// files that load modules.
     /// </summary>
     public static string IncludeFile(Host host) =>
         host.IsRedHat

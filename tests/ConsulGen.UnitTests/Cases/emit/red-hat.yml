@@ -11,4 +11,4 @@ datacenters:
     load_balancers:
       listeners: { servers: [http, dns] }
       hosts: { lb1: { address: 10.0.0.5 } }
-lint: { ignore: { api-without-acl: not what this case is about, single-server: the same } }
+lint: { ignore: { api-without-acl: another topic, single-server: the same, connection-limit-behind-proxy: the same } }
