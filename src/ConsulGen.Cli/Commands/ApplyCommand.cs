@@ -148,13 +148,16 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             format.WritePreview(plan, others, options.Check ? preview.Steps : []);
         }
 
-        foreach (var line in preview.Hosts.SelectMany(host => host.Diff?.Prepend($"\n{host.Name}:") ?? []))
-            context.Out.Write(line + "\n");
+        foreach (var host in preview.Hosts.Where(host => host.Diff is [_, ..]))
+            context.Out.Write($"\n{host.Name}:\n{string.Join('\n', host.Diff!)}\n");
         var hasWork = preview.Steps.Count + preview.Hosts.Count + preview.Differences.Count > 0;
         if (options.Check)
             return CheckSaved(hasWork);
         if (!hasWork && !workspace.HasFirstSecrets)
             return Outcome.NothingToDo;
+        // The engine would apply the rest of an old commit, and only then report what is left over.
+        if (options is { Yes: true, Limit: null, Prune: null or "" } && preview.Prune.Count > 0)
+            throw new DeployException($"--yes confirms no removal. {DescribeOptions(preview)} Nothing was changed.");
         if (options.Yes || _launcher.AskYesOrNo(CreateQuestion(preview), DescribeOptions(preview)))
             return Outcome.Confirmed;
         context.Note("Nothing was changed.");

@@ -20,14 +20,12 @@ internal static class DriftList
             select new Change(kind, "host", [.. names], HostNames.Short(names), names.Key.Effect);
         // The plan implies the secrets of added and removed hosts.
         var renewals = secrets?.Changes.Where(change => change.Action is not ("created" or "deleted")) ?? [];
-        // The engine doesn't know the plan, so it repeats its objects and its removed hosts.
-        var differences = preview.Differences.Where(text => !text.Split(' ').Any(word => planned.Contains(word.TrimEnd(',', '.'))));
-        return
-        [
-            .. hosts,
-            .. SecretsCommand.Describe(renewals).Select(s => new Change(DifferenceKind.Changed, "", [], s.Subject, s.Action)),
-            .. differences.Select(text => new Change(DifferenceKind.Changed, "", [], text, "")),
-        ];
+        // The engine doesn't know the plan. It repeats its objects, and misses what it adds.
+        var added = preview.Hosts.Where(host => host.IsNew).Select(host => host.Name).Concat(preview.NewDatacenters);
+        var explained = planned.Concat(added).ToHashSet(StringComparer.Ordinal);
+        var differences = preview.Differences.Where(text => !explained.Overlaps(text.Split([' ', ','])));
+        var others = SecretsCommand.Describe(renewals).Concat(differences.Select(text => (Action: "", Subject: text)));
+        return hosts.Concat(others.Select(o => new Change(DifferenceKind.Changed, "", [], o.Subject, o.Action)));
     }
 
     private static string Describe(HostDifference host)

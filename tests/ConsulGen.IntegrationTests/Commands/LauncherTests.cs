@@ -88,6 +88,15 @@ public sealed class LauncherTests : IDisposable
     }
 
     [ConsumerFact("python3")]
+    public void yes_stops_before_any_change_if_no_removal_is_confirmed()
+    {
+        const string Removal = """preview(steps=["Reload s1"], prune=["web2"]); send("result")""";
+        var ran = Apply(Removal, "--yes", "--new-cluster");
+        Assert.Contains("--prune web2", ran.Error, StringComparison.Ordinal);
+        Assert.Equal((1, false), (ran.ExitCode, Path.Exists(_scratch["output"])));
+    }
+
+    [ConsumerFact("python3")]
     public void ctrl_c_asks_the_engine_to_stop_and_does_not_reach_it()
     {
         const string Interrupted = """
