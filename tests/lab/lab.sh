@@ -60,10 +60,10 @@ playbook() {
     [[ " $* " == *' --check '* ]] || touch "$LAB/run/deployed"
 }
 
-launch() {
-    consulgen "$1" "$INVENTORY" -o "$HOME/bundles" --secrets "$HOME/secrets" "${@:2}" \
-        -- -i "$HOME/hosts.ini" -e consulgen_mirror=http://127.0.0.1:8099
-}
+launch() ( # not in the bundle's directory, which a build replaces
+    cd "$HOME" && consulgen "$1" "$INVENTORY" -o bundles --secrets secrets "${@:2}" \
+        -- -i hosts.ini -e consulgen_mirror=http://127.0.0.1:8099
+)
 
 check_promise() { python3 "$LAB/run/promise.py" "$PWD" "$HOME/secrets"; }
 

@@ -127,7 +127,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
     private Outcome Decide(EngineMessage preview)
     {
         var skipped = preview.Skipped == 0 ? "" : $", and didn't check {preview.Skipped}";
-        context.Note($"{workspace.Topology.Name}: compared {Quantity.Format(preview.Compared, "host")} with the inventory{skipped}");
+        var compared = Quantity.Format(preview.Compared, "host");
+        context.Note($"{workspace.Topology.Name}: compared {compared} with the inventory{skipped}");
         var plan = CreatePlan(preview);
         var format = new PlanTextFormat(FindingReport.UseColor(options.Color, context), context.Out);
         if (plan is { Verdict: Verdict.Blocked })
@@ -173,7 +174,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         return hasWork || paths.Count > 0 ? Outcome.Refused : Outcome.NothingToDo;
     }
 
-    /// <summary>From the last deployed inventory to this one. Null if they mean the same, or if none is known.</summary>
+    /// <summary>From the deployed inventory to this one. Null if they mean the same, or if none is known.</summary>
     private ChangePlan? CreatePlan(EngineMessage preview)
     {
         var inventory = workspace.Inventory;
@@ -194,7 +195,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             Today = context.Clock.GetUtcNow().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
         };
         // The deployed inventory wasn't linted, so all warnings would look new.
-        var plan = Planner.CreatePlan(deployed, inventory with { Findings = deployed is null ? inventory.Findings : [] }, settings);
+        var next = deployed is null ? inventory : inventory with { Findings = [] };
+        var plan = Planner.CreatePlan(deployed, next, settings);
         return plan is { Verdict: Verdict.NoChange } ? null : plan;
     }
 

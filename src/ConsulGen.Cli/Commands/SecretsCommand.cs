@@ -136,7 +136,8 @@ internal static class SecretsCommand
                 group.First() == "" ? kind
                 : group.Count() <= MaxNames ? $"{kind} of {string.Join(", ", group)}"
                 : Quantity.Format(group.Count(), kind);
-            yield return (action, $"{what}{(cluster == "" ? "" : $" in {cluster}")}{(reason is null ? "" : $": {reason}")}");
+            var place = cluster == "" ? "" : $" in {cluster}";
+            yield return (action, $"{what}{place}{(reason is null ? "" : $": {reason}")}");
         }
     }
 

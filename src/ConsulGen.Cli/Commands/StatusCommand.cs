@@ -22,14 +22,11 @@ internal static class StatusCommand
         using var workspace = Workspace.Open(options, context);
         var launcher = new Launcher(workspace, options, context);
         var result = launcher.Run("status");
-        var urls = WebUi.ListUrls(workspace.Topology).ToList();
-        result.Lines.AddRange(urls.Select(url => $"The web UI is at {url}"));
         if (options.Format == "json")
         {
-            var data = result.Data ?? [];
-            data["ui"] = new JsonArray([.. urls.Select(url => (JsonNode)url)]);
-            JsonText.Write(context.Out, json => data.WriteTo(json));
             result.Lines.Clear();
+            if (result.Data is { } data)
+                JsonText.Write(context.Out, json => data.WriteTo(json));
         }
 
         return launcher.Report(result);

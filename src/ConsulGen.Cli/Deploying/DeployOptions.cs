@@ -5,7 +5,9 @@ namespace ConsulGen.Cli;
 /// <summary>Options of the commands that use an inventory together with its bundle and its secrets.</summary>
 internal abstract class WorkspaceOptions : CommandOptions
 {
-    [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = "A file or a directory. Default: inventory.yml.")]
+    private const string PathHelp = "A file or a directory. Default: " + DefaultInventory + ".";
+
+    [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = PathHelp)]
     public string Inventory { get; set; } = DefaultInventory;
 
     [Option('o', "output", Default = "output", MetaValue = "DIR", HelpText = "The bundle is in DIR/NAME.")]

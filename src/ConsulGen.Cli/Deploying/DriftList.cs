@@ -32,7 +32,8 @@ internal static class DriftList
     {
         var action = host.Action == "files" ? "update" : host.Action;
         var more = host.Details.Count > MaxDetails ? $" and {host.Details.Count - MaxDetails} more" : "";
-        var details = host.IsNew || host.Details.Count == 0 ? "" : $": {string.Join(", ", host.Details.Take(MaxDetails))}{more}";
+        var shown = string.Join(", ", host.Details.Take(MaxDetails));
+        var details = host.IsNew || shown.Length == 0 ? "" : $": {shown}{more}";
         return (host.IsDrift ? $"repair ({action})" : action) + details;
     }
 }

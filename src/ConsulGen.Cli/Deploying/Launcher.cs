@@ -56,7 +56,8 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     }
 
     /// <inheritdoc cref="Ask"/>
-    public bool AskYesOrNo(string question, string help) => Ask(question + " [y/N]", help)?.ToLowerInvariant() is "y" or "yes";
+    public bool AskYesOrNo(string question, string help) =>
+        Ask(question + " [y/N]", help)?.ToLowerInvariant() is "y" or "yes";
 
     /// <summary>Prints a result, except its summary.</summary>
     /// <returns>The exit code.</returns>
@@ -108,7 +109,8 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
                 case "preview" or "question":
                     _steps.Finish(hasFailed: false);
                     _steps.IsComparing = false;
-                    engine.Send("confirmed", _interrupts == 0 && (message.Event == "preview" ? Confirm(message) : Ask(message)));
+                    var decide = message.Event == "preview" ? Confirm : Ask;
+                    engine.Send("confirmed", _interrupts == 0 && decide(message));
                     break;
                 case "result":
                     _steps.Finish(hasFailed: message.Errors.Count > 0 && _interrupts == 0);

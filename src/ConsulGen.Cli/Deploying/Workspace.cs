@@ -79,7 +79,8 @@ internal sealed class Workspace : IDisposable
     /// <summary>Shows the new bundle and the new secrets below a private directory, for the engine.</summary>
     public (string Bundle, string Secrets) Stage(string directory)
     {
-        var secrets = (Secrets?.Files ?? []).ToDictionary(f => f.Path, f => f.Text is null ? null : new Content(f.Text));
+        var files = Secrets?.Files ?? [];
+        var secrets = files.ToDictionary(f => f.Path, f => f.Text is null ? null : new Content(f.Text));
         return (
             OverlayDirectory.Create(Path.Join(directory, "bundle"), BundleDirectory, _bundleChanges),
             OverlayDirectory.Create(Path.Join(directory, "secrets"), SecretsDirectory, secrets)

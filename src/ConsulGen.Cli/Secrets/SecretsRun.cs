@@ -161,7 +161,9 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     {
         if (options.VaultPasswordFile is null && (options.Check || !AnsibleVault.IsConfigured(Variable)))
             return null;
-        var stores = topology.RequiredSecrets.Clusters.Select(c => new SecretStore(Path.Join(DirectoryPath, c.Directory), null, Now));
+        var stores = topology.RequiredSecrets.Clusters.Select(cluster =>
+            new SecretStore(Path.Join(DirectoryPath, cluster.Directory), null, Now)
+        );
         var isPlain = options.VaultPasswordFile is null && stores.Any(store => store.IsPlainText);
         return isPlain ? null : new AnsibleVault(options.VaultPasswordFile, Progress);
     }

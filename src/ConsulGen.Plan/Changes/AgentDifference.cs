@@ -102,9 +102,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
     {
         var before = HostServiceFiles.ListDirectives(old, oldTopology);
         var after = HostServiceFiles.ListDirectives(next, newTopology);
-        return IsSame(before, after)
-            ? []
-            : [new KeyChange("systemd", before, after, ChangeClass.Restart) { Note = "follows from the other changes" }];
+        if (!IsSame(before, after))
+            yield return new("systemd", before, after, ChangeClass.Restart) { Note = "follows from the other changes" };
     }
 
     private static ListValue? CertificateNamesOf(Agent agent, Topology topology) =>

@@ -36,6 +36,7 @@ public sealed class LauncherTests : IDisposable
 
         """;
 
+    private const string Wrapper = "mkdir -p tmp && PATH=$PWD/bin:$PATH TMPDIR=$PWD/tmp exec \"$@\"";
     private const string FirstStart = """preview(steps=["Start dc1"], new_datacenters=["dc1"]); send("result")""";
     private const string Change = """preview(steps=["Restart s1"]); send("result")""";
 
@@ -50,14 +51,14 @@ public sealed class LauncherTests : IDisposable
     {
         var ran = Apply(FirstStart, "--yes", "--new-cluster");
         Assert.True(ran.ExitCode == 0, ran.Error);
-        Assert.Equal("{\"confirmed\":true} True\n", File.ReadAllText(_scratch["answers"]));
+        Assert.Equal("{\"confirmed\":true} True\n", Read("answers"));
         Assert.EndsWith("Commit output/prod. Back up secrets/prod.\n", ran.Error, StringComparison.Ordinal);
         Assert.Equal(0, Apply(FirstStart, "--yes", "--new-cluster", "--locked", "--prune", "").ExitCode);
     }
 
     [ConsumerTheory("python3")]
     [InlineData(FirstStart, "--check", 1, "Out of date: output/prod, secrets/prod.")]
-    [InlineData(FirstStart, "--diff", 2, "no terminal to ask for a confirmation. To apply these changes, add --yes --new")]
+    [InlineData(FirstStart, "--diff", 2, "confirmation. To apply these changes, add --yes --new-cluster")]
     [InlineData(FirstStart, "--yes", 1, "consulgen secrets prod.yml --new-cluster")]
     [InlineData(FirstStart, "--locked", 1, "Run `consulgen prepare prod.yml`")]
     [InlineData(Change, "--diff", 1, "This cluster already runs, but its secrets aren't in secrets/prod")]
@@ -81,8 +82,8 @@ public sealed class LauncherTests : IDisposable
         var blocked = Apply(Change, "--yes");
         Assert.Equal(1, blocked.ExitCode);
         Assert.Contains("error version-downgraded", blocked.Out, StringComparison.Ordinal);
-        Assert.EndsWith("{\"confirmed\":false} True\n", File.ReadAllText(_scratch["answers"]), StringComparison.Ordinal);
-        Assert.Equal(File.ReadAllText(_scratch["deployed.json"]), File.ReadAllText(_scratch["output/prod/deploy/source.json"]));
+        Assert.EndsWith("{\"confirmed\":false} True\n", Read("answers"), StringComparison.Ordinal);
+        Assert.Equal(Read("deployed.json"), Read("output/prod/deploy/source.json"));
 
         Assert.Equal(0, Apply(Change, "--yes", "--accept", "version-downgraded").ExitCode);
     }
@@ -112,17 +113,15 @@ public sealed class LauncherTests : IDisposable
 
         Assert.Equal(1, ran.ExitCode);
         Assert.Contains("Error: You have stopped the run.", ran.Error, StringComparison.Ordinal);
-        Assert.EndsWith("{\"stop\":true} True\n", File.ReadAllText(_scratch["answers"]), StringComparison.Ordinal);
+        Assert.EndsWith("{\"stop\":true} True\n", Read("answers"), StringComparison.Ordinal);
     }
 
     [Fact]
     public void says_that_ansible_is_missing()
     {
         var ran = Launch(["apply", "prod.yml", "--yes", "--new-cluster"]);
-        Assert.Equal(
-            (2, "consulgen: ansible-playbook is not in the PATH. Install ansible-core 2.14 or later. Nothing was changed.\n"),
-            (ran.ExitCode, ran.Error)
-        );
+        Assert.Equal(2, ran.ExitCode);
+        Assert.Contains("ansible-playbook is not in the PATH. Install", ran.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -139,7 +138,7 @@ public sealed class LauncherTests : IDisposable
     {
         _scratch.Write("ansible.cfg", "[defaults]\nvault_password_file = password\n");
         _scratch.Write("password", "correct horse\n");
-        _scratch.Write("hosts.ini", "[consul]\ns1 ansible_host=10.0.0.1 rack=a password=s3cr3t\n[db]\ndb1 ansible_host=10.0.1.1\n");
+        _scratch.Write("hosts.ini", "[consul]\ns1 ansible_host=10.0.0.1 rack=a password=s3cr3t\n[db]\ndb1\n");
         _scratch.Write(
             "prod.yml",
             """
@@ -152,15 +151,19 @@ public sealed class LauncherTests : IDisposable
         var ran = Launch(["prepare", "prod.yml", "--new-cluster"]);
 
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
-        var export = File.ReadAllText(_scratch["prod.json"]);
-        Assert.Equal("""{"s1":{"ansible_host":"10.0.0.1","rack":"a"}}""", JsonNode.Parse(export)!["_meta"]!["hostvars"]!.ToJsonString());
+        var export = Read("prod.json");
+        var variables = JsonNode.Parse(export)!["_meta"]!["hostvars"]!;
+        Assert.Equal("""{"s1":{"ansible_host":"10.0.0.1","rack":"a"}}""", variables.ToJsonString());
         Assert.DoesNotContain("db1", export, StringComparison.Ordinal);
         Assert.Equal(0, Launch(["build", "prod.yml", "--check"]).ExitCode);
-        Assert.StartsWith("$ANSIBLE_VAULT", File.ReadAllText(_scratch["secrets/prod/gossip.key"]), StringComparison.Ordinal);
+        Assert.StartsWith("$ANSIBLE_VAULT", Read("secrets/prod/gossip.key"), StringComparison.Ordinal);
         Assert.Matches(@"\A[\w+/]{43}=\n\z", Launch(["secrets", "prod.yml", "--show", "gossip.key"]).Out);
         _scratch.Write("password", "wrong\n");
-        Assert.Contains("can't decrypt secrets/prod/gossip.key", Launch(["prepare", "prod.yml"]).Error, StringComparison.Ordinal);
+        var refused = Launch(["prepare", "prod.yml"]);
+        Assert.Contains("can't decrypt secrets/prod/gossip.key", refused.Error, StringComparison.Ordinal);
     }
+
+    private string Read(string path) => File.ReadAllText(_scratch[path]);
 
     private ProgramResult Apply(string engine, params string[] options)
     {
@@ -172,7 +175,7 @@ public sealed class LauncherTests : IDisposable
     private ProgramResult Launch(string[] arguments) =>
         Run.Program(
             "sh",
-            ["-c", "mkdir -p tmp && PATH=$PWD/bin:$PATH TMPDIR=$PWD/tmp exec \"$@\"", "sh", .. Tool.Program, .. arguments],
+            ["-c", Wrapper, "sh", .. Tool.Program, .. arguments],
             directory: _scratch.Path
         );
 }

@@ -90,7 +90,8 @@ public sealed class SecretsCertificateTests : SecretsFixture
     public void the_limits_of_a_root_apply_to_its_intermediate_ca(string extension, string reason)
     {
         var root = CreateCa("root", extension);
-        var company = CreateCa("company", "keyUsage=keyCertSign", "-CA", root + "/ca.pem", "-CAkey", root + "/ca-key.pem");
+        string[] issuer = ["-CA", root + "/ca.pem", "-CAkey", root + "/ca-key.pem"];
+        var company = CreateCa("company", "keyUsage=keyCertSign", issuer);
         File.AppendAllText(company + "/ca.pem", File.ReadAllText(root + "/ca.pem"));
         Says(reason, Fail(Secured, "--new-cluster", "--from", company));
     }
@@ -98,7 +99,8 @@ public sealed class SecretsCertificateTests : SecretsFixture
     [ConsumerFact("openssl")]
     public void the_check_finds_a_host_that_the_ca_does_not_allow()
     {
-        var company = CreateCa("company", "nameConstraints=permitted;IP:10.0.0.0/255.255.0.0,permitted;IP:127.0.0.1/255.0.0.0");
+        const string Networks = "permitted;IP:10.0.0.0/255.255.0.0,permitted;IP:127.0.0.1/255.0.0.0";
+        var company = CreateCa("company", "nameConstraints=" + Networks);
         Succeed(Secured, "--new-cluster", "--from", company);
         Succeed(Secured, "--check");
         Says("name constraints", Fail(Edit(Secured, "10.0.1.[1:2]", "10.9.1.[1:2]")));

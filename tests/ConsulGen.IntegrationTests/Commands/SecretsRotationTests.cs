@@ -40,7 +40,8 @@ public sealed class SecretsRotationTests : SecretsFixture
         }
 
         Succeed(Secured);
-        Assert.Equal(dropped.Order(), JsonNode.Parse(Read("retired.json"))!.AsObject().Select(p => $"{p.Value}").Order());
+        var retired = JsonNode.Parse(Read("retired.json"))!.AsObject().Select(p => $"{p.Value}");
+        Assert.Equal(dropped.Order(), retired.Order());
         Write("retired.json", "{}");
         Says("retired.json", Fail(Secured));
     }

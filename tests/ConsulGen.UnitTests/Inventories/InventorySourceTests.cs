@@ -23,7 +23,8 @@ public sealed class InventorySourceTests
         using var scratch = new ScratchDirectory();
         scratch.Write(".git", "");
         scratch.Write("shared/motd.liquid", "shared \"${node_name}\"\r\n");
-        scratch.Write("shared/base.yml", Servers + "files: { a: { dest: /etc/a, template: motd.liquid } }\nagent: { recursors: [10.9.0.1] }");
+        const string Files = "files: { a: { dest: /etc/a, template: motd.liquid } }\n";
+        scratch.Write("shared/base.yml", Servers + Files + "agent: { recursors: [10.9.0.1] }");
         scratch.Write("motd.liquid", "own\n");
         scratch.Write("hosts.json", """{ "web1": "10.0.1.1", "web2": "10.0.1.2" }""");
         var path = scratch.Write(
@@ -58,7 +59,7 @@ public sealed class InventorySourceTests
     public void ignores_comments_and_quotes() =>
         Assert.Equal(
             Inputs.Compile(Servers).Source!.Text,
-            Inputs.Compile("# a comment\n" + Servers.Replace("1.21.4", "'1.21.4'", StringComparison.Ordinal)).Source!.Text
+            Inputs.Compile("# a comment\n" + Regex.Replace(Servers, @"1\.21\.4", "'$0'")).Source!.Text
         );
 
     [Theory]

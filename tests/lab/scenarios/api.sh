@@ -2,6 +2,7 @@
 # Something else installs all agents. `consulgen apply` manages the cluster's objects through its API, without Ansible.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 exec </dev/null
+output=$HOME/log # The bundle goes to ~/output.
 
 change 'the other team starts its server' '/server[23]:/d' '/^\(firewall\|backup\|config_entries\)/d' \
     '/service-defaults/d' '/^    clients:/,$d'

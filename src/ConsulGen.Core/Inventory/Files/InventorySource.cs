@@ -99,7 +99,8 @@ public sealed partial class InventorySource
     private string Format(YamlNode node) =>
         node switch
         {
-            YamlMapping map => $"{{{string.Join(", ", Sort(map).Select(e => $"{FormatKey(e.Key)}: {Format(e.Value)}"))}}}",
+            YamlMapping map =>
+                $"{{{string.Join(", ", Sort(map).Select(e => $"{FormatKey(e.Key)}: {Format(e.Value)}"))}}}",
             YamlSequence list => $"[{string.Join(", ", list.Items.Select(Format))}]",
             _ => FormatScalar((YamlScalar)node),
         };
