@@ -20,9 +20,9 @@ internal static class DriftList
             select new Change(kind, "host", [.. names], HostNames.Short(names), names.Key.Effect);
         // The plan implies the secrets of added and removed hosts.
         var renewals = secrets?.Changes.Where(change => change.Action is not ("created" or "deleted")) ?? [];
-        // The engine doesn't know the plan. It repeats its objects, and misses what it adds.
-        var added = preview.Hosts.Where(host => host.IsNew).Select(host => host.Name).Concat(preview.NewDatacenters);
-        var explained = planned.Concat(added).ToHashSet(StringComparer.Ordinal);
+        // The engine doesn't know the plan. It repeats its objects, and describes its hosts again.
+        var changing = preview.Hosts.Where(host => host.IsNew || planned.Contains(host.Key)).Select(host => host.Name);
+        var explained = planned.Concat(changing).Concat(preview.NewDatacenters).ToHashSet(StringComparer.Ordinal);
         var differences = preview.Differences.Where(text => !explained.Overlaps(text.Split([' ', ','])));
         var others = SecretsCommand.Describe(renewals).Concat(differences.Select(text => (Action: "", Subject: text)));
         return hosts.Concat(others.Select(o => new Change(DifferenceKind.Changed, "", [], o.Subject, o.Action)));

@@ -109,7 +109,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
                 case "preview" or "question":
                     _steps.Finish(hasFailed: false);
                     _steps.IsComparing = false;
-                    var decide = message.Event == "preview" ? Confirm : Ask;
+                    var decide = message.Event == "preview" ? Confirm : PassOn;
                     engine.Send("confirmed", _interrupts == 0 && decide(message));
                     break;
                 case "result":
@@ -121,7 +121,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         throw engine.DescribeFailure();
     }
 
-    private bool Ask(EngineMessage question)
+    private bool PassOn(EngineMessage question)
     {
         context.Out.Write(question.Text + "\n");
         WasDeclined = !AskYesOrNo("Go on?", "To confirm this, add --yes.");
