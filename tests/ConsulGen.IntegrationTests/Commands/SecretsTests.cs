@@ -260,7 +260,7 @@ public sealed class SecretsTests : SecretsFixture
         var server = bundle.Text("hosts/dc1/s1/install.conf");
         Says("source=tokens.json#dc1.s1.agent rootfs/etc/s1.token\n", server);
         Says("source=tokens.json#snapshots rootfs/etc/backup.token\n", server);
-        Says("secret_file=0600 root root /etc/backup.token\n", server);
+        Says("secret_file=0600 root root reload /etc/backup.token\n", server);
     }
 
     [Theory]

@@ -25,7 +25,7 @@ succeeds consulgen status "$INVENTORY"
 title 'the keyring'
 succeeds consulgen secrets "$INVENTORY" --rotate gossip.key
 succeeds consulgen apply "$INVENTORY" --yes
-[[ $(on server1 'cat /opt/consul/serf/local.keyring') == "[\"$(<secrets/gossip.key)\"]" ]]
+[[ $(on server1 'cat /opt/consul/serf/local.keyring' | tr -d ' \n') == "[\"$(<secrets/gossip.key)\"]" ]]
 
 title 'a removal'
 edit '/^config_entries/d'

@@ -24,7 +24,7 @@ fails 'add --yes' launch apply
 title 'Ctrl-C stops after the current step, and releases the lock'
 # Job control gives the command a process group of its own, as on a terminal.
 set -m
-launch apply --yes &>"$output" &
+{ launch apply --yes || :; } &>"$output" &
 job=$!
 set +m
 eventually has_line '^Restart'

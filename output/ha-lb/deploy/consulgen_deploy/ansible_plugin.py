@@ -87,8 +87,7 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
         result = Result(errors=[str(error)], summary="Nothing was changed.")
     hosts = list_affected_hosts(result, active)
     find_result_path(variables).write_text(json.dumps({"hosts": hosts, "result": vars(result)}), "utf-8")
-    diff = {"diff": [{"prepared": "\n".join(result.diff)}]} if result.diff else {}
-    return {"changed": False, "lines": lines, **diff}
+    return {"changed": False, "lines": lines}
 
 
 def list_affected_hosts(result: Result, active: list[str]) -> list[str]:

@@ -31,8 +31,8 @@ class HostSettings:
     ca_file: str
     agent_token: str  # its reference
     takes_initial_token: bool
-    has_backup: bool
-    has_firewall: bool
+    backup_dir: str  # empty without backups
+    firewall: str  # its tool
     sources: dict[str, str]  # the reference of each secret, by its path in the archive for install.sh
 
     @property
@@ -63,8 +63,8 @@ class HostSettings:
             ca_file=get("ca_file"),
             agent_token=get("agent_token"),
             takes_initial_token=bool(get("initial_token_key")),
-            has_backup=bool(get("backup")),
-            has_firewall=bool(get("firewall")),
+            backup_dir=get("backup_dir") if get("backup") else "",
+            firewall=get("firewall"),
             sources={target: reference for reference, target in get_pairs("source")},
         )
 

@@ -103,6 +103,7 @@ class Contract:
         self.upgrades_from: dict[str, str] = {name: item["upgrades_from"] for name, item in data["versions"].items()}
         # The keys of `autopilot` that each datacenter sets.
         self.autopilot: dict[str, list[str]] = data["autopilot"]
+        self.ui_urls: list[str] = data.get("ui", [])  # one for each datacenter that has the web UI
         self.clusters = [Cluster(**cluster) for cluster in data["clusters"]]
         self.all_hosts = [Host(**host) for host in data["hosts"]]
         self.hosts = {host.key: host for host in self.all_hosts if host.managed}

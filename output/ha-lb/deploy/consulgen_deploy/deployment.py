@@ -50,7 +50,6 @@ class Progress:
     reports: list[tuple[Host, Report]] = field(default_factory=list)  # of each change
     removed: list[HostRecord] = field(default_factory=list)
     consul_changes: int = 0
-    installed_keys: set[str] = field(default_factory=set)  # primary datacenters whose members use the gossip key
     snapshots: dict[str, str] = field(default_factory=dict)  # "PATH on HOST", by datacenter
     waiting_auth_methods: set[tuple[str, str]] = field(default_factory=set)  # the datacenter and the name
 
@@ -217,7 +216,7 @@ class Deployment:
             if obstacles[0] != shown:
                 shown = obstacles[0]
                 self.environment.operator.show_wait(self.hide_secrets(shown))
-            self.clock.sleep(0.3 if waited < 15 else 1)
+            self.clock.sleep(0.5 if waited < 15 else 1)
 
     def retry(self, goal: str, function: Callable[[], Outcome], seconds: float = 0) -> Outcome:
         """Calls the function until it raises no ApiError. Raises TimedOut like wait_until."""

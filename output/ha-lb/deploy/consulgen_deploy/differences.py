@@ -85,7 +85,7 @@ def list_unstarted(run: Deployment) -> list[str]:
 def lacks_backup(run: Deployment, datacenter: str) -> bool:
     """Whether a server's backup has never worked with its files, or no server that stays has saved one."""
     servers = [host for host in run.contract.servers_in(datacenter) if is_started_by_us(run, host)]
-    servers = [host for host in servers if run.settings_of(host).has_backup]
+    servers = [host for host in servers if run.settings_of(host).backup_dir]
     if not servers or any(host.key not in run.reports for host in servers):
         return False
     reports = [run.reports[host.key] for host in servers]

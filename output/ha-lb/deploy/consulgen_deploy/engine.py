@@ -9,35 +9,39 @@ from .deployment import Deployment, Environment
 from .errors import DeployError
 from .operator import Result
 from .options import Options
-from .phases import DEPLOY
+from .phases import DEPLOY, DESTROY, STATUS, Workflow
 from .phases.connect import unlock
 from .phases.step import Phase
 from .preview import confirm
 from .summary import summarize
 
+COMMANDS = {"deploy": DEPLOY, "status": STATUS, "destroy": DESTROY}
+
 
 def run_command(bundle: Bundle, options: Options, environment: Environment) -> Result:
     try:
-        run = Deployment(bundle, options, environment)
+        if options.command not in COMMANDS:
+            raise DeployError(f"consulgen_command must be one of {', '.join(COMMANDS)}, not {options.command}.")
+        options.is_check |= options.command == "status"
+        result = run_workflow(Deployment(bundle, options, environment), COMMANDS[options.command])
     except DeployError as error:
-        result = Result(errors=[str(error)], summary=f"{bundle.contract.name}: failed. Nothing was changed.")
-    else:
-        result = deploy(run)
+        result = Result(errors=[str(error)], summary="failed. Nothing was changed.")
+    result.summary = f"{bundle.contract.name}: {result.summary}"
     environment.operator.finish(result)
     return result
 
 
-def deploy(run: Deployment) -> Result:
+def run_workflow(run: Deployment, workflow: Workflow) -> Result:
     is_confirmed = is_complete = False
     try:
-        run_phases(run, DEPLOY.inspect)
-        is_confirmed = confirm(run, DEPLOY.change)
+        run_phases(run, workflow.inspect)
+        is_confirmed = confirm(run, workflow.change) if workflow is DEPLOY else not run.options.is_check
         if is_confirmed:
-            run_phases(run, DEPLOY.change)
+            run_phases(run, workflow.change)
             is_complete = True
     except DeployError as error:
         run.result.errors.insert(0, str(error))
-        if is_confirmed:
+        if is_confirmed and workflow is DEPLOY:
             # The state has all that safety needs before each change. This adds what the run has learned since.
             with contextlib.suppress(DeployError):
                 run.options.timeout = 1
@@ -45,7 +49,7 @@ def deploy(run: Deployment) -> Result:
     finally:
         unlock(run)
     result = run.result
-    result.summary = f"{run.contract.name}: {summarize(run, is_complete)}"
+    result.summary = summarize(run, is_complete) if workflow is DEPLOY else result.summary or "failed."
     result.changed_machines += [run.machine_names[key] for key in sorted(run.progress.changed)]
     for texts in (result.errors, result.notes, result.pending):
         texts[:] = [run.hide_secrets(text) for text in dict.fromkeys(texts)]

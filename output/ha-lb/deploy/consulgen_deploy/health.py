@@ -176,5 +176,5 @@ def find_catalog_obstacles(host: Host, members: Members, node: dict[str, Any]) -
 
 
 def describe_check(host: Host, check: Check) -> str:
-    output = check["Output"].strip()[:200] or "it hasn't run yet"
+    output = check["Output"].strip()[:200] or "no output"
     return f"{host.name} fails the health check {check['CheckID']}: {output}"

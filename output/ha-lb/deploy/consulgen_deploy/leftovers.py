@@ -63,6 +63,9 @@ def list_replaced(run: Deployment, host: Host) -> list[HostRecord]:
         has_same_name = bool(host.node) and record.node.lower() == host.node.lower()
         has_same_raft_address = bool(host.raft) and record.raft == host.raft
         is_in_the_way = record.datacenter == host.datacenter and (has_same_name or has_same_raft_address)
+        # Under another unit, it would still hold the ports.
+        if report and not report.is_installed and host.is_agent and record.is_agent:
+            is_in_the_way |= (record.datacenter, record.address) == (host.datacenter, host.address)
         if record.key == host.key or is_in_the_way or (report and report.occupant == record.id):
             replaced.append(record)
     return replaced
@@ -134,17 +137,18 @@ def list_unknown_names(run: Deployment) -> list[str]:
     return sorted(run.options.prune - known)
 
 
-def find_machine_name(run: Deployment, record: HostRecord) -> str:
-    """The old host's Ansible name, or its address if that name is gone or now means another machine.
+def list_machine_names(run: Deployment, record: HostRecord) -> list[str]:
+    """Where to look for an old host. Its Ansible name can be gone, or now mean another machine.
 
     Empty if there is nothing to remove from a machine.
     """
     hosts = [run.contract.hosts[key] for key, name in run.machine_names.items() if name == record.machine]
     has_same_address = any(host.address == record.address for host in hosts)
-    shares_files = not record.is_agent and has_same_address and any(not host.is_agent for host in hosts)
+    balancers = [identify(host) for host in hosts if not host.is_agent]
+    shares_files = not record.is_agent and has_same_address and balancers and record.id not in balancers
     is_occupant = any(host.key in run.reports and run.reports[host.key].occupant == record.id for host in hosts)
     if not record.machine or shares_files:
-        return ""
+        return []
     if record.machine not in run.environment.inventory or (hosts and not has_same_address and not is_occupant):
-        return record.address
-    return record.machine
+        return [record.address]
+    return [record.machine] if hosts else list(dict.fromkeys([record.machine, record.address]))

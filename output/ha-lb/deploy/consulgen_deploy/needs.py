@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
+from .consul.acl import derive_accessor
 from .consul.members import describe_membership
 from .contract import Host, fingerprint
 from .deployment import Deployment
@@ -38,11 +39,25 @@ def find_repair(run: Deployment, host: Host) -> Action:
     status = run.statuses.get(host.datacenter)
     if status is None:
         return Action.NONE
-    if describe_membership(host, status.members):
+    if remembers_dropped_token(run, host) or describe_membership(host, status.members):
         return Action.RESTART
     if status.list_missing_services(host) or status.has_other_node_id(host):
         return Action.RELOAD
     return Action.NONE
+
+
+def remembers_dropped_token(run: Deployment, host: Host) -> bool:
+    """Until it restarts, a server creates its `initial_management` token again whenever it becomes the leader."""
+    record = run.state.find_record(host)
+    if record is None or not record.initial_token:
+        return False
+    return record.initial_token not in map(derive_accessor, list_management_tokens(run, host.datacenter))
+
+
+def list_management_tokens(run: Deployment, datacenter: str) -> list[str]:
+    """The current one, and the one before a rotation. They are empty if they don't exist."""
+    secrets, location = run.secrets_of(datacenter), run.contract.cluster_of(datacenter).management_token
+    return [secrets.resolve(location), secrets.find_previous(location)]
 
 
 def is_started_by_us(run: Deployment, host: Host) -> bool:
@@ -131,7 +146,7 @@ def create_install_options(run: Deployment, host: Host, admitted: Iterable[HostR
 
 
 def list_admitted(run: Deployment, host: Host, records: Iterable[HostRecord]) -> tuple[str, ...]:
-    if not run.settings_of(host).has_firewall:
+    if not run.settings_of(host).firewall:
         return ()
     return list_addresses(record for record in records if record.datacenter == host.datacenter or record.is_server)
 

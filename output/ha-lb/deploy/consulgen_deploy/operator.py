@@ -23,7 +23,6 @@ class Result:
     summary: str = ""
     lines: list[str] = field(default_factory=list)  # the answer of a command that only asks
     data: dict[str, Any] = field(default_factory=dict)  # the same for programs
-    diff: list[str] = field(default_factory=list)
     changed_machines: list[str] = field(default_factory=list)  # by their Ansible names
 
     def format(self) -> list[str]:
@@ -50,9 +49,6 @@ class Operator:
 
     def confirm_preview(self, preview: dict[str, Any]) -> bool:
         return True
-
-    def ask(self, question: str) -> bool:
-        return False
 
     def wants_to_stop(self) -> bool:
         """A run must not go on alone after a CI system has killed ansible-playbook."""
@@ -83,10 +79,6 @@ class Launcher(Operator):
 
     def confirm_preview(self, preview: dict[str, Any]) -> bool:
         self._send("preview", **preview)
-        return self._receive_confirmation()
-
-    def ask(self, question: str) -> bool:
-        self._send("question", text=question)
         return self._receive_confirmation()
 
     def wants_to_stop(self) -> bool:

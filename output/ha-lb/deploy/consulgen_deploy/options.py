@@ -30,7 +30,8 @@ class Options:
     mirror: str = "https://releases.hashicorp.com/consul"
     changed: bool = False  # Skip hosts whose hash is the one in the deployment state.
     api: str = ""  # the URL of `deploy.api`
-    command: str = "deploy"
+    command: str = "deploy"  # or status, or destroy
+    destroy: str = ""  # The cluster's name confirms that command.
     # What only a launcher such as `consulgen apply` sets:
     launcher: str = ""  # the path of its socket
     asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
@@ -98,6 +99,7 @@ PARSERS: dict[str, Callable[[str, object], object]] = {
     "changed": parse_flag,
     "api": parse_text,
     "command": parse_text,
+    "destroy": parse_text,
     "launcher": parse_text,
     "asks": parse_flag,
 }

@@ -89,7 +89,8 @@ def report_differences(run: Deployment, preview: dict[str, Any]) -> None:
     for host in hosts:
         details = f" ({'; '.join(host['details'])})" if host["details"] else ""
         run.show(f"{host['name']}: {host['summary']}{details}")
-        run.result.diff += host["diff"]
+        for line in host["diff"]:
+            run.show(line)
         run.progress.changed.add(host["key"])
     for text in preview["differences"]:
         run.show(text)

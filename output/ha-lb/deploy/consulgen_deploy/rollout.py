@@ -12,8 +12,9 @@ from .contract import Host
 from .deployment import Deployment
 from .errors import ApiError, DeployError, Unreachable
 from .health import HealthGate, note_health
-from .hosts.installer import Action, InstallOptions, Report, pack_host, run_installer
-from .needs import compute_hash, create_install_options, find_repair, is_started_by_us
+from .hosts.installer import Action, InstallOptions, Report, pack_host, pack_old_host, run_installer
+from .leftovers import list_machine_names
+from .needs import compute_hash, create_install_options, find_repair, is_started_by_us, list_management_tokens
 from .options import FAILING_CHECKS
 from .quorum import await_quorum_without
 from .state import HostRecord, identify
@@ -27,6 +28,22 @@ def run_on_host(run: Deployment, host: Host, arguments: list[str], with_initial_
     return run_installer(run.machine_of(host), host.name, arguments, files)
 
 
+def run_on_old_host(run: Deployment, record: HostRecord, arguments: list[str]) -> tuple[str, Report] | None:
+    """Runs install.sh where the host is installed. Returns the machine's name too. Raises DeployError."""
+    for number, name in enumerate(list_machine_names(run, record)):
+        is_reused = run.options.command != "destroy" and name in run.machine_names.values()
+        files = pack_old_host(run.contract.name, record, is_reused)
+        try:
+            report = run_installer(run.environment.machines.connect(name), record.name, arguments, files)
+        except Unreachable:
+            if number == 0:
+                raise
+            return None
+        if report.is_installed:
+            return name, report
+    return None
+
+
 def create_options(run: Deployment, host: Host, may_restart: bool, with_initial_token: bool = False) -> InstallOptions:
     options = create_install_options(run, host, run.old_hosts)
     return replace(options, restart=may_restart, repair=find_repair(run, host), with_initial_token=with_initial_token)
@@ -38,6 +55,10 @@ def change_hosts(run: Deployment, options: dict[Host, InstallOptions]) -> None:
     datacenters = dict.fromkeys(host.datacenter for host in gated)
     for datacenter in datacenters:
         record_attempts(run, datacenter, [host for host in gated if host.datacenter == datacenter])
+    for host in options:
+        record = run.state.find_record(host)
+        if record and options[host].with_initial_token:
+            record.initial_token = derive_accessor(list_management_tokens(run, host.datacenter)[0])
     run.save_state()
     reports, errors = apply_files(run, options)
     failures: dict[Host, str] = {}
@@ -84,8 +105,11 @@ def apply_files(run: Deployment, options: dict[Host, InstallOptions]) -> tuple[d
         else:
             reports[host] = outcome
             run.progress.applied.add(host.key)
+            record = run.state.find_record(host)
             if options[host].with_initial_token:
                 run.progress.with_initial_token.add(host.key)
+            elif record and outcome.action in (Action.START, Action.RESTART):
+                record.initial_token = ""
             show_change(run, host, outcome)
     return reports, errors
 
@@ -108,6 +132,8 @@ def record_success(run: Deployment, host: Host) -> None:
         return
     secrets, settings = run.secrets_of(host.datacenter), run.settings_of(host)
     record.hash = new_hash
+    record.unit = settings.unit
+    record.firewall = settings.firewall
     record.checks = {name: checks["hash"] for name, checks in host.checks.items()}
     record.agent_token = derive_accessor(secrets.get(settings.agent_token)) if settings.agent_token else ""
     record.expires = min(filter(None, map(secrets.find_expiry, settings.sources.values())), default="")

@@ -104,6 +104,12 @@ class Secrets:
         """In UTC, such as 2027-01-31T12:00:00Z. Empty if the secret doesn't expire."""
         return self._index.get(reference, {}).get("expires", "")
 
+    def find_next_expiry(self) -> tuple[str, str] | None:
+        """The time, and the reference."""
+        return min(
+            ((entry["expires"], name) for name, entry in self._index.items() if "expires" in entry), default=None
+        )
+
     def list_fingerprints(self) -> dict[str, str]:
         """16 hex digits for each value, by reference. They come from the index, so nothing is decrypted."""
         if not self._fingerprints:

@@ -28,11 +28,13 @@ class HostRecord:
     raft: str = ""
     wan_address: str = ""
     votes: bool = True
-    unit: str = ""
     machine: str = ""  # its name in the Ansible inventory. Empty for a server that ConsulGen didn't install.
     node_id: str = ""  # of a server that had data
+    initial_token: str = ""  # the accessor ID of the management token with which the running server was started
     # What it had when it last passed its health gate:
     hash: str = ""  # of its files and secrets
+    unit: str = ""
+    firewall: str = ""  # its tool
     checks: dict[str, str] = field(default_factory=dict)  # the hash of each service's health checks
     agent_token: str = ""  # its accessor ID
     expires: str = ""  # when its first certificate expires

@@ -56,6 +56,12 @@ def compare_acl(api: Api, wanted: Json, cluster: Cluster, secrets: Secrets, mark
         [response] = api.send(call("GET", "acl/token/self", token=previous))
         if response.ok:
             kept.add(response.body["AccessorID"])
+    # A restore, or a server's `initial_management`, brings a dropped token back without the mark.
+    for response in api.send(*(call("GET", "acl/token/self", token=old) for old in secrets.list_retired_tokens())):
+        accessor = response.body["AccessorID"] if response.ok else login["AccessorID"]
+        if accessor not in kept:
+            kept.add(accessor)
+            changes.append(Change(Verb.EXPIRE, "token", MANAGEMENT, call("DELETE", "acl/token/{}", accessor)))
     changes += compare_tokens(wanted["tokens"], tokens, mark, secrets, kept)
     removals = sorted((change for change in changes if change.is_removal), key=lambda change: KINDS.index(change.kind))
     return [change for change in changes if not change.is_removal] + removals

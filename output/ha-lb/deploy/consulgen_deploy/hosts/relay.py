@@ -101,6 +101,12 @@ def copy_data(agent: Json) -> str:
     return keep_copy(part, agent["unit"] + "-data.tar")
 
 
+def find_backup_age(_: Json, pattern: str) -> Optional[float]:
+    """Seconds since the newest file with this pattern was written. None if there is none."""
+    times = [os.path.getmtime(path) for path in glob.glob(pattern)]
+    return time.time() - max(times) if times else None
+
+
 OPERATIONS: Dict[str, Callable[..., Any]] = {
     "inspect": inspect,
     "read_file": read_file,
@@ -108,6 +114,7 @@ OPERATIONS: Dict[str, Callable[..., Any]] = {
     "send_all": send_all,
     "probe_tls": probe_tls,
     "copy_data": copy_data,
+    "find_backup_age": find_backup_age,
 }
 
 

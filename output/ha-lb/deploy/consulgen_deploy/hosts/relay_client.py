@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import getpass
+import glob
 import os
 import socket
 import uuid
@@ -40,6 +41,10 @@ class Locked(DeployError):
             f"{holder.get('since')}. The lock expires in {minutes} minutes. If that run has ended, add "
             f"{options.spell('take_lock')}."
         )
+
+
+class WrongMachine(DeployError):
+    """The machine doesn't have the agent's address."""
 
 
 class Relay:
@@ -84,13 +89,18 @@ class Relay:
         """Returns the path of the copy."""
         return str(self._run("copy_data"))
 
+    def find_backup_age(self, directory: str, datacenter: str) -> float | None:
+        """In seconds. None if the machine has no backup."""
+        age: float | None = self._run("find_backup_age", pattern=f"{glob.escape(directory)}/{datacenter}-*.snap")
+        return age
+
     def _run(self, operation: str, lock_action: str = "keep", **arguments: Any) -> Any:
         request = {"agent": self._agent, "holder": self._holder, "lock_action": lock_action}
         answer = self._machine.run_relay({**request, "operation": operation, "arguments": arguments})
         if "locked_by" in answer:
             raise Locked(self.name, answer["locked_by"], self._options)
         if "lacks_address" in answer:
-            raise DeployError(
+            raise WrongMachine(
                 f"{self.name}: Ansible reaches a machine that doesn't have the address {self._agent['address']}. "
                 "Check its `ansible_host`. A local connection, as in ansible-pull, isn't supported."
             )

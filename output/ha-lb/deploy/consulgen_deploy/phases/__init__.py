@@ -9,6 +9,7 @@ from . import (
     compare,
     connect,
     credentials,
+    destroy,
     external_services,
     finish,
     leaders,
@@ -19,6 +20,7 @@ from . import (
     refusals,
     removal,
     servers,
+    status,
     survey,
     verify,
 )
@@ -57,3 +59,7 @@ DEPLOY = Workflow(
         record.decide_result,
     ],
 )
+
+STATUS = Workflow(inspect=[connect.decide_reachable, status.decide], change=[])
+
+DESTROY = Workflow(inspect=[connect.decide, destroy.decide_checks], change=[destroy.decide])

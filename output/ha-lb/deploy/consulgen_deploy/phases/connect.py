@@ -10,9 +10,9 @@ from ..consul.direct import DirectTransport
 from ..consul.raft import compute_quorum
 from ..contract import Host
 from ..deployment import Deployment
-from ..errors import DeployError, Unreachable, list_names
-from ..hosts.relay_client import Inspection, Locked, Relay
-from ..leftovers import find_machine_name, find_old_hosts
+from ..errors import RECOVERY_GUIDE, DeployError, Unreachable, list_names
+from ..hosts.relay_client import Inspection, Relay, WrongMachine
+from ..leftovers import find_old_hosts, list_machine_names
 from ..state import DeploymentState, HostRecord
 from ..stores import DiskStore
 from .step import Step
@@ -23,6 +23,10 @@ CLIENTS_ASKED = 3  # in a datacenter whose servers something else manages
 def decide(run: Deployment) -> Iterator[Step]:
     yield CheckInputs()
     yield LockServers(requires_servers=True)
+
+
+def decide_reachable(run: Deployment) -> Iterator[Step]:
+    yield LockServers(requires_servers=False)
 
 
 class CheckInputs(Step):
@@ -45,7 +49,7 @@ class LockServers(Step):
         contacts = [host for datacenter in run.datacenters for host in list_contacts(run, datacenter)]
         unreachable: dict[Host, Unreachable] = {}
         # All runs start with the same agent, so that one of two concurrent runs gets all locks.
-        for hosts in (contacts[:1], contacts[1:]):
+        for hosts in (contacts[:1], contacts[1:]) if run.lock_holder else (contacts,):
             for host, outcome in run.for_each(hosts, lambda host: lock(run, host)).items():
                 if isinstance(outcome, Unreachable):
                     unreachable[host] = outcome
@@ -95,8 +99,8 @@ def require_servers(run: Deployment, datacenter: str, unreachable: dict[Host, Un
     causes = "".join(f"{unreachable[host]}\n" for host in missing)
     if missing and len(servers) - len(missing) < compute_quorum(len(servers)):
         raise DeployError(
-            f"{causes}Most servers of {datacenter} are unreachable. Bring them back. If they are gone for good, run "
-            "`consulgen recover`."
+            f"{causes}Most servers of {datacenter} are unreachable. Bring them back. If they are gone for good, "
+            f"follow {RECOVERY_GUIDE}."
         )
     if any(host in run.scope for host in missing):
         raise DeployError(
@@ -136,14 +140,16 @@ def read_old_servers(run: Deployment) -> None:
     """They can have a newer state than the servers that stay, and they count for the quorum until they are removed."""
 
     def inspect(record: HostRecord) -> tuple[Relay, Inspection] | None:
-        machine = run.environment.machines.connect(find_machine_name(run, record))
-        relay = run.create_relay(record, machine, {"unit": record.unit, "data_dir": "", "api": ""})
-        try:
-            return relay, relay.lock_and_inspect()
-        except Locked:
-            raise
-        except DeployError:
-            return None
+        for name in list_machine_names(run, record):
+            machine = run.environment.machines.connect(name)
+            relay = run.create_relay(record, machine, {"unit": record.unit, "data_dir": "", "api": ""})
+            try:
+                return relay, relay.lock_and_inspect()
+            except Unreachable:
+                break
+            except WrongMachine:
+                continue
+        return None
 
     records = [record for record in run.old_hosts if record.is_server and record.machine and not run.is_limited]
     for record, found in zip(records, run.environment.machines.in_parallel(inspect, records)):

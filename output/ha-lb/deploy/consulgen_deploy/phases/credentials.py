@@ -9,9 +9,8 @@ from ..consul import acl, keyring
 from ..consul.changes import Change
 from ..contract import Cluster
 from ..deployment import Deployment
-from ..differences import describe_keyring
 from ..leftovers import select_changes
-from ..needs import waits_for_operator
+from ..needs import lacks_gossip_key, waits_for_operator
 from .objects import send_and_show
 from .step import Step
 from .survey import compare_acl
@@ -37,7 +36,9 @@ def decide_for(run: Deployment, cluster: Cluster, is_final: bool) -> Iterator[St
     datacenter = cluster.primary_datacenter
     if run.login_of(datacenter).is_outdated:
         yield CreateManagementToken(datacenter)
-    if describe_keyring(run, datacenter) and not run.is_limited and datacenter not in run.progress.installed_keys:
+    # With several keys, an earlier run can have stopped before all members used the new one.
+    has_several_keys = len(run.statuses[datacenter].keyring.keys) > 1
+    if (lacks_gossip_key(run, datacenter) or (has_several_keys and not is_final)) and not run.is_limited:
         yield InstallGossipKey(datacenter)
     if select_changes(run, run.statuses[datacenter].list_changes(*acl.KINDS), deletes=False):
         yield WriteAclObjects(datacenter, is_final)
@@ -75,7 +76,6 @@ class InstallGossipKey(Step):
         api, status = run.apis[self.datacenter], run.statuses[self.datacenter]
         key = run.secrets_of(self.datacenter).resolve(run.contract.cluster_of(self.datacenter).gossip_key)
         run.retry("all members use the gossip key", lambda: keyring.use_key(api, key))
-        run.progress.installed_keys.add(self.datacenter)
         if status.keyring.lacks(key):
             run.show_consul_change(self.datacenter, "installed the new gossip key")
         status.keyring = keyring.Keyring(status.keyring.keys | {key})

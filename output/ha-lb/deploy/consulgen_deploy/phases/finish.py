@@ -34,7 +34,7 @@ def list_staying(run: Deployment) -> list[HostRecord]:
 def needs_second_change(run: Deployment, host: Host) -> bool:
     if host.key in run.progress.with_initial_token:
         return not waits_for_operator(run, host.datacenter)
-    if not host.is_server or not run.settings_of(host).has_backup or not is_started_by_us(run, host):
+    if not host.is_server or not run.settings_of(host).backup_dir or not is_started_by_us(run, host):
         return False
     return host.key in run.progress.applied or lacks_backup(run, host.datacenter)
 

@@ -11,10 +11,11 @@ from collections.abc import Iterator
 from ..consul.raft import compute_quorum
 from ..contract import Host
 from ..deployment import Deployment
-from ..errors import list_names
+from ..errors import RECOVERY_GUIDE, list_names
 from ..needs import waits_for_operator
 from ..options import DATA_LOST
 from ..quorum import had_data, has_data, list_expected_voters
+from ..state import HostRecord
 
 
 def is_leaderless(run: Deployment, datacenter: str) -> bool:
@@ -33,6 +34,11 @@ def list_lost(run: Deployment, datacenter: str) -> list[Host]:
     return [host for host in servers if had_data(run, host) and not has_data(run, host)]
 
 
+def list_old_servers_with_data(run: Deployment, datacenter: str) -> list[HostRecord]:
+    records = [record for record in run.old_hosts if record.datacenter == datacenter and record.id in run.inspections]
+    return [record for record in records if run.inspections[record.id].has_data]
+
+
 def starts_empty(run: Deployment, datacenter: str) -> bool:
     """Whether the datacenter never had a leader, or the operator accepts that all of its data is gone."""
     servers = run.contract.servers_in(datacenter)
@@ -45,7 +51,7 @@ def starts_empty(run: Deployment, datacenter: str) -> bool:
         is_unused = record and not record.node_id and run.agents[host.key].log_position == (0, 0)
         if has_data(run, host) and not is_unused:
             return False
-    if any(record.id in run.inspections and run.inspections[record.id].has_data for record in old_servers):
+    if list_old_servers_with_data(run, datacenter):
         return False
     has_lost_data = list_lost(run, datacenter) or any(record.node_id for record in old_servers)
     return not has_lost_data or DATA_LOST in run.options.accept
@@ -62,8 +68,7 @@ def find_refusals(run: Deployment, datacenter: str) -> Iterator[str]:
         return
     expected = list_expected_voters(run, datacenter)
     intact = [host for host in servers if host.votes and has_data(run, host)]
-    others = [server for server in expected if server not in servers]
-    others = [server for server in others if isinstance(server, Host) or server.id in run.inspections]
+    others = [*run.contract.unmanaged_servers_in(datacenter), *list_old_servers_with_data(run, datacenter)]
     lost = list_lost(run, datacenter)
     if expected and len(intact) + len(others) < compute_quorum(len(expected)):
         yield describe_lost_quorum(run, datacenter, lost, len(intact) + len(others), len(expected))
@@ -80,11 +85,11 @@ def find_refusals(run: Deployment, datacenter: str) -> Iterator[str]:
 def describe_lost_quorum(run: Deployment, datacenter: str, lost: list[Host], intact: int, expected: int) -> str:
     text = "".join(f"{host.name} had data, but {run.settings_of(host).data_dir} has none now. " for host in lost)
     text += f"{datacenter} has no leader, and only {intact} of {expected} servers have their data, which is no quorum. "
-    text += "If the data is on volumes, mount them. Otherwise run "
+    text += f"If the data is on volumes, mount them. Otherwise follow {RECOVERY_GUIDE}."
     if intact:
-        return text + "`consulgen recover`."
+        return text
     options = f"{run.options.spell('new_cluster')} {run.options.spell_accept(DATA_LOST)}"
-    return text + f"`consulgen restore` with a backup. To start an empty datacenter, add {options}."
+    return f"{text} To start an empty datacenter, add {options}."
 
 
 def find_missing_confirmation(run: Deployment, datacenter: str) -> Iterator[str]:
@@ -94,6 +99,6 @@ def find_missing_confirmation(run: Deployment, datacenter: str) -> Iterator[str]
     if starts_empty(run, datacenter) and (run.is_limited or not run.options.new_cluster):
         yield (
             f"{datacenter} has no data on {list_names(host.name for host in servers)}. To start a new, empty "
-            f"datacenter, deploy without --limit, and add {run.options.spell('new_cluster')}. If it had data, use "
-            "`consulgen restore`."
+            f"datacenter, deploy without --limit, and add {run.options.spell('new_cluster')}. If it had data, see "
+            f"{RECOVERY_GUIDE}. To replace all servers, keep one old server in a first deployment."
         )

@@ -9,7 +9,7 @@ from ..consul.api import ANONYMOUS, call
 from ..consul.raft import find_peer, read_peers
 from ..contract import Host
 from ..deployment import Deployment
-from ..errors import DeployError, TimedOut, list_names
+from ..errors import RECOVERY_GUIDE, DeployError, TimedOut, list_names
 from ..hosts.installer import Action
 from ..leftovers import list_replaced
 from ..needs import find_action, needs_initial_token, stays_up, waits_for_operator
@@ -20,7 +20,7 @@ from .leaderless import is_leaderless, starts_empty
 from .record import RecordIntent
 from .removal import Uninstall
 from .step import Step
-from .survey import SurveyAgain, ask_agents, ask_datacenter
+from .survey import Survey, SurveyAgain, ask_agents, ask_datacenter
 
 
 def decide_primaries(run: Deployment) -> Iterator[Step]:
@@ -41,24 +41,37 @@ def decide(run: Deployment, datacenter: str) -> Iterator[Step]:
     contacts = [host for host in run.hosts if host.datacenter == datacenter and host.key in run.relays]
     is_new = is_leaderless(run, datacenter) and starts_empty(run, datacenter)
     if is_new or waits_for_operator(run, datacenter):
-        starting = contacts
+        yield from decide_start(run, contacts, is_new)
     elif not run.contract.servers_in(datacenter):
-        starting = contacts[:1]  # One client is enough to reach the servers.
+        yield from decide_start(run, contacts[:1])  # One client is enough to reach the servers.
     elif is_leaderless(run, datacenter):
-        starting = [host for host in contacts if has_data(run, host)] or contacts[:1]
+        yield from decide_repair(run, datacenter, [host for host in contacts if has_data(run, host)] or contacts[:1])
     else:
-        starting = [host for host in contacts if stays_up(run, host)]
-    starting = [host for host in starting if is_new or find_action(run, host) is not Action.NONE]
-    for host in starting:
-        for record in list_replaced(run, host):
-            yield Uninstall(record, leaves_first=False)
-        if host.is_server and not is_new and has_data(run, host):
-            yield SaveData(host)
-    if starting:
-        yield StartAgents(starting, is_new)
+        yield from decide_start(run, [host for host in contacts if stays_up(run, host)])
     if not waits_for_operator(run, datacenter):
         yield AwaitLeader(datacenter, [host for host in contacts if is_new and host.votes])
         yield RecordIntent()
+
+
+def decide_repair(run: Deployment, datacenter: str, servers: list[Host]) -> Iterator[Step]:
+    """Servers that run are left alone if starting the others, or new firewall rules, brings a leader back."""
+    running = [host for host in servers if find_action(run, host) not in (Action.START, Action.NONE)]
+    yield from decide_start(run, [host for host in servers if find_action(run, host) is Action.START])
+    if running:
+        yield Survey(datacenter)
+        if is_leaderless(run, datacenter):
+            yield from decide_start(run, running)
+
+
+def decide_start(run: Deployment, hosts: list[Host], is_new_datacenter: bool = False) -> Iterator[Step]:
+    starting = [host for host in hosts if is_new_datacenter or find_action(run, host) is not Action.NONE]
+    for host in starting:
+        for record in list_replaced(run, host):
+            yield Uninstall(record, leaves_first=False)
+        if host.is_server and not is_new_datacenter and has_data(run, host):
+            yield SaveData(host)
+    if starting:
+        yield StartAgents(starting, is_new_datacenter)
 
 
 @dataclass
@@ -115,7 +128,7 @@ class AwaitLeader(Step):
             run.wait_until(f"{self.datacenter} has a leader", lambda: self._find_obstacles(run))
         except TimedOut as error:
             raise DeployError(
-                f"{error} Check that the servers reach each other. If most of them are lost, run `consulgen recover`."
+                f"{error} Check that the servers reach each other. If most of them are lost, follow {RECOVERY_GUIDE}."
             ) from None
         if any(key.startswith(f"{self.datacenter}/") for key in run.progress.with_initial_token):
             SurveyAgain(self.datacenter).run(run)

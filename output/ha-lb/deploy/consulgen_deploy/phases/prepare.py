@@ -13,10 +13,9 @@ from ..contract import Host
 from ..deployment import Deployment
 from ..errors import Unreachable, count, list_names
 from ..hosts.binaries import find_binary, hash_file
-from ..hosts.installer import format_admit, pack_old_host, run_installer
-from ..leftovers import find_machine_name
+from ..hosts.installer import format_admit
 from ..needs import is_new, list_addresses, list_admitted
-from ..rollout import require_all, run_on_host
+from ..rollout import require_all, run_on_host, run_on_old_host
 from ..state import HostRecord
 from .step import Step
 
@@ -28,15 +27,20 @@ def decide(run: Deployment) -> Iterator[Step]:
     joining = [host for host in run.hosts if is_joining(run, host)]
     if not joining:
         return
-    with_new_rules = [host for host in run.hosts if run.reports[host.key].changes_firewall]
+    outdated = [record for record in run.old_hosts if record.id in run.inspections]
+    with_new_rules = []
+    for host in run.hosts:
+        record, settings = run.state.find_record(host), run.settings_of(host)
+        if record and record.firewall and (record.firewall, record.unit) != (settings.firewall, settings.unit):
+            outdated.append(record)
+        elif run.reports[host.key].changes_firewall:
+            with_new_rules.append(host)
     if with_new_rules:
         yield OpenFirewalls(with_new_rules)
     # Servers too that an earlier run has started.
-    arriving = [host for host in run.hosts if host.is_server or host in joining]
-    addresses = list_addresses(host for host in arriving if run.settings_of(host).has_firewall)
-    for record in run.old_hosts if addresses else []:
-        if record.id in run.inspections:
-            yield AdmitOnOldServer(record, addresses)
+    addresses = list_addresses([*joining, *(host for host in run.hosts if host.is_server), *run.old_hosts])
+    if outdated and addresses:
+        yield AdmitInOldFirewalls(outdated, addresses)
 
 
 def is_joining(run: Deployment, host: Host) -> bool:
@@ -97,15 +101,16 @@ class OpenFirewalls(Step):
 
 
 @dataclass
-class AdmitOnOldServer(Step):
-    """The bundle has no rules for an old server. It may be the leader, so new hosts must reach it."""
+class AdmitInOldFirewalls(Step):
+    """The bundle has no rules for an old server, which may be the leader, or for a firewall that goes away."""
 
-    record: HostRecord
+    records: list[HostRecord]
     addresses: tuple[str, ...]
 
     def run(self, run: Deployment) -> None:
-        machine = run.environment.machines.connect(find_machine_name(run, self.record))
-        files = pack_old_host(run.contract.name, self.record, is_reused=False)
-        # It may not matter. If it does, the wait for the new host says so.
-        with contextlib.suppress(Unreachable):
-            run_installer(machine, self.record.name, ["admit", ",".join(self.addresses)], files)
+        def admit(record: HostRecord) -> None:
+            # It may not matter. If it does, the wait for the new host says so.
+            with contextlib.suppress(Unreachable):
+                run_on_old_host(run, record, ["admit", ",".join(self.addresses)])
+
+        run.environment.machines.in_parallel(admit, self.records)

@@ -64,7 +64,7 @@ def record_host(run: Deployment, host: Host) -> None:
     record.raft = host.raft
     record.wan_address = host.wan_address
     record.votes = host.votes
-    record.unit = run.settings_of(host).unit
+    record.unit = record.unit or run.settings_of(host).unit
     record.machine = run.machine_names[host.key]
 
 

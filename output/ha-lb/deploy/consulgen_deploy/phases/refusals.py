@@ -195,7 +195,7 @@ def find_closed_firewalls(run: Deployment) -> Iterator[str]:
         agents = [host for host in run.hosts if host.datacenter == datacenter and host.is_agent]
         joining = [host.name for host in agents if host.listed and host.node.lower() not in status.members]
         servers = [host for host in run.contract.servers_in(datacenter) if host.key in run.relays]
-        servers = [host for host in servers if host not in run.scope and run.settings_of(host).has_firewall]
+        servers = [host for host in servers if host not in run.scope and run.settings_of(host).firewall]
         if not joining or not servers:
             continue
         outcomes = run.for_each(servers, lambda host: check(run, host, []))

@@ -10,9 +10,9 @@ from ..consul.members import deregister_nodes, force_leave
 from ..consul.raft import find_peer
 from ..deployment import Deployment
 from ..errors import ApiError, Unreachable, list_names
-from ..hosts.installer import pack_old_host, run_installer
-from ..leftovers import EVERYTHING, find_machine_name, list_names_for, list_replaced, may_remove
+from ..leftovers import EVERYTHING, list_names_for, list_replaced, may_remove
 from ..quorum import await_successors
+from ..rollout import run_on_old_host
 from ..state import DatacenterState, HostRecord
 from .step import Step
 
@@ -75,21 +75,18 @@ class Uninstall(Step):
 
     def run(self, run: Deployment) -> None:
         record = self.record
-        name = find_machine_name(run, record)
-        if not name:
-            return
-        machine = run.environment.machines.connect(name)
-        files = pack_old_host(run.contract.name, record, is_reused=name in run.machine_names.values())
         try:
-            if self.leaves_first and run_installer(machine, record.name, ["remove", "--dry-run"], files).is_installed:
+            if self.leaves_first and run_on_old_host(run, record, ["remove", "--dry-run"]):
                 leave(run, record)
-            report = run_installer(machine, record.name, ["remove"], files)
+            removed = run_on_old_host(run, record, ["remove"])
         except Unreachable as error:
             run.result.notes.append(f"The files, secrets and data of {record.name} stay on its disk. {error}")
             return
-        run.result.changed_machines.append(name)
-        if report.moved_data:
-            run.result.notes.append(f"The data of {record.name} is in {report.moved_data} on its machine.")
+        if removed:
+            name, report = removed
+            run.result.changed_machines.append(name)
+            if report.moved_data:
+                run.result.notes.append(f"The data of {record.name} is in {report.moved_data} on its machine.")
 
 
 def leave(run: Deployment, record: HostRecord) -> None:
