@@ -70,5 +70,5 @@ edit 's/^name: prod/name: next/'
 prepare
 succeeds launch apply --yes --new-cluster
 check_promise
-[[ ! $(api server1 kv/old 2>/dev/null) ]]
+[[ $(api server1 kv/old 2>&1 || :) == *404* ]]
 title 'done'
