@@ -20,21 +20,20 @@ internal static class DriftList
             select new Change(kind, "host", [.. names], HostNames.Short(names), names.Key.Effect);
         // The plan implies the secrets of added and removed hosts.
         var renewals = secrets?.Changes.Where(change => change.Action is not ("created" or "deleted")) ?? [];
-        // The engine doesn't know the plan, so it repeats its objects and its removed hosts.
-        var differences = preview.Differences.Where(text => !text.Split(' ').Any(word => planned.Contains(word.TrimEnd(',', '.'))));
-        return
-        [
-            .. hosts,
-            .. SecretsCommand.Describe(renewals).Select(s => new Change(DifferenceKind.Changed, "", [], s.Subject, s.Action)),
-            .. differences.Select(text => new Change(DifferenceKind.Changed, "", [], text, "")),
-        ];
+        // The engine doesn't know the plan. It repeats its objects, and describes its hosts again.
+        var changing = preview.Hosts.Where(host => host.IsNew || planned.Contains(host.Key)).Select(host => host.Name);
+        var explained = planned.Concat(changing).Concat(preview.NewDatacenters).ToHashSet(StringComparer.Ordinal);
+        var differences = preview.Differences.Where(text => !explained.Overlaps(text.Split([' ', ','])));
+        var others = SecretsCommand.Describe(renewals).Concat(differences.Select(text => (Action: "", Subject: text)));
+        return hosts.Concat(others.Select(o => new Change(DifferenceKind.Changed, "", [], o.Subject, o.Action)));
     }
 
     private static string Describe(HostDifference host)
     {
         var action = host.Action == "files" ? "update" : host.Action;
         var more = host.Details.Count > MaxDetails ? $" and {host.Details.Count - MaxDetails} more" : "";
-        var details = host.IsNew || host.Details.Count == 0 ? "" : $": {string.Join(", ", host.Details.Take(MaxDetails))}{more}";
+        var shown = string.Join(", ", host.Details.Take(MaxDetails));
+        var details = host.IsNew || shown.Length == 0 ? "" : $": {shown}{more}";
         return (host.IsDrift ? $"repair ({action})" : action) + details;
     }
 }

@@ -2,6 +2,7 @@
 # Something else installs all agents. `consulgen apply` manages the cluster's objects through its API, without Ansible.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 exec </dev/null
+output=$HOME/log # The bundle goes to ~/output.
 
 change 'the other team starts its server' '/server[23]:/d' '/^\(firewall\|backup\|config_entries\)/d' \
     '/service-defaults/d' '/^    clients:/,$d'
@@ -24,13 +25,13 @@ succeeds consulgen status "$INVENTORY"
 title 'the keyring'
 succeeds consulgen secrets "$INVENTORY" --rotate gossip.key
 succeeds consulgen apply "$INVENTORY" --yes
-[[ $(on server1 'cat /opt/consul/serf/local.keyring') == "[\"$(<secrets/gossip.key)\"]" ]]
+[[ $(on server1 'cat /opt/consul/serf/local.keyring' | tr -d ' \n') == "[\"$(<secrets/gossip.key)\"]" ]]
 
 title 'a removal'
 edit '/^config_entries/d'
 fails '--prune entry:service-defaults/web' consulgen apply "$INVENTORY" --yes
 succeeds answer y consulgen apply "$INVENTORY"
-[[ ! $(api server1 config/service-defaults/web 2>/dev/null) ]]
+[[ $(api server1 config/service-defaults/web 2>&1 || :) == *404* ]]
 
 title "a certificate that the cluster's CA didn't issue"
 succeeds consulgen secrets "$INVENTORY" -o other --new-cluster

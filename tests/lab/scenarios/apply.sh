@@ -24,7 +24,7 @@ fails 'add --yes' launch apply
 title 'Ctrl-C stops after the current step, and releases the lock'
 # Job control gives the command a process group of its own, as on a terminal.
 set -m
-launch apply --yes &>"$output" &
+{ launch apply --yes || :; } &>"$output" &
 job=$!
 set +m
 eventually has_line '^Restart'
@@ -70,5 +70,5 @@ edit 's/^name: prod/name: next/'
 prepare
 succeeds launch apply --yes --new-cluster
 check_promise
-[[ ! $(api server1 kv/old 2>/dev/null) ]]
+[[ $(api server1 kv/old 2>&1 || :) == *404* ]]
 title 'done'
