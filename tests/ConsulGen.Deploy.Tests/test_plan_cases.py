@@ -73,7 +73,9 @@ class Case:
 
     def describe_unmanaged(self, bundle: Bundle, host: Host, directory: str) -> Installation:
         conf = {"unit": [host.key], "data_dir": [f"/{host.key}"], "service_manager": ["other"]}
-        is_alone = not bundle.contract.servers_in(host.datacenter) if host.datacenter in bundle.contract.datacenters else True
+        is_alone = (
+            not bundle.contract.servers_in(host.datacenter) if host.datacenter in bundle.contract.datacenters else True
+        )
         expected = len(bundle.contract.unmanaged_servers_in(host.datacenter)) if is_alone else 99
         installation = Installation(host, conf, {"consul.hcl": f"bootstrap_expect = {expected}".encode()}, {})
         if host.datacenter in bundle.contract.datacenters:
@@ -106,7 +108,9 @@ class Case:
         return problem and f"{problem}\n{self.plan['order']} {self.plan['prune']}\n{outcomes.text}"
 
     def compare_steps(self, output: str) -> str:
-        done = re.findall(r"^([\w.-]+): (?:\d+ files changed, \S+ )?(started|restarted|reloaded|removed$)", output, re.M)
+        done = re.findall(
+            r"^([\w.-]+): (?:\d+ files changed, \S+ )?(started|restarted|reloaded|removed$)", output, re.M
+        )
         for stage in self.plan["stages"]:
             planned = [(host.split("/")[1], verb) for host in stage["hosts"] for verb in VERBS.get(stage["action"], [])]
             # Within a stage, the order depends on the leader.

@@ -303,8 +303,8 @@ make_system() { # ROOT FILE SYSTEM
     ln -s ../run "$root/var/run"
     cp -a "$1/etc" "$root"
     cd "$root/etc" || return
-    rm -rf systemd/system machine-id fstab resolv.conf consul* nginx/{stream.d,modules-enabled/*consul*} ssh/ssh_host_* \
-        unbound/unbound.conf.d/root-auto-trust-anchor-file.conf
+    rm -rf systemd/system machine-id fstab resolv.conf consul* nginx/{stream.d,modules-enabled/*consul*} \
+        ssh/ssh_host_* unbound/unbound.conf.d/root-auto-trust-anchor-file.conf
     mkdir -p systemd/system/multi-user.target.wants supervisord.d
     touch machine-id fstab
     printf 'nameserver %s\n' 127.0.0.1 127.0.0.53 >resolv.conf # where the resolvers of dns_forward listen

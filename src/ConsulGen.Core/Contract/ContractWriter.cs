@@ -84,7 +84,8 @@ internal static class ContractWriter
     private static IEnumerable<JsonObject> DescribeHosts(Datacenter datacenter)
     {
         var batches = RestartBatches.Assign(datacenter);
-        return datacenter.Hosts.Select(h => Describe(h, h is Agent && batches.TryGetValue(h.Name, out var n) ? n : null));
+        foreach (var host in datacenter.Hosts)
+            yield return Describe(host, host is Agent && batches.TryGetValue(host.Name, out var batch) ? batch : null);
     }
 
     private static JsonObject Describe(Host host, int? batch)

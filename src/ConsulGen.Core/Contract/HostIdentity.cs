@@ -25,7 +25,7 @@ public sealed record HostIdentity(string Role, string? Node, string Address, int
             _ => new("load_balancer", null, host.Address, null, null),
         };
 
-    /// <summary>One line. The engine and <c>install.sh</c> only compare it with the line of an installed host.</summary>
+    /// <summary>One line. The engine and <c>install.sh</c> only compare it with an installed host's.</summary>
     public override string ToString()
     {
         string?[] parts = [Role, Node, Address, GossipPort?.ToString(CultureInfo.InvariantCulture), RaftAddress];

@@ -189,7 +189,13 @@ class Call:
                 return 500, "leadership transfer timeout"
             self.datacenter.become_leader(self.world.random.choice(others))
         servers = [
-            {"ID": peer.id, "Node": peer.name, "Address": address, "Voter": peer.is_voter, "Leader": address == leader.raft}
+            {
+                "ID": peer.id,
+                "Node": peer.name,
+                "Address": address,
+                "Voter": peer.is_voter,
+                "Leader": address == leader.raft,
+            }
             for address, peer in peers.items()
         ]
         return 200, {"Servers": servers}
@@ -251,7 +257,12 @@ class Call:
         if "acquire" in self.query and kv.get(key, {}).get("Session"):
             return 200, False
         value = base64.b64encode(json.dumps(self.body).encode()).decode()
-        kv[key] = {"Key": key, "Value": value, "ModifyIndex": self.datacenter.write(), "Session": self.query.get("acquire")}
+        kv[key] = {
+            "Key": key,
+            "Value": value,
+            "ModifyIndex": self.datacenter.write(),
+            "Session": self.query.get("acquire"),
+        }
         return OK
 
     def answer_session(self, action: str, session: str = "") -> Answer:
@@ -272,7 +283,9 @@ class Call:
 
     def answer_acl(self, kind: str, name: str = "") -> Answer:
         own = self.open_store()
-        store = own if kind.startswith(("auth-method", "binding-rule")) else self.world.find_acl_store(self.datacenter.name)
+        store = (
+            own if kind.startswith(("auth-method", "binding-rule")) else self.world.find_acl_store(self.datacenter.name)
+        )
         assert store
         if kind.startswith("token"):
             return self.answer_tokens(store, kind, name)

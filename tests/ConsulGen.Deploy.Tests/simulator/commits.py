@@ -72,7 +72,18 @@ BAD_SLOW_CHECK = replace(BAD_CHECK, has_slow_check=True)
 BAD_AGENT = replace(BASE, breaks_agent=True)
 AUTOPILOT = replace(BASE, sets_autopilot=True)
 TWO_DATACENTERS = replace(BASE, has_second_datacenter=True)
-STORIES = [BASE, RESTART, ONE_MORE_CLIENT, FIVE_SERVERS, REPLACED_SERVER, BAD_CHECK, BAD_SLOW_CHECK, BAD_AGENT, AUTOPILOT, TWO_DATACENTERS]
+STORIES = [
+    BASE,
+    RESTART,
+    ONE_MORE_CLIENT,
+    FIVE_SERVERS,
+    REPLACED_SERVER,
+    BAD_CHECK,
+    BAD_SLOW_CHECK,
+    BAD_AGENT,
+    AUTOPILOT,
+    TWO_DATACENTERS,
+]
 
 
 def list_variants() -> list[Variant]:
@@ -101,7 +112,9 @@ def describe_hosts(names: tuple[str, ...], network: int) -> dict[str, Any]:
 
 def create_inventory(variant: Variant) -> dict[str, Any]:
     port, interval = ":81" if variant.breaks_check else "", "30s" if variant.has_slow_check else "1s"
-    services: dict[str, Any] = {"web": {"port": 80, "checks": [{"http": f"http://${{address}}{port}/", "interval": interval}]}}
+    services: dict[str, Any] = {
+        "web": {"port": 80, "checks": [{"http": f"http://${{address}}{port}/", "interval": interval}]}
+    }
     if variant.has_second_service:
         services["api"] = {"port": 82}
     servers = describe_hosts(variant.servers, 0)
@@ -109,7 +122,9 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
     clients = {name: host for name, host in describe_hosts(variant.clients, 1).items() if host["address"] not in taken}
     dc1: dict[str, Any] = {"servers": {"hosts": servers}, "clients": {"services": services, "hosts": clients}}
     if variant.has_external_service:
-        dc1["external_services"] = {"nas": {"address": "10.0.9.1", "registered_by": "server3", "services": {"nfs": {"port": 2049}}}}
+        dc1["external_services"] = {
+            "nas": {"address": "10.0.9.1", "registered_by": "server3", "services": {"nfs": {"port": 2049}}}
+        }
     if variant.has_load_balancer:
         dc1["load_balancers"] = {"listeners": {"clients": ["dns"]}, "hosts": {"lb1": {"address": "10.0.2.1"}}}
     agent: dict[str, Any] = {
@@ -124,7 +139,10 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
         dc1["servers"]["agent"] = {"autopilot": {"max_trailing_logs": 999}}
     inventory = {
         "name": "prod",
-        "consul": {"version": "1.21.4", **({"unit": "consul-agent", "config_format": "json"} if variant.renames_unit else {})},
+        "consul": {
+            "version": "1.21.4",
+            **({"unit": "consul-agent", "config_format": "json"} if variant.renames_unit else {}),
+        },
         "agent": agent,
         **{key: {} for key in ("gossip", "tls", "acl")},
         **({"firewall": "nftables"} if variant.has_firewall else {}),
@@ -136,7 +154,10 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
         "datacenters": {"dc1": dc1},
     }
     if variant.has_second_datacenter:
-        far = {"servers": {"hosts": {"far1": {"address": "10.2.0.1"}}}, "clients": {"hosts": {"far2": {"address": "10.2.1.1"}}}}
+        far = {
+            "servers": {"hosts": {"far1": {"address": "10.2.0.1"}}},
+            "clients": {"hosts": {"far2": {"address": "10.2.1.1"}}},
+        }
         inventory["datacenters"] = {"dc1": dc1, "dc2": far}
     return inventory
 
@@ -149,7 +170,9 @@ def list_commands(directory: Path) -> list[list[str]]:
         (directory / f"{number}.yml").write_text(json.dumps(create_inventory(variant)))
         commands.append(["build", f"{directory}/{number}.yml", "-o", f"{directory}/{number}", "--quiet"])
     # One directory has the secrets of all hosts.
-    everything = create_inventory(replace(TWO_DATACENTERS, servers=SERVERS[2], clients=("web1", "web2", "web3", "web4")))
+    everything = create_inventory(
+        replace(TWO_DATACENTERS, servers=SERVERS[2], clients=("web1", "web2", "web3", "web4"))
+    )
     everything["datacenters"]["dc1"]["clients"]["hosts"]["app3"] = {"address": "10.0.1.9"}
     (directory / "all.yml").write_text(json.dumps(everything))
     secrets = ["secrets", f"{directory}/all.yml", "--quiet", "-o"]

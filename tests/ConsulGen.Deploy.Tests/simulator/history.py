@@ -76,7 +76,9 @@ class Story:
             options.pop("new_cluster", None)
         self.world.before_step = before_step
         installed = {machine for machine in self.world.machines.values() if machine.units}
-        outcomes = self.world.run(bundle, Options(secrets=secrets, **{"timeout": TIMEOUT, **options}), limit, killed_after)
+        outcomes = self.world.run(
+            bundle, Options(secrets=secrets, **{"timeout": TIMEOUT, **options}), limit, killed_after
+        )
         self.log.append(outcomes.text)
         self._note_abandoned(installed, outcomes)
         if outcomes.is_green and not options.get("is_check") and not options.get("command"):
@@ -84,7 +86,9 @@ class Story:
             differences = list(promises.list_differences(self.world, bundle, secrets, limit, ignored))
             if differences and not failed:
                 raise BrokenPromise(f"the run was green, but {'; '.join(differences)}")
-            if SECRET_VALUES[generation] < SECRET_VALUES[self.settled_generation] and "older-secrets" not in options.get("accept", ()):
+            if SECRET_VALUES[generation] < SECRET_VALUES[
+                self.settled_generation
+            ] and "older-secrets" not in options.get("accept", ()):
                 raise BrokenPromise("older secrets came back without confirmation")
             if limit is None:
                 self.settled_generation = generation
@@ -193,7 +197,9 @@ def invent_events(generator: random.Random) -> Iterator[Event]:
         names = [name.partition("@")[0] for name in (*VARIANTS[position].servers * 2, *VARIANTS[position].clients)]
         yield from invent_faults(generator, names)
         # A retry, a small change, or an old commit.
-        position = (position + generator.choice([0, 0, 1, 1, 1, 2, -1, generator.randrange(len(VARIANTS))])) % len(VARIANTS)
+        position = (position + generator.choice([0, 0, 1, 1, 1, 2, -1, generator.randrange(len(VARIANTS))])) % len(
+            VARIANTS
+        )
         generation = min(len(ROTATIONS), generation + generator.choice([0, 0, 0, 0, 1, 2]))
         arguments: dict[str, Any] = {"variant": VARIANTS[position], "generation": generation}
         surprises = {
@@ -212,7 +218,9 @@ def invent_events(generator: random.Random) -> Iterator[Event]:
 
 def invent_faults(generator: random.Random, names: list[str]) -> Iterator[Event]:
     for _ in range(generator.choice([0, 0, 1, 1, 2, 3])):
-        kind = generator.choice(["fail"] * 8 + ["heal"] * 3 + ["break_snapshots", "save_backup", "restore_backup", "delete_kv"])
+        kind = generator.choice(
+            ["fail"] * 8 + ["heal"] * 3 + ["break_snapshots", "save_backup", "restore_backup", "delete_kv"]
+        )
         if kind == "fail":
             yield Event(kind, {"fault": generator.choice(HOST_FAULTS), "host": generator.choice(names)})
         else:

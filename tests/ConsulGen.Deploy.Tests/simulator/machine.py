@@ -170,7 +170,9 @@ class SimulatedMachine:
         return "/var/lib/consulgen/snapshots/data.tar"
 
     def _relay_send_all(self, unit: Unit | None, data_dir: str, requests: list[dict[str, Any]]) -> list[Any]:
-        return [Call(unit.agent, one).answer() if unit and unit.agent else (0, "Connection refused") for one in requests]
+        return [
+            Call(unit.agent, one).answer() if unit and unit.agent else (0, "Connection refused") for one in requests
+        ]
 
     def _find_unit(self, name: str, key: str) -> Unit | None:
         return self.units.get(name) or next((u for u in self.units.values() if u.installed.host.key == key), None)
@@ -216,7 +218,9 @@ class SimulatedMachine:
         assert unit
         path = request.wanted.get("firewall_rules")
         installed = unit.installed
-        unit.installed = Installation(**{**vars(installed), "files": {**installed.files, path: request.wanted.files[path]}})
+        unit.installed = Installation(
+            **{**vars(installed), "files": {**installed.files, path: request.wanted.files[path]}}
+        )
         self._load_firewall(unit.installed, request.options)
         request.lines.append("summary firewall rules loaded")
 
@@ -231,7 +235,11 @@ class SimulatedMachine:
         """Returns the action."""
         wanted, lines = request.wanted, request.lines
         if unit and is_other_host(unit.installed, wanted.conf):
-            lines += [f"occupant {unit.installed.host.key} {unit.installed.host.identity}", "action start", "summary new"]
+            lines += [
+                f"occupant {unit.installed.host.key} {unit.installed.host.identity}",
+                "action start",
+                "summary new",
+            ]
             return "start"
         old = unit.installed.files if unit else {}
         changed = [path for path, content in wanted.files.items() if old.get(path) != content]
@@ -272,7 +280,9 @@ class SimulatedMachine:
         installed, wanted = unit.installed, request.wanted
         if unit.agent is None and wanted.host.is_agent:
             return "start"
-        effects = {wanted.effects.get(path) or installed.effects[path] for path in paths if path != wanted.get("unit_file")}
+        effects = {
+            wanted.effects.get(path) or installed.effects[path] for path in paths if path != wanted.get("unit_file")
+        }
         effects.add(request.options.get("repair", ""))
         settings = ("restart_hash", "unit_hash", "version", "binary", "unit", "data_dir", "service_manager")
         if any(installed.get(name) != wanted.get(name) for name in settings):

@@ -1,5 +1,5 @@
-"""A model of Consul's agents, gossip, Raft and autopilot. It is as unkind as Consul: verdicts are stale, autopilot drops
-dead voters, votes come late, an empty server votes for anybody, and a reload keeps the last status of a check."""
+"""A model of Consul's agents, gossip, Raft and autopilot. It is as unkind as Consul: verdicts are stale, autopilot
+drops dead voters, votes come late, an empty server votes for anybody, and a reload keeps a check's last status."""
 
 from __future__ import annotations
 
@@ -47,7 +47,9 @@ class Installation:
         return self.conf.get(name, [""])[0]
 
     def find_setting(self, key: str) -> str:
-        values = (find_in_file(content, key) for path, content in self.files.items() if path.endswith((".hcl", ".json")))
+        values = (
+            find_in_file(content, key) for path, content in self.files.items() if path.endswith((".hcl", ".json"))
+        )
         return next(filter(None, values), "")
 
     def contains(self, marker: bytes) -> bool:
@@ -254,7 +256,12 @@ class Datacenter:
         if token and all(other["SecretID"] != token for other in log.store.tokens.values()):
             accessor = self.world.create_id()
             rights = [{"Name": "global-management"}]
-            log.store.tokens[accessor] = {"AccessorID": accessor, "SecretID": token, "Description": "", "Policies": rights}
+            log.store.tokens[accessor] = {
+                "AccessorID": accessor,
+                "SecretID": token,
+                "Description": "",
+                "Policies": rights,
+            }
         self.write()
 
     # --- Each second ---
@@ -305,7 +312,9 @@ class Datacenter:
         for address, peer in list(leader.data.peers.items()):
             member = self.members.get(peer.name.lower())
             is_healthy = address in followers and member is not None and member.status == 1
-            last_index = followers[address].data.index if address in followers else self.verdicts.get(address, (0, 0))[1]
+            last_index = (
+                followers[address].data.index if address in followers else self.verdicts.get(address, (0, 0))[1]
+            )
             self.verdicts[address] = (is_healthy, last_index)
             if not is_healthy:
                 self._healthy_since.pop(address, None)

@@ -50,7 +50,11 @@ def compare_host(world: World, bundle: Bundle, host: Host, secrets: Secrets, is_
     if agent is None or agent.started_with.get("restart_hash") != wanted.get("restart_hash") or agent.is_broken:
         yield "doesn't run with its files"
         return
-    if any(agent.loaded.files.get(path) != content for path, content in wanted.files.items() if wanted.effects[path] == "reload"):
+    if any(
+        agent.loaded.files.get(path) != content
+        for path, content in wanted.files.items()
+        if wanted.effects[path] == "reload"
+    ):
         yield "hasn't loaded its files"
     if agent in world.harmed and agent.is_harmful:
         yield "was healthy, and its check now fails"
@@ -64,7 +68,9 @@ def compare_host(world: World, bundle: Bundle, host: Host, secrets: Secrets, is_
         yield "doesn't replicate"
 
 
-def compare_cluster(world: World, bundle: Bundle, cluster: Cluster, secrets: Secrets, checks_voters: bool) -> Iterator[str]:
+def compare_cluster(
+    world: World, bundle: Bundle, cluster: Cluster, secrets: Secrets, checks_voters: bool
+) -> Iterator[str]:
     for name in cluster.datacenters:
         datacenter = world.datacenters[name]
         leader = datacenter.find_leader()

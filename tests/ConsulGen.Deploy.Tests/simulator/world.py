@@ -70,6 +70,7 @@ class World(Clock):
         self._bundle: Bundle | None = None
         self._primaries: dict[str, str] = {}
         self._commands_left = -1
+        self._is_destroying = False
 
     def create_id(self) -> str:
         return format_id(self.random.getrandbits(128))
@@ -142,11 +143,14 @@ class World(Clock):
         """limit: names of hosts. killed_after: a number of commands on machines."""
         self.use(bundle)
         self.harmed = []
+        self._is_destroying = options.command == "destroy"
         self._commands_left = killed_after
         outcomes = Outcomes()
         machines = {host.machine for host in bundle.contract.hosts.values() if host.name in (limit or ())}
         selected = None if limit is None else {name for name, machine in self.inventory.items() if machine in machines}
-        environment = Environment(self, Watcher(self, outcomes.lines), self, decrypt_with_command, set(self.inventory), selected)
+        environment = Environment(
+            self, Watcher(self, outcomes.lines), self, decrypt_with_command, set(self.inventory), selected
+        )
         with contextlib.suppress(Killed):
             try:
                 outcomes.result = engine.run_command(bundle, options, environment)
@@ -167,7 +171,9 @@ class World(Clock):
             *_, effect, path = line.split(" ", 4)
             if f"rootfs{path}" in archive:
                 files[path], effects[path] = archive[f"rootfs{path}"], effect
-        secrets = {name[8:]: content.decode().strip() for name, content in archive.items() if name.startswith("secrets/")}
+        secrets = {
+            name[8:]: content.decode().strip() for name, content in archive.items() if name.startswith("secrets/")
+        }
         directory = conf.get("config_dir", [""])[0]
         if "secrets.json" in archive:
             parts = archive["secrets.json"].decode().split("@")
@@ -194,8 +200,10 @@ class World(Clock):
     def keeping_quorum(self, datacenter: Datacenter, action: str) -> Iterator[None]:
         """Only a datacenter with one or two servers may have an outage, and one that is removed."""
         assert self._bundle
-        voters = [h for h in self._bundle.contract.all_hosts if h.datacenter == datacenter.name and h.is_server and h.votes]
-        had_quorum = len(voters) > 2 and datacenter.find_leader() is not None
+        voters = [
+            h for h in self._bundle.contract.all_hosts if h.datacenter == datacenter.name and h.is_server and h.votes
+        ]
+        had_quorum = len(voters) > 2 and not self._is_destroying and datacenter.find_leader() is not None
         yield
         if had_quorum and not datacenter.has_quorum():
             raise BrokenPromise(f"{datacenter.name} lost its quorum, because {action}")

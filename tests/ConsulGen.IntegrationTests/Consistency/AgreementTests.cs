@@ -139,7 +139,7 @@ public class AgreementTests
             Assert.Contains($"{datacenter.Name} {failures}", files["README.md"], StringComparison.Ordinal);
         Assert.Contains(Invariant($"# {inventory.Voters} voter"), files["README.md"], StringComparison.Ordinal);
         if (inventory.IsFederated)
-            Assert.Contains("\"datacenters\":[\"dc2\",\"dc1\"]", files["deploy/contract.json"], StringComparison.Ordinal);
+            AssertBefore("\"datacenter\":\"dc2\"", "\"datacenter\":\"dc1\"", files["deploy/contract.json"]);
     }
 
     /// <summary>

@@ -41,10 +41,13 @@ public sealed class EngineTests : IDisposable
     private static bool TryBuild(string name, string directory)
     {
         var (old, next) = Cases.Change("plan", name);
-        Directory.CreateDirectory(directory);
-        File.WriteAllText($"{directory}/old.yml", old);
-        File.WriteAllText($"{directory}/new.yml", next);
-        var plan = Tool.Run("plan", $"{directory}/old.yml", $"{directory}/new.yml", "--format", "json");
+        foreach (var (side, text) in new[] { ("old", old), ("new", next) })
+        {
+            Directory.CreateDirectory($"{directory}/{side}-inventory");
+            File.WriteAllText(InventoryOf(side), text);
+        }
+
+        var plan = Tool.Run("plan", InventoryOf("old"), InventoryOf("new"), "--format", "json");
         File.WriteAllText($"{directory}/plan.json", plan.Out);
         if (TryPrepare("old"))
         {
@@ -56,17 +59,22 @@ public sealed class EngineTests : IDisposable
         Directory.Delete(directory, recursive: true);
         return false;
 
+        // The file's name is the cluster's default name.
+        string InventoryOf(string side) => $"{directory}/{side}-inventory/prod.yml";
+
         bool TryPrepare(string side)
         {
-            string[] secrets = ["secrets", $"{directory}/{side}.yml", "-o", $"{directory}/{side}-secrets"];
-            return Tool.Run("build", $"{directory}/{side}.yml", "-o", $"{directory}/{side}").ExitCode == 0
+            string[] secrets = ["secrets", InventoryOf(side), "-o", $"{directory}/{side}-secrets"];
+            return Tool.Run("build", InventoryOf(side), "-o", $"{directory}/{side}").ExitCode == 0
                 && (Tool.Run(secrets).ExitCode == 0 || Tool.Run([.. secrets, "--new-cluster"]).ExitCode == 0);
         }
     }
 
     private static void Copy(string source, string target)
     {
-        foreach (var file in Directory.Exists(source) ? Directory.GetFiles(source, "*", SearchOption.AllDirectories) : [])
+        if (!Directory.Exists(source))
+            return;
+        foreach (var file in Directory.GetFiles(source, "*", SearchOption.AllDirectories))
         {
             var copy = Path.Join(target, Path.GetRelativePath(source, file));
             Directory.CreateDirectory(Path.GetDirectoryName(copy)!);

@@ -134,6 +134,7 @@ class AwaitLeader(Step):
             SurveyAgain(self.datacenter).run(run)
         else:
             run.retry(f"{self.datacenter} answers", lambda: self._survey(run))
+        run.progress.repaired.add(self.datacenter)
         # The datacenter may only now have said what speaks against the change.
         problems = [*refusals.find_wrong_secrets(run, self.datacenter), *refusals.find_missing_confirmations(run)]
         if problems:

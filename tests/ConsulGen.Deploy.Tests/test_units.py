@@ -1,0 +1,224 @@
+"""Parts of the engine that need no cluster. EngineTests.cs builds the bundles into $ENGINE_FIXTURES."""
+
+import functools
+import http.server
+import os
+import shutil
+import tempfile
+import threading
+import unittest
+import zipfile
+from dataclasses import replace
+from pathlib import Path
+from unittest import mock
+
+from consulgen_deploy import errors, secrets
+from consulgen_deploy.bundle import Bundle
+from consulgen_deploy.consul import acl, auth_methods
+from consulgen_deploy.consul.api import Response, call
+from consulgen_deploy.hosts import binaries, machines, relay, relay_client
+from consulgen_deploy.options import Options, parse_options
+
+FIXTURES = Path(os.environ["ENGINE_FIXTURES"], "simulator")
+NAMES = ["server1", "server2", "server3", "web1", "web2"]
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.directory = Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.directory)
+        self.bundle = Bundle(FIXTURES / "0/prod")
+        self.contract = self.bundle.contract
+
+    def refuses(self, text):
+        return self.assertRaisesRegex(errors.DeployError, text)
+
+
+class Manifest(Case):
+    def test_edited_and_added_files_are_refused(self):
+        root = Path(shutil.copytree(self.bundle.root, self.directory / "prod"))
+        Bundle(root).verify(self.contract.hosts.values())
+        (root / "hosts/dc1/web1/rootfs/etc/consul.d/consul.hcl").write_text("edited")
+        (root / "hosts/dc1/web2/rootfs/etc/consul.d/extra.hcl").write_text("added")
+        with self.refuses("web1/.*consul.hcl, .*web2/.*extra.hcl.*build --force.*`files` or `templates`"):
+            Bundle(root).verify(self.contract.hosts.values())
+
+
+class MatchingHosts(Case):
+    def match(self, *names):
+        return machines.match_machines(self.contract, [*NAMES[:-1], *names])["dc1/web2"]
+
+    def test_by_name_domain_or_address(self):
+        self.assertEqual(self.match("web2.example.org", "web2", "web22"), "web2")
+        self.assertEqual(self.match("web2.example.org", "web22"), "web2.example.org")
+        self.assertEqual(self.match("10.0.1.2"), "10.0.1.2")
+
+    def test_two_candidates_are_an_error(self):
+        with self.refuses("web2 can be web2.a.org, web2.b.org"):
+            self.match("web2.a.org", "web2.b.org")
+
+    def test_another_name_is_the_only_one_that_counts(self):
+        self.contract.hosts["dc1/web2"].ansible_name = "shop"
+        self.assertEqual(self.match("web2", "shop"), "shop")
+        with self.refuses("inventory lacks shop"):
+            self.match("web2")
+
+    def test_two_machines_are_never_one_ansible_host(self):
+        self.contract.hosts["dc1/web2"].ansible_name = "web1"
+        with self.refuses("both are web1"):
+            self.match()
+
+
+class Reading(Case):
+    def open_secrets(self, change=lambda directory: None):
+        directory = shutil.copytree(FIXTURES / "secrets0", self.directory / "secrets")
+        change(Path(directory))
+        return secrets.Secrets("prod", self.contract.clusters[0], directory, secrets.decrypt_with_command)
+
+    def test_a_value_must_match_the_index(self):
+        found = self.open_secrets(lambda directory: (directory / "gossip.key").write_text("<<<<<<< HEAD\n"))
+        with self.refuses("gossip.key differs from index.json"):
+            found.get("gossip.key")
+
+    def test_a_damaged_file_is_not_quoted(self):
+        found = self.open_secrets(lambda directory: (directory / "tokens.json").write_text('{"a": "secret'))
+        with self.refuses(r"tokens.json is damaged. Restore it.$"):
+            found.get("tokens.json#snapshots")
+
+    def test_each_certificate_has_its_own_public_key(self):
+        found = self.open_secrets()
+        self.assertEqual(len(secrets.list_public_keys(found.get("ca.pem") * 2 + found.get("hosts/dc1/web1.pem"))), 2)
+
+
+class Tokens(Case):
+    MARK = " (consulgen prod)"
+
+    def compare(self, *listed):
+        found = mock.Mock(resolve=lambda token: "new", find_previous=lambda token: "previous")
+        changes = acl.compare_tokens({"web": {"policies": ["dns"]}}, listed, self.MARK, found, set())
+        return [(change.verb.value, change.name) for change in changes]
+
+    def token(self, secret, name="web", policies=("dns",), mark=MARK):
+        links = [{"ID": "1", "Name": policy} for policy in policies]
+        return {
+            "AccessorID": acl.derive_accessor(secret),
+            "Description": name + mark,
+            "Policies": links,
+        }
+
+    def test_a_lost_link_is_a_difference(self):
+        self.assertEqual(self.compare(self.token("new")), [])
+        self.assertEqual(self.compare(self.token("new", policies=())), [("update", "web")])
+
+    def test_a_token_that_the_cluster_already_has_stays(self):
+        def answer(request):
+            return Response(200 if request.token == "theirs" else 403, {"AccessorID": "random"})
+
+        api, found = mock.Mock(send=lambda *calls: map(answer, calls)), mock.Mock(resolve=lambda token: token["value"])
+        tokens = {"a": {"value": "theirs", "policies": ["dns", "web"]}, "b": {"value": "new", "policies": ["web"]}}
+        wanted = {"tokens": tokens, "policies": {"dns": {}, "web": {}, "billing": {}}}
+        left = acl.leave_out_adopted_tokens(api, wanted, [self.token("random", mark="")], self.MARK, found)
+        self.assertEqual((list(left["tokens"]), list(left["policies"])), (["b"], ["web", "billing"]))
+
+    def test_only_our_old_tokens_go(self):
+        listed = [self.token("new"), self.token("previous"), self.token("older"), self.token("gone", "db")]
+        listed += [self.token("theirs", mark=""), self.token("staging", mark=" (consulgen staging)")]
+        self.assertEqual(self.compare(*listed), [("expire", "web"), ("delete", "db")])
+
+    def test_a_foreign_policy_with_our_name_is_an_error(self):
+        listed = [{"ID": "1", "Name": "DNS", "Description": "theirs"}]
+        with self.refuses("policy dns that ConsulGen didn't create"):
+            acl.compare_policies({"dns": {"description": "", "rules": ""}}, listed, "!")
+
+    def test_the_anonymous_token_is_ours_only_if_we_gave_it_its_rights(self):
+        theirs = {"AccessorID": acl.ANONYMOUS_ID, "Description": "Anonymous Token", "Policies": [{"Name": "a"}]}
+        ours = {**theirs, "Description": "anonymous!"}
+        self.assertEqual(acl.compare_anonymous(None, [theirs], "!"), [])
+        self.assertEqual(acl.compare_anonymous({"policies": ["a"]}, [ours], "!"), [])
+        self.assertEqual([change.verb.value for change in acl.compare_anonymous(None, [ours], "!")], ["delete"])
+        with self.refuses("rights that ConsulGen didn't give it"):
+            acl.compare_anonymous({"policies": ["a"]}, [theirs], "!")
+
+    def test_a_duplicate_of_our_binding_rule_goes_and_a_foreign_rule_stays(self):
+        rule = {"AuthMethod": "ci", "Description": "all!", "BindType": "role", "BindName": "a"}
+        listed = [{**rule, "ID": "1"}, {**rule, "ID": "2"}, {**rule, "ID": "3", "Description": "theirs"}]
+        requests = auth_methods.compare_binding_rules(
+            "ci", {"all": {"bind_type": "role", "bind_name": "a"}}, listed, "!"
+        )
+        self.assertEqual(requests, [call("DELETE", "acl/binding-rule/2")])
+
+
+class Locking(Case):
+    def lock(self, run, action, **holder):
+        with mock.patch.object(relay, "DIRECTORY", str(self.directory)):
+            return (relay.update_lock("prod", {"run": run, **holder}, action) or {}).get("run")
+
+    def test_one_holder_at_a_time(self):
+        self.assertEqual([self.lock("a", "take"), self.lock("b", "take"), self.lock("b", "release")], [None, "a", "a"])
+        self.assertEqual([self.lock("a", "release"), self.lock("b", "take")], [None, None])
+
+    def test_whoever_lost_the_lock_must_stop(self):
+        self.lock("a", "take")
+        self.assertEqual([self.lock("b", "take", replaces="a"), self.lock("a", "keep")], [None, "b"])
+
+    def test_it_expires(self):
+        with mock.patch.object(relay, "LOCK_SECONDS", -1):
+            self.lock("a", "take")
+        self.assertIsNone(self.lock("b", "take"))
+
+    def test_only_a_run_on_this_machine_is_known_to_have_ended(self):
+        holder = relay_client.create_lock_holder()
+        self.assertFalse(relay_client.has_ended(holder))
+        self.assertTrue(relay_client.has_ended({**holder, "pid": 2**22 + 1}))
+        self.assertFalse(relay_client.has_ended({**holder, "pid": 2**22 + 1, "processes": "elsewhere"}))
+
+
+class Downloading(Case):
+    def setUp(self):
+        super().setUp()
+        release, sums = self.directory / "mirror/1.21.4", []
+        release.mkdir(parents=True)
+        for architecture, number in (("amd64", 62), ("arm64", 183), ("386", 62)):
+            path = release / f"consul_1.21.4_linux_{architecture}.zip"
+            with zipfile.ZipFile(path, "w") as archive:
+                archive.writestr("consul", b"\x7fELF".ljust(18) + number.to_bytes(2, "little"))
+            sums.append(f"{binaries.hash_file(path)}  {path.name}\n")
+        (release / "consul_1.21.4_SHA256SUMS").write_text("".join(sums))
+        quiet = type("Handler", (http.server.SimpleHTTPRequestHandler,), {"log_message": lambda *_: None})
+        server = http.server.HTTPServer(("127.0.0.1", 0), functools.partial(quiet, directory=str(release.parent)))
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        self.mirror, self.host = f"http://127.0.0.1:{server.server_port}", self.contract.hosts["dc1/web1"]
+        self.settings = self.bundle.settings_of(self.host)
+
+    def find(self, host_type):
+        with mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.directory / "cache"), no_proxy="*"):
+            return binaries.find_binary(
+                self.host, self.settings, host_type, Options(mirror=self.mirror), self.directory
+            ).read_bytes()
+
+    def test_each_architecture_gets_its_build(self):
+        self.assertEqual([self.find("x86_64")[18], self.find("aarch64")[18]], [62, 183])
+        with self.refuses("is for another architecture"):
+            self.find("i686")
+        with self.refuses("no build for arm"):
+            self.find("armv7l")
+
+    def test_a_changed_file_is_rejected(self):
+        (self.directory / "mirror/1.21.4/consul_1.21.4_linux_amd64.zip").write_text("other")
+        with self.refuses("has the checksum"):
+            self.find("x86_64")
+        self.assertEqual(list((self.directory / "cache/consulgen").iterdir()), [])
+
+    def test_the_checksum_of_the_inventory_wins(self):
+        self.settings = replace(self.settings, checksums={"amd64": "0" * 64})
+        with self.refuses("expected 0000"):
+            self.find("x86_64")
+
+
+class Variables(unittest.TestCase):
+    def test_text_from_the_command_line_has_the_right_type(self):
+        given = {"consulgen_timeout": "300", "consulgen_new_cluster": "false", "consulgen_prune": "a, b"}
+        settings = parse_options(given.get)
+        self.assertEqual([settings.timeout, settings.new_cluster, settings.prune], [300, False, {"a", "b"}])
