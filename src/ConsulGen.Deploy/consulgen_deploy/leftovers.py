@@ -63,8 +63,9 @@ def list_replaced(run: Deployment, host: Host) -> list[HostRecord]:
         has_same_name = bool(host.node) and record.node.lower() == host.node.lower()
         has_same_raft_address = bool(host.raft) and record.raft == host.raft
         is_in_the_way = record.datacenter == host.datacenter and (has_same_name or has_same_raft_address)
-        # Under another unit, it would still hold the ports.
-        if report and not report.is_installed and host.is_agent and record.is_agent:
+        # Under another unit, it would still hold the ports. For two servers, their Raft addresses tell.
+        are_servers = host.is_server and record.is_server
+        if report and not report.is_installed and host.is_agent and record.is_agent and not are_servers:
             is_in_the_way |= (record.datacenter, record.address) == (host.datacenter, host.address)
         if record.key == host.key or is_in_the_way or (report and report.occupant == record.id):
             replaced.append(record)

@@ -20,8 +20,8 @@ public sealed class EngineTests : IDisposable
         foreach (var command in commands.Select(c => c!.AsArray().Select(word => (string)word!).ToArray()))
             if (command is ["cp", var source, var target])
                 Copy(source, target);
-            else
-                Assert.Equal(0, Tool.Run(command).ExitCode);
+            else if (Tool.Run(command) is { ExitCode: not 0 } failed)
+                Assert.Fail($"{string.Join(' ', command)}: {failed.Out}{failed.Error}");
 
         RunPython("-m", "unittest", "test_units", "test_stories");
         RunPython("-m", "simulator", directory, "--deployments", Fuzz.IsLong ? "300" : "20");
@@ -74,6 +74,10 @@ public sealed class EngineTests : IDisposable
     {
         if (!Directory.Exists(source))
             return;
+        Directory.CreateDirectory(target);
+        // `secrets` refuses a directory that others can open.
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(target, File.GetUnixFileMode(source));
         foreach (var file in Directory.GetFiles(source, "*", SearchOption.AllDirectories))
         {
             var copy = Path.Join(target, Path.GetRelativePath(source, file));

@@ -50,6 +50,7 @@ class Progress:
     reports: list[tuple[Host, Report]] = field(default_factory=list)  # of each change
     removed: list[HostRecord] = field(default_factory=list)
     consul_changes: int = 0
+    repaired: set[str] = field(default_factory=set)  # datacenters that had no leader, and have one now
     snapshots: dict[str, str] = field(default_factory=dict)  # "PATH on HOST", by datacenter
     waiting_auth_methods: set[tuple[str, str]] = field(default_factory=set)  # the datacenter and the name
 

@@ -20,7 +20,7 @@ def summarize(run: Deployment, is_complete: bool) -> str:
     if is_complete:
         report_leftovers(run)
         result.pending += list_pending_in_cluster(run)
-    if is_complete and progress.has_started:
+    if is_complete and progress.has_started and not run.options.launcher:
         result.lines += [f"The web UI is at {url}" for url in run.contract.ui_urls]
     if run.differences:
         return f"{count(run.differences, 'difference')} from the bundle. Nothing was changed."

@@ -45,7 +45,8 @@ def decide(run: Deployment, datacenter: str) -> Iterator[Step]:
     elif not run.contract.servers_in(datacenter):
         yield from decide_start(run, contacts[:1])  # One client is enough to reach the servers.
     elif is_leaderless(run, datacenter):
-        yield from decide_repair(run, datacenter, [host for host in contacts if has_data(run, host)] or contacts[:1])
+        # If none has data, they are new, and join servers that something else manages.
+        yield from decide_repair(run, datacenter, [host for host in contacts if has_data(run, host)] or contacts)
     else:
         yield from decide_start(run, [host for host in contacts if stays_up(run, host)])
     if not waits_for_operator(run, datacenter):

@@ -33,6 +33,10 @@ class DirectTransport:
         try:
             for request in requests:
                 responses.append(Response(*relay.send(connection, vars(self._forward(request)))))
+        except ssl.SSLCertVerificationError as error:
+            raise DeployError(
+                f"{self.name} has no valid certificate of this cluster: {error.verify_message}."
+            ) from None
         except (OSError, ValueError, http.client.HTTPException) as error:
             while len(responses) < len(requests):
                 responses.append(Response(0, str(error)))

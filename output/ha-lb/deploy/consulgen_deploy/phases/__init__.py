@@ -44,6 +44,7 @@ DEPLOY = Workflow(
         prepare.decide,  # Copy Consul, and let new hosts through the firewalls.
         credentials.decide_early,  # Install the gossip key, and create tokens before anything needs them.
         leaders.decide_primaries,  # Start datacenters that have no leader.
+        credentials.decide_after_repair,  # The same, for a datacenter that had lost its leader.
         servers.decide_primaries,  # Add, restart and remove servers, one at a time.
         credentials.decide,  # Create what needed a leader, or new servers.
         leaders.decide_secondaries,

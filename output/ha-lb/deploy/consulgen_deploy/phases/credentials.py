@@ -23,6 +23,12 @@ def decide_early(run: Deployment) -> Iterator[Step]:
             yield from decide_for(run, cluster, is_final=False)
 
 
+def decide_after_repair(run: Deployment) -> Iterator[Step]:
+    for cluster in run.clusters:
+        if cluster.primary_datacenter in run.progress.repaired:
+            yield from decide_for(run, cluster, is_final=False)
+
+
 def decide(run: Deployment) -> Iterator[Step]:
     for cluster in run.clusters:
         datacenter = cluster.primary_datacenter

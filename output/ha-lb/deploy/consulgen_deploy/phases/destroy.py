@@ -1,4 +1,4 @@
-"""The command `destroy`. It removes all agents, units and files, and moves the data aside. Snapshots and backups stay."""
+"""The command `destroy`. It removes all agents, units and files, and moves the data aside. Backups stay."""
 
 from __future__ import annotations
 

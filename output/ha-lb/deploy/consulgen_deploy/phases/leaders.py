@@ -45,7 +45,8 @@ def decide(run: Deployment, datacenter: str) -> Iterator[Step]:
     elif not run.contract.servers_in(datacenter):
         yield from decide_start(run, contacts[:1])  # One client is enough to reach the servers.
     elif is_leaderless(run, datacenter):
-        yield from decide_repair(run, datacenter, [host for host in contacts if has_data(run, host)] or contacts[:1])
+        # If none has data, they are new, and join servers that something else manages.
+        yield from decide_repair(run, datacenter, [host for host in contacts if has_data(run, host)] or contacts)
     else:
         yield from decide_start(run, [host for host in contacts if stays_up(run, host)])
     if not waits_for_operator(run, datacenter):
@@ -134,6 +135,7 @@ class AwaitLeader(Step):
             SurveyAgain(self.datacenter).run(run)
         else:
             run.retry(f"{self.datacenter} answers", lambda: self._survey(run))
+        run.progress.repaired.add(self.datacenter)
         # The datacenter may only now have said what speaks against the change.
         problems = [*refusals.find_wrong_secrets(run, self.datacenter), *refusals.find_missing_confirmations(run)]
         if problems:

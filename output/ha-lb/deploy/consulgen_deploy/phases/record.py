@@ -120,6 +120,8 @@ class RecordSecrets(Step):
             if changed and run.is_limited:
                 others = [host for host in run.contract.hosts.values() if host.key not in run.reports]
                 changed &= list_references(run, run.hosts) - list_references(run, others)
+            if any(record.machine for record in run.old_hosts):
+                changed &= set(current)  # A host that is left over still has its secrets.
             for name in changed:
                 histories[name].settled = positions[name]
         run.save_state()

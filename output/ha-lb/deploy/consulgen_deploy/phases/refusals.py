@@ -60,6 +60,10 @@ def find_missing_confirmations(run: Deployment) -> Iterator[str]:
     """Why a run can't go on, although a preview can."""
     for datacenter in run.datacenters:
         yield from leaderless.find_missing_confirmation(run, datacenter)
+    # An old commit must not get halfway. The playbook applies the rest, so that a forgotten removal blocks no repair.
+    hosts = [record.name for record in run.old_hosts if not may_remove(run, record)]
+    if hosts and run.options.launcher and not run.is_limited:
+        yield f"{list_names(hosts)} would be removed. To confirm that, add {run.options.spell('prune', hosts)}."
     for host in run.hosts if run.old_hosts else []:
         for record in list_replaced(run, host):
             if not may_remove(run, record):
