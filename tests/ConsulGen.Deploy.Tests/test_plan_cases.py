@@ -27,10 +27,14 @@ VISIBLE_RISKS = {"version-downgraded", "upgrade-skips-stops", "acl-enforced", "a
 # The cases that don't agree yet, with the reason. The test fails if one of them starts to agree.
 DISAGREEMENTS = {
     "acl-on-with-tokens": "The plan blocks it for a cause that the engine doesn't look for.",
+    "certificates-asked-for-before-1.7.3": "The engine sees TLS change in one step, where the plan sees no risk.",
     "hosts-move-to-a-shared-machine": "The plan starts a load balancer that only reloads the one on its new machine.",
+    "keys-of-separate-clusters": "The gossip keys stay the same here, because nothing runs `secrets --rotate`.",
     "load-balancer-beside-an-agent-of-another-datacenter": "The simulator's firewalls don't know ports.",
     "managed-by-others": "The simulator can't take over an agent.",
     "no-service-manager": "The plan adds a host that only gets its files.",
+    "renamed-secret": "One secret is both a gossip key and a token, so no agent can join.",
+    "rotate-gossip-key": "The gossip key stays the same here, because nothing runs `secrets --rotate`.",
     "upgrade-to-policies": "The old inventory denies everything, and has no management token for the engine.",
     "version-no-longer-said": "The plan doesn't know the version of an inventory without one.",
     "version-said-first": "The plan doesn't know the version of an inventory without one.",

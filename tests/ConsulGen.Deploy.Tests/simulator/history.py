@@ -177,6 +177,8 @@ class Story:
                     options[name] = True
                 elif value != "NAME":
                     options[name] |= set(value.split(","))
+            for name in re.findall(r"(\w+) runs without its data", outcomes.text):
+                self.fail("stopped", name)
             for datacenter in self.world.datacenters.values():
                 datacenter.may_lose_data = "data-lost" in options["accept"] and not datacenter.servers
         raise BrokenPromise("no run succeeds, although all faults are gone")

@@ -7,6 +7,20 @@ namespace ConsulGen.Tests.Commands;
 /// <summary>The program never uses the network, and works without one.</summary>
 public class OfflineTests
 {
+    /// <summary>They only parse and print addresses.</summary>
+    private static readonly string[] AddressTypes = ["IPAddress", "IPNetwork", "AddressFamily"];
+
+    /// <summary>The launchers talk to the engine through a Unix socket. A network needs an <c>IPEndPoint</c>.</summary>
+    private static readonly string[] UnixSocketTypes =
+    [
+        "EndPoint",
+        "NetworkStream",
+        "ProtocolType",
+        "Socket",
+        "SocketType",
+        "UnixDomainSocketEndPoint",
+    ];
+
     [Theory]
     [InlineData(typeof(Topology))]
     [InlineData(typeof(Compilation))]
@@ -20,13 +34,8 @@ public class OfflineTests
             .Select(t => (Space: reader.GetString(t.Namespace), Name: reader.GetString(t.Name)))
             .Where(t => t.Space.StartsWith("System.Net", StringComparison.Ordinal))
             .ToList();
-        // Uses only types that parse and print addresses.
-        Assert.All(used, t =>
-            Assert.Contains(
-                $"{t.Space}.{t.Name}",
-                (string[])["System.Net.IPAddress", "System.Net.IPNetwork", "System.Net.Sockets.AddressFamily"]
-            )
-        );
+        string[] allowed = of == typeof(CommandRunner) ? [.. AddressTypes, .. UnixSocketTypes] : AddressTypes;
+        Assert.All(used, t => Assert.Contains(t.Name, allowed));
     }
 
     [NamespaceTheory("bash")]

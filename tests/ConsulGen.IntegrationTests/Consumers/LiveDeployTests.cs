@@ -12,6 +12,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void a_secured_cluster_starts_and_changes(string version) => Run("short", version);
 
     [LabTheory]
+    [ConsulSince("1.7.3", "damaged")]
     [ConsulSince("1.7.3", "drift")]
     [ConsulSince("1.7.3", "interrupt")]
     [ConsulSince("1.7.3", "open")]

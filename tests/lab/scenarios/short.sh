@@ -24,7 +24,8 @@ edit 's/web2: { address: 10.0.1.2/&, services: { api: { port: 80 } }/'
 logins() { on web1 'journalctl -t sudo | wc -l'; }
 before=$(logins)
 follow_plan
-says '1 host changed' && [[ $(logins) == "$before" && $before != 0* ]]
+says 'web2: ' 'prod is up to date'
+[[ $(logins) == "$before" && $before != 0* ]]
 
 title 'new gossip key'
 before=$(processes server1 server2 server3 web1 web2)
