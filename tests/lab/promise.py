@@ -239,7 +239,8 @@ def check_auth_methods(server):
 
 def check_unused(machine):
     search = "find /etc/consul* /etc/nftables.d /etc/systemd/system /var/lib/consulgen /opt/consul* -type f"
-    left = [path for path in on(machine, search).split() if "/consul" in path and not re.search(r"\.removed-|/snapshots/", path)]
+    found = [path for path in on(machine, search).split() if "/consul" in path]
+    left = [path for path in found if ".removed-" not in path and "/snapshots/" not in path]
     expect(f"{machine}: files of a removed host", left, [])
     expect(f"{machine}: secrets of a removed host", on(machine, "find /opt -name '*.keyring' -o -name '*tokens*'"), "")
     expect(f"{machine}: Consul of a removed host", on(machine, "pgrep -a consul; nft list tables | grep consul"), "")

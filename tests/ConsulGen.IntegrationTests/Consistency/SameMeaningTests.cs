@@ -70,6 +70,7 @@ public sealed class SameMeaningTests
                 .Built(compilation)
                 .Files.Where(f => !f.Path.Contains("/rootfs/etc/consul", StringComparison.Ordinal))
                 .Where(f => Path.GetFileName(f.Path) is not ("install.conf" or "secrets.json" or "manifest.json"))
+                .Where(f => f.Path != "deploy/source.json") // It is the inventory, as it was spelled.
                 .ToDictionary(f => f.Path, f => f.Text);
     }
 

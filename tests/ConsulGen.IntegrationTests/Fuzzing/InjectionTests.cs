@@ -42,6 +42,9 @@ public sealed partial class InjectionTests
             // Custom files contain the user's text unchanged.
             if (a.Path != b.Path || a.Path == "manifest.json" || a.Path.EndsWith("/etc/motd", StringComparison.Ordinal))
                 continue;
+            // Its JSON strings are the lines of the inventory, in which YAML quotes a text only where it must.
+            if (a.Path == "deploy/source.json" && JsonNode.Parse(b.Text) is JsonObject)
+                continue;
             if (Values(a) is { } before && Values(b) is { } after)
                 Equal(
                     a.Path,

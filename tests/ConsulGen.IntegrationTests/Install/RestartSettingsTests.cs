@@ -5,7 +5,7 @@ namespace ConsulGen.Tests.Install;
 /// </summary>
 public sealed class RestartSettingsTests
 {
-    private static readonly string[] Others = ["consul.", "systemd.", "supervisor.", "services."];
+    private static readonly string[] Others = ["consul.", "systemd", "supervisor.", "services."];
 
     /// <summary>A plan can compare values, which a hash can't.</summary>
     private static readonly string[] ByValue =

@@ -86,8 +86,10 @@ public sealed class ReloadTests
             .ToList();
 
         Assert.NotEmpty(releases);
+        // Consul ignores `autopilot` at a restart too, but the engine copies it from the restarted agent into Raft.
+        var isCopied = path.StartsWith("autopilot.", StringComparison.Ordinal);
         Assert.All(releases, release =>
-            Assert.Equal($"{release} {row.In(release)}", $"{release} {Planned(row, release)}")
+            Assert.Equal($"{release} {(isCopied ? "restart" : row.In(release))}", $"{release} {Planned(row, release)}")
         );
     }
 
