@@ -174,8 +174,10 @@ public sealed class LauncherTests : IDisposable
 
     private ProgramResult Launch(string[] arguments) =>
         Run.Program(
-            "sh",
-            ["-c", Wrapper, "sh", .. Tool.Program, .. arguments],
+            "env",
+            // Tests that a shell has started in the background would pass on that they ignore Ctrl-C.
+            [OperatingSystem.IsLinux() ? "--default-signal=INT" : "--", "sh", "-c", Wrapper, "sh", .. Tool.Program,
+                .. arguments],
             directory: _scratch.Path
         );
 }
