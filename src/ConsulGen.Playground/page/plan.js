@@ -40,8 +40,8 @@ export function showPlan(panel, plan) {
     ...section('Changes', 'ul', 'changes', plan.changes.map(change)),
     ...section('Before', 'ul', 'steps', items(plan.before)),
     ...section('Order', 'ol', 'steps', items(plan.order)),
-    ...(plan.commands.length
-      ? [element('h2', {}, 'Apply'), element('pre', { tabIndex: 0 }, plan.commands.join('\n'))]
+    ...(plan.command
+      ? [element('h2', {}, 'Apply'), element('pre', { tabIndex: 0 }, plan.command)]
       : []),
     ...section('After', 'ul', 'steps', items(plan.after)),
     ...paragraphs(plan.closing ? [plan.closing] : []),
