@@ -5,6 +5,8 @@ on:
   push:
     branches: [main]
   workflow_call:
+    inputs:
+      labs: { description: Also run all lab scenarios and live tests., type: boolean, default: false }
 permissions: {}
 env:
   DOTNET_CLI_TELEMETRY_OPTOUT: 1
@@ -13,7 +15,7 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: ${{ inputs.labs && 360 || 60 }}
     permissions: { contents: read }
     steps:
       - uses: actions/checkout@v4
@@ -40,3 +42,6 @@ jobs:
           # Git refuses to read the clone of another user.
           sudo git config --system --add safe.directory "$PWD"
           sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/consul" .ci/run
+      - name: Run all lab scenarios and live tests
+        if: inputs.labs
+        run: sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/consul" .ci/labs

@@ -19,6 +19,8 @@ internal static class AllCommands
         Command<PrepareOptions>(PrepareCommand.Run),
         Command<ApplyOptions>(ApplyCommand.Run),
         Command<StatusOptions>(StatusCommand.Run),
+        Command<RecoverOptions>(RecoverCommand.Run),
+        Command<RestoreOptions>(RestoreCommand.Run),
         Command<DestroyOptions>(DestroyCommand.Run),
         Command<InspectOptions>(InspectCommand.Run),
         Command<GraphOptions>(GraphCommand.Run),

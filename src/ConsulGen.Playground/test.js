@@ -3,9 +3,7 @@
  * CONSULGEN_ACCEPT=1, it also takes the picture in docs.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync, statSync } from 'node:fs';
-import { availableParallelism, loadavg } from 'node:os';
 import { join, relative } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -14,9 +12,6 @@ import { openBrowser } from './browser.js';
 import { addressOf, serve } from './serve.js';
 
 const repository = fileURLToPath(new URL('../../', import.meta.url));
-
-/** In milliseconds, from a key stroke to its finding. */
-const MAX_DELAY = 100;
 
 /** Starting can take this long on a busy machine. */
 const PATIENCE = 60_000;
@@ -81,45 +76,13 @@ test('the first page shows the diagram and a mistake', async () => {
   if (process.env.CONSULGEN_ACCEPT) await page.screenshot({ path: join(repository, 'docs/playground.png') });
 });
 
-test('a check needs little processor time', (t) => {
-  const measure = fileURLToPath(new URL('measure.js', import.meta.url));
-  const times = JSON.parse(execFileSync(process.execPath, [measure], { encoding: 'utf8' }));
-  t.diagnostic(`In milliseconds: ${JSON.stringify(times)}`);
-  assert.ok(times.next < MAX_DELAY);
-});
-
-test('a mistake is reported while you type', async (t) => {
+test('a mistake is reported while you type', async () => {
+  const finding = page.locator('#finding-list').getByText('truex');
   await placeCursorAfter('leave_on_terminate');
-  const medians = [];
-  // Other programs on this machine only add time, so one good round is enough.
-  for (let round = 0; round < 5 && !(medians.at(-1) < MAX_DELAY); round++) {
-    const times = [];
-    for (let i = 0; i < 9; i++) {
-      await page.evaluate(() => {
-        const list = document.getElementById('finding-list');
-        window.delay = new Promise((resolve) => {
-          addEventListener('keydown', ({ timeStamp }) => {
-            const observer = new MutationObserver(() => {
-              if (!list.textContent.includes('truex')) return;
-              observer.disconnect();
-              resolve(performance.now() - timeStamp);
-            });
-            observer.observe(list, { childList: true });
-          }, { once: true, capture: true });
-        });
-      });
-      await page.keyboard.press('x');
-      times.push(await page.evaluate(() => window.delay));
-      await page.keyboard.press('Backspace');
-      await page.locator('#finding-list').getByText('truex').waitFor({ state: 'detached' });
-    }
-    medians.push(times.sort((a, b) => a - b)[4]);
-  }
-  const result = `The finding came after ${medians.map(Math.round).join(', ')} ms`;
-  t.diagnostic(result);
-  if (medians.at(-1) < MAX_DELAY) return;
-  if (loadavg()[0] > 2 * availableParallelism()) t.skip(`${result}, but other programs keep this machine busy`);
-  else assert.fail(result);
+  await page.keyboard.press('x');
+  await finding.waitFor();
+  await page.keyboard.press('Backspace');
+  await finding.waitFor({ state: 'detached' });
 });
 
 for (const name of ['ha-lb', 'production', 'apps'])

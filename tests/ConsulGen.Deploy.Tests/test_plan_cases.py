@@ -24,21 +24,8 @@ from simulator.world import Outcomes, World
 CASES = Path(os.environ["ENGINE_FIXTURES"], "plan")
 # The risks whose cause the engine can see in the running cluster.
 VISIBLE_RISKS = {"version-downgraded", "upgrade-skips-stops", "acl-enforced", "all-servers-replaced"}
-# The cases that don't agree yet, with the reason. The test fails if one of them starts to agree.
-DISAGREEMENTS = {
-    "acl-on-with-tokens": "The plan blocks it for a cause that the engine doesn't look for.",
-    "certificates-asked-for-before-1.7.3": "The engine sees TLS change in one step, where the plan sees no risk.",
-    "hosts-move-to-a-shared-machine": "The plan starts a load balancer that only reloads the one on its new machine.",
-    "keys-of-separate-clusters": "The gossip keys stay the same here, because nothing runs `secrets --rotate`.",
-    "load-balancer-beside-an-agent-of-another-datacenter": "The simulator's firewalls don't know ports.",
-    "managed-by-others": "The simulator can't take over an agent.",
-    "no-service-manager": "The plan adds a host that only gets its files.",
-    "renamed-secret": "One secret is both a gossip key and a token, so no agent can join.",
-    "rotate-gossip-key": "The gossip key stays the same here, because nothing runs `secrets --rotate`.",
-    "upgrade-to-policies": "The old inventory denies everything, and has no management token for the engine.",
-    "version-no-longer-said": "The plan doesn't know the version of an inventory without one.",
-    "version-said-first": "The plan doesn't know the version of an inventory without one.",
-}
+# The engine can't deploy the old inventory of these: its ACLs deny everything, and it has no management token.
+UNDEPLOYABLE = {"upgrade-to-policies"}
 # What the engine prints for each host of a stage. Firewall rules and other files aren't compared.
 VERBS = {
     "bootstrap": ["started"],
@@ -76,7 +63,7 @@ class Case:
         wanted = {host.key: host for host in bundle.contract.unmanaged if host.is_agent}
         for machine in self.world.machines.values():
             for name, unit in list(machine.units.items()):
-                host = wanted.get(name)
+                host = wanted.get(name) or bundle.contract.hosts.get(name)  # or one that is taken over
                 if "/" in name and unit.agent and (host is None or host.identity != unit.installed.host.identity):
                     machine.stop(machine.units.pop(name).agent or unit.agent, leaves=True)
         for key, host in wanted.items():
@@ -88,6 +75,7 @@ class Case:
 
     def describe_unmanaged(self, bundle: Bundle, host: Host, directory: str) -> Installation:
         conf = {"unit": [host.key], "data_dir": [f"/{host.key}"], "service_manager": ["other"]}
+        conf.update(datacenter=[host.datacenter], node=[host.name], role=[host.role], identity=[host.identity])
         is_alone = (
             not bundle.contract.servers_in(host.datacenter) if host.datacenter in bundle.contract.datacenters else True
         )
@@ -122,12 +110,21 @@ class Case:
         problem = self.compare_steps(outcomes.text) if outcomes.is_green else "The engine fails."
         return problem and f"{problem}\n{self.plan['order']} {self.plan['prune']}\n{outcomes.text}"
 
+    def has_service(self, key: str) -> bool:
+        """False if a person starts it, or if it is a load balancer in the proxy of another one."""
+        bundle = Bundle(next((self.directory / "new").iterdir()))
+        host = bundle.contract.hosts[key]
+        proxies = [one for one in bundle.contract.hosts.values() if one.machine == host.machine and not one.is_agent]
+        return bundle.settings_of(host).has_service_manager and host not in proxies[1:]
+
     def compare_steps(self, output: str) -> str:
         done = re.findall(
             r"^([\w.-]+): (?:\d+ files changed, \S+ )?(started|restarted|reloaded|removed$)", output, re.M
         )
         for stage in self.plan["stages"]:
-            planned = [(host.split("/")[1], verb) for host in stage["hosts"] for verb in VERBS.get(stage["action"], [])]
+            verbs = VERBS.get(stage["action"], [])
+            events = [(key, verb) for key in stage["hosts"] for verb in verbs]
+            planned = [(key.split("/")[1], verb) for key, verb in events if verb != "started" or self.has_service(key)]
             # Within a stage, the order depends on the leader.
             taken = done[: len(planned)]
             if stage["action"] == "replace":  # The stage names only the new hosts. The old ones are those to prune.
@@ -151,4 +148,5 @@ class PlanCases(unittest.TestCase):
         for directory in directories:
             with self.subTest(directory.name):
                 disagreement = Case(directory).find_disagreement()
-                self.assertEqual(bool(disagreement), directory.name in DISAGREEMENTS, disagreement)
+                expected = "The old inventory doesn't deploy." if directory.name in UNDEPLOYABLE else ""
+                self.assertEqual(disagreement.partition("\n")[0], expected, disagreement)

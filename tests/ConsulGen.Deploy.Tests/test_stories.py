@@ -13,7 +13,7 @@ from simulator.world import Outcomes
 DIRECTORY = Path(os.environ["ENGINE_FIXTURES"], "simulator")
 
 
-class Stories(unittest.TestCase):
+class Case(unittest.TestCase):
     """Each starts with three servers and two clients that work."""
 
     def setUp(self) -> None:
@@ -31,6 +31,16 @@ class Stories(unittest.TestCase):
         for text in texts:
             self.assertIn(text, outcomes.text)
 
+    def restart_without_data(self) -> None:
+        """The data directories exist, but are empty."""
+        machines = [self.story.fail("unmounted", name) for name in ("server1", "server2", "server3")]
+        self.story.world.datacenters["dc1"].may_lose_data = True
+        for machine in machines:
+            machine.start(machine.units["consul"])
+        self.story.wait(20)
+
+
+class Deployments(Case):
     def test_no_server_restarts_after_autopilot_has_dropped_a_dead_one(self) -> None:
         self.story.fail("off", "server1")
         self.story.wait(45)
@@ -42,7 +52,7 @@ class Stories(unittest.TestCase):
         self.story.fail("unmounted", "server2")
         self.story.fail("unmounted", "server3")
         outcomes = self.story.deploy(new_cluster=True)
-        self.fails(outcomes, "server2 had data, but /opt/consul has none", "docs/recover.md", "Nothing was changed")
+        self.fails(outcomes, "server2 had data, but /opt/consul has none", "command=recover", "Nothing was changed")
         self.story.heal()
         self.succeeds(self.story.deploy())
 
@@ -110,3 +120,149 @@ class Stories(unittest.TestCase):
         self.fails(self.story.deploy(command="destroy", destroy="other"), "confirm its name")
         self.succeeds(self.story.deploy(command="destroy", destroy="prod"), "saved a snapshot", "5 hosts removed")
         self.assertFalse(any(machine.units or machine.state for machine in self.story.world.machines.values()))
+
+    def test_a_cluster_that_has_started_empty_by_itself_is_not_taken_as_normal(self) -> None:
+        self.restart_without_data()
+        self.fails(self.story.deploy(), "all of its servers have lost their data", "command=restore")
+
+
+class Status(Case):
+    def test_a_healthy_cluster(self) -> None:
+        outcomes = self.story.deploy(command="status")
+        self.succeeds(outcomes, "server1, server2, server3 (tolerates 1 failure)", "5 on 1.21.4", "minutes ago")
+
+    def test_a_dropped_voter_and_old_files_need_attention(self) -> None:
+        self.story.fail("off", "server1")
+        self.story.wait(45)
+        outcomes = self.story.deploy(commits.RESTART, command="status")
+        self.fails(outcomes, "server1 is unreachable", "tolerates 0 failures", "newer files than server1")
+
+    def test_it_works_without_a_leader(self) -> None:
+        self.story.fail("stopped", "server1")
+        self.story.fail("stopped", "server2")
+        self.fails(self.story.deploy(command="status"), "server1 doesn't answer", "dc1 has no leader")
+
+
+class Recoveries(Case):
+    def lose(self, *names: str, fault: str = "off") -> None:
+        for name in names:
+            self.story.fail(fault, name)
+
+    def test_a_healthy_cluster_is_left_alone(self) -> None:
+        self.fails(self.story.recover(lost={"server2", "server3"}), "nothing to recover", "Nothing was changed")
+
+    def test_servers_that_only_need_a_start_lose_nothing(self) -> None:
+        self.lose("server2", "server3", fault="stopped")
+        self.fails(self.story.recover(), "Start Consul on server2, server3", "Nothing was changed")
+
+    def test_the_lost_servers_and_the_loss_must_be_confirmed(self) -> None:
+        self.lose("server2", "server3")
+        self.fails(self.story.recover(lost=set()), "server1         has data up to", "consulgen_lost=server2,server3")
+        self.fails(self.story.recover(lost={"server9"}), "has no server server9")
+        self.fails(self.story.recover(accept=set()), "only server2, server3 had received", "accept=data-lost")
+
+    def test_lost_servers_come_back_empty(self) -> None:
+        self.lose("server2", "server3")
+        self.succeeds(self.story.recover(), "Make server1 the leader", "accepts writes again")
+        self.story.heal()
+        self.story.wait(60)
+        self.fails(self.story.deploy(limit={"server2"}), "Deploy without --limit")
+        self.succeeds(self.story.deploy(changed=True), "Move the old data of server2, server3 aside")
+
+    def test_a_new_server_is_fenced_off_from_a_lost_one_that_was_pruned(self) -> None:
+        self.lose("server1")
+        self.lose("server2", fault="disk_lost")
+        self.succeeds(self.story.recover())
+        self.succeeds(self.story.deploy(commits.REPLACED_SERVER, prune={"server1"}))
+        self.assertEqual(self.story.find_machine("server4").fenced, {"10.0.0.1"})
+
+    def test_the_survivor_with_the_newest_data_wins(self) -> None:
+        self.succeeds(self.story.deploy(commits.FIVE_SERVERS))
+        self.lose("server1", fault="stopped")
+        self.story.wait(3)
+        self.lose("server3", "server4", "server5")
+        self.succeeds(self.story.recover(commits.FIVE_SERVERS), "server2: has the newest data")
+        self.story.heal()
+        self.succeeds(self.story.deploy(commits.FIVE_SERVERS))
+
+    def test_a_server_that_autopilot_has_removed_is_no_part_of_the_quorum(self) -> None:
+        self.lose("server3")
+        self.story.wait(45)
+        self.lose("server2")
+        self.story.heal("server3")
+        self.succeeds(self.story.recover(), "server1: has the newest data")
+
+    def test_a_second_run_finishes_one_that_was_killed_at_any_moment(self) -> None:
+        for commands in range(1000):
+            self.setUp()
+            self.lose("server2", "server3")
+            if self.story.recover(killed_after=commands).result:
+                break
+            outcomes = self.story.recover()
+            self.assertTrue(outcomes.is_green or "nothing to recover" in outcomes.text, outcomes.text)
+            self.story.heal()
+            self.succeeds(self.story.deploy())
+        self.assertGreater(commands, 20)
+
+
+class Restores(Case):
+    def write(self, key: str) -> None:
+        self.story.world.datacenters["dc1"].log.store.kv[key] = {"Key": key, "Value": "", "Session": None}
+
+    def list_keys(self) -> list[str]:
+        return [key for key in self.story.world.datacenters["dc1"].log.store.kv if "/" not in key]
+
+    def test_the_newest_backup_undoes_a_write_after_the_present_state_is_saved(self) -> None:
+        self.write("good")
+        self.story.run_backup()
+        self.write("bad")
+        self.fails(self.story.restore(accept=set()), "Newer writes are lost", "consulgen_accept=data-lost")
+        self.succeeds(self.story.restore(), "before-restore", "Restart the programs")
+        self.assertEqual(self.list_keys(), ["good"])
+
+    def test_a_retired_token_gets_back_in_and_is_deleted_again(self) -> None:
+        backup = self.story.run_backup()
+        self.succeeds(self.story.deploy(generation=4))
+        self.succeeds(self.story.restore(generation=4, snapshot=backup), "deleted token management")
+
+    def test_a_removed_host_loses_its_token_again(self) -> None:
+        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
+        backup = self.story.run_backup()
+        self.succeeds(self.story.deploy(prune={"web3"}))
+        self.succeeds(self.story.restore(snapshot=backup), "deleted token dc1.web3.agent")
+
+    def test_servers_that_have_started_empty_get_their_data_back(self) -> None:
+        self.write("precious")
+        self.story.run_backup()
+        self.restart_without_data()
+        self.story.world.datacenters["dc1"].may_lose_data = True
+        self.succeeds(self.story.restore(), "The servers start empty")
+        self.assertEqual(self.list_keys(), ["precious"])
+
+    def test_the_backups_of_a_new_cluster_hide_no_older_ones(self) -> None:
+        self.write("precious")
+        backup = self.story.run_backup()
+        for name in ("server1", "server2", "server3"):
+            self.story.fail("unmounted", name)
+        self.story.world.datacenters["dc1"].may_lose_data = True
+        self.succeeds(self.story.deploy(new_cluster=True, accept={"data-lost"}))
+        self.story.run_backup()
+        self.succeeds(self.story.deploy(command="restore", list=True, is_check=True), "(other)", "(deployed)")
+        self.fails(self.story.restore(), "backups of several clusters", backup)
+        self.succeeds(self.story.restore(snapshot=backup))
+        self.assertEqual(self.list_keys(), ["precious"])
+
+    def test_a_snapshot_without_this_cluster_s_mark_is_refused(self) -> None:
+        self.story.delete_kv()
+        outcomes = self.story.restore(snapshot=self.story.run_backup())
+        self.fails(outcomes, "doesn't say which cluster", "foreign-snapshot", "Nothing was changed")
+
+    def test_no_deployment_takes_the_place_of_a_restore_that_was_killed(self) -> None:
+        self.write("precious")
+        self.story.run_backup()
+        for name in ("server1", "server2", "server3"):
+            self.story.fail("unmounted", name)
+        self.assertIsNone(self.story.restore(killed_after=60).result)
+        self.fails(self.story.deploy(new_cluster=True), "in the middle of `restore`")
+        self.succeeds(self.story.restore())
+        self.assertEqual(self.list_keys(), ["precious"])

@@ -363,6 +363,7 @@ mount -t tmpfs -o mode=755 tmpfs /run
 mkdir -p "$LAB"/{home/{.ssh,consul,bin},run/cgroup}
 mount -t cgroup2 none "$LAB/run/cgroup"
 export HOME=$LAB/home PATH=$LAB/home/bin:$PATH
+export ANSIBLE_TIMEOUT=40 # On a busy machine, a login through the bastion can take longer than ten seconds.
 umask 022
 ssh-keygen -q -t ed25519 -N '' -f "$HOME/.ssh/id_ed25519"
 make_system '' # before the next lines change /etc
@@ -372,6 +373,8 @@ sed -i "s|^\(root:.*\):[^:]*:\([^:]*\)$|\1:$LAB/home:\2|" "$LAB/run/passwd"
 mount --bind "$LAB/run/passwd" /etc/passwd
 mount --bind "$LAB/run/hosts" /etc/hosts
 printf '%s\n' 'StrictHostKeyChecking accept-new' 'LogLevel ERROR' >"$HOME/.ssh/config"
+# By default, Ansible looks for a result 1,000 times a second, which takes the processor from the hosts.
+printf '%s\n' '[defaults]' 'internal_poll_interval = 0.05' >"$HOME/.ansible.cfg"
 for i in "${CONSUL_BIN_DIR:-/nothing}"/*/consul; do
     [[ ! -e $i ]] || ln -s "$(dirname -- "$i")" "$HOME/consul/"
 done

@@ -53,3 +53,13 @@ internal abstract class ChangeOptions : LauncherOptions
     public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
         [("accept", Accept), ("take_lock", TakeLock), ("timeout", Timeout)];
 }
+
+/// <summary>Options of the commands that can lose data.</summary>
+internal abstract class DisasterOptions : ChangeOptions
+{
+    [Option("yes", HelpText = "Don't ask. This also needs --accept data-lost.")]
+    public bool Yes { get; set; }
+
+    public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
+        [.. base.ListVariables(), ("asks", !Yes)];
+}

@@ -15,14 +15,11 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     private int _interrupts;
     private int _handledInterrupts;
 
-    /// <summary>Decides whether the engine may do what it has previewed. Only <c>apply</c> gets a preview.</summary>
+    /// <summary>Decides whether the engine may do what it has shown: a preview, or a question.</summary>
     public Func<EngineMessage, bool> Confirm { get; set; } = _ => false;
 
     /// <summary>Whether the first steps only read, and aren't shown. That ends with a preview or a question.</summary>
     public bool StartsQuietly { get; init; } = true;
-
-    /// <summary>Whether the user has refused a question of the engine.</summary>
-    public bool WasDeclined { get; private set; }
 
     /// <param name="command">The engine's <c>consulgen_command</c>.</param>
     /// <param name="arguments">For <c>ansible-playbook</c>.</param>
@@ -59,6 +56,14 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     public bool AskYesOrNo(string question, string help) =>
         Ask(question + " [y/N]", help)?.ToLowerInvariant() is "y" or "yes";
 
+    /// <summary>Prints what may be lost, and asks unless options have accepted that.</summary>
+    public bool ConfirmLoss(EngineMessage question, bool isAccepted)
+    {
+        context.Out.Write(question.Text + "\n");
+        context.Out.Flush();
+        return isAccepted || AskYesOrNo("Go on?", "To confirm this, add --yes --accept data-lost.");
+    }
+
     /// <summary>Prints a result, except its summary.</summary>
     /// <returns>The exit code.</returns>
     public int Report(EngineMessage result)
@@ -72,7 +77,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
             context.Error.Write($"Pending: {task}\n");
         foreach (var error in result.Errors)
             context.Error.Write($"Error: {error}\n");
-        return result.Errors.Count == 0 && !WasDeclined ? ExitCode.Ok : ExitCode.GateFails;
+        return result.Errors.Count == 0 ? ExitCode.Ok : ExitCode.GateFails;
     }
 
     /// <summary>Runs a command whose logic and text are all in the engine.</summary>
@@ -109,8 +114,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
                 case "preview" or "question":
                     _steps.Finish(hasFailed: false);
                     _steps.IsComparing = false;
-                    var decide = message.Event == "preview" ? Confirm : PassOn;
-                    engine.Send("confirmed", _interrupts == 0 && decide(message));
+                    engine.Send("confirmed", _interrupts == 0 && Confirm(message));
                     break;
                 case "result":
                     _steps.Finish(hasFailed: message.Errors.Count > 0 && _interrupts == 0);
@@ -119,13 +123,6 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
 
         _steps.Finish(hasFailed: true);
         throw engine.DescribeFailure();
-    }
-
-    private bool PassOn(EngineMessage question)
-    {
-        context.Out.Write(question.Text + "\n");
-        WasDeclined = !AskYesOrNo("Go on?", "To confirm this, add --yes.");
-        return !WasDeclined;
     }
 
     private EngineMessage? Receive(EngineProcess engine)

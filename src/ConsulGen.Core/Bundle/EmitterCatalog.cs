@@ -35,7 +35,6 @@ internal static class EmitterCatalog
         new DashboardEmitter(),
         new ReadmeEmitter(),
         new DeployEmitter(),
-        new RecoveryEmitter(),
         new ClusterEmitter(),
     ];
 

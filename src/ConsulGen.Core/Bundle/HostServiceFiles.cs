@@ -38,6 +38,8 @@ public static class HostServiceFiles
     {
         if (!AreEqual(Backups.Emit(old, before.Templates), Backups.Emit(next, after.Templates)))
             yield return ("backup", Describe(old.Backup), Describe(next.Backup));
+        if (DescribeCommand(old) != DescribeCommand(next))
+            yield return ("backup.after", DescribeCommand(old), DescribeCommand(next));
         if (!AreEqual(Names.Emit(old, before.Templates), Names.Emit(next, after.Templates)))
             yield return ("dns_forward", old.DnsForward?.Text, next.DnsForward?.Text);
     }
@@ -57,6 +59,9 @@ public static class HostServiceFiles
                 CultureInfo.InvariantCulture,
                 $"every {backup.EveryMinutes} min, {backup.Keep} kept in {backup.Dir}"
             );
+
+    private static string? DescribeCommand(Agent agent) =>
+        agent.ActiveBackup is { After: [_, ..] words } ? Shell.Line(words) : null;
 
     private static string? Describe(Core.Firewall? firewall) => firewall?.Tool.ToString().ToLowerInvariant();
 

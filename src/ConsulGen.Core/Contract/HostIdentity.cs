@@ -19,7 +19,7 @@ public sealed record HostIdentity(string Role, string? Node, string Address, int
                 server.NodeName,
                 server.Address,
                 server.Ports.SerfLan.Number,
-                Peer.AddressOf(server)
+                RaftAddressOf(server)
             ),
             Agent client => new(client.Role.Name, client.NodeName, client.Address, null, null),
             _ => new("load_balancer", null, host.Address, null, null),
@@ -30,5 +30,14 @@ public sealed record HostIdentity(string Role, string? Node, string Address, int
     {
         string?[] parts = [Role, Node, Address, GossipPort?.ToString(CultureInfo.InvariantCulture), RaftAddress];
         return string.Join(' ', parts.OfType<string>());
+    }
+
+    /// <summary>Null if only the host knows its address.</summary>
+    private static string? RaftAddressOf(Agent server)
+    {
+        var address = server.AdvertisedAddress;
+        return Core.Address.IsIP(address) && !Core.Address.IsAny(address)
+            ? Core.Address.WithPort(address, server.Ports.Server)
+            : null;
     }
 }

@@ -12,6 +12,9 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
 
     public ConsulVersion Version => Install.Version;
 
+    /// <summary>Without <c>consul.version</c>, a managed agent gets the default one. Others can run any.</summary>
+    public bool HasKnownVersion => Install.IsPinned || IsManaged;
+
     /// <summary>The configuration that the agent reads, with derived keys. Secrets are references.</summary>
     public required MapValue Config { get; init; }
 

@@ -3,6 +3,9 @@ namespace ConsulGen.Core;
 /// <summary>How often a server saves a snapshot of its datacenter, and where.</summary>
 public sealed record Backup(SourceSpan Span)
 {
+    /// <summary>In <see cref="After"/>, it stands for the path of the snapshot.</summary>
+    public const string FilePlaceholder = "file";
+
     /// <summary>The inventory's block, after placeholders are expanded.</summary>
     public MapValue Source { get; init; } = MapValue.Empty;
 
@@ -24,6 +27,9 @@ public sealed record Backup(SourceSpan Span)
 
     /// <summary>Whether all servers save snapshots, not only the leader.</summary>
     public bool OnEveryServer { get; init; }
+
+    /// <summary>A program and its arguments, to run after each snapshot. Empty if there is none.</summary>
+    public ImmutableArray<string> After { get; init; } = [];
 
     /// <summary>Adds the file for the token that ConsulGen creates, unless the inventory names one.</summary>
     internal Backup WithDefaultToken(Agent agent) =>

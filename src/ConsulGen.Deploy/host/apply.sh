@@ -197,13 +197,28 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
     upgraded_from=''
 }
 
+stop_service() { # stop|disable
+    [[ $has_service_manager ]] || return 0
+    control "$1" &>/dev/null || true
+    find_process
+    [[ ! $process ]] || fail "$service did not stop"
+}
+
+move_data_aside() {
+    local aside
+    [[ $old_data_dir ]] || return 0
+    [[ -e $root$old_data_dir/serf || -e $root$old_data_dir/raft ]] || return 0
+    aside=$(mktemp -d "$root$old_data_dir.removed-XXXXXX")
+    move_data "$old_data_dir" "${aside#"$root"}"
+    # These contain the gossip key and tokens.
+    rm -rf "$aside"/{serf/*.keyring,acl-tokens.json,auto-config.json,services,checks}
+    report data_moved "${aside#"$root"}" "$node: its data is in ${aside#"$root"}"
+}
+
 remove_host() {
-    local path aside others
-    if [[ $has_service_manager && $service_manager != nginx ]]; then
-        control disable &>/dev/null || true
-        find_process
-        [[ ! $process ]] || fail "$service did not stop"
-    fi
+    local path others
+    if [[ $service_manager != nginx ]]; then stop_service disable; fi
+    remove_fences
     release_units dedicated "${installed[extra_unit]-}"
     while read -r _ path; do
         if [[ $path ]]; then give_back "$path"; fi
@@ -215,13 +230,7 @@ remove_host() {
         reload_systemd
         unload_firewall "${installed[firewall]}" "${installed[firewall_name]}"
     fi
-    if [[ $old_data_dir && -e $root$old_data_dir/serf ]]; then
-        aside=$(mktemp -d "$root$old_data_dir.removed-XXXXXX")
-        move_data "$old_data_dir" "${aside#"$root"}"
-        # These contain the gossip key and tokens.
-        rm -rf "$aside"/{serf/*.keyring,acl-tokens.json,auto-config.json,services,checks}
-        report data_moved "${aside#"$root"}" "$node: its data is in ${aside#"$root"}"
-    fi
+    move_data_aside
     rm -rf "${old_record%state}"{state,firewall,backup,rollback}
     others=("$state_dir"/*.state)
     if [[ ! ${others[*]} && ! ${conf[is_reused]-} ]]; then clean_machine; fi

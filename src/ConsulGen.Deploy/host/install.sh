@@ -2,12 +2,15 @@
 # Usage: install.sh SUBCOMMAND [OPTION...] [DIRECTORY]
 # Manages the host that DIRECTORY describes (default: the directory with this script).
 #
-#   check      Show what apply would do. The exit code is 3 if anything differs.
-#   apply      Install the files that differ, and start, reload or restart the service. Roll back if that fails.
-#   rollback   Undo the last `apply --keep-rollback`.
-#   firewall   Only install and load the firewall's rules.
-#   admit A,B  Load the installed firewall rules again, and let these addresses through.
-#   remove     Stop the service, remove its files and secrets, and move Consul's data aside.
+#   check        Show what apply would do. The exit code is 3 if anything differs.
+#   apply        Install the files that differ, and start, reload or restart the service. Roll back if that fails.
+#   rollback     Undo the last `apply --keep-rollback`.
+#   firewall     Only install and load the firewall's rules.
+#   admit A,B    Load the installed firewall rules again, and let these addresses through.
+#   remove       Stop the service, remove its files and secrets, and move Consul's data aside.
+#   fence [A,B]  Keep the agent from talking to exactly these addresses, also after a reboot.
+#   reset        Stop the agent, and move its data aside. It stays off until the next apply.
+#   stop, start  Stop or start the agent with the files that it has.
 #
 # Options of check and apply:
 #   --restart          restart a running server too, if it needs that: one server at a time
@@ -43,6 +46,7 @@ source "${BASH_SOURCE[0]%/*}/compare.sh"
 source "${BASH_SOURCE[0]%/*}/inspect.sh"
 source "${BASH_SOURCE[0]%/*}/apply.sh"
 source "${BASH_SOURCE[0]%/*}/rollback.sh"
+source "${BASH_SOURCE[0]%/*}/recovery.sh"
 source "${BASH_SOURCE[0]%/*}/main.sh"
 
 main "$@"

@@ -39,6 +39,7 @@ run_apply() { # [preview]
         if [[ ${foreign[*]} ]]; then broken=$(list_security_overrides "${foreign[@]}"); fi
         if [[ ! $is_different$broken && ${conf[dns_forward]-} ]]; then broken=$(list_dns_failure); fi
         report_each broken "$broken"
+        report_each fence "$(list_fences)" 'fenced off from '
     fi
     if [[ $is_different ]]; then
         report_actions "$action" "$pending" "${is_preview:+would be }"
@@ -91,7 +92,7 @@ load_firewall_and_report() {
     fi
 }
 
-# The bundle no longer has the host for these two, so they work with the record.
+# For the subcommands that work with what is installed. The bundle may no longer have the host.
 use_record() {
     if [[ ! ${installed[node]-} ]] || { [[ ! ${option[force]-} ]] && has_other_host; }; then
         report_summary 'not installed'
@@ -149,7 +150,7 @@ read_record() {
 
 check_address() {
     local address
-    [[ ! $root && ! ${option[force]-} && $subcommand != @(remove|admit) ]] || return 0
+    [[ ! $root && ! ${option[force]-} && $subcommand != @(remove|admit) && ${conf[address]-} ]] || return 0
     while read -r address _; do
         if [[ $address == @(127.*|::1) || $(ip -o addr show to "$address") ]]; then return; fi
     done < <(getent ahosts "${conf[address]}")
@@ -263,8 +264,8 @@ parse_arguments() {
         apply) allowed+=' restart repair keyring admit no-start backup keep-rollback' ;;
         firewall) allowed+=' admit' ;;
         remove) allowed+=' dry-run' ;;
-        rollback | admit) ;;
-        *) fail 'name a subcommand: check, apply, rollback, firewall, admit or remove; see --help' 2 ;;
+        rollback | admit | fence | reset | stop | start) ;;
+        *) fail 'name a subcommand, such as check or apply; see --help' 2 ;;
     esac
     while shift && (($#)); do
         name=${1#--}
@@ -278,6 +279,8 @@ parse_arguments() {
             option[$name]=1
         elif [[ $subcommand == admit && ! ${option[admit]+given} ]]; then
             option[admit]=$1
+        elif [[ $subcommand == fence && $1 == +([0-9a-fA-F:.,]) && $1 == *[0-9]* && ! ${option[addresses]-} ]]; then
+            option[addresses]=$1
         elif [[ $host_dir ]]; then
             fail 'one host at a time' 2
         else

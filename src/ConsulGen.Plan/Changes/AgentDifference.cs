@@ -271,8 +271,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                 ("unit", install.Unit),
                 ("unit_dir", install.UnitDir),
                 ("user", install.User),
-                // Without a version in the inventory, the release is unknown.
-                ("version", install.IsPinned ? install.Version.ToString() : null),
+                ("version", install.Version.ToString()),
             }
                 .Where(k => k.Text is not null)
                 .Select(k =>

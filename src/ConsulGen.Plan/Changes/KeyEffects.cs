@@ -108,16 +108,12 @@ public static class KeyEffects
     private static Effect? FindInventoryKeyEffect(string path, Value? old, Value? next, Agent after) =>
         path switch
         {
-            "consul.version" when old is null => new(
-                ChangeClass.Procedure,
-                "the old inventory sets no version. Run `consul version`, and don't downgrade"
-            ),
-            "consul.version" when next is null => new(ChangeClass.NoEffect, "the inventory no longer sets the release"),
             "managed" when after.IsManaged => new(
                 ChangeClass.Restart,
                 "the playbook replaces the host's files. Preview it with `--check --diff`"
             ),
             "managed" => new(ChangeClass.NoEffect, "ConsulGen stops managing the host, and deletes nothing there"),
+            "backup.after" when next is not null => new(ChangeClass.NoEffect, "a new command, which runs as root"),
             "backup" when next is null => new(ChangeClass.NoEffect, "backups stop; saved snapshots stay"),
             "dns_forward" when next is null => new(ChangeClass.NoEffect, "the host stops resolving Consul's names"),
             _ when path.StartsWith("apps.", StringComparison.Ordinal) => new(ChangeClass.NoEffect),

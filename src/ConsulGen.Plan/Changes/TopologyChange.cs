@@ -135,11 +135,9 @@ public sealed record AgentChange(Agent? Old, Agent? New)
     /// <summary>Whether the agent stays as it is. Its firewall can change.</summary>
     public bool IsSame => Old is not null && New is not null && Keys is ([] or [{ Path: "firewall" }]);
 
-    /// <summary>
-    /// The releases before and after. Null if they are equal, or if an inventory doesn't set the release.
-    /// </summary>
+    /// <summary>The versions before and after. Null if they are equal, or if one isn't known.</summary>
     public (ConsulVersion Old, ConsulVersion New)? VersionChange() =>
-        this is { Old: { Install.IsPinned: true } old, New: { Install.IsPinned: true } next }
+        this is { Old: { HasKnownVersion: true } old, New: { HasKnownVersion: true } next }
         && old.Version != next.Version
             ? (old.Version, next.Version)
             : null;

@@ -34,6 +34,7 @@ class Call:
         self.body: Any = request["body"]
         self.token: str = request["token"]
         self.snapshot_name: str = request["snapshot_name"]
+        self.upload: str = request["upload"]
         path, _, query = request["path"].removeprefix("/v1/").partition("?")
         self.parts = unquote(path).split("/")
         self.query = dict(parse_qsl(query, keep_blank_values=True))
@@ -56,6 +57,8 @@ class Call:
         phase = self.agent.started_with.host.security.get("acl", int(bool(self.agent.loaded.agent_token)))
         if self.parts[0] == "acl" and not phase:
             raise Refused(401, "ACL support disabled")
+        if self.parts[0] == "agent" and self.token and self.token == self.agent.loaded.recovery_token:
+            return
         if phase and self.token and self.find_token() is None:
             raise Refused(403, "ACL not found")
         if not self.token and (phase == 2 or self.parts[0] == "acl"):
@@ -87,9 +90,14 @@ class Call:
     def answer_snapshot(self) -> Answer:
         if "stale" not in self.query:
             self.require_leader()
+        if self.upload:
+            self.datacenter.restore(self.agent.machine.snapshots[self.upload])
+            return OK
         if self.world.fails_snapshots:
             return 500, "failed to create snapshot file"
-        return 200, self.agent.machine.save_snapshot(self.snapshot_name, self.agent)
+        return 200, self.agent.machine.save_snapshot(
+            self.agent, "/var/lib/consulgen/snapshots/{}-" + self.snapshot_name
+        )
 
     def answer_connect(self, *_: str) -> Answer:
         return 500, "Connect must be enabled in order to use this endpoint"
@@ -135,6 +143,8 @@ class Call:
             index, term = str(agent.data.index), str(min(agent.data.index, 1))
             stats["raft"] = {"applied_index": index, "last_log_index": index, "last_log_term": term}
             stats["raft"].update(last_snapshot_index="0", last_snapshot_term="0")
+            voters = [address for address, peer in agent.data.peers.items() if peer.is_voter]
+            stats["raft"]["latest_configuration"] = " ".join(f"{{Suffrage:Voter ID:1 Address:{one}}}" for one in voters)
         identity = {"NodeID": agent.data.node_id, "Datacenter": agent.host.datacenter}
         return {"Config": identity, "DebugConfig": config, "Stats": stats}
 
@@ -233,17 +243,22 @@ class Call:
             node = nodes.get(name.lower())
             return 200, node and {"Node": {"ID": node["ID"]}, "Services": node["Services"]}
         selected = [key for key, node in nodes.items() if what == "nodes" or name in node["Services"]]
-        return 200, [{"Node": key, "ID": nodes[key]["ID"]} for key in selected]
+        return 200, [{"Node": key, "ID": nodes[key]["ID"], "Address": nodes[key]["Address"]} for key in selected]
 
-    def answer_health(self, _: str, name: str) -> Answer:
-        node = self.open_store().nodes.get(name.lower())
-        if node is None:
-            return 200, []
+    def answer_health(self, what: str, name: str) -> Answer:
+        nodes = self.open_store().nodes
+        if what == "node":
+            return 200, self.list_checks(name, nodes[name.lower()]) if name.lower() in nodes else []
+        checks = [check for key, node in nodes.items() for check in self.list_checks(key, node)]
+        return 200, [check for check in checks if check["Status"] == name]
+
+    def list_checks(self, name: str, node: dict[str, Any]) -> list[dict[str, Any]]:
         member = self.datacenter.members.get(name.lower())
         checks = [("serfHealth", "", "passing" if member and member.status == 1 else "critical")]
         checks += [(f"service:{service}", service, status) for service, status in node["Checks"].items()]
         keys = ("CheckID", "ServiceName", "Status")
-        return 200, [{**dict(zip(keys, check)), "Name": check[0], "Output": "", "Type": "http"} for check in checks]
+        common = {"Node": name, "Output": "", "Type": "http", "CreateIndex": node["CreateIndex"]}
+        return [{**dict(zip(keys, check)), "Name": check[0], **common} for check in checks]
 
     def answer_kv(self, *parts: str) -> Answer:
         kv, key = self.open_store().kv, "/".join(parts)

@@ -81,14 +81,14 @@ class Story:
         )
         self.log.append(outcomes.text)
         self._note_abandoned(installed, outcomes)
-        if outcomes.is_green and not options.get("is_check") and not options.get("command"):
+        if outcomes.is_green and not options.get("is_check") and options.get("command", "restore") == "restore":
             ignored = self.abandoned | {machine for machine in failed if machine}
             differences = list(promises.list_differences(self.world, bundle, secrets, limit, ignored))
             if differences and not failed:
                 raise BrokenPromise(f"the run was green, but {'; '.join(differences)}")
-            if SECRET_VALUES[generation] < SECRET_VALUES[
-                self.settled_generation
-            ] and "older-secrets" not in options.get("accept", ()):
+            is_older = SECRET_VALUES[generation] < SECRET_VALUES[self.settled_generation]
+            has_hosts = limit is None or any(host.name in limit for host in bundle.contract.hosts.values())
+            if is_older and has_hosts and "older-secrets" not in options.get("accept", ()):
                 raise BrokenPromise("older secrets came back without confirmation")
             if limit is None:
                 self.settled_generation = generation
@@ -128,6 +128,8 @@ class Story:
         if fault == "disk_lost":
             machine.units.clear()
             machine.firewalls.clear()
+            machine.fenced.clear()
+            machine.snapshots.clear()
             machine.unmounted.clear()
             machine.state = ""
         machine.has_ssh &= fault != "unreachable"
@@ -158,6 +160,28 @@ class Story:
         if self.snapshot:
             self.world.datacenters["dc1"].restore(self.snapshot)
 
+    def run_backup(self) -> str:
+        """As the timer does. Returns the name for `restore`."""
+        leader = self.world.datacenters["dc1"].find_leader()
+        return f"{leader.host.name}:{leader.machine.save_backup(leader)}" if leader else ""
+
+    def recover(self, variant: Variant = BASE, generation: int = 0, **options: Any) -> Outcomes:
+        """The operator names as lost whatever the command suggests."""
+        options = {"command": "recover", "take_lock": True, "accept": {"data-lost"}, **options}
+        outcomes = self.deploy(variant, generation, **{**options, "is_check": True, "killed_after": -1})
+        suggested = re.search(r"consulgen_lost=(\S*[^\s.])", outcomes.text)
+        lost = set(suggested[1].split(",")) if suggested else set()
+        self._allow_loss()
+        return self.deploy(variant, generation, **{"lost": lost, **options})
+
+    def restore(self, variant: Variant = BASE, generation: int = 0, **options: Any) -> Outcomes:
+        self._allow_loss()
+        return self.deploy(variant, generation, **{"command": "restore", "accept": {"data-lost"}, **options})
+
+    def _allow_loss(self) -> None:
+        for datacenter in self.world.datacenters.values():
+            datacenter.may_lose_data |= not datacenter.has_quorum()
+
     def delete_kv(self) -> None:
         log = self.world.datacenters["dc1"].log
         if log:
@@ -168,10 +192,16 @@ class Story:
         self.heal()
         self.wait(20)
         options: dict[str, Any] = {"prune": set(), "accept": set()}
-        for _ in range(5):
+        for _ in range(6):
             outcomes = self.deploy(variant, len(ROTATIONS), take_lock=True, **options)
-            if outcomes.is_green or self._is_beyond_repair(outcomes):
+            if outcomes.is_green or "keep one old server" in outcomes.text:
                 return
+            if "consulgen_command=recover" in outcomes.text:
+                outcomes = self.recover(variant, len(ROTATIONS))
+                if outcomes.is_green:
+                    continue
+                if "is no longer in the inventory" in outcomes.text:
+                    return  # The operator must go back to an inventory with the servers that have the data.
             for name, value in re.findall(r"-e consulgen_(prune|accept|new_cluster)=(\S*[^\s.])", outcomes.text):
                 if name == "new_cluster":
                     options[name] = True
@@ -180,13 +210,8 @@ class Story:
             for name in re.findall(r"(\w+) runs without its data", outcomes.text):
                 self.fail("stopped", name)
             for datacenter in self.world.datacenters.values():
-                datacenter.may_lose_data = "data-lost" in options["accept"] and not datacenter.servers
+                datacenter.may_lose_data = "data-lost" in options["accept"] and not datacenter.has_quorum()
         raise BrokenPromise("no run succeeds, although all faults are gone")
-
-    def _is_beyond_repair(self, outcomes: Outcomes) -> bool:
-        """Most servers have really lost their data, and the error says what to do then."""
-        has_lost_quorum = any(one.servers and not one.has_quorum() for one in self.world.datacenters.values())
-        return (has_lost_quorum and "docs/recover.md" in outcomes.text) or "keep one old server" in outcomes.text
 
 
 def invent_events(generator: random.Random) -> Iterator[Event]:
@@ -198,6 +223,8 @@ def invent_events(generator: random.Random) -> Iterator[Event]:
     for _ in range(generator.randint(3, 12)):
         names = [name.partition("@")[0] for name in (*VARIANTS[position].servers * 2, *VARIANTS[position].clients)]
         yield from invent_faults(generator, names)
+        if generator.random() < 0.08 and not VARIANTS[position].is_bad:
+            yield from invent_disaster(generator, VARIANTS[position], generation)
         # A retry, a small change, or an old commit.
         position = (position + generator.choice([0, 0, 1, 1, 1, 2, -1, generator.randrange(len(VARIANTS))])) % len(
             VARIANTS
@@ -230,6 +257,25 @@ def invent_faults(generator: random.Random, names: list[str]) -> Iterator[Event]
         yield Event("wait", {"seconds": generator.choice([0, 1, 5, 30])})
     if generator.random() < 0.3:
         yield Event("heal", {})
+
+
+def invent_disaster(generator: random.Random, variant: Variant, generation: int) -> Iterator[Event]:
+    """Most or all servers fail, or a backup must come back. The command can be killed, and the servers can return."""
+    servers = [name.partition("@")[0] for name in variant.servers]
+    count = generator.choice([0, len(servers) // 2 + 1, len(servers) // 2 + 1, len(servers)])
+    yield Event("run_backup", {})
+    for name in generator.sample(servers, count):
+        faults = ["unmounted"] if count == len(servers) else ["off", "off", "disk_lost", "unmounted"]
+        yield Event("fail", {"fault": generator.choice(faults), "host": name})
+        yield Event("wait", {"seconds": generator.choice([0, 0, 3])})
+    kind = "recover" if 0 < count < len(servers) else "restore"
+    arguments = {"variant": variant, "generation": generation}
+    if generator.random() < 0.4:
+        yield Event(kind, {**arguments, "killed_after": generator.randrange(80)})
+    yield Event(kind, arguments)
+    if generator.random() < 0.7:
+        yield Event("heal", {})
+        yield Event("wait", {"seconds": 30})
 
 
 def play(directory: Path, seed: int, events: list[Event]) -> tuple[Story, str]:

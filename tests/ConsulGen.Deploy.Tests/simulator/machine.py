@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import base64
+import copy
+import fnmatch
 import functools
 import ipaddress
 import json
@@ -14,7 +17,7 @@ from consulgen_deploy.errors import Unreachable
 from consulgen_deploy.hosts.machines import CommandResult
 
 from .api import Call
-from .model import Agent, Data, Installation
+from .model import Agent, Data, Installation, RaftPeer, Store
 
 if TYPE_CHECKING:
     from .world import World
@@ -67,17 +70,22 @@ class SimulatedMachine:
         self.unmounted: dict[str, Data] = {}
         self.firewalls: dict[str, Firewall] = {}  # by unit
         self.state = ""  # the deployment state
-        self.snapshots: dict[str, Any] = {}
+        self.snapshots: dict[str, Store] = {}  # by path
+        self.saved_at: dict[str, float] = {}
+        self.fenced: set[str] = set()
         self.is_on = True
         self.has_ssh = True
         self.blocks_raft = False
         self.delay = 0.0  # seconds for each command
 
     def admits(self, address: str) -> bool:
-        for firewall in self.firewalls.values():
-            if not is_in_rules(firewall.rules, address) and address not in (self.address, *firewall.admitted):
-                return False
-        return True
+        if address in self.fenced:
+            return False
+        # The model has no ports, and each firewall of a machine is for other ones.
+        return not self.firewalls or any(
+            is_in_rules(firewall.rules, address) or address in (self.address, *firewall.admitted)
+            for firewall in self.firewalls.values()
+        )
 
     # --- Processes and power ---
 
@@ -120,10 +128,18 @@ class SimulatedMachine:
             if unit.agent is None and unit.installed.get("data_dir") in self.data:
                 self.start(unit)
 
-    def save_snapshot(self, name: str, agent: Agent) -> str:
-        path = f"/var/lib/consulgen/snapshots/{len(self.snapshots)}-{name}.snap"
-        self.snapshots[path] = self.world.datacenter_of(agent.host).take_snapshot()
+    def save_snapshot(self, agent: Agent, stem: str) -> str:
+        """stem: the path without its extension. {} stands for the time."""
+        path = stem.format(f"20270101T{len(self.snapshots):06}Z") + ".snap"
+        self.snapshots[path] = copy.deepcopy(agent.data.log.store) if agent.data.log else Store()
+        self.saved_at[path] = self.world.now
         return path
+
+    def save_backup(self, agent: Agent) -> str:
+        """As the backup script does."""
+        origin = re.search(r"consulgen-origin \S+ (\w+)", dump_store(agent.data.log.store) if agent.data.log else "")
+        name = f"{agent.host.datacenter}-{{}}-{agent.host.name}" + (f".{origin[1]}" if origin else "")
+        return self.save_snapshot(agent, f"{agent.loaded.get('backup_dir')}/{name}")
 
     def _connect(self) -> None:
         self.world.count_command()
@@ -151,6 +167,7 @@ class SimulatedMachine:
             "cluster": unit.installed.get("cluster") if unit else "",
             "cluster_id": unit.installed.cluster_id if unit else "",
             "has_data": bool(data and (unit is None or unit.installed.host.is_server)),
+            "written_at": "2027-01-01 00:00:00",
             "node_id": data.node_id if data else "",
             "state": self.state,
         }
@@ -166,8 +183,18 @@ class SimulatedMachine:
     def _relay_probe_tls(self, unit: Unit | None, data_dir: str, address: str, tls: dict[str, str]) -> str:
         return ""
 
-    def _relay_copy_data(self, unit: Unit | None, data_dir: str) -> str:
-        return "/var/lib/consulgen/snapshots/data.tar"
+    def _relay_copy_data(self, unit: Unit | None, data_dir: str, name: str) -> str:
+        return f"/var/lib/consulgen/snapshots/{name}.tar"
+
+    def _relay_write_peers(self, unit: Unit, data_dir: str, node_id: str, address: str) -> None:
+        self.data[data_dir].peers_file = {address: RaftPeer(node_id, unit.installed.host.node, True)}
+
+    def _relay_list_files(self, unit: Unit | None, data_dir: str, patterns: list[str]) -> list[list[Any]]:
+        paths = [path for pattern in patterns for path in fnmatch.filter(self.snapshots, pattern)]
+        return [[path, 5000, "2027-01-01 00:00:00", self.world.now - self.saved_at[path]] for path in paths]
+
+    def _relay_search_snapshot(self, unit: Unit | None, data_dir: str, path: str, pattern: str) -> dict[str, Any]:
+        return {"matches": [match[0] for match in re.finditer(pattern, dump_store(self.snapshots[path]))]}
 
     def _relay_send_all(self, unit: Unit | None, data_dir: str, requests: list[dict[str, Any]]) -> list[Any]:
         return [
@@ -183,7 +210,9 @@ class SimulatedMachine:
         options = {word[2:]: following for word, following in zip(words, words[1:]) if word.startswith("--")}
         conf = self.world.parse_conf(files["install.conf"])
         unit = self._find_unit(conf["unit"][0], f"{conf['datacenter'][0]}/{conf['node'][0]}")
-        if arguments[0] in ("admit", "remove"):
+        if arguments[0] in ("fence", "reset", "stop", "start"):
+            lines = self._recover(arguments, conf, unit)
+        elif arguments[0] in ("admit", "remove"):
             lines = self._change_old_host(arguments, conf, unit)
         else:
             request = Request(options, self.world.create_installation(files))
@@ -198,6 +227,22 @@ class SimulatedMachine:
 
     # --- install.sh ---
 
+    def _recover(self, arguments: list[str], conf: dict[str, list[str]], unit: Unit | None) -> list[str]:
+        if arguments[0] == "fence":
+            self.fenced = set(arguments[2].split(",")) if arguments[2:] else set()
+        elif unit and unit.agent and self.world.command == "restore":  # It has formed an empty cluster by itself.
+            self.stop(unit.agent)
+        elif unit:
+            self.stop_for_engine(unit)
+        if arguments[0] == "start" and unit:
+            self.start(unit)
+        elif arguments[0] == "reset":
+            self.data.pop(unit.installed.get("data_dir") if unit else conf["data_dir"][0], None)
+            self.unmounted.clear()
+            if unit:
+                unit.had_data = False
+        return ["installed yes", "summary done"]
+
     def _change_old_host(self, arguments: list[str], conf: dict[str, list[str]], unit: Unit | None) -> list[str]:
         if unit is None or is_other_host(unit.installed, conf):
             return ["summary not installed"]
@@ -207,6 +252,7 @@ class SimulatedMachine:
         elif arguments[0] == "remove" and "--dry-run" not in arguments:
             self.stop_for_engine(unit)
             del self.units[name]
+            self.fenced = set()
             self.firewalls.pop(name, None)
             self.data.pop(unit.installed.get("data_dir"), None)
             self.unmounted.clear()
@@ -234,6 +280,7 @@ class SimulatedMachine:
     def _run_check(self, request: Request, unit: Unit | None) -> str:
         """Returns the action."""
         wanted, lines = request.wanted, request.lines
+        lines += [f"fence {address}" for address in self.fenced]
         if unit and is_other_host(unit.installed, wanted.conf):
             lines += [
                 f"occupant {unit.installed.host.key} {unit.installed.host.identity}",
@@ -309,6 +356,8 @@ class SimulatedMachine:
         if action:
             self._install(unit, wanted, action, request)
         if "backup" in request.options and wanted.get("backup"):
+            if unit.agent and not unit.has_backup:
+                self.save_backup(unit.agent)
             unit.has_backup = True
             request.lines.append("has_backup yes")
 
@@ -342,6 +391,12 @@ class SimulatedMachine:
             unit.agent.reload(wanted)
         if unit.agent and was_working and unit.agent.is_harmful:
             self.world.note_harm(unit.agent)
+
+
+def dump_store(store: Store) -> str:
+    """What a search finds in a snapshot."""
+    values = [base64.b64decode(item["Value"]).decode() for item in store.kv.values()]
+    return " ".join([*values, *(token["SecretID"] for token in store.tokens.values())])
 
 
 def is_other_host(installed: Installation, conf: dict[str, list[str]]) -> bool:

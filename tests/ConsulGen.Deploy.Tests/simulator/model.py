@@ -40,6 +40,7 @@ class Installation:
     cluster_id: str = ""
     gossip_key: str = ""
     agent_token: str = ""
+    recovery_token: str = ""
     initial_token: str = ""  # from the engine's temporary file
     configured_token: str = ""  # the same from the agent's own configuration
 
@@ -75,6 +76,7 @@ class Log:
     store: Store = field(default_factory=Store)
     index: int = 1
     acknowledged: int = 0  # the index of the last write that a client was told about
+    is_abandoned: bool = False  # The cluster went on with another log, after a recovery or a restore.
 
 
 @dataclass
@@ -94,6 +96,7 @@ class Data:
     index: int = 0
     peers: dict[str, RaftPeer] = field(default_factory=dict)  # by address
     external_services: dict[str, dict[str, Any]] = field(default_factory=dict)
+    peers_file: dict[str, RaftPeer] = field(default_factory=dict)  # raft/peers.json
 
 
 @dataclass
@@ -121,6 +124,10 @@ class Agent:
         self.has_left = False
         self.expected_servers = int(loaded.find_setting("bootstrap_expect") or 1)
         self.checks: dict[str, Check] = {}
+        if data.peers_file:  # Its log continues without the servers that it no longer knows.
+            assert data.log
+            data.log = Log(copy.deepcopy(data.log.store), data.index)
+            data.peers, data.peers_file = data.peers_file, {}
         if loaded.gossip_key and not data.keyring:
             data.keyring = [loaded.gossip_key]
         self.reload(loaded)
@@ -138,6 +145,10 @@ class Agent:
     @property
     def is_harmful(self) -> bool:
         return self.is_broken or any(not check.passes for check in self.checks.values())
+
+    @property
+    def has_abandoned_data(self) -> bool:
+        return bool(self.data.log and self.data.log.is_abandoned)
 
     @property
     def works(self) -> bool:
@@ -204,10 +215,11 @@ class Datacenter:
         return self.leader
 
     def list_electable(self) -> list[Agent]:
+        """Servers with an abandoned log can elect a leader too, but _check_fences makes sure that nobody hears it."""
         electable = []
         for server in self.servers:
             own = server.data.peers.get(server.raft)
-            if own and own.is_voter:
+            if own and own.is_voter and not server.has_abandoned_data:
                 followers = self.list_followers(server)
                 if self.has_majority(server, [one for one in followers if one.data.index <= server.data.index]):
                     electable.append(server)
@@ -247,6 +259,8 @@ class Datacenter:
         loses_writes = self.log and self.log.acknowledged > (server.data.index if log is self.log else 0)
         if loses_writes and not self.may_lose_data:
             raise BrokenPromise(f"{server.name} became the leader of {self.name} without an acknowledged write")
+        if loses_writes and self.log and log is not self.log:
+            self.log.is_abandoned = True
         self.may_lose_data = False
         self.leader = server
         self.log = log
@@ -267,6 +281,7 @@ class Datacenter:
     # --- Each second ---
 
     def tick(self) -> None:
+        self._check_fences()
         self._gossip()
         if self.find_leader() is None and self.world.now - self._had_leader_at >= ELECTION_SECONDS:
             self._elect()
@@ -280,10 +295,17 @@ class Datacenter:
         if int(self.world.now) % 2 == 0:
             self._run_autopilot(leader)
 
+    def _check_fences(self) -> None:
+        """Consul would make such a server a healthy voter with other data."""
+        for lost in (server for server in self.servers if server.has_abandoned_data):
+            for other in self.servers:
+                if not other.has_abandoned_data and lost.can_replicate(other):
+                    raise BrokenPromise(f"{lost.name} reaches {other.name} with the data from before a disaster")
+
     def _gossip(self) -> None:
         now, servers = self.world.now, self.servers
         # The pool is what the leader sees, or else what any server sees.
-        hubs = [self.leader] if self.leader in servers else servers
+        hubs = [self.leader] if self.leader in servers else [one for one in servers if not one.has_abandoned_data]
         for agent in self.agents:
             member = self.members.get(agent.name)
             is_in_the_way = member and member.status != 3 and member.host.address != agent.host.address
@@ -352,8 +374,11 @@ class Datacenter:
             if member is None or member.status != 1 or member.node_id != agent.data.node_id:
                 continue
             node = store.nodes.setdefault(agent.name, {"ID": member.node_id, "Services": {}, "Checks": {}})
+            node.setdefault("CreateIndex", int(now))
+            node["Address"] = agent.host.address
             if node["ID"] == member.node_id and agent.can_replicate(leader) and self._may_register(agent):
-                node["Services"] = {name: {"Service": name} for name in agent.loaded.host.services}
+                names = [*agent.loaded.host.services, *(["consul"] if agent.host.is_server else [])]
+                node["Services"] = {name: {"Service": name} for name in names}
                 node["Services"].update(agent.data.external_services)
                 node["Checks"] = {service: check.status for service, check in agent.checks.items()}
 
@@ -375,7 +400,7 @@ class Datacenter:
         leader = self.find_leader()
         if leader and leader.data.log:
             leader.data.log.store = copy.deepcopy(snapshot)
-            self.write()
+            self.become_leader(leader)  # Consul sets its leader up again.
 
 
 @functools.lru_cache(maxsize=20_000)

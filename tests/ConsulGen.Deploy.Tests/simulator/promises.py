@@ -44,6 +44,8 @@ def compare_host(world: World, bundle: Bundle, host: Host, secrets: Secrets, is_
     firewall = machine.firewalls.get(wanted.get("unit"))
     if wanted.get("firewall") and (firewall is None or (firewall.admitted and is_complete)):
         yield "has loaded other firewall rules"
+    if is_complete and any(other.address in machine.fenced for other in bundle.contract.all_hosts):
+        yield "is fenced off from a host of the bundle"
     if not host.is_agent:
         return
     agent, datacenter = unit.agent, world.datacenter_of(host)

@@ -70,7 +70,7 @@ class World(Clock):
         self._bundle: Bundle | None = None
         self._primaries: dict[str, str] = {}
         self._commands_left = -1
-        self._is_destroying = False
+        self.command = ""  # of the last run
 
     def create_id(self) -> str:
         return format_id(self.random.getrandbits(128))
@@ -143,7 +143,7 @@ class World(Clock):
         """limit: names of hosts. killed_after: a number of commands on machines."""
         self.use(bundle)
         self.harmed = []
-        self._is_destroying = options.command == "destroy"
+        self.command = options.command
         self._commands_left = killed_after
         outcomes = Outcomes()
         machines = {host.machine for host in bundle.contract.hosts.values() if host.name in (limit or ())}
@@ -187,6 +187,7 @@ class World(Clock):
             reference, target = line.split(" ", 1)
             if reference == installation.get("agent_token"):
                 installation.agent_token = archive[target].decode().strip()
+        installation.recovery_token = secrets.get("recovery_token", "")
         installation.initial_token = archive.get("management.token", b"").decode().strip()
         if installation.initial_token:
             files[f"{directory}/initial-management.json"], effects[f"{directory}/initial-management.json"] = b"", "none"
@@ -203,7 +204,7 @@ class World(Clock):
         voters = [
             h for h in self._bundle.contract.all_hosts if h.datacenter == datacenter.name and h.is_server and h.votes
         ]
-        had_quorum = len(voters) > 2 and not self._is_destroying and datacenter.find_leader() is not None
+        had_quorum = len(voters) > 2 and self.command != "destroy" and datacenter.find_leader() is not None
         yield
         if had_quorum and not datacenter.has_quorum():
             raise BrokenPromise(f"{datacenter.name} lost its quorum, because {action}")

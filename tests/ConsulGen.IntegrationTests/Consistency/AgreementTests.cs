@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Consistency;
 
 /// <summary>
-/// Lint, generated files, README, recovery pages, plan and simulate agree about voters, quorum and the primary
+/// Lint, generated files, README, plan and simulate agree about voters, quorum and the primary
 /// datacenter. Covers editions, read replicas, redundancy zones, federation, and different spellings.
 /// </summary>
 public class AgreementTests
@@ -56,7 +56,6 @@ public class AgreementTests
         }
 
         CheckReadme(topology, inventory);
-        CheckRecovery(topology, inventory);
         // With errors, a plan has no steps.
         if (!old.HasErrors)
             CheckPlan(Planner.CreatePlan(old, next)!, inventory);
@@ -140,40 +139,6 @@ public class AgreementTests
         Assert.Contains(Invariant($"# {inventory.Voters} voter"), files["README.md"], StringComparison.Ordinal);
         if (inventory.IsFederated)
             AssertBefore("\"datacenter\":\"dc2\"", "\"datacenter\":\"dc1\"", files["deploy/contract.json"]);
-    }
-
-    /// <summary>
-    /// There is a list of peers for each set of servers without a quorum. Each list has at least one voter.
-    /// </summary>
-    private static void CheckRecovery(Topology topology, Inventory inventory)
-    {
-        var files = BundleBuilder.SharedFiles(topology).ToDictionary(f => f.Path, f => f.Text);
-        var noun = inventory.Voters == inventory.Servers ? "server" : "voter";
-        var needs = Invariant($"needs {inventory.Quorum} of its {inventory.Voters} {noun}");
-        foreach (var datacenter in topology.Datacenters)
-        {
-            var directory = $"recovery/{datacenter.Name}/";
-            Assert.Contains(needs, files[directory + "README.md"], StringComparison.Ordinal);
-            var sets = files
-                .Where(f =>
-                    f.Key.StartsWith(directory, StringComparison.Ordinal)
-                    && f.Key.EndsWith("/peers.json", StringComparison.Ordinal)
-                )
-                .ToList();
-            Assert.NotEmpty(sets);
-            foreach (var (path, text) in sets)
-            {
-                var left = path[directory.Length..^"/peers.json".Length].Split('+');
-                // If a zone lost a server, it can have been the voter.
-                Assert.InRange(
-                    inventory.Votes.Count(v => v.All(i => left.Contains(datacenter.Servers[i].Name))),
-                    0,
-                    inventory.Quorum - 1
-                );
-                var able = inventory.Votes.SelectMany(v => v).Count(i => left.Contains(datacenter.Servers[i].Name));
-                Assert.Equal(able == 0 ? left.Length : able, text.Split("\"non_voter\": false").Length - 1);
-            }
-        }
     }
 
     private static void CheckPlan(ChangePlan plan, Inventory inventory)

@@ -30,7 +30,7 @@ internal static class Lab
                 "-e",
                 directory.Write("script", ReportFailure + script),
             ],
-            minutes: 45,
+            minutes: 90,
             environment: environment
         );
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);

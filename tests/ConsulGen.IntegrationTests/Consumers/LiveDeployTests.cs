@@ -21,7 +21,23 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.7.3", "team")]
     [ConsulSince("1.7.3", "unmanaged")]
     [ConsulSince("1.8.4", "chain")]
+    [ConsulSince("1.21.4", "faults")]
+    [ConsulSince("1.21.4", "traps")]
     public void the_playbook_keeps_its_promise(string version, string scenario) => Run(scenario, version);
+
+    [LabTheory("script", "dig")]
+    [ConsulSince("1.7.3")]
+    [Trait("Category", "Disaster")]
+    public void a_cluster_is_recovered_and_restored(string version) => Run("recover", version);
+
+    [LabTheory("script", "dig")]
+    [ConsulSince("1.21.4", "restore")]
+    [ConsulSince("1.21.4", "survivors")]
+    public void other_disasters_end_well(string version, string scenario) => Run(scenario, version);
+
+    [LabTheory("chromium", "node")]
+    [ConsulSince("1.21.4")]
+    public void the_web_ui_opens_after_a_login(string version) => Run("ui", version, inventoryName: "ui");
 
     [LabTheory("faketime")]
     [ConsulSince("1.7.3")]

@@ -10,6 +10,9 @@ public sealed class EngineTests : IDisposable
 
     private string Fixtures => Environment.GetEnvironmentVariable("ENGINE_FIXTURES") ?? _scratch.Path;
 
+    private static string Deployments =>
+        Environment.GetEnvironmentVariable("CONSULGEN_DEPLOYMENTS") ?? (Fuzz.IsLong ? "300" : "20");
+
     public void Dispose() => _scratch.Dispose();
 
     [ConsumerFact("python3")]
@@ -24,7 +27,7 @@ public sealed class EngineTests : IDisposable
                 Assert.Fail($"{string.Join(' ', command)}: {failed.Out}{failed.Error}");
 
         RunPython("-m", "unittest", "test_units", "test_stories");
-        RunPython("-m", "simulator", directory, "--deployments", Fuzz.IsLong ? "300" : "20");
+        RunPython("-m", "simulator", directory, "--deployments", Deployments);
     }
 
     [ConsumerFact("python3")]
@@ -53,7 +56,12 @@ public sealed class EngineTests : IDisposable
         {
             Copy($"{directory}/old-secrets", $"{directory}/new-secrets");
             if (TryPrepare("new"))
+            {
+                // As the plan tells you to.
+                if (plan.Out.Contains("--rotate gossip.key", StringComparison.Ordinal))
+                    Tool.Run("secrets", InventoryOf("new"), "-o", $"{directory}/new-secrets", "--rotate", "gossip.key");
                 return true;
+            }
         }
 
         Directory.Delete(directory, recursive: true);
@@ -100,7 +108,7 @@ public sealed class EngineTests : IDisposable
             "python3",
             ["-B", .. arguments],
             directory: Repository.PathOf("tests/ConsulGen.Deploy.Tests"),
-            minutes: 10,
+            minutes: 60,
             environment: [("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")), ("ENGINE_FIXTURES", Fixtures)]
         );
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);

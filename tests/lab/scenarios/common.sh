@@ -66,3 +66,15 @@ eventually() { # COMMAND...: within 90 seconds
         sleep 1
     done
 }
+
+put() { [[ $(api web1 "kv/$1" -X PUT -d x) == true ]]; } # KEY
+
+has_key() { api "$1" "kv/$2?stale" >/dev/null; } # HOST KEY: a server answers from its own data
+
+have_keys() { # KEYS SERVER...: each has exactly these top-level keys in its own data
+    local server found
+    for server in "${@:2}"; do
+        found=$(api "$server" 'kv/?keys&stale' | tr -d '[]"' | tr , '\n' | grep -v / | xargs)
+        [[ $found == "$1" ]] || { echo "$server has the keys $found, and not $1" && return 1; }
+    done
+}

@@ -26,7 +26,7 @@ for server in "$first" "${followers[1]}"; do
 done
 for server in server1 server2 server3; do start $server; done
 fails 'had data, but /opt/consul has none' deploy
-says docs/recover.md 'Nothing was changed'
+says consulgen_command=recover 'Nothing was changed'
 for server in "$first" "${followers[1]}"; do on "$server" 'rm -r /opt/consul && mv /opt/volume /opt/consul'; done
 change 'the volumes are back'
 [[ $(api web1 'kv/late?raw&consistent') == yes ]]

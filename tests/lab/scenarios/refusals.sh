@@ -53,6 +53,6 @@ for server in server1 server2 server3; do
     rm -r "$LAB/$server"/{opt/consul,etc/consul.d,var/lib/consulgen} "$LAB/$server"/etc/systemd/system/*/consul.service
     start $server
 done
-fails 'docs/recover.md' deploy
+fails consulgen_command=restore deploy
 never_says 'changed=[1-9]'
 succeeds deploy -e consulgen_new_cluster=true

@@ -55,6 +55,10 @@ internal sealed class BackupModel(Agent agent, Backup backup, HttpApi api)
 
     public int EveryMinutes => backup.EveryMinutes;
 
+    /// <summary>The words of <c>backup.after</c>. Each is split where the snapshot's path belongs.</summary>
+    public IEnumerable<IEnumerable<string>> After =>
+        backup.After.Select(word => word.Split($"${{{Backup.FilePlaceholder}}}"));
+
     /// <summary>The five fields of a crontab. Null if cron can't run at this interval.</summary>
     public string? CronTimes => CronTime.FromMinutes(backup.EveryMinutes);
 

@@ -48,6 +48,7 @@ internal static class HostRequirements
         yield return units.Contains(ExtraUnit.Unbound) ? "unbound unbound" : null;
         yield return agent?.Resolver == HostTools.Resolved ? "resolvectl systemd-resolved" : null;
         yield return agent is { Install.Supervisor: true, ActiveBackup: not null } ? "crontab cron or cronie" : null;
+        yield return agent?.ActiveBackup is null ? null : "gzip gzip";
         yield return host.Firewall?.Tool switch
         {
             FirewallTool.Nftables => "nft nftables",

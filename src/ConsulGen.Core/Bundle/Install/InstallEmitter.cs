@@ -113,6 +113,8 @@ internal static class InstallConf
     {
         if ((agent.Acl.TokenFor("agent") ?? agent.Acl.DefaultToken) is SecretValue token)
             Set(text, "agent_token", topology.RequiredSecrets.Locate(agent, token)?.Reference);
+        if (agent is { IsServer: true, Acl.RecoveryToken: SecretValue recovery })
+            Set(text, "recovery_token", topology.RequiredSecrets.Locate(agent, recovery)?.Reference);
         var createsToken = agent is { IsServer: true, Acl: { IsOn: true, IsInPrimary: true, FirstToken: null } };
         if (createsToken && topology.RequiredSecrets.ClusterOf(agent).Acl is not null)
         {

@@ -19,7 +19,6 @@ namespace ConsulGen.Core;
 [JsonSerializable(typeof(KeepalivedModel))]
 [JsonSerializable(typeof(NginxModel))]
 [JsonSerializable(typeof(ReadmeModel))]
-[JsonSerializable(typeof(RecoveryModel))]
 [JsonSerializable(typeof(RunbookModel))]
 [JsonSerializable(typeof(SupervisorModel))]
 [JsonSerializable(typeof(SystemdModel))]

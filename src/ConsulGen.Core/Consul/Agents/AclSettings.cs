@@ -42,6 +42,9 @@ public readonly struct AclSettings(Agent agent)
     /// <summary>The token for requests that have none.</summary>
     public Value? DefaultToken => TokenFor("default");
 
+    /// <summary>Works without a leader, and only for the agent's own API. Consul 1.11.0 renamed it.</summary>
+    public Value? RecoveryToken => TokenFor("agent_recovery") ?? TokenFor("agent_master");
+
     /// <summary>Whether the agent has a token to copy ACLs from the primary datacenter.</summary>
     /// <remarks>The default token doesn't replace it (agent/token/store.go).</remarks>
     public bool HasReplicationToken => TokenFor("replication") is not null;

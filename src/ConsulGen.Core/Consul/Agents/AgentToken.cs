@@ -123,10 +123,14 @@ internal static class GeneratedSecrets
 
     public const string AgentToken = "agent_token";
 
+    /// <summary>Lets <c>consulgen recover</c> ask a server how new its data is, while there is no leader.</summary>
+    public const string RecoveryToken = "recovery_token";
+
     private const string DefaultToken = "default_token";
     private const string ReplicationToken = "replication_token";
 
-    public static ImmutableArray<string> Names { get; } = [GossipKey, AgentToken, DefaultToken, ReplicationToken];
+    public static ImmutableArray<string> Names { get; } =
+    [GossipKey, AgentToken, DefaultToken, RecoveryToken, ReplicationToken];
 
     /// <summary>
     /// The secret for a key of <c>acl.tokens</c>. One token does everything that the agent does itself. <c>default</c>
@@ -139,26 +143,4 @@ internal static class GeneratedSecrets
             "replication" => ReplicationToken,
             _ => AgentToken,
         };
-}
-
-/// <summary>
-/// Passes ACL tokens to <c>consul</c> commands in a shell without putting them into an argument list.
-/// </summary>
-internal static class ShellToken
-{
-    /// <summary>A command with the token from a file on the agent's host.</summary>
-    /// <param name="rest">Arguments that must come after the options.</param>
-    public static string From(string file, Agent agent, string command, string rest = "")
-    {
-        var end = rest.Length > 0 ? " " + rest : "";
-        return agent.Version.Has(Feature.TokenFile)
-            ? $"{command} {Shell.Word("-token-file=" + file)}{end}"
-            : $"CONSUL_HTTP_TOKEN=$(cat {Shell.Word(file)}) {command}{end}";
-    }
-
-    /// <summary>As Markdown after "in each shell:".</summary>
-    public static string DescribeSetup(IEnumerable<Agent> agents) =>
-        agents.All(a => a.Version.Has(Feature.TokenFile))
-            ? "`export CONSUL_HTTP_TOKEN_FILE=<file of a management token>`"
-            : "`read -rs CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN`, and type a management token";
 }

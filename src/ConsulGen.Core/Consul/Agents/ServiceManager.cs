@@ -1,12 +1,5 @@
 namespace ConsulGen.Core;
 
-/// <summary>Commands of systemd or supervisor. They run as root, and need no token or address.</summary>
-public static class ServiceManager
-{
-    public static string Stop(Agent agent) =>
-        $"{(agent.Install.Supervisor ? "supervisorctl" : "systemctl")} stop {Shell.Word(agent.Install.Unit)}";
-}
-
 /// <summary>Default timeouts of systemd and supervisor for an agent, in seconds.</summary>
 public static class ServiceTimes
 {

@@ -21,7 +21,8 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
     /// </summary>
     private static readonly ImmutableArray<string> OfAssertions = ["node", "partition", "segment"];
 
-    private bool _inAssertions;
+    /// <summary>Placeholders that stay as they are in the value that is being expanded.</summary>
+    private ImmutableArray<string> _kept = [];
 
     // Null until it is needed, because few variables contain others.
     private Dictionary<string, Value?>? _known;
@@ -82,10 +83,15 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
 
     private Value Expand(Entry entry, int depth)
     {
-        var outer = _inAssertions;
-        _inAssertions |= entry.Key == "claim_assertions";
+        var outer = _kept;
+        _kept = entry.Key switch
+        {
+            "claim_assertions" => OfAssertions,
+            "after" => [Backup.FilePlaceholder],
+            _ => outer,
+        };
         var expanded = Expand(entry.Value, depth);
-        _inAssertions = outer;
+        _kept = outer;
         return expanded;
     }
 
@@ -231,7 +237,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
             return (fact, null);
         }
 
-        if (_inAssertions && OfAssertions.Contains(name.ToString()))
+        if (!_kept.IsEmpty && _kept.Contains(name.ToString()))
             return ($"${{{name}}}", null);
         return (
             null,

@@ -4,14 +4,11 @@ namespace ConsulGen.Lint;
 internal sealed class RecoveryTokenShared()
     : LintRule("recovery-token-shared", Severity.Error, "The recovery token is also used for other purposes")
 {
-    private static readonly ImmutableArray<string> RecoveryNames = ["agent_recovery", "agent_master"];
-
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Acl.IsOn))
         {
-            var recovery = RecoveryNames.Select(agent.Acl.TokenFor).FirstOrDefault(t => t is not null);
-            if (recovery is null)
+            if (agent.Acl.RecoveryToken is not { } recovery)
                 continue;
             if (
                 AclSettings.TokensToCreate.FirstOrDefault(p =>

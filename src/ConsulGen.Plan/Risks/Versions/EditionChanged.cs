@@ -21,7 +21,7 @@ internal sealed class EditionChanged()
     {
         var agents = datacenter
             .Agents.Where(a =>
-                a is { Old: { Install.IsPinned: true } old, New: { } next } && old.Version.IsFips != next.Version.IsFips
+                a is { Old: { HasKnownVersion: true } old, New: { } next } && old.Version.IsFips != next.Version.IsFips
             )
             .ToList();
         if (agents is not [var first, ..])
@@ -41,7 +41,7 @@ internal sealed class EditionChanged()
     {
         var agents = datacenter
             .Agents.Where(a =>
-                a is { Old: { Install.IsPinned: true } old, New: { } next }
+                a is { Old: { HasKnownVersion: true } old, New: { } next }
                 && old.Version.IsEnterprise == !toEnterprise
                 && next.Version.IsEnterprise == toEnterprise
                 && old.Version.IsFips == next.Version.IsFips

@@ -66,10 +66,6 @@ public sealed partial class Feature
     /// <remarks>CHANGELOG 1.15.0.</remarks>
     public static readonly Feature FileServiceToken = new("1.15.0");
 
-    /// <summary>Commands read their token from the file that CONSUL_HTTP_TOKEN_FILE names.</summary>
-    /// <remarks>command/flags/http.go of 1.4.4 and 1.5.0.</remarks>
-    public static readonly Feature TokenFile = new("1.5.0");
-
     /// <summary>The built-in policy builtin/global-read-only exists.</summary>
     /// <remarks>CHANGELOG 1.14.9, 1.15.5 and 1.16.1, issue 18319 of hashicorp/consul.</remarks>
     public static readonly Feature ReadOnlyPolicy = new("1.14.9, 1.15.5, 1.16.1");

@@ -14,13 +14,7 @@ public static class Acl
         "token_ttl",
     ];
 
-    private static readonly ImmutableArray<string> Tokens =
-    [
-        "agent_recovery",
-        "config_file_service_registration",
-        "default",
-        "dns",
-    ];
+    private static readonly ImmutableArray<string> Tokens = ["config_file_service_registration", "default", "dns"];
 
     public static MapValue Resolve(
         MapValue block,
@@ -46,6 +40,14 @@ public static class Acl
             keys.Add("acl." + setting, keys.Or(null, setting));
         foreach (var token in Tokens)
             keys.Add("acl.tokens." + token, keys.Or(null, "tokens", token));
+        var getsRecoveryToken =
+            agent.IsServer && agent.Version.Has(Feature.ChosenTokenSecrets) && !AgentTokens.AreRemoved(block);
+        keys.Add(
+            "acl.tokens.agent_recovery",
+            getsRecoveryToken && block.At("tokens", "agent_recovery") is null
+                ? keys.Secret(GeneratedSecrets.RecoveryToken)
+                : keys.Or(null, "tokens", "agent_recovery")
+        );
         // AgentTokens adds the ones that the inventory doesn't define, where Consul can create them.
         var isDefined = secrets.ContainsKey(GeneratedSecrets.AgentToken);
         keys.Add(

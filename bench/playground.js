@@ -3,11 +3,11 @@
  * check, and for a check after a key stroke. Other programs on the machine hardly change it.
  */
 import { readFileSync } from 'node:fs';
-import { dotnet } from '../../artifacts/playground/_framework/dotnet.js';
+import { dotnet } from '../artifacts/playground/_framework/dotnet.js';
 
 const ROUNDS = 20;
 
-const text = readFileSync(new URL('page/prod.yml', import.meta.url), 'utf8');
+const text = readFileSync(new URL('../src/ConsulGen.Playground/page/prod.yml', import.meta.url), 'utf8');
 let last = 0;
 
 function lap() {
