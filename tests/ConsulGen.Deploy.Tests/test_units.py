@@ -1,9 +1,15 @@
 """Parts of the engine that need no cluster. EngineTests.cs builds the bundles into $ENGINE_FIXTURES."""
 
 import functools
+import gzip
+import hashlib
 import http.server
+import json
 import os
+import shlex
 import shutil
+import subprocess
+import sys
 import tempfile
 import threading
 import unittest
@@ -16,8 +22,18 @@ from consulgen_deploy import errors, secrets
 from consulgen_deploy.bundle import Bundle
 from consulgen_deploy.consul import acl, auth_methods
 from consulgen_deploy.consul.api import Response, call
-from consulgen_deploy.hosts import binaries, machines, relay, relay_client
+from consulgen_deploy.consul.direct import DirectTransport
+from consulgen_deploy.consul.origin import Origin, call_origin
+from consulgen_deploy.contract import fingerprint
+from consulgen_deploy.deployment import Deployment
+from consulgen_deploy.hosts import binaries, machines, relay, relay_client, relay_data
+from consulgen_deploy.observations import Snapshot
 from consulgen_deploy.options import Options, parse_options
+from consulgen_deploy.phases import backups
+from consulgen_deploy.state import DeploymentState, HostRecord, SecretHistory
+from consulgen_deploy.stores import PART_LENGTH, KvStore
+from simulator import commits
+from simulator.history import Story
 
 FIXTURES = Path(os.environ["ENGINE_FIXTURES"], "simulator")
 NAMES = ["server1", "server2", "server3", "web1", "web2"]
@@ -222,3 +238,138 @@ class Variables(unittest.TestCase):
         given = {"consulgen_timeout": "300", "consulgen_new_cluster": "false", "consulgen_prune": "a, b"}
         settings = parse_options(given.get)
         self.assertEqual([settings.timeout, settings.new_cluster, settings.prune], [300, False, {"a", "b"}])
+
+
+class Snapshots(Case):
+    ORIGIN = Origin("dc1", "0123abcd", "prod", "1.21.4", "")
+
+    def setUp(self):
+        super().setUp()
+        environment = mock.Mock(inventory=set(NAMES), limit=None, decrypt=secrets.decrypt_with_command)
+        self.deployment = Deployment(self.bundle, Options(secrets=str(FIXTURES / "secrets0")), environment)
+        self.token = self.deployment.login_of("dc1").token
+
+    def write(self, origin=ORIGIN, token=None, is_intact=True):
+        """The marks are where two blocks of the search meet."""
+        state = (call_origin("prod", origin).body + (token or self.token)).encode()
+        files = {"meta.json": b"{}", "state.bin": b"\xff" * (relay_data.BLOCK_SIZE - 30) + state}
+        sums = "".join(f"{hashlib.sha256(content).hexdigest()}  {name}\n" for name, content in files.items())
+        files["state.bin"] += b"" if is_intact else b"!"
+        path = self.directory / "backup.snap"
+        path.write_bytes(gzip.compress(machines.create_archive({**files, "SHA256SUMS": sums.encode()})))
+        return Snapshot("dc1", self.contract.hosts["dc1/server1"], str(path), is_local=True)
+
+    def check(self, snapshot):
+        return backups.check_snapshot(self.deployment, snapshot)
+
+    def test_its_origin_is_found(self):
+        self.assertEqual(self.check(self.write()), self.ORIGIN)
+
+    def test_a_changed_or_cut_file_is_refused(self):
+        with self.refuses("is damaged.*checksums"):
+            self.check(self.write(is_intact=False))
+        snapshot = self.write()
+        os.truncate(snapshot.path, 200)
+        with self.refuses("is damaged"):
+            self.check(snapshot)
+
+    def test_one_that_does_not_fit_must_be_accepted(self):
+        for change, text in (
+            ({"datacenter": "dc2"}, "is from dc2 of prod"),
+            ({"cluster": "staging"}, "is from dc1 of staging"),
+            ({"cluster_id": "twin"}, "has other secrets"),
+            ({"version": "1.22.0"}, "is from Consul 1.22.0"),
+        ):
+            with self.refuses(f"{text}.*accept=foreign-snapshot"):
+                self.check(self.write(self.ORIGIN._replace(**change)))
+
+    def test_one_that_would_lock_us_out_is_never_accepted(self):
+        self.deployment.options.accept = {"foreign-snapshot"}
+        with self.refuses("none of this cluster's management tokens"):
+            self.check(self.write(token="theirs"))
+
+
+class LocalShell:
+    """Runs commands on this machine."""
+
+    name = "here"
+    python = shlex.quote(sys.executable)
+
+    def run(self, command, data=b""):
+        result = subprocess.run(["/bin/sh", "-c", command], input=data, capture_output=True, check=False)
+        return machines.CommandResult(result.returncode, result.stdout.decode(), result.stderr.decode())
+
+
+class Relaying(Case):
+    """The relay's source goes through a shell, as it does to a server."""
+
+    def connect(self, address="127.0.0.1", api="http://127.0.0.1:1"):
+        agent = {"unit": "none", "bundle": "none", "key_in_bundle": "", "data_dir": str(self.directory)}
+        agent.update(address=address, api=api)
+        return relay_client.Relay("here", machines.ShellMachine(LocalShell()), agent, {}, Options())
+
+    def test_it_finds_the_data_and_writes_the_peers(self):
+        self.assertFalse(self.connect().lock_and_inspect().has_data)
+        (self.directory / "raft").mkdir()
+        (self.directory / "raft/raft.db").touch()
+        (self.directory / "node-id").write_text("1234\n")
+        inspection = self.connect().lock_and_inspect()
+        self.assertEqual((inspection.has_data, inspection.node_id), (True, "1234"))
+        self.connect().write_peers("1234", "10.0.0.1:8300")
+        peers = json.loads((self.directory / "raft/peers.json").read_text())
+        self.assertEqual(peers, [{"id": "1234", "address": "10.0.0.1:8300", "non_voter": False}])
+
+    def test_a_machine_without_the_address_is_refused(self):
+        with self.refuses("doesn't have the address 192.0.2.1"):
+            self.connect("192.0.2.1").lock_and_inspect()
+
+    def test_it_and_the_direct_connection_give_the_same_answers(self):
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_PUT(self):
+                body = self.rfile.read(int(self.headers["Content-Length"])).decode()
+                self.send_response(200)
+                self.end_headers()
+                self.wfile.write(json.dumps([{"Token": self.headers["X-Consul-Token"], "Body": body, "X": 1}]).encode())
+
+            def log_message(self, *_):
+                pass
+
+        server = http.server.HTTPServer(("127.0.0.1", 0), Handler)
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        url, upload = f"http://127.0.0.1:{server.server_port}", self.directory / "upload"
+        upload.write_text("data")
+        requests = [call("PUT", "kv/a", body=1, token="t", fields=("Token", "Body"))]
+        requests.append(call("PUT", "snapshot", upload=str(upload), token="", fields=("Body",)))
+        expected = [Response(200, [{"Token": "t", "Body": "1"}]), Response(200, [{"Body": "data"}])]
+        self.assertEqual(self.connect(api=url).send(requests), expected)
+        self.assertEqual(DirectTransport(url, "", "dc1").send(requests), expected)
+        self.assertEqual(self.connect().send(requests)[1].status, 0)
+
+    def test_no_token_goes_over_plain_http_to_another_machine(self):
+        with self.refuses("without encryption"):
+            DirectTransport("http://192.0.2.1:8500", "", "dc1")
+
+
+class LargeState(unittest.TestCase):
+    def test_the_state_of_20_000_hosts_survives_the_kv_store_in_parts(self):
+        state = DeploymentState()
+        for number in range(20_000):
+            name, address = f"web{number}", f"10.1.{number // 250}.{number % 250}"
+            record = HostRecord("dc1", name, f"client {name} {address}", "client", name, address, machine=name)
+            record.hash, record.agent_token = fingerprint(number), acl.derive_accessor(name)
+            state["dc1"].hosts[record.id] = record
+            state["dc1"].secrets[f"hosts/dc1/{name}.pem"] = SecretHistory([fingerprint(name)])
+        story = Story(FIXTURES)
+        story.deploy(new_cluster=True)
+        environment = mock.Mock(inventory=set(story.world.inventory), limit=None, machines=story.world)
+        run = Deployment(story.load(commits.BASE), Options(secrets=str(FIXTURES / "secrets0")), environment)
+        api = run.api_of(run.contract.hosts["dc1/server1"])
+        store = KvStore(api, "large", "key", Options())
+        store.lock(run.lock_holder, "server1")
+        store.save(state.encode())
+        self.assertGreater(len(state.encode()), 2 * PART_LENGTH)
+        self.assertEqual(DeploymentState.decode(store.load(store.read_head())), state)
+        with self.assertRaisesRegex(errors.DeployError, "wasn't written by ConsulGen with these secrets"):
+            KvStore(api, "large", "another key", Options()).load(store.read_head())

@@ -65,7 +65,7 @@ class World(Clock):
         self.datacenters: dict[str, Datacenter] = {}
         self.inventory: dict[str, str] = {}  # the machine of each Ansible name
         self.fails_snapshots = False
-        self.harmed: list[Agent] = []  # that worked before this run gave them a bad change
+        self.harmed: list[Agent] = []  # that worked before this run, or an earlier try, gave them a bad change
         self.before_step: Callable[[str], None] = lambda title: None
         self._bundle: Bundle | None = None
         self._primaries: dict[str, str] = {}
@@ -141,8 +141,9 @@ class World(Clock):
 
     def run(self, bundle: Bundle, options: Options, limit: set[str] | None = None, killed_after: int = -1) -> Outcomes:
         """limit: names of hosts. killed_after: a number of commands on machines."""
+        is_retry = bundle is self._bundle and limit is None
         self.use(bundle)
-        self.harmed = []
+        self.harmed = self.harmed if is_retry else []
         self.command = options.command
         self._commands_left = killed_after
         outcomes = Outcomes()

@@ -45,6 +45,53 @@ public class BackupConsumerTests
         );
     }
 
+    [ConsumerFact("gzip")]
+    public void a_new_cluster_deletes_no_backup_of_an_earlier_one()
+    {
+        using var host = new Host(keep: 1);
+        foreach (var (second, origin) in new[] { (1, "aaaaaaaa"), (2, "bbbbbbbb"), (3, "bbbbbbbb") })
+        {
+            host.At(second);
+            Assert.Equal(0, host.Run("origin=" + origin).ExitCode);
+        }
+
+        Assert.Equal(
+            [
+                "dc1-20300101T000001Z-server1.aaaaaaaa.snap",
+                "dc1-20300101T000003Z-server1.bbbbbbbb.snap",
+                "not-ours.snap",
+            ],
+            host.Snapshots
+        );
+    }
+
+    [Fact]
+    public void the_command_after_a_snapshot_gets_its_path_without_a_shell_or_the_token()
+    {
+        const string After = """[consul, upload, "from=${file}", "$HOME; it's", "${node_name}"]""";
+        using var host = new Host(keep: 1, tokens: true, After);
+        host.At(1);
+
+        Assert.Equal(0, host.Run().ExitCode);
+
+        Assert.Matches(@"\nupload from=/\S+/dc1-20300101T000001Z-server1.snap \$HOME; it's server1\n", host.Calls);
+        Assert.DoesNotContain(Host.Token, host.Calls, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void a_failed_command_after_a_snapshot_fails_the_backup()
+    {
+        using var host = new Host(keep: 1, after: "[sh, -c, exit 7]");
+        host.At(1);
+
+        var ran = host.Run();
+
+        Assert.Equal(1, ran.ExitCode);
+        Assert.Contains("backup.after failed with the exit code 7", ran.Error, StringComparison.Ordinal);
+        Assert.Equal(["dc1-20300101T000001Z-server1.snap", "not-ours.snap"], host.Snapshots);
+        Assert.Throws<FileNotFoundException>(() => host.Metric);
+    }
+
     [Fact]
     public void a_follower_saves_nothing_and_succeeds()
     {
@@ -184,7 +231,7 @@ public class BackupConsumerTests
         private readonly ScratchDirectory _directory = new();
         private readonly string _script;
 
-        public Host(int keep, bool tokens = false)
+        public Host(int keep, bool tokens = false, string after = "null")
         {
             var token = tokens ? $", token_file: {TokenFile}" : "";
             var bundle = Inputs.Build(
@@ -192,7 +239,7 @@ public class BackupConsumerTests
                 consulgen: 1
                 consul: { version: 1.10.11, binary: {{_directory["bin/consul"]}} }
                 agent: { data_dir: /opt/consul }
-                backup: { keep: {{keep}}, dir: {{_directory["snapshots"]}}, textfile_dir: {{_directory[
+                backup: { after: {{after}}, keep: {{keep}}, dir: {{_directory["snapshots"]}}, textfile_dir: {{_directory[
                     "text"
                 ]}}{{token}} }
                 datacenters: { dc1: { servers: { hosts: { server1: { address: 10.0.0.1 } } } } }
@@ -220,7 +267,9 @@ public class BackupConsumerTests
                             echo "$first_error" >&2
                             exit 1
                         fi
-                        printf 'state' >"$last"; [ "${save-}" != fail ] ;;
+                        printf 'state' >"$last"
+                        [ -z "${origin-}" ] || echo "consulgen-origin dc1 $origin prod" | gzip >"$last"
+                        [ "${save-}" != fail ] ;;
                     *inspect*) [ "${inspect-}" != fail ] && cat "$last" ;;
                 esac
                 """

@@ -64,12 +64,8 @@ public sealed class UpgradeRiskTests
     }
 
     [Fact]
-    public void an_inventory_without_a_version_does_not_say_what_runs()
-    {
-        var plan = RiskPage.Plan(Inventory(null), Inventory("1.8.4"));
-
-        Assert.DoesNotContain(plan.Risks, d => d.Rule == "version-downgraded");
-    }
+    public void an_inventory_without_a_version_has_deployed_the_default_one() =>
+        Assert.Equal(Severity.Error, Only("version-downgraded", Inventory(null), Inventory("1.8.4")).Severity);
 
     [Theory]
     [InlineData("1.8.19", "1.8.4")]

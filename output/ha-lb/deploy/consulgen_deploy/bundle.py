@@ -23,6 +23,7 @@ class HostSettings:
 
     unit: str
     service_manager: str
+    binary: str  # its path
     install: str  # download, local or external
     checksums: dict[str, str]  # of Consul's zip file, by architecture
     data_dir: str
@@ -30,9 +31,11 @@ class HostSettings:
     rpc_tls: dict[str, str]  # ca, cert, key and server_name, if the agent uses TLS for its servers
     ca_file: str
     agent_token: str  # its reference
+    recovery_token: str  # its reference
     takes_initial_token: bool
     backup_dir: str  # empty without backups
     firewall: str  # its tool
+    apps: list[str]  # their names
     sources: dict[str, str]  # the reference of each secret, by its path in the archive for install.sh
 
     @property
@@ -55,6 +58,7 @@ class HostSettings:
         return cls(
             unit=get("unit"),
             service_manager=get("service_manager"),
+            binary=get("binary"),
             install=get("install"),
             checksums=dict(get_pairs("sha256")),
             data_dir=get("data_dir"),
@@ -62,9 +66,11 @@ class HostSettings:
             rpc_tls={name: get(f"rpc_{name}") for name in ("ca", "cert", "key", "server_name") if get(f"rpc_{name}")},
             ca_file=get("ca_file"),
             agent_token=get("agent_token"),
+            recovery_token=get("recovery_token"),
             takes_initial_token=bool(get("initial_token_key")),
             backup_dir=get("backup_dir") if get("backup") else "",
             firewall=get("firewall"),
+            apps=sorted({name for name, _ in get_pairs("app_file")}),
             sources={target: reference for reference, target in get_pairs("source")},
         )
 

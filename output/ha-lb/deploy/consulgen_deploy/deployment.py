@@ -15,9 +15,9 @@ from .errors import ApiError, DeployError, TimedOut
 from .hosts.installer import Report
 from .hosts.machines import Machine, Machines, match_machines
 from .hosts.relay_client import Inspection, Relay, create_lock_holder
-from .observations import AgentStatus, DatacenterStatus
+from .observations import AgentStatus, DatacenterStatus, Recovery, Snapshot
 from .operator import Operator, Result
-from .options import Options
+from .options import DATA_LOST, Options
 from .secrets import Decrypt, Secrets
 from .state import DeploymentState, HostRecord, to_json
 from .stores import StateStore
@@ -51,6 +51,7 @@ class Progress:
     removed: list[HostRecord] = field(default_factory=list)
     consul_changes: int = 0
     repaired: set[str] = field(default_factory=set)  # datacenters that had no leader, and have one now
+    must_restart: set[str] = field(default_factory=set)  # servers that have run since before a restore
     snapshots: dict[str, str] = field(default_factory=dict)  # "PATH on HOST", by datacenter
     waiting_auth_methods: set[tuple[str, str]] = field(default_factory=set)  # the datacenter and the name
 
@@ -92,6 +93,8 @@ class Deployment:
         self.unmarked_states: set[str] = set()  # primary datacenters whose KV store doesn't say that there is one
         self._saved: dict[str, str] = {}
         self.differences = 0  # that a run with --check has found
+        self.recoveries: list[Recovery] = []  # for the command recover
+        self.snapshot: Snapshot | None = None  # for the command restore
 
         self.progress = Progress()
         self.result = Result()
@@ -123,6 +126,9 @@ class Deployment:
     def login_of(self, datacenter: str) -> Login:
         return self._logins[self.contract.cluster_of(datacenter)]
 
+    def is_restoring(self, datacenter: str) -> bool:
+        return self.snapshot is not None and self.snapshot.datacenter == datacenter
+
     def hide_secrets(self, text: str) -> str:
         for secrets in self._secrets.values():
             for value in secrets.values:
@@ -138,7 +144,7 @@ class Deployment:
         if host.key in self.relays:
             return self.relays[host.key]
         settings = self.settings_of(host)
-        agent = {"unit": settings.unit, "data_dir": settings.data_dir, **settings.api}
+        agent = {"unit": settings.unit, "binary": settings.binary, "data_dir": settings.data_dir, **settings.api}
         return self.create_relay(host, self.machine_of(host), agent)
 
     def create_relay(self, host: Host | HostRecord, machine: Machine, agent: dict[str, str]) -> Relay:
@@ -194,6 +200,13 @@ class Deployment:
     def show_consul_change(self, datacenter: str, text: str, count: int = 1) -> None:
         self.progress.consul_changes += count
         self.show(f"{datacenter}: {text}")
+
+    def confirm_loss(self, text: str) -> None:
+        """Shows what may be lost. Raises DeployError unless a person confirms it, or an option has."""
+        if not self.options.asks and DATA_LOST not in self.options.accept:
+            raise DeployError(f"{text}\nTo go on, add {self.options.spell_accept(DATA_LOST)}.")
+        if not self.environment.operator.confirm(text):
+            raise DeployError("You didn't confirm it.")
 
     def wait_until(self, goal: str, find_obstacles: Callable[[], list[str]], seconds: float = 0) -> None:
         """Calls find_obstacles until it returns nothing. Its sentences, or its ApiError, say what is missing.

@@ -9,21 +9,20 @@ from .deployment import Deployment, Environment
 from .errors import DeployError
 from .operator import Result
 from .options import Options
-from .phases import DEPLOY, DESTROY, STATUS, Workflow
+from .phases import CHECK_SNAPSHOT, DEPLOY, DESTROY, LIST_BACKUPS, RECOVER, RESTORE, STATUS, Workflow
 from .phases.connect import unlock
 from .phases.step import Phase
 from .preview import confirm
 from .summary import summarize
 
-COMMANDS = {"deploy": DEPLOY, "status": STATUS, "destroy": DESTROY}
+COMMANDS = {"deploy": DEPLOY, "status": STATUS, "recover": RECOVER, "restore": RESTORE, "destroy": DESTROY}
 
 
 def run_command(bundle: Bundle, options: Options, environment: Environment) -> Result:
     try:
-        if options.command not in COMMANDS:
-            raise DeployError(f"consulgen_command must be one of {', '.join(COMMANDS)}, not {options.command}.")
-        options.is_check |= options.command == "status"
-        result = run_workflow(Deployment(bundle, options, environment), COMMANDS[options.command])
+        workflow = choose_workflow(options)
+        options.is_check |= not workflow.change
+        result = run_workflow(Deployment(bundle, options, environment), workflow)
     except DeployError as error:
         result = Result(errors=[str(error)], summary="failed. Nothing was changed.")
     result.summary = f"{bundle.contract.name}: {result.summary}"
@@ -31,8 +30,17 @@ def run_command(bundle: Bundle, options: Options, environment: Environment) -> R
     return result
 
 
+def choose_workflow(options: Options) -> Workflow:
+    if options.command not in COMMANDS:
+        raise DeployError(f"consulgen_command must be one of {', '.join(COMMANDS)}, not {options.command}.")
+    if options.command == "restore" and (options.list or options.is_check):
+        return LIST_BACKUPS if options.list else CHECK_SNAPSHOT
+    return COMMANDS[options.command]
+
+
 def run_workflow(run: Deployment, workflow: Workflow) -> Result:
     is_confirmed = is_complete = False
+    deploys = workflow in (DEPLOY, RESTORE)
     try:
         run_phases(run, workflow.inspect)
         is_confirmed = confirm(run, workflow.change) if workflow is DEPLOY else not run.options.is_check
@@ -41,7 +49,7 @@ def run_workflow(run: Deployment, workflow: Workflow) -> Result:
             is_complete = True
     except DeployError as error:
         run.result.errors.insert(0, str(error))
-        if is_confirmed and workflow is DEPLOY:
+        if is_confirmed and deploys:
             # The state has all that safety needs before each change. This adds what the run has learned since.
             with contextlib.suppress(DeployError):
                 run.options.timeout = 1
@@ -49,7 +57,10 @@ def run_workflow(run: Deployment, workflow: Workflow) -> Result:
     finally:
         unlock(run)
     result = run.result
-    result.summary = summarize(run, is_complete) if workflow is DEPLOY else result.summary or "failed."
+    if deploys:
+        result.summary = summarize(run, is_complete)
+    elif not result.summary:
+        result.summary = "failed." if run.progress.has_started else "Nothing was changed."
     result.changed_machines += [run.machine_names[key] for key in sorted(run.progress.changed)]
     for texts in (result.errors, result.notes, result.pending):
         texts[:] = [run.hide_secrets(text) for text in dict.fromkeys(texts)]

@@ -2,8 +2,6 @@
 
 from collections.abc import Iterable
 
-RECOVERY_GUIDE = "docs/recover.md of ConsulGen"
-
 
 class DeployError(Exception):
     """Stops the run. The message begins with the host or datacenter, then has the cause, and then the way out."""

@@ -18,7 +18,7 @@ from .state import Attempt
 
 Check = dict[str, Any]  # of /v1/health/node
 
-CHECK_FIELDS = ("CheckID", "Name", "Status", "ServiceName", "Output", "Type")
+CHECK_FIELDS = ("CheckID", "Name", "Status", "ServiceName", "Output", "Type", "CreateIndex")
 
 
 def note_health(run: Deployment, datacenter: str, hosts: list[Host]) -> dict[Host, Attempt]:
@@ -30,6 +30,7 @@ def note_health(run: Deployment, datacenter: str, hosts: list[Host]) -> dict[Hos
     for host, checks in zip(hosts, bodies):
         services = set(host.services) - set(status.list_missing_services(host))
         attempts[host] = Attempt(is_alive(status.members, host.node), list_healthy(checks or [], services))
+        attempts[host].checks_index = max((check["CreateIndex"] for check in checks or []), default=0)
     return attempts
 
 
@@ -121,20 +122,24 @@ class HealthGate:
         gated = [check for check in critical if attempt and was_healthy(check, attempt)]
         if gated and FAILING_CHECKS not in self._run.options.accept:
             return [describe_check(host, check) for check in gated]
-        # A reload keeps the last status of a check until it has run again, at a random moment of its interval.
-        if self._run.clock.seconds() - self._start < self._count_seconds_to_run(host):
-            return [f"{host.name} hasn't run its changed health checks yet"]
+        # The catalog keeps the last status of a check until it has run again, at a random moment of its interval.
+        has_new_entries = bool(attempt and all(check["CreateIndex"] > attempt.checks_index for check in checks))
+        if self._run.clock.seconds() - self._start < self._count_seconds_to_run(host, has_new_entries):
+            return [f"{host.name} hasn't run its health checks since the change"]
         for check in critical:
             is_new = check["ServiceName"] in list_changed_checks(self._run, host)
             if check in gated or (is_new and check["Output"]):
                 self._run.result.pending.append(f"{describe_check(host, check)}. Start or fix that service.")
         return []
 
-    def _count_seconds_to_run(self, host: Host) -> int:
+    def _count_seconds_to_run(self, host: Host, has_new_entries: bool = False) -> int:
+        """has_new_entries: the agent has left the catalog and come back, so it has nothing from before the change."""
         attempt = self._run.state.find_attempt(host)
         if attempt is None or FAILING_CHECKS in self._run.options.accept:
             return 0
-        names = [name for name in list_changed_checks(self._run, host) if f"service:{name}" in attempt.healthy]
+        is_stale = self._reports[host].action is Action.RESTART and not has_new_entries
+        names = list(host.checks) if is_stale else list_changed_checks(self._run, host)
+        names = [name for name in names if f"service:{name}" in attempt.healthy]
         return max((host.checks[name]["seconds"] for name in names), default=0)
 
     def _find_tls_obstacles(self, host: Host, members: Members) -> list[str]:

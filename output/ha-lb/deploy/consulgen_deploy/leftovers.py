@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from .consul.changes import Change, Verb
 from .consul.members import ALIVE
-from .consul.raft import is_peer
+from .consul.raft import find_ip, is_peer
 from .contract import SERVER, Host
 from .deployment import Deployment
 from .state import HostRecord, identify
@@ -43,14 +43,14 @@ def find_foreign_servers(run: Deployment, datacenter: str, old: list[HostRecord]
     found = {}  # the Raft address, by node name
     for peer in status.peers:
         if peer.is_voter and not any(is_peer(server, peer) for server in known):
-            found[peer.address.rpartition(":")[0].strip("[]") if peer.node == "(unknown)" else peer.node] = peer.address
+            found[find_ip(peer.address) if peer.node == "(unknown)" else peer.node] = peer.address
     names = {server.node.lower() for server in known}
     for name, member in status.members.items():
         if member.is_server and member.status == ALIVE and name not in names:
             host = f"[{member.address}]" if ":" in member.address else member.address
             found.setdefault(member.name, f"{host}:{member.rpc_port}")
     return [
-        HostRecord(datacenter, name, f"foreign {raft}", SERVER, name, raft.rpartition(":")[0].strip("[]"), raft)
+        HostRecord(datacenter, name, f"foreign {raft}", SERVER, name, find_ip(raft), raft)
         for name, raft in found.items()
     ]
 

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 
 from .consul.acl import derive_accessor
 from .consul.members import describe_membership
+from .consul.raft import find_ip
 from .contract import Host, fingerprint
 from .deployment import Deployment
 from .hosts.installer import Action, InstallOptions
@@ -30,7 +31,7 @@ def find_repair(run: Deployment, host: Host) -> Action:
         return Action.NONE
     report = run.reports[host.key]
     agent = run.agents.get(host.key)
-    if agent and agent.error:
+    if (agent and agent.error) or host.key in run.progress.must_restart:
         return Action.RESTART
     # Somebody has removed what overrode the settings, but the agent still runs with it.
     has_right_files = report.action is Action.NONE and not report.unrepairable
@@ -153,5 +154,5 @@ def list_admitted(run: Deployment, host: Host, records: Iterable[HostRecord]) ->
 
 def list_addresses(hosts: Iterable[Host | HostRecord]) -> tuple[str, ...]:
     """Only IP addresses, because a firewall takes no names."""
-    addresses = {address for host in hosts for address in (host.address, host.wan_address)}
+    addresses = {address for host in hosts for address in (host.address, host.wan_address, find_ip(host.raft))}
     return tuple(sorted(address for address in addresses if re.fullmatch(r"[\d.]+|[\da-f]*:[\da-f:.]+", address)))

@@ -8,8 +8,10 @@ from dataclasses import dataclass, field
 from .consul.changes import Change
 from .consul.keyring import Keyring
 from .consul.members import Members
+from .consul.origin import Origin
 from .consul.raft import Peer
 from .contract import Host
+from .state import HostRecord
 
 
 class TokenStatus(enum.Enum):
@@ -46,6 +48,7 @@ class DatacenterStatus:
     changes: list[Change]
     keyring: Keyring  # empty in a secondary datacenter
     ignored_ca_keys: list[str]  # of `connect`, which Consul reads only at its first start
+    origin: Origin | None  # None if the KV store lacks it
 
     def list_missing_services(self, host: Host) -> list[str]:
         return [name for name in host.services if (host.node.lower(), name) not in self.services]
@@ -61,3 +64,24 @@ class DatacenterStatus:
 
     def replace_changes(self, kinds: tuple[str, ...], changes: list[Change]) -> None:
         self.changes = [change for change in self.changes if change.kind not in kinds] + changes
+
+
+@dataclass
+class Recovery:
+    """A datacenter that has lost its quorum."""
+
+    datacenter: str
+    survivors: list[Host]  # reachable servers with their data
+    lost: list[HostRecord]
+    lines: list[str]  # what each server has, for the operator
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    datacenter: str
+    server: Host  # whose API restores it
+    path: str
+    is_local: bool  # The path is on the operator's machine, and not on that server.
+
+    def __str__(self) -> str:
+        return self.path if self.is_local else f"{self.server.name}:{self.path}"

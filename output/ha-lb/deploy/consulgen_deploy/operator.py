@@ -50,6 +50,11 @@ class Operator:
     def confirm_preview(self, preview: dict[str, Any]) -> bool:
         return True
 
+    def confirm(self, text: str) -> bool:
+        """Shows what is about to happen, in several lines."""
+        self._print_line(text)
+        return True
+
     def wants_to_stop(self) -> bool:
         """A run must not go on alone after a CI system has killed ansible-playbook."""
         return os.getppid() != self._parent
@@ -79,6 +84,10 @@ class Launcher(Operator):
 
     def confirm_preview(self, preview: dict[str, Any]) -> bool:
         self._send("preview", **preview)
+        return self._receive_confirmation()
+
+    def confirm(self, text: str) -> bool:
+        self._send("question", text=text)
         return self._receive_confirmation()
 
     def wants_to_stop(self) -> bool:

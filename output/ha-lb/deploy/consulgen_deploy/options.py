@@ -15,6 +15,8 @@ NO_SNAPSHOT = "no-snapshot"
 DATA_LOST = "data-lost"
 STATE_LOST = "state-lost"
 FAILING_CHECKS = "failing-checks"
+FOREIGN_SNAPSHOT = "foreign-snapshot"
+NO_FENCE = "lost-servers-stay-off"
 
 
 @dataclass
@@ -30,8 +32,12 @@ class Options:
     mirror: str = "https://releases.hashicorp.com/consul"
     changed: bool = False  # Skip hosts whose hash is the one in the deployment state.
     api: str = ""  # the URL of `deploy.api`
-    command: str = "deploy"  # or status, or destroy
+    command: str = "deploy"  # see engine.py
     destroy: str = ""  # The cluster's name confirms that command.
+    lost: set[str] = field(default_factory=set)  # for recover: the servers that are gone for good
+    snapshot: str = ""  # for restore: a local file, or a backup. Empty for the newest backup.
+    datacenter: str = ""  # for restore
+    list: bool = False  # for restore: only list the backups
     # What only a launcher such as `consulgen apply` sets:
     launcher: str = ""  # the path of its socket
     asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
@@ -48,6 +54,10 @@ class Options:
 
     def spell_accept(self, risk: str) -> str:
         return self.spell("accept", [risk])
+
+    def spell_command(self, command: str) -> str:
+        """To follow the word "run"."""
+        return f"`consulgen {command}`" if self.launcher else f"the playbook with -e consulgen_command={command}"
 
 
 def parse_options(get_variable: Callable[[str], object]) -> Options:
@@ -100,6 +110,10 @@ PARSERS: dict[str, Callable[[str, object], object]] = {
     "api": parse_text,
     "command": parse_text,
     "destroy": parse_text,
+    "lost": parse_names,
+    "snapshot": parse_text,
+    "datacenter": parse_text,
+    "list": parse_flag,
     "launcher": parse_text,
     "asks": parse_flag,
 }

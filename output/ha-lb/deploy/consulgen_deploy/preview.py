@@ -10,10 +10,11 @@ from .differences import lacks_backup, list_differences, list_unstarted
 from .errors import DeployError, count
 from .hosts.installer import Action
 from .leftovers import list_leftovers
+from .lost import list_hosts_with_wrong_fences
 from .needs import compute_hash, find_action, is_new, is_unproven
 from .phases import survey
 from .phases.leaderless import is_leaderless, starts_empty
-from .phases.step import Phase
+from .phases.step import Phase, list_titles
 
 
 def confirm(run: Deployment, phases: list[Phase]) -> bool:
@@ -35,7 +36,6 @@ def confirm(run: Deployment, phases: list[Phase]) -> bool:
 
 def create_preview(run: Deployment, phases: list[Phase]) -> dict[str, Any]:
     hosts = [host for host in run.hosts if find_action(run, host) is not Action.NONE]
-    steps = (step.title for phase in phases for step in phase(run))
     leftovers = list_leftovers(run)
     return {
         "compared": len(run.reports),
@@ -43,7 +43,7 @@ def create_preview(run: Deployment, phases: list[Phase]) -> dict[str, Any]:
         "source": run.state.source,
         "hosts": [describe_host(run, host) for host in hosts],
         "differences": list_all_differences(run) + [leftover.description for leftover in leftovers],
-        "steps": list(dict.fromkeys(title for title in steps if title)),
+        "steps": list_titles(run, phases),
         "prune": list(dict.fromkeys(leftover.name for leftover in leftovers if leftover.needs_confirmation)),
         "new_datacenters": [name for name in run.datacenters if is_leaderless(run, name) and starts_empty(run, name)],
     }
@@ -75,6 +75,9 @@ def list_all_differences(run: Deployment) -> list[str]:
         differences += [f"{host.name}: {text}" for text in run.reports[host.key].unrepairable]
         if is_unproven(run, host):
             differences.append(f"{host.name} hasn't passed the health gate of its last change")
+    differences += [
+        f"{host.name} needs other fences against lost servers" for host in list_hosts_with_wrong_fences(run)
+    ]
     return differences + list_unstarted(run)
 
 

@@ -28,7 +28,7 @@ def has_data(run: Deployment, server: Host) -> bool:
     """Whether its machine has the data that it had before. Another node ID means that it has started empty since."""
     inspection = run.inspections.get(server.key)
     report = run.reports.get(server.key)
-    if inspection is None or not inspection.has_data or (report and report.occupant):
+    if inspection is None or not inspection.has_data or (report and report.occupant) or run.state.is_lost(server):
         return False
     record = run.state.find_record(server)
     return record is None or not record.node_id or inspection.node_id in ("", record.node_id)

@@ -12,7 +12,7 @@ from .contract import Host
 from .deployment import Deployment
 from .errors import ApiError, DeployError, Unreachable
 from .health import HealthGate, note_health
-from .hosts.installer import Action, InstallOptions, Report, pack_host, pack_old_host, run_installer
+from .hosts.installer import Action, InstallOptions, Report, pack_host, pack_old_host, pack_settings, run_installer
 from .leftovers import list_machine_names
 from .needs import compute_hash, create_install_options, find_repair, is_started_by_us, list_management_tokens
 from .options import FAILING_CHECKS
@@ -26,6 +26,11 @@ def run_on_host(run: Deployment, host: Host, arguments: list[str], with_initial_
     """Runs install.sh with the host's files and secrets. Raises DeployError."""
     files = pack_host(run.bundle, host, run.secrets_of(host.datacenter), with_initial_token)
     return run_installer(run.machine_of(host), host.name, arguments, files)
+
+
+def run_without_files(run: Deployment, host: Host, arguments: list[str]) -> Report:
+    """Runs a subcommand of install.sh that installs nothing. Raises DeployError."""
+    return run_installer(run.machine_of(host), host.name, arguments, pack_settings(run.bundle, host))
 
 
 def run_on_old_host(run: Deployment, record: HostRecord, arguments: list[str]) -> tuple[str, Report] | None:
@@ -105,6 +110,7 @@ def apply_files(run: Deployment, options: dict[Host, InstallOptions]) -> tuple[d
         else:
             reports[host] = outcome
             run.progress.applied.add(host.key)
+            run.progress.must_restart.discard(host.key)
             record = run.state.find_record(host)
             if options[host].with_initial_token:
                 run.progress.with_initial_token.add(host.key)

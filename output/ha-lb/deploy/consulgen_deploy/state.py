@@ -31,6 +31,7 @@ class HostRecord:
     machine: str = ""  # its name in the Ansible inventory. Empty for a server that ConsulGen didn't install.
     node_id: str = ""  # of a server that had data
     initial_token: str = ""  # the accessor ID of the management token with which the running server was started
+    fenced: list[str] = field(default_factory=list)  # the addresses of lost servers that it can't talk to
     # What it had when it last passed its health gate:
     hash: str = ""  # of its files and secrets
     unit: str = ""
@@ -69,6 +70,7 @@ class Attempt:
     was_member: bool
     healthy: list[str]  # what was healthy before: see health.list_healthy
     is_rolled_back: bool = False
+    checks_index: int = 0  # the Raft index at which the catalog got the last of its health checks
 
 
 @dataclass
@@ -94,11 +96,15 @@ class DatacenterState:
     services: dict[str, Any] = field(default_factory=dict)  # external ones, by HOST/ID
     autopilot: list[str] = field(default_factory=list)  # the keys that were written
     pruned: list[str] = field(default_factory=list)  # names of what earlier runs have removed
+    lost: dict[str, HostRecord] = field(default_factory=dict)  # servers whose data must never come back, by ID
+    unfinished: str = ""  # the command recover or restore, while a deployment must not take its place
+    origin: str = ""  # the ID of the datacenter's data: see consul/origin.py
 
     @classmethod
     def from_json(cls, data: dict[str, Any]) -> DatacenterState:
         state = cls(**data)
         state.hosts = {name: HostRecord(**item) for name, item in data["hosts"].items()}
+        state.lost = {name: HostRecord(**item) for name, item in data["lost"].items()}
         state.attempts = {name: Attempt(**item) for name, item in data["attempts"].items()}
         state.secrets = {name: SecretHistory(**item) for name, item in data["secrets"].items()}
         return state
@@ -123,6 +129,15 @@ class DeploymentState:
 
     def find_attempt(self, host: Host) -> Attempt | None:
         return self[host.datacenter].attempts.get(identify(host))
+
+    def is_lost(self, server: Host | HostRecord) -> bool:
+        return identify(server) in self[server.datacenter].lost
+
+    def mark_as_lost(self, record: HostRecord) -> None:
+        """From now on, it counts as a server that never had data."""
+        record.node_id = ""
+        self[record.datacenter].lost[record.id] = record
+        self[record.datacenter].attempts.pop(record.id, None)
 
     def merge(self, copy: DeploymentState, ignored: set[str]) -> None:
         """Takes what is newer in the copy, except for the ignored datacenters."""

@@ -67,12 +67,12 @@ def list_backups(run: Deployment, datacenter: str, with_copies: bool = False) ->
 
 
 def format_backups(run: Deployment, backups: list[Backup]) -> list[str]:
-    lines = [f"{'TIME (UTC)':<19}  {'SIZE':>9}  {'CLUSTER':<18}  NAME"]
+    lines = [f"{'TIME (UTC)':<19}  {'SIZE':>9}  {'CLUSTER':<19}  NAME"]
     for backup in backups:
         is_current = backup.origin == run.state[backup.server.datacenter].origin
         cluster = f"{backup.origin} ({'deployed' if is_current else 'other'})" if backup.origin else "-"
         size = f"{backup.size / 1e6:.1f} MB" if backup.size >= 1e6 else f"{backup.size / 1e3:.1f} kB"
-        lines.append(f"{backup.written_at}  {size:>9}  {cluster:<18}  {backup.server.name}:{backup.path}")
+        lines.append(f"{backup.written_at}  {size:>9}  {cluster:<19}  {backup.server.name}:{backup.path}")
     return lines
 
 

@@ -106,7 +106,7 @@ class SaveStaleSnapshots(Step):
             request = call("GET", "snapshot?stale", snapshot_name=name_copy(run, server))
             [response] = run.api_of(server).send(request)
             if response.ok:
-                run.show(f"{server.name}: saved a snapshot as {response.body}")
+                run.result.notes.append(f"A snapshot from before the recovery is {server.name}:{response.body}")
 
         run.for_each(self.recovery.survivors, save)
 
@@ -163,7 +163,8 @@ class Elect(Step):
         if not leader.ok or leader.body != server.raft:  # An earlier run can have got this far.
             node_id = run.inspections[server.key].node_id or record_host(run, server).node_id
             run_without_files(run, server, ["stop"])
-            run.show(f"{server.name}: copied its data to {relay.copy_data(name_copy(run, server))}")
+            copy = relay.copy_data(name_copy(run, server))
+            run.result.notes.append(f"The Raft data from before the recovery is in {server.name}:{copy}")
             relay.write_peers(node_id, server.raft)
             run_without_files(run, server, ["start"])
             run.progress.changed.add(server.key)

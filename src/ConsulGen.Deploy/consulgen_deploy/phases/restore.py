@@ -46,6 +46,8 @@ def decide(run: Deployment, snapshot: Snapshot) -> Iterator[Step]:
         yield JoinClients(datacenter)
     if not run.progress.with_initial_token and datacenter in run.statuses:
         yield TakeSnapshot(datacenter, f"{datacenter}-before-restore-{state.serial}")
+        if datacenter in run.progress.snapshots:
+            run.result.notes.append(f"The data from before the restore is in {run.progress.snapshots[datacenter]}.")
     yield RestoreSnapshot(snapshot)
     yield from fences.decide(run)
 

@@ -21,6 +21,7 @@ class Request:
     token: str | None = None  # None for the management token
     fields: tuple[str, ...] = ()  # If the answer is a list, its items keep only these keys.
     snapshot_name: str = ""  # The answer is saved under this name, and the body is its path.
+    upload: str = ""  # a file on the agent's machine, to send in place of the body
 
 
 def call(method: str, path: str, *parts: str, **options: Any) -> Request:
@@ -69,6 +70,12 @@ class Api:
     @property
     def transport(self) -> Transport:
         return self._transports[0]
+
+    def add(self, transport: Transport) -> None:
+        self._transports.append(transport)
+
+    def remove(self, transport: Transport) -> None:
+        self._transports = [other for other in self._transports if other is not transport]
 
     def prefer(self, transport: Transport) -> None:
         self._transports.sort(key=lambda other: other is not transport)

@@ -34,6 +34,11 @@ def compute_quorum(voters: int) -> int:
     return voters // 2 + 1
 
 
+def find_ip(raft_address: str) -> str:
+    """Of ADDRESS:PORT."""
+    return raft_address.rpartition(":")[0].strip("[]")
+
+
 def parse_peers(configuration: dict[str, Any], health: dict[str, Any] | None = None) -> list[Peer]:
     verdicts = {server["Address"]: server for server in (health or {}).get("Servers") or []}
     peers = []

@@ -86,6 +86,7 @@ class Report:
         self.has_backup = "has_backup" in values
         self.is_backup_unproven = "backup" in values
         self.foreign_files = values.get("foreign", [])
+        self.fenced = sorted(values.get("fence", []))  # the addresses that the agent can't talk to
         # What differs:
         self.changed_files = values.get("change", [])
         self.removed_files = values.get("remove", [])
@@ -100,6 +101,14 @@ class Report:
         self.apps_without_user = values.get("app_without_user", [])
         self.old_files_archive = get("old_files")
         self.moved_data = get("data_moved")
+
+    def anticipate_reset(self) -> None:
+        """Makes it the report of the host after `install.sh reset`."""
+        self.action = Action.START
+        self.has_data = self.lost_data = self.is_takeover = False
+        self.running_version = ""
+        self.known_members = []
+        self.problems = ["it was lost, and starts without its old data"]
 
 
 def pack_host(bundle: Bundle, host: Host, secrets: Secrets, with_initial_token: bool) -> dict[str, bytes]:
@@ -116,6 +125,11 @@ def pack_host(bundle: Bundle, host: Host, secrets: Secrets, with_initial_token: 
         origin["cluster_id"] = secrets.cluster_id
     files["secrets.conf"] = format_settings(origin)
     return files
+
+
+def pack_settings(bundle: Bundle, host: Host) -> dict[str, bytes]:
+    """For the subcommands that install nothing."""
+    return {"install.sh": INSTALL_SCRIPT.read_bytes(), "install.conf": bundle.read_host_files(host)["install.conf"]}
 
 
 def pack_old_host(bundle_name: str, record: HostRecord, is_reused: bool) -> dict[str, bytes]:

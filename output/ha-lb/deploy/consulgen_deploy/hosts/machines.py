@@ -17,6 +17,7 @@ from typing import Any, NamedTuple, Protocol, TypeVar
 from ..contract import Contract, Host
 from ..errors import DeployError, list_names
 from .relay import mask
+from .relay_data import DATA_OPERATIONS
 
 Item = TypeVar("Item")
 Outcome = TypeVar("Outcome")
@@ -39,6 +40,9 @@ class Machine(Protocol):
 
     def copy_binary(self, source: Path, checksum: str, destination: str) -> None:
         """Raises DeployError unless the copy has this SHA-256."""
+
+    def copy_snapshot(self, source: Path, destination: str) -> None:
+        """Only root can read the copy. Raises DeployError."""
 
 
 class Machines(Protocol):
@@ -94,9 +98,19 @@ install -d -m 0700 /var/lib/consulgen
 echo "$2" >>/var/lib/consulgen/programs
 """
 
+COPY_SNAPSHOT = 'umask 077 && mkdir -p "${2%/*}" && cp "$1" "$2"'
+
 # Red Hat Enterprise Linux 8 has only platform-python.
 FIND_PYTHON = "$(command -v python3 || command -v /usr/libexec/platform-python || echo python3)"
-START_RELAY = "import json, sys; request = json.load(sys.stdin); exec(request['code']); main(request)"
+START_RELAY = """
+import json, sys, types
+request = json.load(sys.stdin)
+sys.modules["hosts"] = types.ModuleType("hosts")
+for name, code in request["modules"]:
+    module = sys.modules["hosts." + name] = types.ModuleType("hosts." + name)
+    exec(code, vars(module))
+sys.modules["hosts.relay"].main(request)
+"""
 
 
 class ShellMachine:
@@ -108,9 +122,11 @@ class ShellMachine:
 
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
         name, key = self._shell.name, os.urandom(32).hex()
-        code = Path(__file__).with_name("relay.py").read_text("utf-8")
+        needs_data = any(request["operation"] == operation.__name__ for operation in DATA_OPERATIONS)
+        names = ["relay", "relay_data"] if needs_data else ["relay"]
+        modules = [(module, Path(__file__).with_name(f"{module}.py").read_text("utf-8")) for module in names]
         command = f"{self._shell.python or FIND_PYTHON} -I -c {shlex.quote(START_RELAY)}"
-        result = self._shell.run(command, json.dumps({**request, "code": code, "mask_key": key}).encode())
+        result = self._shell.run(command, json.dumps({**request, "modules": modules, "mask_key": key}).encode())
         if result.exit_code == NOT_FOUND:
             raise NoPython(f"{name}: Python 3 is missing. Install it, or set ansible_python_interpreter to its path.")
         if result.exit_code != 0:
@@ -120,11 +136,17 @@ class ShellMachine:
         return answer
 
     def copy_binary(self, source: Path, checksum: str, destination: str) -> None:
+        self._copy(COPY_BINARY, source, destination, checksum)
+
+    def copy_snapshot(self, source: Path, destination: str) -> None:
+        self._copy(COPY_SNAPSHOT, source, destination)
+
+    def _copy(self, script: str, source: Path, destination: str, *arguments: str) -> None:
         with self._shell.upload(source) as uploaded:
-            result = self._shell.run(shlex.join(["sh", "-c", COPY_BINARY, "sh", uploaded, destination, checksum]))
+            result = self._shell.run(shlex.join(["sh", "-c", script, "sh", uploaded, destination, *arguments]))
         if result.exit_code != 0:
             cause = (result.output + result.error).strip()
-            raise DeployError(f"{self._shell.name}: can't copy Consul to {destination}: {cause}")
+            raise DeployError(f"{self._shell.name}: can't copy {source.name} to {destination}: {cause}")
 
 
 def create_archive(files: dict[str, bytes]) -> bytes:

@@ -15,7 +15,6 @@ import os
 import shutil
 import socket
 import ssl
-import tarfile
 import time
 from typing import Any, Callable, Dict, List, Optional
 
@@ -25,6 +24,7 @@ DIRECTORY = "/var/lib/consulgen"
 LOCK_SECONDS = 30 * 60  # after the holder's last request
 COPIES_KEPT = 3  # of each kind in DIRECTORY/snapshots
 TIMEOUT_SECONDS = 30  # Without a leader, Consul holds a request for about ten.
+UPLOAD_SECONDS = 20 * 60  # Consul answers when it has restored the snapshot.
 RPC_TLS = b"\x03"  # the first byte of a connection that continues with TLS (agent/pool/conn.go of Consul)
 
 
@@ -33,10 +33,13 @@ RPC_TLS = b"\x03"  # the first byte of a connection that continues with TLS (age
 
 def inspect(agent: Json) -> Json:
     raft_directory = agent["data_dir"] + "/raft"
+    times = [os.path.getmtime(path) for path in glob.glob(glob.escape(raft_directory) + "/*.db")]
+    times += [os.path.getmtime(path) for path in glob.glob(glob.escape(raft_directory) + "/wal/*")]
     return {
         "cluster": agent.get("cluster", ""),
         "cluster_id": agent.get("cluster_id", ""),
         "has_data": os.path.isdir(raft_directory) and bool(os.listdir(raft_directory)),
+        "written_at": time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(max(times, default=0))),
         "node_id": read_file(agent, agent["data_dir"] + "/node-id").strip(),
         "state": read_file(agent, "{}/{}.deployment".format(DIRECTORY, agent["bundle"])),
     }
@@ -91,30 +94,12 @@ def probe_tls(_: Json, address: str, tls: Dict[str, str]) -> str:
         return str(error)
 
 
-def copy_data(agent: Json) -> str:
-    """Saves the server's Raft data and node ID in an archive. Returns its path."""
-    part = prepare_copy()
-    with tarfile.open(part, "w") as archive:
-        for name in ("raft", "node-id"):
-            if os.path.exists(os.path.join(agent["data_dir"], name)):
-                archive.add(os.path.join(agent["data_dir"], name), name)
-    return keep_copy(part, agent["unit"] + "-data.tar")
-
-
-def find_backup_age(_: Json, pattern: str) -> Optional[float]:
-    """Seconds since the newest file with this pattern was written. None if there is none."""
-    times = [os.path.getmtime(path) for path in glob.glob(pattern)]
-    return time.time() - max(times) if times else None
-
-
 OPERATIONS: Dict[str, Callable[..., Any]] = {
     "inspect": inspect,
     "read_file": read_file,
     "write_state": write_state,
     "send_all": send_all,
     "probe_tls": probe_tls,
-    "copy_data": copy_data,
-    "find_backup_age": find_backup_age,
 }
 
 
@@ -161,7 +146,13 @@ def await_alert(connection: ssl.SSLSocket) -> str:
 def send(connection: http.client.HTTPConnection, request: Json) -> List[Any]:
     headers = {"X-Consul-Token": request["token"]} if request["token"] else {}
     body = None if request["body"] is None else json.dumps(request["body"])
-    connection.request(request["method"], request["path"], body, headers)
+    if request["upload"]:
+        connection.timeout = UPLOAD_SECONDS
+        headers["Content-Length"] = str(os.path.getsize(request["upload"]))
+        with open(request["upload"], "rb") as file:
+            connection.request(request["method"], request["path"], file, headers)
+    else:
+        connection.request(request["method"], request["path"], body, headers)
     response = connection.getresponse()
     if response.status == 200 and request["snapshot_name"]:
         return [200, save_snapshot(response, request["snapshot_name"])]

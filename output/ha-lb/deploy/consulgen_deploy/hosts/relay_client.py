@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import getpass
-import glob
 import os
 import socket
 import uuid
@@ -25,6 +24,7 @@ class Inspection:
     cluster: str  # the inventory that has installed it. Empty if ConsulGen didn't.
     cluster_id: str  # of the secrets that it has
     has_data: bool  # of Raft
+    written_at: str  # when that data last changed, in UTC
     node_id: str
     state: str  # its copy of the deployment state
 
@@ -48,7 +48,10 @@ class WrongMachine(DeployError):
 
 
 class Relay:
-    """Works on the machine of one agent. Each method is one round trip, and renews the lock."""
+    """Works on the machine of one agent. Each method is one round trip, and renews the lock.
+
+    relay.py and relay_data.py explain the operations.
+    """
 
     def __init__(self, name: str, machine: Machine, agent: dict[str, str], holder: dict[str, Any], options: Options):
         """agent: the settings that count until install.sh has recorded others. holder: empty to ignore the lock."""
@@ -85,14 +88,24 @@ class Relay:
         """Why a new connection to the server at ADDRESS:PORT fails. Empty if it works."""
         return str(self._run("probe_tls", address=address, tls=tls))
 
-    def copy_data(self) -> str:
-        """Returns the path of the copy."""
-        return str(self._run("copy_data"))
+    def copy_data(self, name: str) -> str:
+        """Returns the path of the copy. The server keeps the last three with this name."""
+        return str(self._run("copy_data", name=name))
 
-    def find_backup_age(self, directory: str, datacenter: str) -> float | None:
-        """In seconds. None if the machine has no backup."""
-        age: float | None = self._run("find_backup_age", pattern=f"{glob.escape(directory)}/{datacenter}-*.snap")
-        return age
+    def write_peers(self, node_id: str, address: str) -> None:
+        self._run("write_peers", node_id=node_id, address=address)
+
+    def list_files(self, patterns: list[str]) -> list[list[Any]]:
+        return list(self._run("list_files", patterns=patterns))
+
+    def remove_file(self, path: str) -> None:
+        self._run("remove_file", path=path)
+
+    def search_snapshot(self, path: str, pattern: str) -> dict[str, Any]:
+        return dict(self._run("search_snapshot", path=path, pattern=pattern))
+
+    def try_snapshot(self, path: str, config: dict[str, Any], token: str, paths: list[str]) -> dict[str, Any]:
+        return dict(self._run("try_snapshot", path=path, config=config, token=token, paths=paths))
 
     def _run(self, operation: str, lock_action: str = "keep", **arguments: Any) -> Any:
         request = {"agent": self._agent, "holder": self._holder, "lock_action": lock_action}

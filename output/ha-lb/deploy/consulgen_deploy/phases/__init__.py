@@ -5,20 +5,24 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from . import (
+    backups,
     clients,
     compare,
     connect,
     credentials,
     destroy,
     external_services,
+    fences,
     finish,
     leaders,
     objects,
     prepare,
     prune,
     record,
+    recover,
     refusals,
     removal,
+    restore,
     servers,
     status,
     survey,
@@ -41,13 +45,16 @@ DEPLOY = Workflow(
     ],
     change=[
         record.decide_intent,  # Remember what the run is about to install.
+        fences.decide,  # Move the data of lost servers aside, or keep all agents away from them.
         prepare.decide,  # Copy Consul, and let new hosts through the firewalls.
         credentials.decide_early,  # Install the gossip key, and create tokens before anything needs them.
         leaders.decide_primaries,  # Start datacenters that have no leader.
-        credentials.decide_after_repair,  # The same, for a datacenter that had lost its leader.
+        restore.decide_primary,  # Only for the command restore.
+        credentials.decide_after_repair,  # Create credentials in a datacenter that was started or restored.
         servers.decide_primaries,  # Add, restart and remove servers, one at a time.
         credentials.decide,  # Create what needed a leader, or new servers.
         leaders.decide_secondaries,
+        restore.decide_secondary,
         servers.decide_secondaries,
         objects.decide,  # Write auth methods, configuration entries and autopilot's settings.
         clients.decide,  # Reload agents, and change clients and load balancers, in batches.
@@ -55,11 +62,32 @@ DEPLOY = Workflow(
         removal.decide,  # Remove old clients, load balancers and datacenters.
         record.decide_secrets,  # From here on, the old secrets count as replaced.
         prune.decide,  # Delete old entries, tokens, policies and gossip keys.
+        record.decide_origin,  # Mark the data as this cluster's, for its backups.
         finish.decide,  # Load the final firewall rules, and try a backup.
         verify.decide,  # Ask the hosts and the cluster again.
+        restore.decide_result,
         record.decide_result,
     ],
 )
+
+# A deployment with a snapshot in its middle. Its other phases start empty servers, and repair what the snapshot undoes.
+RESTORE = Workflow(
+    inspect=[
+        connect.decide,
+        restore.decide_checks,  # Choose the snapshot, and check it.
+        survey.decide,
+        compare.decide,
+        refusals.decide,
+        lambda run: [restore.ConfirmRestore(DEPLOY.change)],
+    ],
+    change=DEPLOY.change,
+)
+
+LIST_BACKUPS = Workflow(inspect=[connect.decide_reachable, backups.decide_list], change=[])
+
+CHECK_SNAPSHOT = Workflow(inspect=[connect.decide_reachable, backups.decide_trial], change=[])
+
+RECOVER = Workflow(inspect=[connect.decide_reachable, recover.decide_checks], change=[recover.decide])
 
 STATUS = Workflow(inspect=[connect.decide_reachable, status.decide], change=[])
 

@@ -9,6 +9,7 @@ from ..contract import Host
 from ..deployment import Deployment
 from ..errors import DeployError, Unreachable, count, list_names
 from ..hosts.installer import Report
+from ..lost import list_fenced
 from ..needs import compute_hash, create_install_options
 from ..rollout import run_on_host
 from ..state import HostRecord
@@ -29,7 +30,7 @@ class SkipUnchangedHosts(Step):
             record = run.state.find_record(host)
             if host.key in run.relays or record is None or run.state.find_attempt(host):
                 return False
-            return record.hash == compute_hash(run, host)
+            return record.hash == compute_hash(run, host) and record.fenced == list_fenced(run, host)
 
         registering = {f"{name}/{change.agent}" for name, status in run.statuses.items() for change in status.changes}
         selected = [host for host in run.scope if host.key in registering or not may_skip(host)]
@@ -46,6 +47,8 @@ class CompareHosts(Step):
         for host, outcome in run.for_each(list_hosts_to_compare(run), lambda host: check(run, host, [])).items():
             if isinstance(outcome, Report):
                 run.reports[host.key] = outcome
+                if run.state.is_lost(host):
+                    outcome.anticipate_reset()
             elif not isinstance(outcome, Unreachable) or host.is_server:
                 errors.append(str(outcome))
             elif host.optional:

@@ -10,7 +10,7 @@ from ..consul.direct import DirectTransport
 from ..consul.raft import compute_quorum
 from ..contract import Host
 from ..deployment import Deployment
-from ..errors import RECOVERY_GUIDE, DeployError, Unreachable, list_names
+from ..errors import DeployError, Unreachable, list_names
 from ..hosts.relay_client import Inspection, Relay, WrongMachine
 from ..leftovers import find_old_hosts, list_machine_names
 from ..state import DeploymentState, HostRecord
@@ -56,9 +56,11 @@ class LockServers(Step):
                 elif isinstance(outcome, DeployError):
                     raise outcome
         for datacenter in run.datacenters:
+            connect_datacenter(run, datacenter)
+        for datacenter in run.datacenters:
+            ignore_lost_servers(run, datacenter)
             if self.requires_servers:
                 require_servers(run, datacenter, unreachable)
-            connect_datacenter(run, datacenter)
         run.old_hosts = find_old_hosts(run)
         read_old_servers(run)
         run.old_hosts = find_old_hosts(run)
@@ -97,10 +99,11 @@ def require_servers(run: Deployment, datacenter: str, unreachable: dict[Host, Un
     servers = run.contract.servers_in(datacenter)
     missing = [host for host in servers if host in unreachable]
     causes = "".join(f"{unreachable[host]}\n" for host in missing)
-    if missing and len(servers) - len(missing) < compute_quorum(len(servers)):
+    counting = [host for host in servers if not run.state.is_lost(host)]
+    if missing and len(set(counting) - set(missing)) < compute_quorum(len(counting)):
         raise DeployError(
             f"{causes}Most servers of {datacenter} are unreachable. Bring them back. If they are gone for good, "
-            f"follow {RECOVERY_GUIDE}."
+            f"run {run.options.spell_command('recover')}."
         )
     if any(host in run.scope for host in missing):
         raise DeployError(
@@ -128,6 +131,13 @@ def connect_datacenter(run: Deployment, datacenter: str) -> None:
     other_clusters = set(run.contract.datacenters) - set(cluster.datacenters)
     for host in contacts:
         merge_state(run, run.inspections[host.key].state if host.is_server else "", other_clusters)
+
+
+def ignore_lost_servers(run: Deployment, datacenter: str) -> None:
+    """They can have elected a leader of their own, with other data."""
+    for host in run.contract.servers_in(datacenter):
+        if run.state.is_lost(host) and host.key in run.relays:
+            run.apis[datacenter].remove(run.relays[host.key])
 
 
 def merge_state(run: Deployment, text: str, ignored: set[str]) -> None:

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from ..consul.raft import compute_quorum
 from ..contract import Host
 from ..deployment import Deployment
-from ..errors import RECOVERY_GUIDE, list_names
+from ..errors import list_names
 from ..needs import waits_for_operator
 from ..options import DATA_LOST
 from ..quorum import had_data, has_data, list_expected_voters
@@ -54,11 +54,25 @@ def starts_empty(run: Deployment, datacenter: str) -> bool:
     if list_old_servers_with_data(run, datacenter):
         return False
     has_lost_data = list_lost(run, datacenter) or any(record.node_id for record in old_servers)
-    return not has_lost_data or DATA_LOST in run.options.accept
+    return not has_lost_data or DATA_LOST in run.options.accept or run.is_restoring(datacenter)
+
+
+def has_lost_all_data(run: Deployment, datacenter: str) -> bool:
+    """Servers that start with empty directories at a boot form a new cluster by themselves."""
+    servers = run.contract.servers_in(datacenter)
+    others = [*run.contract.unmanaged_servers_in(datacenter), *list_old_servers_with_data(run, datacenter)]
+    intact = [host for host in servers if has_data(run, host) or host.key not in run.inspections]
+    return bool(list_lost(run, datacenter)) and not intact and not others
 
 
 def find_refusals(run: Deployment, datacenter: str) -> Iterator[str]:
     if not is_leaderless(run, datacenter):
+        if has_lost_all_data(run, datacenter) and DATA_LOST not in run.options.accept:
+            yield (
+                f"{datacenter} runs, but all of its servers have lost their data. If it is on volumes, stop Consul, "
+                f"and mount them. Otherwise run {run.options.spell_command('restore')}. To go on without the data, add "
+                f"{run.options.spell_accept(DATA_LOST)}."
+            )
         return
     servers = run.contract.servers_in(datacenter)
     if not all(host.key in run.reports for host in servers):
@@ -85,7 +99,8 @@ def find_refusals(run: Deployment, datacenter: str) -> Iterator[str]:
 def describe_lost_quorum(run: Deployment, datacenter: str, lost: list[Host], intact: int, expected: int) -> str:
     text = "".join(f"{host.name} had data, but {run.settings_of(host).data_dir} has none now. " for host in lost)
     text += f"{datacenter} has no leader, and only {intact} of {expected} servers have their data, which is no quorum. "
-    text += f"If the data is on volumes, mount them. Otherwise follow {RECOVERY_GUIDE}."
+    text += "If the data is on volumes, mount them. Otherwise run "
+    text += f"{run.options.spell_command('recover' if intact else 'restore')}."
     if intact:
         return text
     options = f"{run.options.spell('new_cluster')} {run.options.spell_accept(DATA_LOST)}"
@@ -96,9 +111,11 @@ def find_missing_confirmation(run: Deployment, datacenter: str) -> Iterator[str]
     servers = run.contract.servers_in(datacenter)
     if not is_leaderless(run, datacenter) or not all(host.key in run.reports for host in servers):
         return
-    if starts_empty(run, datacenter) and (run.is_limited or not run.options.new_cluster):
+    is_confirmed = run.options.new_cluster or run.is_restoring(datacenter)
+    if starts_empty(run, datacenter) and (run.is_limited or not is_confirmed):
         yield (
             f"{datacenter} has no data on {list_names(host.name for host in servers)}. To start a new, empty "
-            f"datacenter, deploy without --limit, and add {run.options.spell('new_cluster')}. If it had data, see "
-            f"{RECOVERY_GUIDE}. To replace all servers, keep one old server in a first deployment."
+            f"datacenter, deploy without --limit, and add {run.options.spell('new_cluster')}. If it had data, run "
+            f"{run.options.spell_command('restore')}. To replace all servers, keep one old server in a first "
+            "deployment."
         )

@@ -9,7 +9,7 @@ from ..consul.api import ANONYMOUS, call
 from ..consul.raft import find_peer, read_peers
 from ..contract import Host
 from ..deployment import Deployment
-from ..errors import RECOVERY_GUIDE, DeployError, TimedOut, list_names
+from ..errors import DeployError, TimedOut, list_names
 from ..hosts.installer import Action
 from ..leftovers import list_replaced
 from ..needs import find_action, needs_initial_token, stays_up, waits_for_operator
@@ -91,7 +91,7 @@ class SaveData(Step):
             [response] = run.api_of(server).send_with_any_token(request)
             if response.ok:
                 run.show(f"{server.name}: saved a snapshot of its own data as {response.body}")
-        run.show(f"{server.name}: copied its data to {run.relay_of(server).copy_data()}")
+        run.show(f"{server.name}: copied its data to {run.relay_of(server).copy_data(server.datacenter)}")
 
 
 @dataclass
@@ -110,7 +110,9 @@ class StartAgents(Step):
             may_restart = is_leaderless(run, host.datacenter) or not stays_up(run, host)
             options[host] = create_options(run, host, may_restart, with_token)
         if self.is_new_datacenter:
-            for record in run.state[self.hosts[0].datacenter].hosts.values():
+            state = run.state[self.hosts[0].datacenter]
+            state.origin = ""
+            for record in state.hosts.values():
                 record.node_id = ""
         change_hosts(run, options)
 
@@ -129,7 +131,8 @@ class AwaitLeader(Step):
             run.wait_until(f"{self.datacenter} has a leader", lambda: self._find_obstacles(run))
         except TimedOut as error:
             raise DeployError(
-                f"{error} Check that the servers reach each other. If most of them are lost, follow {RECOVERY_GUIDE}."
+                f"{error} Check that the servers reach each other. If most of them are lost, run "
+                f"{run.options.spell_command('recover')}."
             ) from None
         if any(key.startswith(f"{self.datacenter}/") for key in run.progress.with_initial_token):
             SurveyAgain(self.datacenter).run(run)

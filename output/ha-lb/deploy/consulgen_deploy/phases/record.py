@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import uuid
 from collections.abc import Iterator
+from dataclasses import dataclass
 
 from ..consul.api import call
 from ..consul.entries import find_tenancy
-from ..consul.raft import find_peer
-from ..contract import Cluster, Host
+from ..consul.origin import Origin, call_origin
+from ..consul.raft import find_ip, find_peer
+from ..contract import Cluster, Host, parse_version
 from ..deployment import Deployment
 from ..leftovers import list_leftovers
 from ..rollout import record_success
@@ -24,6 +27,12 @@ def decide_secrets(run: Deployment) -> Iterator[Step]:
     yield RecordSecrets()
 
 
+def decide_origin(run: Deployment) -> Iterator[Step]:
+    for datacenter in run.statuses:
+        if run.contract.servers_in(datacenter):
+            yield RecordOrigin(datacenter)
+
+
 def decide_result(run: Deployment) -> Iterator[Step]:
     yield RecordResult()
 
@@ -37,6 +46,8 @@ class RecordIntent(Step):
         for datacenter in run.datacenters:
             record_objects(run, datacenter)
             record_peers(run, datacenter)
+            if not run.is_restoring(datacenter):
+                run.state[datacenter].unfinished = ""  # The operator has given it up.
         for cluster in run.clusters:
             record_owners(run, cluster)
             histories = run.state[cluster.primary_datacenter].secrets
@@ -54,7 +65,7 @@ def list_present_hosts(run: Deployment) -> list[Host]:
     return [host for host in run.scope if host.key in run.reports or (not host.is_agent and host.machine in machines)]
 
 
-def record_host(run: Deployment, host: Host) -> None:
+def record_host(run: Deployment, host: Host) -> HostRecord:
     hosts = run.state[host.datacenter].hosts
     if identify(host) not in hosts:
         hosts[identify(host)] = HostRecord(
@@ -66,6 +77,7 @@ def record_host(run: Deployment, host: Host) -> None:
     record.votes = host.votes
     record.unit = record.unit or run.settings_of(host).unit
     record.machine = run.machine_names[host.key]
+    return record
 
 
 def record_objects(run: Deployment, datacenter: str) -> None:
@@ -92,7 +104,7 @@ def record_peers(run: Deployment, datacenter: str) -> None:
     status = run.statuses.get(datacenter)
     for record in run.state[datacenter].hosts.values() if status else ():
         member = status.members.get(record.node.lower()) if status and find_peer(status.peers, record) else None
-        if member and member.address in (record.address, record.raft.rpartition(":")[0].strip("[]")):
+        if member and member.address in (record.address, find_ip(record.raft)) and not run.state.is_lost(record):
             record.node_id = member.node_id
 
 
@@ -129,6 +141,23 @@ class RecordSecrets(Step):
 
 def list_references(run: Deployment, hosts: list[Host]) -> set[str]:
     return {reference for host in hosts for reference in run.settings_of(host).sources.values()}
+
+
+@dataclass
+class RecordOrigin(Step):
+    """The key in the KV store wins, because it belongs to the data. The state has the ID if somebody deletes it."""
+
+    datacenter: str
+
+    def run(self, run: Deployment) -> None:
+        status, state = run.statuses[self.datacenter], run.state[self.datacenter]
+        state.origin = status.origin.id if status.origin else state.origin or uuid.uuid4().hex[:8]
+        versions = [parse_version(member.version) for member in status.members.values() if member.is_server]
+        version = ".".join(map(str, max(versions)))
+        origin = Origin(self.datacenter, state.origin, run.contract.name, version, state.cluster_id)
+        if origin != status.origin:
+            request = call_origin(run.contract.name, origin)
+            run.retry(f"{self.datacenter} accepts a write", lambda: run.apis[self.datacenter].read(request))
 
 
 class RecordResult(Step):

@@ -12,7 +12,7 @@ from ..hosts.installer import Action, Report
 from ..leftovers import list_leftovers, list_replaced, list_unknown_names, may_remove
 from ..needs import is_started_by_us, lacks_gossip_key
 from ..observations import TokenStatus
-from ..options import OLDER_SECRETS, STATE_LOST
+from ..options import DATA_LOST, OLDER_SECRETS, STATE_LOST
 from ..secrets import list_public_keys
 from . import leaderless
 from .compare import check
@@ -48,6 +48,7 @@ class Refuse(Step):
 
 def find_refusals(run: Deployment) -> Iterator[str]:
     for datacenter in run.datacenters:
+        yield from find_unfinished_command(run, datacenter)
         yield from find_wrong_agents(run, datacenter)
         yield from find_wrong_secrets(run, datacenter)
         yield from find_risks(run, datacenter)
@@ -71,6 +72,18 @@ def find_missing_confirmations(run: Deployment) -> Iterator[str]:
                     f"{host.name} replaces {record.name} at {record.address}, which must be removed first. "
                     f"Deploy without --limit, and add {run.options.spell('prune', [record.name])}."
                 )
+
+
+def find_unfinished_command(run: Deployment, datacenter: str) -> Iterator[str]:
+    command = run.state[datacenter].unfinished
+    if command and not run.is_restoring(datacenter) and DATA_LOST not in run.options.accept:
+        yield (
+            f"{datacenter} is in the middle of `{command}`. To finish that, run {run.options.spell_command(command)} "
+            f"again. To give it up, add {run.options.spell_accept(DATA_LOST)}."
+        )
+    lost = [host.name for host in run.hosts if host.datacenter == datacenter and run.state.is_lost(host)]
+    if lost and run.is_limited:
+        yield f"{list_names(lost)} can only come back if all hosts lift their fences. Deploy without --limit."
 
 
 def find_wrong_agents(run: Deployment, datacenter: str) -> Iterator[str]:
@@ -160,10 +173,14 @@ def list_risks(run: Deployment, datacenter: str) -> Iterator[tuple[str, list[Hos
     servers = run.contract.servers_in(datacenter)
     running = [host for host in servers if host.key in run.agents and run.agents[host.key].security]
     for kind, name, title in PHASED_CHANGES:
-        steps = [host.security[kind] - run.agents[host.key].security[kind] for host in running]
+        steps = [host.security[kind] - find_running_phase(run, host, kind) for host in running]
         if steps and all(step > 1 or (step < -1 and kind != "acl") for step in steps):
             advice = f"`consulgen transition {kind}` writes an inventory for each phase."
             yield name, running, f"{title} of {datacenter} would change in one step, which disconnects agents. {advice}"
+    has_no_acls = running and not any(run.agents[host.key].security["acl"] for host in running)
+    if has_no_acls and run.contract.is_primary(datacenter) and any(has_early_token(run, host) for host in running):
+        text = f"{datacenter} would get tokens together with ACLs, but no token can exist before all servers have them."
+        yield "acl-enforced", running, f"{text} `consulgen transition acl` writes an inventory for each phase."
     if running and all(replaces_ca(run, host) for host in running):
         yield "ca-changed", running, f"{datacenter} has another CA. `consulgen transition ca` replaces it in phases."
     for host in servers:
@@ -173,6 +190,16 @@ def list_risks(run: Deployment, datacenter: str) -> Iterator[tuple[str, list[Hos
         elif old and parse_version(old) < parse_version(run.contract.upgrades_from[host.version]):
             text = f"{host.name} can't go from Consul {old} to {host.version} in one step."
             yield "upgrade-skips-stops", [host], f"{text} `consulgen plan` lists the versions between."
+
+
+def find_running_phase(run: Deployment, server: Host, kind: str) -> int:
+    """Before Consul 1.7.3, a CA is enough for outgoing TLS, as if `verify_outgoing` were set (tlsutil/config.go)."""
+    phase = run.agents[server.key].security[kind]
+    return 2 if (kind, phase) == ("tls", 1) and parse_version(server.version) < (1, 7, 3) else phase
+
+
+def has_early_token(run: Deployment, server: Host) -> bool:
+    return bool(server.security["acl"] and run.settings_of(server).agent_token)
 
 
 def replaces_ca(run: Deployment, host: Host) -> bool:

@@ -113,6 +113,7 @@ def find_rank(run: Deployment, host: Host, replaced: list[HostRecord]) -> Rank:
 @dataclass
 class TakeSnapshot(Step):
     datacenter: str
+    name: str = ""  # The servers keep the last three snapshots of each name. The default is the datacenter's.
 
     @property
     def title(self) -> str:
@@ -138,7 +139,7 @@ class TakeSnapshot(Step):
         # After a server has joined or left, Raft takes no snapshot until the next write.
         write_probe(api, run.contract.name)
         name = api.transport.name
-        [response] = api.send_with_any_token(call("GET", "snapshot", snapshot_name=self.datacenter))
+        [response] = api.send_with_any_token(call("GET", "snapshot", snapshot_name=self.name or self.datacenter))
         if not response.ok:
             raise ApiError(f"{name} can't save a snapshot: {response}")
         run.progress.snapshots[self.datacenter] = f"{response.body} on {name}"

@@ -12,8 +12,9 @@ from ..consul.api import call
 from ..consul.members import ALIVE, LEFT, Members, call_members, describe_membership, parse_members
 from ..consul.raft import compute_quorum, find_peer, read_peers
 from ..deployment import Deployment
-from ..errors import RECOVERY_GUIDE, ApiError, count, list_names
+from ..errors import ApiError, count, list_names
 from ..needs import compute_hash
+from .backups import list_backups
 from .connect import list_contacts
 from .step import Step
 from .survey import ask_agents, read_kv_state
@@ -58,7 +59,9 @@ def describe_datacenter(run: Deployment, datacenter: str) -> Json:
     except ApiError as error:
         problems.append(str(error))
     if data["leader"] is None:
-        problems.append(f"{datacenter} has no leader. Start its servers, or follow {RECOVERY_GUIDE}.")
+        problems.append(
+            f"{datacenter} has no leader. Start its servers, or run {run.options.spell_command('recover')}."
+        )
     with contextlib.suppress(ApiError):
         if any(not agent.error for agent in agents):
             data["members"] = count_members(
@@ -123,9 +126,8 @@ def list_outdated(run: Deployment, datacenter: str) -> list[str]:
 
 def find_backup_age(run: Deployment, datacenter: str) -> int | None:
     servers = [host for host in run.contract.servers_in(datacenter) if run.settings_of(host).backup_dir]
-    reachable = [host for host in servers if host.key in run.relays]
-    ages = run.for_each(reachable, lambda h: run.relay_of(h).find_backup_age(run.settings_of(h).backup_dir, datacenter))
-    known = [int(age) for age in ages.values() if isinstance(age, (int, float))]
+    origin = run.state[datacenter].origin
+    known = [int(backup.age) for backup in list_backups(run, datacenter) if backup.origin == origin]
     if servers and not known:
         run.result.errors.append(f"No reachable server of {datacenter} has a backup.")
     return min(known, default=None)

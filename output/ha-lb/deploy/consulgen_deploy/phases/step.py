@@ -24,3 +24,9 @@ class Step(abc.ABC):
 # A phase decides on its steps, and changes nothing itself. Each step runs before the next one is asked for, so a phase
 # sees what its earlier steps have found. A preview asks for all steps, and runs none.
 Phase = Callable[[Deployment], Iterable[Step]]
+
+
+def list_titles(run: Deployment, phases: list[Phase]) -> list[str]:
+    """What these phases would do."""
+    titles = (step.title for phase in phases for step in phase(run))
+    return list(dict.fromkeys(title for title in titles if title))

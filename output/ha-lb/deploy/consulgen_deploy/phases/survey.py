@@ -11,6 +11,7 @@ from ..consul.api import ANONYMOUS, Api, call
 from ..consul.changes import Change
 from ..consul.keyring import Keyring, read_keyring
 from ..consul.members import call_members, parse_members
+from ..consul.origin import call_origin, parse_origin
 from ..consul.raft import parse_peers
 from ..deployment import Deployment
 from ..errors import ApiError, DeployError, TimedOut
@@ -50,8 +51,11 @@ def list_agents(run: Deployment, datacenter: str) -> list[AgentStatus]:
 def ask_agents(run: Deployment, datacenter: str, waits_for_election: bool = False) -> list[AgentStatus]:
     """Asks each agent whose API the run uses, and makes the datacenter's API prefer one that works."""
     keys = [key for key in run.inspections if key.startswith(f"{datacenter}/") and key in run.contract.hosts]
+    lost = [key for key in keys if run.state.is_lost(run.contract.hosts[key])]
+    run.agents.update((key, AgentStatus(error="it is a lost server")) for key in lost)
+    keys = [key for key in keys if key not in lost]
     apis = [run.api_of(run.contract.hosts[key]) for key in keys]
-    if not keys:  # `deploy.api`
+    if not keys and not run.contract.servers_in(datacenter):  # `deploy.api`
         keys, apis = [f"{datacenter}/"], [run.apis[datacenter]]
 
     def ask(api: Api) -> AgentStatus:
@@ -112,11 +116,12 @@ def ask_datacenter(run: Deployment, datacenter: str) -> None:
     is_primary = run.contract.is_primary(datacenter)
     has_servers = bool(run.contract.servers_in(datacenter))
     names = sorted({name for host in run.scope if host.datacenter == datacenter for name in host.services})
-    members, wan_members, raft, nodes, *instances = api.read(
+    members, wan_members, raft, nodes, origin, *instances = api.read(
         call_members(),
         call_members(wan=has_servers),
         call("GET", "operator/raft/configuration?consistent"),
         call("GET", "catalog/nodes", fields=("Node", "ID")),
+        call_origin(run.contract.name),
         *(call("GET", "catalog/service/{}", name, fields=("Node",)) for name in names),
     )
     peers = parse_peers(raft)
@@ -135,6 +140,7 @@ def ask_datacenter(run: Deployment, datacenter: str) -> None:
         changes=compare_objects(run, datacenter),
         keyring=keyring,
         ignored_ca_keys=settings.compare_mesh_ca(api) if has_servers and is_primary else [],
+        origin=parse_origin(origin),
     )
     run.old_hosts = find_old_hosts(run)
 

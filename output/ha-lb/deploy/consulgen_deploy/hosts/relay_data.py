@@ -1,0 +1,157 @@
+"""The operations of relay.py for snapshots and Raft data. The engine sends this file too when it needs one of them."""
+
+import contextlib
+import ctypes
+import glob
+import hashlib
+import json
+import os
+import re
+import shutil
+import subprocess
+import tarfile
+import time
+import zlib
+from typing import IO, Any, Dict, List, Set, Tuple
+
+from .relay import DIRECTORY, OPERATIONS, Json, keep_copy, prepare_copy, send_all
+
+CLONE_NEWNET = 0x40000000  # linux/sched.h
+BLOCK_SIZE = 1 << 20
+LONGEST_MATCH = 1000  # bytes, of the pattern in search_snapshot
+TRIAL_SECONDS = 20 * 60
+
+
+def list_files(_: Json, patterns: List[str]) -> List[List[Any]]:
+    """The path, the size in bytes, the time in UTC, and the age in seconds of each file."""
+    files = []
+    for path in (path for pattern in patterns for path in glob.glob(pattern)):
+        status = os.stat(path)
+        written_at = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(status.st_mtime))
+        files.append([path, status.st_size, written_at, time.time() - status.st_mtime])
+    return files
+
+
+def copy_data(agent: Json, name: str) -> str:
+    """Saves the server's Raft data and node ID in an archive. Returns its path."""
+    part = prepare_copy()
+    with tarfile.open(part, "w") as archive:
+        for item in ("raft", "node-id"):
+            if os.path.exists(os.path.join(agent["data_dir"], item)):
+                archive.add(os.path.join(agent["data_dir"], item), item)
+    return keep_copy(part, name + ".tar")
+
+
+def write_peers(agent: Json, node_id: str, address: str) -> None:
+    """At its next start, the server reads this file once, and is then the only voter."""
+    owner = os.stat(agent["data_dir"] + "/raft")
+    # Root must not follow a link that the agent's user has put there.
+    os.setegid(owner.st_gid)
+    os.seteuid(owner.st_uid)
+    with open(agent["data_dir"] + "/raft/peers.json.new", "w") as file:
+        json.dump([{"id": node_id, "address": address, "non_voter": False}], file)
+    os.rename(file.name, agent["data_dir"] + "/raft/peers.json")
+    # Because of this file, a server that was off for seven days refuses to start.
+    with contextlib.suppress(FileNotFoundError):
+        os.remove(agent["data_dir"] + "/server_metadata.json")
+
+
+def search_snapshot(_: Json, path: str, pattern: str) -> Json:
+    """Returns `error` if the snapshot is damaged, or else the `matches` of the regular expression in its data.
+
+    A snapshot is a tar archive with gzip, and has the checksums of its files (snapshot/archive.go of Consul).
+    """
+    sums: Dict[str, str] = {}
+    listed, matches = "", set()
+    try:
+        with tarfile.open(path, "r|gz") as archive:
+            for member in archive:
+                content = archive.extractfile(member)
+                if content and member.name == "SHA256SUMS":
+                    listed = content.read(BLOCK_SIZE).decode()
+                elif content:
+                    sums[member.name], found = search_file(content, pattern)
+                    matches |= found
+    except (OSError, EOFError, ValueError, tarfile.TarError, zlib.error) as error:
+        return {"error": str(error)}
+    if not all("{}  {}".format(sums.get(name), name) in listed for name in ("meta.json", "state.bin")):
+        return {"error": "its checksums are wrong or missing"}
+    return {"matches": sorted(matches)}
+
+
+def search_file(file: IO[bytes], pattern: str) -> Tuple[str, Set[str]]:
+    """Returns the SHA-256 too."""
+    digest, tail = hashlib.sha256(), b""
+    matches: Set[str] = set()
+    for block in iter(lambda: file.read(BLOCK_SIZE), b""):
+        digest.update(block)
+        matches.update(match.group().decode() for match in re.finditer(pattern.encode(), tail + block))
+        tail = block[-LONGEST_MATCH:]
+    return digest.hexdigest(), matches
+
+
+def try_snapshot(agent: Json, path: str, config: Json, token: str, paths: List[str]) -> Json:
+    """Restores into a temporary agent. Returns `error`, or the `counts` of what the API lists at these paths.
+
+    The agent has no network. Otherwise it would take the real cluster's place at its peers, or call its Vault.
+    """
+    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET) != 0:
+        return {"error": "can't create a network namespace: " + os.strerror(ctypes.get_errno())}
+    search_path = os.environ.get("PATH", "") + ":/usr/sbin:/sbin"
+    subprocess.run(["ip", "link", "set", "lo", "up"], env={"PATH": search_path}, check=True)
+    directory = "{}/trial-{}".format(DIRECTORY, os.getpid())
+    for old in glob.glob(DIRECTORY + "/trial-*"):
+        if not os.path.exists("/proc/" + old.rpartition("-")[2]):
+            shutil.rmtree(old)
+    os.makedirs(directory, 0o700)
+    with open(directory + "/config.json", "w") as file:
+        json.dump(dict(config, data_dir=directory + "/data"), file)
+    command = ["timeout", str(TRIAL_SECONDS), agent["binary"], "agent", "-config-file", file.name]
+    with open(directory + "/log", "w+") as log:
+        process = subprocess.Popen(
+            command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={"TMPDIR": directory, "PATH": search_path}
+        )
+        try:
+            result = restore_and_count(process, path, token, paths)
+            if process.poll() is not None:
+                log.seek(0)
+                result = {"error": "the temporary agent has ended: " + log.read().strip().rpartition("\n")[2]}
+            return result
+        finally:
+            process.terminate()
+            process.wait()
+            shutil.rmtree(directory)
+
+
+def restore_and_count(process: "subprocess.Popen[bytes]", path: str, token: str, paths: List[str]) -> Json:
+    def ask(method: str, endpoint: str, upload: str = "") -> List[Any]:
+        request = {"method": method, "path": "/v1/" + endpoint, "token": token, "upload": upload}
+        request.update(snapshot_name="", fields="")
+        return send_all({"api": "http://127.0.0.1:8500"}, [dict(request, body=None)])[0]
+
+    def wait_until_ready() -> None:
+        """The leader creates the token after its election, and again after the restore."""
+        deadline = time.monotonic() + 60
+        while process.poll() is None and time.monotonic() < deadline:
+            if ask("GET", "operator/raft/configuration")[0] == 200:
+                return
+            time.sleep(0.2)
+
+    wait_until_ready()
+    status, body = ask("PUT", "snapshot", path)
+    if status != 200:
+        return {"error": str(body)}
+    wait_until_ready()
+    answers = [ask("GET", endpoint) for endpoint in paths]
+    errors = [str(body) for status, body in answers if status not in (200, 404)]
+    return (
+        {"error": errors[0]} if errors else {"counts": [len(body) if status == 200 else 0 for status, body in answers]}
+    )
+
+
+def remove_file(_: Json, path: str) -> None:
+    os.remove(path)
+
+
+DATA_OPERATIONS = (list_files, copy_data, write_peers, search_snapshot, try_snapshot, remove_file)
+OPERATIONS.update((operation.__name__, operation) for operation in DATA_OPERATIONS)

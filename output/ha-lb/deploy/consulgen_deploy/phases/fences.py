@@ -1,0 +1,91 @@
+"""Moves the data of lost servers aside, and keeps all agents away from those that are out of reach."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+from ..contract import Host
+from ..deployment import Deployment
+from ..errors import DeployError, Unreachable, count, list_names
+from ..lost import find_host, is_within_reach, list_fenced, list_hosts_with_wrong_fences, list_lost_servers
+from ..options import NO_FENCE
+from ..rollout import run_on_old_host, run_without_files
+from ..state import HostRecord
+from .step import Step
+
+
+def decide(run: Deployment) -> Iterator[Step]:
+    yield from decide_resets(run)
+    hosts = list_hosts_with_wrong_fences(run)
+    if hosts:
+        yield UpdateFences(hosts)
+
+
+def decide_resets(run: Deployment) -> Iterator[Step]:
+    records = [record for record in list_lost_servers(run) if is_within_reach(run, record)]
+    if records:
+        yield ResetLostServers(records)
+
+
+@dataclass
+class ResetLostServers(Step):
+    records: list[HostRecord]
+
+    @property
+    def title(self) -> str:
+        return f"Move the old data of {list_names(record.name for record in self.records)} aside"
+
+    def run(self, run: Deployment) -> None:
+        run.environment.machines.in_parallel(lambda record: self._reset(run, record), self.records)
+        for record in self.records:
+            del run.state[record.datacenter].lost[record.id]
+        run.save_state()
+
+    def _reset(self, run: Deployment, record: HostRecord) -> None:
+        host = find_host(run, record)
+        if host:
+            report, key = run_without_files(run, host, ["reset"]), host.key
+            run.apis[host.datacenter].add(run.relays[key])
+            run.progress.changed.add(key)
+        elif record.id in run.inspections and (found := run_on_old_host(run, record, ["reset"])):
+            report, key = found[1], record.id
+        else:
+            return  # Another host has its address.
+        run.inspections[key] = replace(run.inspections[key], has_data=False, node_id="")
+        if report.moved_data:
+            run.result.notes.append(f"The old data of {record.name} is in {report.moved_data} on its machine.")
+
+
+@dataclass
+class UpdateFences(Step):
+    hosts: list[Host]
+
+    @property
+    def title(self) -> str:
+        return f"Update the fences against lost servers on {count(len(self.hosts), 'host')}"
+
+    def run(self, run: Deployment) -> None:
+        errors = []
+        for host, outcome in run.for_each(self.hosts, lambda host: self._update(run, host)).items():
+            if isinstance(outcome, Unreachable) and host.key not in run.relays:
+                run.result.pending.append(f"{outcome}. Keep the lost servers off until a deployment has reached it.")
+            elif outcome and NO_FENCE in run.options.accept:
+                run.result.notes.append(f"{outcome}")
+            elif outcome:
+                errors.append(f"{outcome}\n")
+        run.save_state()
+        if errors:
+            raise DeployError(
+                f"{''.join(errors)}If the lost servers stay off, add {run.options.spell_accept(NO_FENCE)}."
+            )
+
+    def _update(self, run: Deployment, host: Host) -> None:
+        addresses = list_fenced(run, host)
+        run_without_files(run, host, ["fence", ",".join(addresses)] if addresses else ["fence"])
+        run.progress.changed.add(host.key)
+        if host.key in run.reports:
+            run.reports[host.key].fenced = addresses
+        record = run.state.find_record(host)
+        if record:
+            record.fenced = addresses

@@ -1,0 +1,194 @@
+"""The command `restore`. It is a deployment with these steps in its middle, which other deployments skip."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ..consul.api import call
+from ..consul.members import call_members, is_alive, parse_members
+from ..contract import SERVER
+from ..deployment import Deployment
+from ..errors import DeployError, list_names
+from ..needs import is_started_by_us, list_management_tokens
+from ..observations import Snapshot
+from ..state import HostRecord
+from . import fences
+from .backups import check_snapshot, choose_snapshot, provide_on_server
+from .compare import check
+from .connect import ignore_lost_servers
+from .leaderless import has_lost_all_data, is_leaderless, list_lost, starts_empty
+from .record import record_host
+from .servers import TakeSnapshot
+from .step import Phase, Step, list_titles
+from .survey import SurveyAgain
+
+CLIENTS_JOINED = 5  # They tell the other clients.
+
+
+def decide_checks(run: Deployment) -> Iterator[Step]:
+    yield ChooseSnapshot()
+
+
+def decide_primary(run: Deployment) -> Iterator[Step]:
+    if run.snapshot and run.contract.is_primary(run.snapshot.datacenter):
+        yield from decide(run, run.snapshot)
+
+
+def decide_secondary(run: Deployment) -> Iterator[Step]:
+    if run.snapshot and not run.contract.is_primary(run.snapshot.datacenter):
+        yield from decide(run, run.snapshot)
+
+
+def decide(run: Deployment, snapshot: Snapshot) -> Iterator[Step]:
+    datacenter, state = snapshot.datacenter, run.state[snapshot.datacenter]
+    if state.unfinished == "restore":
+        yield JoinClients(datacenter)
+    if not run.progress.with_initial_token and datacenter in run.statuses:
+        yield TakeSnapshot(datacenter, f"{datacenter}-before-restore-{state.serial}")
+    yield RestoreSnapshot(snapshot)
+    yield from fences.decide(run)
+
+
+def decide_result(run: Deployment) -> Iterator[Step]:
+    if run.snapshot:
+        yield AwaitCatalog(run.snapshot.datacenter)
+
+
+class ChooseSnapshot(Step):
+    def run(self, run: Deployment) -> None:
+        if run.is_limited:
+            raise DeployError(f"{run.contract.name} can't be restored with --limit.")
+        run.snapshot = choose_snapshot(run)
+        check_snapshot(run, run.snapshot)
+        datacenter = run.snapshot.datacenter
+        if has_lost_all_data(run, datacenter):  # Some can run, with the data of a new and empty cluster.
+            for host in list_lost(run, datacenter):
+                run.state.mark_as_lost(record_host(run, host))
+            ignore_lost_servers(run, datacenter)
+
+
+@dataclass
+class ConfirmRestore(Step):
+    phases: list[Phase]
+
+    def run(self, run: Deployment) -> None:
+        assert run.snapshot
+        datacenter, state = run.snapshot.datacenter, run.state[run.snapshot.datacenter]
+        lines = [f"This replaces all data of {datacenter} with {run.snapshot}. Newer writes are lost."]
+        if is_leaderless(run, datacenter) and starts_empty(run, datacenter):
+            state.unfinished = "restore"
+            for record in run.old_hosts:
+                if record.datacenter == datacenter and record.node_id:
+                    run.state.mark_as_lost(record)
+            lines.append("The servers start empty. If the old ones still exist, keep them off until this has finished.")
+        titles = list_titles(run, self.phases)
+        run.confirm_loss("\n".join([*lines, "", *(f"  {title}" for title in titles)]))
+
+
+@dataclass
+class JoinClients(Step):
+    """They don't find servers at new addresses. The leader would remove them from the catalog, with their sessions."""
+
+    datacenter: str
+
+    def run(self, run: Deployment) -> None:
+        clients = [host for host in run.contract.clients_in(self.datacenter) if host.key in run.reports]
+        running = [host for host in clients if run.reports[host.key].running_version and host.listed]
+        # If it fails, the phase `clients` restarts them.
+        run.apis[self.datacenter].send(*(call("PUT", "agent/join/{}", one.address) for one in running[:CLIENTS_JOINED]))
+
+
+@dataclass
+class RestoreSnapshot(Step):
+    snapshot: Snapshot
+
+    @property
+    def title(self) -> str:
+        return f"Restore the snapshot, and restart the servers of {self.snapshot.datacenter} one at a time"
+
+    def run(self, run: Deployment) -> None:
+        datacenter, api = self.snapshot.datacenter, run.api_of(self.snapshot.server)
+        state = run.state[datacenter]
+        with provide_on_server(run, self.snapshot) as path:
+            run.retry("the snapshot is restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
+        run.show_consul_change(datacenter, f"restored {self.snapshot}")
+        for name in state.pruned:
+            if name.startswith("entry:"):  # Only the state says that it was one of ConsulGen's.
+                state.entries.setdefault(name.partition(":")[2], {"written": "", "stored": "", "tenancy": {}})
+        # The snapshot can be older than the management token. The survey then finds one that it has.
+        api.login.token, api.login.is_outdated = list_management_tokens(run, datacenter)[0], False
+        SurveyAgain(datacenter).run(run)
+        if state.unfinished == "restore":
+            self._mark_earlier_servers_as_lost(run)
+        state.unfinished = state.origin = ""
+        run.save_state()
+        run.progress.repaired.add(datacenter)
+        # What ConsulGen has deleted since the snapshot goes again.
+        run.options.prune |= {change.prune_name for change in run.statuses[datacenter].changes if change.is_removal}
+        self._require_restarts(run)
+
+    def _mark_earlier_servers_as_lost(self, run: Deployment) -> None:
+        """If all disks are gone, so is the deployment state. Then only the snapshot knows them."""
+        datacenter = self.snapshot.datacenter
+        request = call("GET", "catalog/service/consul", fields=("Node", "Address"))
+        [servers] = run.retry(f"{datacenter} answers", lambda: run.apis[datacenter].read(request))
+        known = {host.address for host in run.contract.all_hosts} | {record.address for record in run.old_hosts}
+        for node, address in ((server["Node"], server["Address"]) for server in servers or []):
+            if address not in known:
+                run.state.mark_as_lost(HostRecord(datacenter, node, f"restored {address}", SERVER, node, address))
+
+    def _require_restarts(self, run: Deployment) -> None:
+        """A restart ends the queries that wait for the old indexes, empties caches of tokens and mesh certificates, and
+        makes all agents register again."""
+        datacenter = self.snapshot.datacenter
+        names = run.contract.cluster_of(datacenter).datacenters if run.contract.is_primary(datacenter) else [datacenter]
+        for server in (host for name in names if name in run.statuses for host in run.contract.servers_in(name)):
+            if server.key in run.progress.applied:
+                run.progress.applied.remove(server.key)
+                run.reports[server.key] = check(run, server, run.old_hosts)
+                run.inspections[server.key] = run.relay_of(server).lock_and_inspect()
+            if is_started_by_us(run, server):
+                run.progress.must_restart.add(server.key)
+
+
+@dataclass
+class AwaitCatalog(Step):
+    """The snapshot calls agents healthy that have died since. The leader corrects that within a minute."""
+
+    datacenter: str
+
+    @property
+    def title(self) -> str:
+        return "Wait until the catalog is up to date"
+
+    def run(self, run: Deployment) -> None:
+        run.wait_until("the catalog is up to date", lambda: self._find_obstacles(run))
+        if run.login_of(self.datacenter).token:
+            run.result.notes.append(
+                "ConsulGen has revoked its own old tokens again. Other tokens that you revoked after the snapshot are "
+                "valid again, and those that you created after it are gone."
+            )
+        hosts = [host for host in run.hosts if host.datacenter == self.datacenter]
+        apps = sorted({app for host in hosts for app in run.settings_of(host).apps})
+        run.result.pending.append(
+            "Restart the programs that watch Consul or hold its locks, because they can keep old values for minutes: "
+            f"{', '.join([*apps, 'consul-template', 'Envoy'])} and the like."
+        )
+
+    def _find_obstacles(self, run: Deployment) -> list[str]:
+        members_body, checks, instances = run.apis[self.datacenter].read(
+            call_members(),
+            call("GET", "health/state/passing", fields=("Node", "CheckID")),
+            call("GET", "catalog/service/consul", fields=("Node",)),
+        )
+        members = parse_members(members_body)
+        unlisted = {host.node for host in run.contract.all_hosts if not host.listed}
+        healthy = {check["Node"] for check in checks or [] if check["CheckID"] == "serfHealth"} - unlisted
+        dead = sorted(node for node in healthy if not is_alive(members, node))
+        registered = {instance["Node"].lower() for instance in instances or []}
+        missing = [
+            host.name for host in run.contract.servers_in(self.datacenter) if host.node.lower() not in registered
+        ]
+        obstacles = [f"The catalog calls {list_names(dead)} healthy, but they are no members"] if dead else []
+        return obstacles + [f"The catalog lacks the server {name}" for name in missing]

@@ -1,0 +1,167 @@
+"""What the servers of a datacenter without a leader still have, and whether a recovery is the right way out."""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple, Union
+
+from ..consul.api import ANONYMOUS, call
+from ..consul.raft import compute_quorum
+from ..consul.settings import find_log_position
+from ..contract import Host
+from ..deployment import Deployment
+from ..errors import DeployError, list_names
+from ..lost import can_fence, is_exposed
+from ..needs import list_addresses
+from ..observations import Recovery
+from ..options import NO_FENCE
+from ..quorum import had_data, has_data
+from ..state import HostRecord
+from .record import record_host
+
+Server = Union[Host, HostRecord]
+
+
+class RaftStatus(NamedTuple):
+    position: tuple[int, int]  # the term and index of its last entry
+    voters: set[str]  # their addresses in its last configuration
+
+
+def ask_raft(run: Deployment, server: Host) -> RaftStatus | None:
+    """None if the server is stopped, or accepts no token. Only the recovery token is sure to work without a leader."""
+    reference, secrets = run.settings_of(server).recovery_token, run.secrets_of(server.datacenter)
+    tokens: list[str | None] = [None]
+    if secrets.has(reference):
+        tokens = [*filter(None, [secrets.get(reference), secrets.find_previous({"secret": reference})]), None]
+    for token in tokens:
+        [agent] = run.api_of(server).send(call("GET", "agent/self", token=token))
+        if agent.ok:
+            configuration = agent.body["Stats"]["raft"]["latest_configuration"]
+            voters = re.findall(r"Suffrage:Voter ID:\S+ Address:(\S+?)}", configuration)
+            return RaftStatus(find_log_position(agent.body), set(voters))
+    return None
+
+
+def has_leader(run: Deployment, datacenter: str) -> bool:
+    def knows_leader(server: Host) -> bool:
+        [leader] = run.api_of(server).send(call("GET", "status/leader", token=ANONYMOUS))
+        return leader.ok and bool(leader.body)
+
+    servers = [host for host in run.contract.servers_in(datacenter) if host.key in run.inspections]
+    return True in run.for_each([host for host in servers if not run.state.is_lost(host)], knows_leader).values()
+
+
+def is_named(run: Deployment, server: Server) -> bool:
+    return not run.options.lost.isdisjoint([server.name, server.key])
+
+
+def list_datacenters_of_lost(run: Deployment) -> list[str]:
+    """Those of the servers that the operator has named, or else all. Raises DeployError for an unknown name."""
+    servers: list[Server] = [host for host in run.scope if host.is_server]
+    servers += [record for record in run.old_hosts if record.is_server]
+    unknown = run.options.lost - {name for server in servers for name in (server.name, server.key)}
+    if unknown:
+        raise DeployError(f"{run.contract.name} has no server {list_names(sorted(unknown))}. Check the names.")
+    named = {server.datacenter for server in servers if is_named(run, server) or not run.options.lost}
+    datacenters = [name for name in run.datacenters if name in named and run.contract.servers_in(name)]
+    if not datacenters:
+        raise DeployError(f"ConsulGen manages no servers of {run.contract.name}, so it can't recover them.")
+    return datacenters
+
+
+def examine_datacenter(run: Deployment, datacenter: str) -> Recovery:
+    """Raises DeployError, with the state of each server, unless a recovery is both required and possible."""
+    hosts = [host for host in run.contract.servers_in(datacenter) if had_data(run, host)]
+    old = [record for record in run.old_hosts if record.datacenter == datacenter and record.node_id]
+    intact = [host for host in hosts if has_data(run, host)]
+    statuses = {host: ask_raft(run, host) for host in intact}
+    survivors = [host for host in intact if not is_named(run, host)]
+    lost = [record_host(run, host) for host in hosts if host not in survivors] + old
+    servers: list[Server] = [*hosts, *old]
+    lines = [f"  {server.name:<15} {describe_server(run, server, statuses)}" for server in servers]
+    recovery = Recovery(datacenter, survivors, lost, lines)
+    obstacle = find_obstacle(run, recovery, [statuses[host] for host in survivors])
+    if obstacle:
+        raise DeployError("\n".join([f"{datacenter} has no leader.", *lines, obstacle]))
+    return recovery
+
+
+def describe_server(run: Deployment, server: Server, statuses: dict[Host, RaftStatus | None]) -> str:
+    inspection = run.inspections.get(server.key if isinstance(server, Host) else server.id)
+    if inspection is None:
+        return "is unreachable"
+    if not inspection.has_data:
+        return "has no data"
+    if not isinstance(server, Host):
+        return "has data, but is no longer in the inventory"
+    if server not in statuses:
+        return "has lost its data, and has started empty"
+    status = statuses[server]
+    position = f"has data up to term {status.position[0]}, index {status.position[1]}" if status else "has data"
+    return f"{position}, last written at {inspection.written_at} UTC" + ("" if status else ", but doesn't answer")
+
+
+def find_obstacle(run: Deployment, recovery: Recovery, statuses: list[RaftStatus | None]) -> str:
+    """Empty if there is none. statuses: of the survivors."""
+    options, survivors = run.options, recovery.survivors
+    if not survivors:
+        return (
+            "No reachable server has data to recover from. Bring one back, or mount its volume. If all data is gone, "
+            f"run {options.spell_command('restore')}."
+        )
+    if run.state[recovery.datacenter].unfinished != "recover" and are_quorum(recovery, statuses):
+        silent = [host.name for host, status in zip(survivors, statuses) if status is None]
+        if silent:
+            return f"These servers are a quorum, so nothing needs to be lost. Start Consul on {list_names(silent)}."
+        return "These servers are a quorum. Check that they reach each other, and look at Consul's log."
+    unnamed = [record.name for record in recovery.lost if not is_named(run, record)]
+    if unnamed:
+        return (
+            f"If you can, bring {list_names(unnamed)} back with the data: then nothing is lost. If that is impossible, "
+            f"add {options.spell('lost', sorted({*options.lost, *unnamed}))}."
+        )
+    by_hand = [host.name for host in run.contract.unmanaged_servers_in(recovery.datacenter)]
+    by_hand += [host.name for host in survivors if not host.raft or not run.settings_of(host).has_service_manager]
+    if by_hand:
+        return f"ConsulGen can't control {list_names(by_hand)}. Follow the steps by hand in its docs/recover.md."
+    return describe_missing_fences(run, recovery)
+
+
+def are_quorum(recovery: Recovery, statuses: list[RaftStatus | None]) -> bool:
+    """Autopilot can have removed a server from Raft. Then it doesn't count, although it has data."""
+    servers: list[Server] = [*recovery.survivors, *recovery.lost]
+    voters = {server.raft for server in servers if server.votes}
+    if all(statuses):
+        voters = max(filter(None, statuses), key=lambda status: status.position).voters
+    return sum(host.raft in voters for host in recovery.survivors) >= compute_quorum(len(voters))
+
+
+def describe_missing_fences(run: Deployment, recovery: Recovery) -> str:
+    if NO_FENCE in run.options.accept:
+        return ""
+    for record in recovery.lost:
+        if {record.key, record.id} & run.inspections.keys():
+            continue  # Its data is moved aside at once.
+        hosts = [host for host in run.contract.all_hosts if host.datacenter in run.contract.datacenters]
+        hosts = [host for host in hosts if is_exposed(run, host, record) and not is_named(run, host)]
+        names = [host.name for host in hosts if not can_fence(run, host) or not list_addresses([record])]
+        if names:
+            return (
+                f"{list_names(names)} can't be fenced off from {record.name}, which would corrupt the cluster if it "
+                f"came back. Make sure that it stays off, and add {run.options.spell_accept(NO_FENCE)}."
+            )
+    return ""
+
+
+def describe_recovery(recovery: Recovery) -> str:
+    survivors = list_names(host.name for host in recovery.survivors)
+    lines = [f"{recovery.datacenter} has lost its quorum.", *recovery.lines, ""]
+    if len(recovery.survivors) > 1:
+        lines.append(f"The newest of {survivors} becomes the only server. The others' data is moved aside.")
+    else:
+        lines.append(f"{survivors} becomes the only server.")
+    lost = list_names(record.name for record in recovery.lost)
+    if lost:
+        lines.append(f"Writes that only {lost} had received are lost, even if Consul has acknowledged them.")
+        lines.append("These servers are fenced off until a deployment has moved their data aside.")
+    return "\n".join(lines)
