@@ -192,6 +192,34 @@ class Recoveries(Case):
         self.story.heal("server3")
         self.succeeds(self.story.recover(), "server1: has the newest data")
 
+    def test_named_servers_that_only_need_a_start_lose_nothing(self) -> None:
+        self.lose("server2", "server3", fault="stopped")
+        self.fails(self.story.recover(lost={"server2", "server3"}), "nothing needs to be lost")
+
+    def test_a_volume_that_is_mounted_after_the_recovery_is_moved_aside(self) -> None:
+        self.lose("server2", "server3", fault="unmounted")
+        self.succeeds(self.story.recover())
+        self.story.heal()
+        self.story.wait(30)
+        self.succeeds(self.story.deploy(), "Move the old data of server2, server3 aside")
+
+    def test_servers_that_come_back_before_the_election_keep_their_data(self) -> None:
+        self.lose("server2", "server3")
+        self.story.recover(fault_at_step=(2, "unreachable", "server1"))
+        self.story.heal()
+        self.story.wait(30)
+        self.fails(self.story.recover(), "nothing to recover")
+        self.succeeds(self.story.deploy(), "nothing to do")
+
+    def test_the_second_best_survivor_counts_if_the_best_one_is_lost_too(self) -> None:
+        self.succeeds(self.story.deploy(commits.FIVE_SERVERS))
+        self.lose("server1", fault="stopped")
+        self.story.wait(3)
+        self.lose("server3", "server4", "server5")
+        self.succeeds(self.story.recover(commits.FIVE_SERVERS))
+        self.lose("server2", fault="disk_lost")
+        self.succeeds(self.story.recover(commits.FIVE_SERVERS), "Make server1 the leader")
+
     def test_a_second_run_finishes_one_that_was_killed_at_any_moment(self) -> None:
         for commands in range(1000):
             self.setUp()
@@ -251,6 +279,35 @@ class Restores(Case):
         self.fails(self.story.restore(), "backups of several clusters", backup)
         self.succeeds(self.story.restore(snapshot=backup))
         self.assertEqual(self.list_keys(), ["precious"])
+
+    def test_a_cluster_that_has_started_empty_by_itself_gets_a_new_id(self) -> None:
+        self.succeeds(self.story.deploy(commits.TWO_DATACENTERS, new_cluster=True))
+        datacenter = self.story.world.datacenters["dc2"]
+        before = datacenter.log.store.kv["consulgen/prod/origin"]["Value"]
+        machine = self.story.fail("unmounted", "far1")
+        datacenter.may_lose_data = True
+        machine.start(machine.units["consul"])
+        self.story.wait(20)
+        outcomes = self.story.restore(commits.TWO_DATACENTERS, datacenter="dc1")
+        self.fails(outcomes, "dc2 runs, but all of its servers have lost their data")
+        self.succeeds(self.story.deploy(commits.TWO_DATACENTERS, accept={"data-lost"}))
+        self.assertNotEqual(datacenter.log.store.kv["consulgen/prod/origin"]["Value"], before)
+
+    def test_the_server_with_the_backup_is_started_first(self) -> None:
+        backup = self.story.run_backup()
+        self.story.fail("stopped", backup.partition(":")[0])
+        self.succeeds(self.story.restore(snapshot=backup))
+
+    def test_an_old_commit_deletes_no_token_of_a_host_that_it_lacks(self) -> None:
+        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
+        outcomes = self.story.restore(snapshot=self.story.run_backup())
+        self.fails(outcomes, "consulgen_prune=web3")
+        self.assertNotIn("deleted token", outcomes.text)
+
+    def test_a_deployment_does_the_restarts_that_a_failed_restore_has_left(self) -> None:
+        self.fails(self.story.restore(fault_at_step=(3, "unreachable", "server2")), "restored")
+        self.story.heal()
+        self.succeeds(self.story.deploy(), "Restart server2")
 
     def test_a_snapshot_without_this_cluster_s_mark_is_refused(self) -> None:
         self.story.delete_kv()

@@ -51,7 +51,6 @@ class Progress:
     removed: list[HostRecord] = field(default_factory=list)
     consul_changes: int = 0
     repaired: set[str] = field(default_factory=set)  # datacenters that had no leader, and have one now
-    must_restart: set[str] = field(default_factory=set)  # servers that have run since before a restore
     snapshots: dict[str, str] = field(default_factory=dict)  # "PATH on HOST", by datacenter
     waiting_auth_methods: set[tuple[str, str]] = field(default_factory=set)  # the datacenter and the name
 
@@ -128,6 +127,11 @@ class Deployment:
 
     def is_restoring(self, datacenter: str) -> bool:
         return self.snapshot is not None and self.snapshot.datacenter == datacenter
+
+    def accepts_loss(self, datacenter: str) -> bool:
+        """For a restore, the option means the restored datacenter. Others also need the option for a new cluster."""
+        is_meant = self.snapshot is None or self.options.new_cluster
+        return self.is_restoring(datacenter) or (is_meant and DATA_LOST in self.options.accept)
 
     def hide_secrets(self, text: str) -> str:
         for secrets in self._secrets.values():

@@ -197,9 +197,9 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
     upgraded_from=''
 }
 
-stop_service() { # stop|disable
+stop_service() { # also for the next boot
     [[ $has_service_manager ]] || return 0
-    control "$1" &>/dev/null || true
+    control disable &>/dev/null || true
     find_process
     [[ ! $process ]] || fail "$service did not stop"
 }
@@ -217,7 +217,7 @@ move_data_aside() {
 
 remove_host() {
     local path others
-    if [[ $service_manager != nginx ]]; then stop_service disable; fi
+    if [[ $service_manager != nginx ]]; then stop_service; fi
     remove_fences
     release_units dedicated "${installed[extra_unit]-}"
     while read -r _ path; do

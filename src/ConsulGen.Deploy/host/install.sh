@@ -10,7 +10,7 @@
 #   remove       Stop the service, remove its files and secrets, and move Consul's data aside.
 #   fence [A,B]  Keep the agent from talking to exactly these addresses, also after a reboot.
 #   reset        Stop the agent, and move its data aside. It stays off until the next apply.
-#   stop, start  Stop or start the agent with the files that it has.
+#   stop, start  Stop and disable the agent, or start it with the files that it has.
 #
 # Options of check and apply:
 #   --restart          restart a running server too, if it needs that: one server at a time

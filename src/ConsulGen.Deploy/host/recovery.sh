@@ -54,7 +54,7 @@ run_reset() {
     find_old_service_in_record
     service_manager=$old_service_manager service=$old_service
     find_service_manager
-    stop_service disable
+    stop_service
     move_data_aside
     if [[ -e $old_record ]]; then sed -i '/^had_data=/d' "$old_record"; fi
     report_summary 'stopped, and has no data'
@@ -62,7 +62,7 @@ run_reset() {
 
 run_stop() {
     use_record
-    stop_service stop
+    stop_service
     report_summary stopped
 }
 

@@ -238,7 +238,7 @@ class SimulatedMachine:
             self.start(unit)
         elif arguments[0] == "reset":
             self.data.pop(unit.installed.get("data_dir") if unit else conf["data_dir"][0], None)
-            self.unmounted.clear()
+            self.unmounted.clear()  # The server is about to start, and nobody mounts a volume over its new data.
             if unit:
                 unit.had_data = False
         return ["installed yes", "summary done"]

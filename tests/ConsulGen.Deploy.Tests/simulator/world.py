@@ -212,7 +212,7 @@ class World(Clock):
 
     def note_harm(self, agent: Agent) -> None:
         """In these small clusters, a batch has one host."""
-        self.harmed.append(agent)
+        self.harmed = [*(other for other in self.harmed if other is not agent), agent]
         harmed = [other for other in self.harmed if other in self.datacenter_of(other.host).agents and other.is_harmful]
         if len(harmed) > 1:
             raise BrokenPromise(f"a bad change has broken {harmed[0].name} and {agent.name}")

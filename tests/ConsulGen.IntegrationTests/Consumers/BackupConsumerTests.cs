@@ -239,9 +239,8 @@ public class BackupConsumerTests
                 consulgen: 1
                 consul: { version: 1.10.11, binary: {{_directory["bin/consul"]}} }
                 agent: { data_dir: /opt/consul }
-                backup: { after: {{after}}, keep: {{keep}}, dir: {{_directory["snapshots"]}}, textfile_dir: {{_directory[
-                    "text"
-                ]}}{{token}} }
+                backup: { after: {{after}}, keep: {{keep}}, dir: {{_directory["snapshots"]}},
+                  textfile_dir: {{_directory["text"]}}{{token}} }
                 datacenters: { dc1: { servers: { hosts: { server1: { address: 10.0.0.1 } } } } }
                 """
             );

@@ -14,7 +14,7 @@ eventually has_key server2 late
 for server in server3 server4 server5; do crash $server; done
 sleep 5
 launch recover --lost server3,server4,server5 --yes --accept data-lost &>"$output" &
-eventually says 'has the newest data'
+eventually says 'Make server2 the leader'
 pkill -KILL -f ansible-playbook
 wait $! || true
 succeeds launch recover --lost server3,server4,server5 --yes --accept data-lost

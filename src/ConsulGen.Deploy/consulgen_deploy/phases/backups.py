@@ -112,6 +112,7 @@ def choose_snapshot(run: Deployment) -> Snapshot:
             f"{name or 'A backup'} is neither on this machine nor on a reachable server of {datacenter}. To see what "
             f"the servers have, add {run.options.spell('list')}."
         )
+    backups = [backup for backup in backups if backup.origin] or backups
     newest = list({backup.origin: backup for backup in backups}.values())
     if len(newest) > 1:
         lines = [f"{datacenter} has backups of several clusters. Name one. These are the newest of each:"]

@@ -16,16 +16,12 @@ from .step import Step
 
 
 def decide(run: Deployment) -> Iterator[Step]:
-    yield from decide_resets(run)
-    hosts = list_hosts_with_wrong_fences(run)
-    if hosts:
-        yield UpdateFences(hosts)
-
-
-def decide_resets(run: Deployment) -> Iterator[Step]:
     records = [record for record in list_lost_servers(run) if is_within_reach(run, record)]
     if records:
         yield ResetLostServers(records)
+    hosts = list_hosts_with_wrong_fences(run)
+    if hosts:
+        yield UpdateFences(hosts)
 
 
 @dataclass
@@ -74,7 +70,6 @@ class UpdateFences(Step):
                 run.result.notes.append(f"{outcome}")
             elif outcome:
                 errors.append(f"{outcome}\n")
-        run.save_state()
         if errors:
             raise DeployError(
                 f"{''.join(errors)}If the lost servers stay off, add {run.options.spell_accept(NO_FENCE)}."

@@ -15,6 +15,7 @@ from ..deployment import Deployment
 from ..leftovers import list_leftovers
 from ..rollout import record_success
 from ..state import HostRecord, SecretHistory, identify
+from .leaderless import has_lost_all_data
 from .step import Step
 from .survey import create_kv_store
 
@@ -45,6 +46,8 @@ class RecordIntent(Step):
             record_host(run, host)
         for datacenter in run.datacenters:
             record_objects(run, datacenter)
+            if datacenter in run.statuses and has_lost_all_data(run, datacenter):
+                run.state[datacenter].origin = ""
             record_peers(run, datacenter)
             if not run.is_restoring(datacenter):
                 run.state[datacenter].unfinished = ""  # The operator has given it up.

@@ -76,11 +76,11 @@ def find_missing_confirmations(run: Deployment) -> Iterator[str]:
 
 def find_unfinished_command(run: Deployment, datacenter: str) -> Iterator[str]:
     command = run.state[datacenter].unfinished
-    if command and not run.is_restoring(datacenter) and DATA_LOST not in run.options.accept:
-        yield (
-            f"{datacenter} is in the middle of `{command}`. To finish that, run {run.options.spell_command(command)} "
-            f"again. To give it up, add {run.options.spell_accept(DATA_LOST)}."
-        )
+    text = f"{datacenter} is in the middle of `{command}`. To finish that, run {run.options.spell_command(command)}."
+    if command == "recover" and not run.is_restoring(datacenter):
+        yield text
+    elif command == "restore" and not run.accepts_loss(datacenter):
+        yield f"{text} To go on with the data that it has now, add {run.options.spell_accept(DATA_LOST)}."
     lost = [host.name for host in run.hosts if host.datacenter == datacenter and run.state.is_lost(host)]
     if lost and run.is_limited:
         yield f"{list_names(lost)} can only come back if all hosts lift their fences. Deploy without --limit."

@@ -10,16 +10,16 @@ from ..consul.members import call_members, is_alive, parse_members
 from ..contract import SERVER
 from ..deployment import Deployment
 from ..errors import DeployError, list_names
+from ..leftovers import find_owner
 from ..needs import is_started_by_us, list_management_tokens
 from ..observations import Snapshot
 from ..state import HostRecord
-from . import fences
+from . import fences, servers
 from .backups import check_snapshot, choose_snapshot, provide_on_server
 from .compare import check
 from .connect import ignore_lost_servers
 from .leaderless import has_lost_all_data, is_leaderless, list_lost, starts_empty
 from .record import record_host
-from .servers import TakeSnapshot
 from .step import Phase, Step, list_titles
 from .survey import SurveyAgain
 
@@ -41,11 +41,13 @@ def decide_secondary(run: Deployment) -> Iterator[Step]:
 
 
 def decide(run: Deployment, snapshot: Snapshot) -> Iterator[Step]:
-    datacenter, state = snapshot.datacenter, run.state[snapshot.datacenter]
-    if state.unfinished == "restore":
-        yield JoinClients(datacenter)
-    if not run.progress.with_initial_token and datacenter in run.statuses:
-        yield TakeSnapshot(datacenter, f"{datacenter}-before-restore-{state.serial}")
+    datacenter = snapshot.datacenter
+    if datacenter in run.statuses and not servers.is_up(run, snapshot.server):
+        yield from servers.decide(run, datacenter)
+    yield JoinClients(datacenter)
+    if datacenter in run.statuses:
+        # Each run has its own name, so that no retry pushes out the first snapshot.
+        yield servers.TakeSnapshot(datacenter, f"{datacenter}-before-restore-{run.lock_holder['run'][:8]}")
         if datacenter in run.progress.snapshots:
             run.result.notes.append(f"The data from before the restore is in {run.progress.snapshots[datacenter]}.")
     yield RestoreSnapshot(snapshot)
@@ -84,6 +86,7 @@ class ConfirmRestore(Step):
                 if record.datacenter == datacenter and record.node_id:
                     run.state.mark_as_lost(record)
             lines.append("The servers start empty. If the old ones still exist, keep them off until this has finished.")
+        lines.append("Afterwards, the servers restart one at a time, and the cluster gets what the inventory says.")
         titles = list_titles(run, self.phases)
         run.confirm_loss("\n".join([*lines, "", *(f"  {title}" for title in titles)]))
 
@@ -96,7 +99,10 @@ class JoinClients(Step):
 
     def run(self, run: Deployment) -> None:
         clients = [host for host in run.contract.clients_in(self.datacenter) if host.key in run.reports]
-        running = [host for host in clients if run.reports[host.key].running_version and host.listed]
+        members = run.statuses[self.datacenter].members
+        running = [
+            host for host in clients if run.reports[host.key].running_version and not is_alive(members, host.node)
+        ]
         # If it fails, the phase `clients` restarts them.
         run.apis[self.datacenter].send(*(call("PUT", "agent/join/{}", one.address) for one in running[:CLIENTS_JOINED]))
 
@@ -107,11 +113,14 @@ class RestoreSnapshot(Step):
 
     @property
     def title(self) -> str:
-        return f"Restore the snapshot, and restart the servers of {self.snapshot.datacenter} one at a time"
+        return f"Restore the snapshot in {self.snapshot.datacenter}"
 
     def run(self, run: Deployment) -> None:
         datacenter, api = self.snapshot.datacenter, run.api_of(self.snapshot.server)
         state = run.state[datacenter]
+        left_over = list_removals(run, datacenter)
+        state.unfinished = "restore"
+        run.save_state()
         with provide_on_server(run, self.snapshot) as path:
             run.retry("the snapshot is restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
         run.show_consul_change(datacenter, f"restored {self.snapshot}")
@@ -121,23 +130,22 @@ class RestoreSnapshot(Step):
         # The snapshot can be older than the management token. The survey then finds one that it has.
         api.login.token, api.login.is_outdated = list_management_tokens(run, datacenter)[0], False
         SurveyAgain(datacenter).run(run)
-        if state.unfinished == "restore":
-            self._mark_earlier_servers_as_lost(run)
+        self._mark_earlier_servers_as_lost(run)
+        self._require_restarts(run)
         state.unfinished = state.origin = ""
         run.save_state()
         run.progress.repaired.add(datacenter)
-        # What ConsulGen has deleted since the snapshot goes again.
-        run.options.prune |= {change.prune_name for change in run.statuses[datacenter].changes if change.is_removal}
-        self._require_restarts(run)
+        # What ConsulGen has deleted since the snapshot goes again. What was left over before still needs confirmation.
+        run.options.prune |= list_removals(run, datacenter) - left_over
 
     def _mark_earlier_servers_as_lost(self, run: Deployment) -> None:
         """If all disks are gone, so is the deployment state. Then only the snapshot knows them."""
         datacenter = self.snapshot.datacenter
         request = call("GET", "catalog/service/consul", fields=("Node", "Address"))
-        [servers] = run.retry(f"{datacenter} answers", lambda: run.apis[datacenter].read(request))
+        [instances] = run.retry(f"{datacenter} answers", lambda: run.apis[datacenter].read(request))
         known = {host.address for host in run.contract.all_hosts} | {record.address for record in run.old_hosts}
-        for node, address in ((server["Node"], server["Address"]) for server in servers or []):
-            if address not in known:
+        for node, address in ((instance["Node"], instance["Address"]) for instance in instances or []):
+            if address not in known and node not in run.state[datacenter].pruned:
                 run.state.mark_as_lost(HostRecord(datacenter, node, f"restored {address}", SERVER, node, address))
 
     def _require_restarts(self, run: Deployment) -> None:
@@ -150,8 +158,14 @@ class RestoreSnapshot(Step):
                 run.progress.applied.remove(server.key)
                 run.reports[server.key] = check(run, server, run.old_hosts)
                 run.inspections[server.key] = run.relay_of(server).lock_and_inspect()
-            if is_started_by_us(run, server):
-                run.progress.must_restart.add(server.key)
+            record_host(run, server).must_restart = is_started_by_us(run, server)
+
+
+def list_removals(run: Deployment, datacenter: str) -> set[str]:
+    """The names of left-over objects, except those of hosts that are left over too."""
+    old_hosts = {record.key for record in run.old_hosts}
+    changes = [change for change in run.statuses[datacenter].changes if change.is_removal]
+    return {change.prune_name for change in changes if find_owner(run, change) not in old_hosts}
 
 
 @dataclass
