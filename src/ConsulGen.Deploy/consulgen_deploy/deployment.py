@@ -221,6 +221,7 @@ class Deployment:
         start = self.clock.seconds()
         shown = ""
         while True:
+            asked_at = self.clock.seconds()
             try:
                 obstacles = find_obstacles()
             except ApiError as error:
@@ -234,7 +235,8 @@ class Deployment:
             if obstacles[0] != shown:
                 shown = obstacles[0]
                 self.environment.operator.show_wait(self.hide_secrets(shown))
-            self.clock.sleep(0.5 if waited < 15 else 1)
+            # Each question starts programs on a server. One that answers slowly gets more time for its own work.
+            self.clock.sleep(min(3, max(0.5 if waited < 15 else 1, self.clock.seconds() - asked_at)))
 
     def retry(self, goal: str, function: Callable[[], Outcome], seconds: float = 0) -> Outcome:
         """Calls the function until it raises no ApiError. Raises TimedOut like wait_until."""

@@ -10,7 +10,6 @@ back_up() { # prints the name for `restore`
     echo "$server:$(on "$server" 'ls /var/backups/consul/*.snap | tail -n 1')"
 }
 
-# shellcheck disable=SC2016 # ConsulGen expands it
 change 'first start' 's|keep: 4,|keep: 4, after: [cp, "${file}", /srv/offsite.snap],|'
 put precious
 backup=$(back_up)

@@ -30,7 +30,8 @@ done
 
 [[ ! -e $HOME/secrets/previous.json && $(api server1 agent/members) != *web2* ]]
 [[ $(api server1 operator/keyring) != *"$(<"$old/gossip.key")"* ]]
-for token in $(grep -ohE '[0-9a-f-]{36}' "$old"/{management.token,tokens.json}); do
+mapfile -t tokens < <(grep -ohE '[0-9a-f-]{36}' "$old"/{management.token,tokens.json})
+for token in "${tokens[@]}"; do
     [[ $(status_for "$token") == 403 ]]
 done
 if accepts_old_certificate; then false; fi
