@@ -107,7 +107,7 @@ compare_running_binary() {
     elif [[ $(readlink "$program") == */@(consul|"${binary##*/}")*([^/]) ]]; then
         running_version=$(version_of "$program")
     else
-        return # The unit starts Consul through another program.
+        return 0 # The unit starts Consul through another program.
     fi
     [[ $running_version ]] || return 0
     report running "$running_version"

@@ -140,7 +140,8 @@ read_record() {
     [[ ! ${option[force]-} ]] || return 0
     if [[ ${installed[cluster]-${conf[cluster]}} != "${conf[cluster]}" ]]; then
         if [[ $subcommand != @(remove|admit) ]]; then
-            fail "this host belongs to the cluster ${installed[cluster]}, not to ${conf[cluster]}. Nothing was changed."
+            fail "this host belongs to the cluster ${installed[cluster]}, not to ${conf[cluster]}. Nothing was changed.
+To reuse the machine, first run \`consulgen destroy\` with the inventory of ${installed[cluster]}."
         fi
         installed=() # Another cluster has the machine now.
     elif [[ $id && ${packed[cluster_id]-$id} != "$id" ]]; then
