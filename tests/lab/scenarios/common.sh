@@ -67,7 +67,7 @@ eventually() { # COMMAND...: within 90 seconds
     done
 }
 
-put() { [[ $(api web1 "kv/$1" -X PUT -d x) == true ]]; } # KEY
+write_key() { [[ $(api web1 "kv/$1" -X PUT -d x) == true ]]; } # KEY
 
 has_key() { api "$1" "kv/$2?stale" >/dev/null; } # HOST KEY: a server answers from its own data
 

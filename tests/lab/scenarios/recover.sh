@@ -7,7 +7,7 @@ fails 'nothing to recover' launch recover
 first=$(leader web1)
 mapfile -t followers < <(printf '%s\n' server1 server2 server3 | grep -vx "$first")
 survivor=${followers[0]} lost=("$first" "${followers[1]}")
-put precious
+write_key precious
 
 title 'two servers are lost, with a write and a snapshot that the survivor lacks'
 eventually has_key "$survivor" precious
@@ -22,7 +22,7 @@ says 'has data up to term' 'is unreachable' 'Nothing was changed'
 fails 'add --accept data-lost' launch recover --lost "$names" --yes
 started=$SECONDS
 succeeds answer y launch recover --lost "$names"
-eventually put after
+eventually write_key after
 echo "a client writes again after $((SECONDS - started)) s"
 cat "$output"
 fails 'nothing to recover' launch recover
@@ -32,7 +32,7 @@ crash "$survivor"
 for server in "$survivor" "${lost[@]}"; do start "$server"; done
 eventually has_key "$first" doomed
 sleep 30 # Clients try failed members again in this time.
-eventually put fenced
+eventually write_key fenced
 has_key "$survivor" fenced
 [[ $(api "$survivor" status/peers) != *,* ]]
 succeeds launch apply --yes
@@ -49,7 +49,7 @@ for server in server1 server2 server3; do start $server; done
 leader server1 >/dev/null
 fails 'consulgen restore' launch apply --yes
 started=$SECONDS
-(until has_key web1 precious && put restored; do sleep 1; done &>/dev/null &&
+(until has_key web1 precious && write_key restored; do sleep 1; done &>/dev/null &&
     echo "a client has the data and writes again after $((SECONDS - started)) s") &
 succeeds launch restore --yes --accept data-lost
 cat "$output"

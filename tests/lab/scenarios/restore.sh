@@ -11,7 +11,7 @@ back_up() { # prints the name for `restore`
 }
 
 change 'first start' 's|keep: 4,|keep: 4, after: [cp, "${file}", /srv/offsite.snap],|'
-put precious
+write_key precious
 backup=$(back_up)
 on "${backup%%:*}" 'cat /srv/offsite.snap' >"$HOME/offsite.snap"
 
@@ -38,7 +38,7 @@ rotate --drop-previous management.token
 rotate --drop-previous dc1.web1.agent
 succeeds launch apply --yes
 api web1 kv/precious -X DELETE >/dev/null
-put bad
+write_key bad
 fails 'add --accept data-lost' launch restore "$backup" --yes
 succeeds answer y launch restore "$backup"
 cat "$output"

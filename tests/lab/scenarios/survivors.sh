@@ -9,7 +9,7 @@ change 'first start' '/web2:/d' 's/^agent:/&\n  primary_datacenter: dc1/' \
 
 title 'three of five servers are lost, and server1 has stopped before the last write'
 on server1 systemctl stop consul
-eventually put late
+eventually write_key late
 eventually has_key server2 late
 for server in server3 server4 server5; do crash $server; done
 sleep 5
@@ -19,7 +19,7 @@ pkill -KILL -f ansible-playbook
 wait $! || true
 succeeds launch recover --lost server3,server4,server5 --yes --accept data-lost
 cat "$output"
-eventually put after
+eventually write_key after
 for server in server3 server4 server5; do start $server; done
 succeeds launch apply --yes
 check_promise

@@ -28,7 +28,7 @@ mkdir "$HOME/company"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=company -days 900 \
     -keyout "$HOME/company/ca-key.pem" -out "$HOME/company/ca.pem" \
     -addext 'nameConstraints=critical,permitted;DNS:example.org' 2>/dev/null
-fails example.org consulgen secrets "$INVENTORY" -o "$HOME/secrets" --rotate ca --from "$HOME/company"
+fails 'name constraints' consulgen secrets "$INVENTORY" -o "$HOME/secrets" --rotate ca --from "$HOME/company"
 change 'the secrets are as before'
 says 'nothing to do'
 
