@@ -112,6 +112,11 @@ class Deployments(Case):
         self.succeeds(self.story.deploy(accept={"state-lost"}))
         self.succeeds(self.story.deploy(), "nothing to do")
 
+    def test_old_servers_lead_while_the_only_one_that_stays_is_down(self) -> None:
+        self.story.fail("stopped", "server3")
+        self.fails(self.story.recover(commits.TWO_REPLACED_SERVERS), "nothing to recover")
+        self.succeeds(self.story.deploy(commits.TWO_REPLACED_SERVERS, generation=1, prune={"server1", "server2"}))
+
     def test_a_preview_prints_the_steps(self) -> None:
         outcomes = self.story.deploy(commits.RESTART, is_check=True)
         self.succeeds(outcomes, "Step 1: Take a snapshot of dc1", ": Restart web2", "Nothing was changed")
@@ -219,6 +224,11 @@ class Recoveries(Case):
         self.succeeds(self.story.recover(commits.FIVE_SERVERS))
         self.lose("server2", fault="disk_lost")
         self.succeeds(self.story.recover(commits.FIVE_SERVERS), "Make server1 the leader")
+
+    def test_a_lost_server_moves_to_another_machine(self) -> None:
+        self.lose("server2", "server3", fault="disk_lost")
+        self.succeeds(self.story.recover())
+        self.succeeds(self.story.deploy(commits.MOVED_SERVER, prune={"server2"}))
 
     def test_a_second_run_finishes_one_that_was_killed_at_any_moment(self) -> None:
         for commands in range(1000):

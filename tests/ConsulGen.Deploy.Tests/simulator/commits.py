@@ -67,6 +67,8 @@ RESTART = replace(BASE, restarts=True)
 ONE_MORE_CLIENT = replace(BASE, clients=CLIENTS[1])
 FIVE_SERVERS = replace(BASE, servers=SERVERS[2])
 REPLACED_SERVER = replace(BASE, servers=SERVERS[1])
+TWO_REPLACED_SERVERS = replace(BASE, servers=SERVERS[3])
+MOVED_SERVER = replace(BASE, servers=SERVERS[4])
 BAD_CHECK = replace(BASE, breaks_check=True)
 BAD_SLOW_CHECK = replace(BAD_CHECK, has_slow_check=True)
 BAD_AGENT = replace(BASE, breaks_agent=True)
@@ -78,6 +80,8 @@ STORIES = [
     ONE_MORE_CLIENT,
     FIVE_SERVERS,
     REPLACED_SERVER,
+    TWO_REPLACED_SERVERS,
+    MOVED_SERVER,
     BAD_CHECK,
     BAD_SLOW_CHECK,
     BAD_AGENT,

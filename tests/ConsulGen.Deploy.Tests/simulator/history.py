@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 import re
+import traceback
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -44,6 +45,7 @@ class Story:
         self.settled_generation = 0  # of the last run that succeeded without a limit
         self.snapshot: Store | None = None
         self.abandoned: set[SimulatedMachine] = set()  # removed while they were unreachable
+        self.failed: set[SimulatedMachine] = set()  # that ever had a fault
 
     def load(self, variant: Variant) -> Bundle:
         return load_bundle(self.directory / str(VARIANTS.index(variant)) / "prod")
@@ -74,6 +76,8 @@ class Story:
 
         if self._leaves_cluster_behind(bundle):
             options.pop("new_cluster", None)
+        if options.get("new_cluster") and not any(machine.state for machine in self.world.machines.values()):
+            self._allow_loss()  # Nothing is left that could contradict the operator.
         self.world.before_step = before_step
         installed = {machine for machine in self.world.machines.values() if machine.units}
         outcomes = self.world.run(
@@ -83,6 +87,9 @@ class Story:
         self._note_abandoned(installed, outcomes)
         if outcomes.is_green and not options.get("is_check") and options.get("command", "restore") == "restore":
             ignored = self.abandoned | {machine for machine in failed if machine}
+            if options.get("changed"):  # The run says that it hasn't looked for faults on clients.
+                clients = [host for host in bundle.contract.hosts.values() if not host.is_server]
+                ignored |= self.failed & set(map(self.world.machine_of, clients))
             differences = list(promises.list_differences(self.world, bundle, secrets, limit, ignored))
             if differences and not failed:
                 raise BrokenPromise(f"the run was green, but {'; '.join(differences)}")
@@ -118,6 +125,7 @@ class Story:
         machine = self.find_machine(host)
         if machine is None:
             return None
+        self.failed.add(machine)
         if fault in ("off", "unmounted", "disk_lost", "stopped"):
             machine.power_off()
             machine.is_on = fault != "off"
@@ -192,9 +200,9 @@ class Story:
         self.heal()
         self.wait(20)
         options: dict[str, Any] = {"prune": set(), "accept": set()}
-        for _ in range(6):
+        for _ in range(8):
             outcomes = self.deploy(variant, len(ROTATIONS), take_lock=True, **options)
-            if outcomes.is_green or "keep one old server" in outcomes.text:
+            if outcomes.is_green or "keep one old server" in outcomes.text.lower():
                 return
             if "consulgen_command=recover" in outcomes.text:
                 outcomes = self.recover(variant, len(ROTATIONS))
@@ -202,6 +210,9 @@ class Story:
                     continue
                 if "is no longer in the inventory" in outcomes.text:
                     return  # The operator must go back to an inventory with the servers that have the data.
+                if "move their `data_dir` away" in outcomes.text:
+                    for name in re.findall(r"^  (\w+) +has started without", outcomes.text, re.MULTILINE):
+                        self.fail("unmounted", name)
             for name, value in re.findall(r"-e consulgen_(prune|accept|new_cluster)=(\S*[^\s.])", outcomes.text):
                 if name == "new_cluster":
                     options[name] = True
@@ -288,6 +299,9 @@ def play(directory: Path, seed: int, events: list[Event]) -> tuple[Story, str]:
     except BrokenPromise as error:
         story.log.append(str(error))
         return story, str(error).partition("\n")[0]
+    except Exception as error:
+        story.log.append(traceback.format_exc())
+        return story, f"the engine or the model crashed: {error!r}"
     return story, ""
 
 

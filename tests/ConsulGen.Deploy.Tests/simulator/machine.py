@@ -251,6 +251,7 @@ class SimulatedMachine:
             self.firewalls[name].admitted = tuple(arguments[-1].split(","))
         elif arguments[0] == "remove" and "--dry-run" not in arguments:
             self.stop_for_engine(unit)
+            self.world.note_removal(unit.installed.host)
             del self.units[name]
             self.fenced = set()
             self.firewalls.pop(name, None)

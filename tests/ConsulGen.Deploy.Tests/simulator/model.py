@@ -124,8 +124,7 @@ class Agent:
         self.has_left = False
         self.expected_servers = int(loaded.find_setting("bootstrap_expect") or 1)
         self.checks: dict[str, Check] = {}
-        if data.peers_file:  # Its log continues without the servers that it no longer knows.
-            assert data.log
+        if data.peers_file and data.log:  # Its log continues without the servers that it no longer knows.
             data.log = Log(copy.deepcopy(data.log.store), data.index)
             data.peers, data.peers_file = data.peers_file, {}
         if loaded.gossip_key and not data.keyring:

@@ -210,6 +210,11 @@ class World(Clock):
         if had_quorum and not datacenter.has_quorum():
             raise BrokenPromise(f"{datacenter.name} lost its quorum, because {action}")
 
+    def note_removal(self, host: Host) -> None:
+        """A datacenter that was removed can start again without its data."""
+        assert self._bundle
+        self.datacenter_of(host).may_lose_data |= host.datacenter not in self._bundle.contract.datacenters
+
     def note_harm(self, agent: Agent) -> None:
         """In these small clusters, a batch has one host."""
         self.harmed = [*(other for other in self.harmed if other is not agent), agent]

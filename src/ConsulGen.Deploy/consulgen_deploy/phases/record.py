@@ -13,6 +13,7 @@ from ..consul.raft import find_ip, find_peer
 from ..contract import Cluster, Host, parse_version
 from ..deployment import Deployment
 from ..leftovers import list_leftovers
+from ..needs import list_addresses
 from ..rollout import record_success
 from ..state import HostRecord, SecretHistory, identify
 from .leaderless import has_lost_all_data
@@ -157,7 +158,8 @@ class RecordOrigin(Step):
         state.origin = status.origin.id if status.origin else state.origin or uuid.uuid4().hex[:8]
         versions = [parse_version(member.version) for member in status.members.values() if member.is_server]
         version = ".".join(map(str, max(versions)))
-        origin = Origin(self.datacenter, state.origin, run.contract.name, version, state.cluster_id)
+        servers = ",".join(list_addresses(record for record in state.hosts.values() if record.is_server))
+        origin = Origin(self.datacenter, state.origin, run.contract.name, version, state.cluster_id, servers)
         if origin != status.origin:
             request = call_origin(run.contract.name, origin)
             run.retry(f"{self.datacenter} accepts a write", lambda: run.apis[self.datacenter].read(request))

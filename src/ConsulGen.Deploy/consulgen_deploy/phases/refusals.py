@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..clock import format_utc_now
+from ..consul.raft import find_peer
 from ..contract import Host, parse_version
 from ..deployment import Deployment
 from ..errors import DeployError, list_names
@@ -102,7 +103,8 @@ def find_wrong_agents(run: Deployment, datacenter: str) -> Iterator[str]:
             data_dir = run.settings_of(host).data_dir
             yield f"{host.name} runs, but {data_dir} has no data. Set the `data_dir` that it uses."
     status = run.statuses.get(datacenter)
-    if status and len(status.peers) == 1 and any(list_replaced(run, h) for h in run.contract.servers_in(datacenter)):
+    replaced = [record for host in run.contract.servers_in(datacenter) for record in list_replaced(run, host)]
+    if status and len(status.peers) == 1 and any(find_peer(status.peers, record) for record in replaced):
         yield f"The only server of {datacenter} can't be replaced in one step. Add the new one first."
 
 

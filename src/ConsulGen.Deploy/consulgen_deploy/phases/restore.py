@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..consul.api import call
 from ..consul.members import call_members, is_alive, parse_members
@@ -11,10 +11,10 @@ from ..contract import SERVER
 from ..deployment import Deployment
 from ..errors import DeployError, list_names
 from ..leftovers import find_owner
-from ..needs import is_started_by_us, list_management_tokens
+from ..needs import is_started_by_us, list_addresses, list_management_tokens
 from ..observations import Snapshot
 from ..state import HostRecord
-from . import fences, servers
+from . import servers
 from .backups import check_snapshot, choose_snapshot, provide_on_server
 from .compare import check
 from .connect import ignore_lost_servers
@@ -51,7 +51,6 @@ def decide(run: Deployment, snapshot: Snapshot) -> Iterator[Step]:
         if datacenter in run.progress.snapshots:
             run.result.notes.append(f"The data from before the restore is in {run.progress.snapshots[datacenter]}.")
     yield RestoreSnapshot(snapshot)
-    yield from fences.decide(run)
 
 
 def decide_result(run: Deployment) -> Iterator[Step]:
@@ -63,8 +62,8 @@ class ChooseSnapshot(Step):
     def run(self, run: Deployment) -> None:
         if run.is_limited:
             raise DeployError(f"{run.contract.name} can't be restored with --limit.")
-        run.snapshot = choose_snapshot(run)
-        check_snapshot(run, run.snapshot)
+        snapshot = choose_snapshot(run)
+        run.snapshot = replace(snapshot, origin=check_snapshot(run, snapshot))
         datacenter = run.snapshot.datacenter
         if has_lost_all_data(run, datacenter):  # Some can run, with the data of a new and empty cluster.
             for host in list_lost(run, datacenter):
@@ -82,13 +81,21 @@ class ConfirmRestore(Step):
         lines = [f"This replaces all data of {datacenter} with {run.snapshot}. Newer writes are lost."]
         if is_leaderless(run, datacenter) and starts_empty(run, datacenter):
             state.unfinished = "restore"
-            for record in run.old_hosts:
-                if record.datacenter == datacenter and record.node_id:
-                    run.state.mark_as_lost(record)
-            lines.append("The servers start empty. If the old ones still exist, keep them off until this has finished.")
+            for record in list_earlier_servers(run, run.snapshot):
+                run.state.mark_as_lost(record)
+            lines.append("The servers start empty. The old ones are fenced off.")
         lines.append("Afterwards, the servers restart one at a time, and the cluster gets what the inventory says.")
         titles = list_titles(run, self.phases)
         run.confirm_loss("\n".join([*lines, "", *(f"  {title}" for title in titles)]))
+
+
+def list_earlier_servers(run: Deployment, snapshot: Snapshot) -> list[HostRecord]:
+    """If all disks are gone, so is the deployment state. Then only the snapshot knows them."""
+    datacenter = snapshot.datacenter
+    records = [record for record in run.old_hosts if record.datacenter == datacenter and record.node_id]
+    known = {"", *list_addresses(run.contract.all_hosts), *list_addresses(run.old_hosts)}
+    addresses = [one for one in (snapshot.origin.servers if snapshot.origin else "").split(",") if one not in known]
+    return records + [HostRecord(datacenter, address, "restored", SERVER, "", address) for address in addresses]
 
 
 @dataclass
@@ -130,23 +137,12 @@ class RestoreSnapshot(Step):
         # The snapshot can be older than the management token. The survey then finds one that it has.
         api.login.token, api.login.is_outdated = list_management_tokens(run, datacenter)[0], False
         SurveyAgain(datacenter).run(run)
-        self._mark_earlier_servers_as_lost(run)
         self._require_restarts(run)
         state.unfinished = state.origin = ""
         run.save_state()
         run.progress.repaired.add(datacenter)
         # What ConsulGen has deleted since the snapshot goes again. What was left over before still needs confirmation.
         run.options.prune |= list_removals(run, datacenter) - left_over
-
-    def _mark_earlier_servers_as_lost(self, run: Deployment) -> None:
-        """If all disks are gone, so is the deployment state. Then only the snapshot knows them."""
-        datacenter = self.snapshot.datacenter
-        request = call("GET", "catalog/service/consul", fields=("Node", "Address"))
-        [instances] = run.retry(f"{datacenter} answers", lambda: run.apis[datacenter].read(request))
-        known = {host.address for host in run.contract.all_hosts} | {record.address for record in run.old_hosts}
-        for node, address in ((instance["Node"], instance["Address"]) for instance in instances or []):
-            if address not in known and node not in run.state[datacenter].pruned:
-                run.state.mark_as_lost(HostRecord(datacenter, node, f"restored {address}", SERVER, node, address))
 
     def _require_restarts(self, run: Deployment) -> None:
         """A restart ends the queries that wait for the old indexes, empties caches of tokens and mesh certificates, and

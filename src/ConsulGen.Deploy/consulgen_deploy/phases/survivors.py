@@ -18,6 +18,7 @@ from ..options import NO_FENCE
 from ..quorum import had_data, has_data
 from ..state import HostRecord
 from .record import record_host
+from .survey import ask_old_servers
 
 Server = Union[Host, HostRecord]
 
@@ -45,7 +46,8 @@ def ask_raft(run: Deployment, server: Host) -> RaftStatus | None:
 def has_leader(run: Deployment, datacenter: str) -> bool:
     servers = [host for host in run.contract.servers_in(datacenter) if host.key in run.inspections]
     trusted = [host for host in servers if not run.state.is_lost(host)]
-    return True in run.for_each(trusted, lambda host: bool(find_leader(run.api_of(host)))).values()
+    knows_leader = run.for_each(trusted, lambda host: bool(find_leader(run.api_of(host))))
+    return True in knows_leader.values() or bool(ask_old_servers(run, datacenter))
 
 
 def is_named(run: Deployment, server: Server) -> bool:
@@ -74,9 +76,10 @@ def examine_datacenter(run: Deployment, datacenter: str) -> Recovery:
         run.state.unmark_lost(datacenter)  # The survivor of the last recovery is lost too.
     hosts = [host for host in in_bundle if had_data(run, host)]
     old = [record for record in run.old_hosts if record.datacenter == datacenter and record.node_id]
-    intact = [host for host in hosts if has_data(run, host)]
-    statuses = {host: ask_raft(run, host) for host in intact}
-    survivors = [host for host in intact if not is_named(run, host)]
+    statuses = {host: ask_raft(run, host) for host in hosts if has_data(run, host)}
+    # A server that has started, but has never joined, has an empty log.
+    statuses = {host: status for host, status in statuses.items() if status is None or status.position > (0, 0)}
+    survivors = [host for host in statuses if not is_named(run, host)]
     lost = [record_host(run, host) for host in hosts if host not in survivors] + old
     servers: list[Server] = [*hosts, *old]
     lines = [f"  {server.name:<15} {describe_server(run, server, statuses)}" for server in servers]
@@ -97,7 +100,7 @@ def describe_server(run: Deployment, server: Server, statuses: dict[Host, RaftSt
     if not isinstance(server, Host):
         return "has data, but is no longer in the inventory"
     if server not in statuses:
-        return "has lost its data, and has started empty"
+        return "has started without the cluster's data"
     status = statuses[server]
     position = f"has data up to term {status.position[0]}, index {status.position[1]}" if status else "has data"
     return f"{position}, last written at {inspection.written_at} UTC" + ("" if status else ", but doesn't answer")
