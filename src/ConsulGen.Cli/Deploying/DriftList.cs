@@ -22,7 +22,8 @@ internal static class DriftList
         var renewals = secrets?.Changes.Where(change => change.Action is not ("created" or "deleted")) ?? [];
         // The engine doesn't know the plan. It repeats its objects, and describes its hosts again.
         var changing = preview.Hosts.Where(host => host.IsNew || planned.Contains(host.Key)).Select(host => host.Name);
-        var explained = planned.Concat(changing).Concat(preview.NewDatacenters).ToHashSet(StringComparer.Ordinal);
+        var objects = (plan?.Changes ?? []).SelectMany(change => change.PruneNames).Select(n => n.Split(':', 2)[1]);
+        var explained = objects.Concat(planned).Concat(changing).Concat(preview.NewDatacenters).ToHashSet();
         var differences = preview.Differences.Where(text => !explained.Overlaps(text.Split([' ', ','])));
         var others = SecretsCommand.Describe(renewals).Concat(differences.Select(text => (Action: "", Subject: text)));
         return hosts.Concat(others.Select(o => new Change(DifferenceKind.Changed, "", [], o.Subject, o.Action)));

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace ConsulGen.Cli;
 
-/// <summary>A line of JSON from the engine. <c>consulgen_deploy/launcher.py</c> writes them.</summary>
+/// <summary>A line of JSON from the engine. <c>consulgen_deploy/operator.py</c> writes them.</summary>
 /// <remarks>With <c>init</c>, the generated code would set missing properties to null.</remarks>
 internal sealed class EngineMessage
 {

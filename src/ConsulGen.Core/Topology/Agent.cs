@@ -108,15 +108,13 @@ public sealed record ConsulInstall(ConsulVersion Version)
     /// </summary>
     public string Command => Binary is "/usr/local/bin/consul" or "/usr/bin/consul" ? "consul" : Binary;
 
-    /// <summary>
-    /// The directory for generated scripts. If <see cref="Binary"/> is in /opt or /var, /usr may be read-only.
-    /// </summary>
-    public string ScriptDir =>
-        Binary.Split('/') is [_, "opt" or "srv" or "var", _, ..]
-            ? Binary[..Binary.LastIndexOf('/')]
-            : "/usr/local/sbin";
+    public string BackupScript => $"{FindScriptDir(Binary)}/{Unit}-backup";
 
-    public string BackupScript => $"{ScriptDir}/{Unit}-backup";
+    /// <summary>The directory for generated scripts. With the binary in /opt or /var, /usr may be read-only.</summary>
+    public static string FindScriptDir(string? binary) =>
+        binary?.Split('/') is [_, "opt" or "srv" or "var", _, ..] && NamePatterns.IsAbsolutePath(binary)
+            ? binary[..binary.LastIndexOf('/')]
+            : "/usr/local/sbin";
 
     public string ConfigDir { get; init; } = "/etc/consul.d";
 

@@ -51,7 +51,7 @@ public readonly record struct FirewallUnit(Host Host)
     public string? Service => Host.Firewall?.Tool == FirewallTool.Nftables ? Unit + "-firewall" : null;
 
     /// <summary>The script that adds the rules to ufw.</summary>
-    public string UfwScript => $"{(Host as Agent)?.Install.ScriptDir ?? "/usr/local/sbin"}/{Name}-ufw";
+    public string UfwScript => $"{Host.ScriptDir}/{Name}-ufw";
 
     /// <summary>The comment that marks our rules in ufw.</summary>
     public string UfwMark => "consulgen " + Name;

@@ -51,6 +51,12 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
 
     public bool IsRedHat => OsFamily == "redhat";
 
+    /// <summary>The directory for generated scripts. It depends on <c>consul.binary</c>.</summary>
+    public string ScriptDir => ConsulInstall.FindScriptDir((this as Agent)?.Install.Binary ?? InheritedBinary);
+
+    /// <summary>The <c>consul.binary</c> that a host without an agent inherits, with its placeholders.</summary>
+    public string? InheritedBinary { get; init; }
+
     /// <summary>Null without a firewall.</summary>
     public Firewall? Firewall { get; init; }
 

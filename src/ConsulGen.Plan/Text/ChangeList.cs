@@ -16,6 +16,9 @@ public sealed record Change(DifferenceKind Kind, string Type, ImmutableArray<str
 {
     /// <summary>Keys with their changed values, without secrets.</summary>
     public ImmutableArray<(string Key, string Value)> Details { get; init; } = [];
+
+    /// <summary>Of objects in Consul: their names for <c>--prune</c>, such as <c>entry:mesh/mesh</c>.</summary>
+    public ImmutableArray<string> PruneNames { get; init; } = [];
 }
 
 /// <summary>Describes what a reviewer must judge. More hosts don't make it longer.</summary>
@@ -130,9 +133,11 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         : DifferenceKind.Changed
         let details = pair.New is null ? [] : MergeKeys(Compare("", pair.Old?.Body ?? MapValue.Empty, item.Body))
         let effect = pair.New is null ? "deleted" : DescribeRights(pair.Old?.Rights, item.Rights)
-        group (Name: text.Format(item.Name), details) by (kind, item.Type, effect, string.Concat(details)) into items
-        select Create(items.Key.kind, items.Key.Type, items.Select(i => i.Name), text.Format(items.Key.effect)) with
+        group (item, details) by (kind, item.Type, effect, string.Concat(details)) into items
+        let names = items.Select(i => text.Format(i.item.Name))
+        select Create(items.Key.kind, items.Key.Type, names, text.Format(items.Key.effect)) with
         {
+            PruneNames = [.. items.Select(i => i.item.PruneName)],
             Details = items.First().details,
         };
 

@@ -57,6 +57,10 @@ cat "$output"
 on server1 'systemctl start consul' && on server2 'systemctl start consul'
 eventually launch status
 
+title 'another cluster on the same machines'
+sed 's/^name: prod/name: next/' "$INVENTORY" >"$HOME/next.yml"
+fails 'consulgen destroy' env -C "$HOME" consulgen apply next.yml -o next --yes --new-cluster -- -i hosts.ini
+
 title 'destroy, and start another cluster'
 api server1 kv/old -X PUT -d value >/dev/null
 fails 'The name of this cluster is prod' answer staging bash -c 'launch destroy'

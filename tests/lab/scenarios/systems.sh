@@ -28,13 +28,15 @@ done
 curl -fsSk https://10.0.2.1:8501/v1/status/leader | grep -q 8300
 
 change 'a restart' 's/^agent:/&\n  disable_coordinates: true/'
+for host in server{1,2,3} web{1,2,3}; do grep -qE "^$host +: .* changed=1 " "$output"; done
 
 title 'a start that fails is rolled back'
 cp "$INVENTORY" "$HOME/good.yml"
 for host in web{1,2,3}; do
     edit "s/$host: { /&agent: { client_addr: 10.9.9.9 }, /"
     fails 'cannot assign requested address' deploy
-    says "$host: consul did not restart" 'the old files are back'
+    says 'the old files are back'
+    grep -m 1 ^Error "$output" | grep -q "$host: consul did not restart: .*cannot assign requested address"
     on "$host" 'systemctl is-active --quiet consul && ! grep -q 10.9.9.9 /etc/consul.d/consul.hcl'
     cp "$HOME/good.yml" "$INVENTORY"
     succeeds deploy

@@ -39,6 +39,15 @@ output=$HOME/leaks && [[ ! -s leaks ]] || false
 output=$HOME/output
 (cd bundles/prod && LEFT_ALONE='server2 server3' check_promise)
 
+if [[ $(ansible-doc -t callback ansible.posix.json </dev/null 2>/dev/null) ]]; then
+    title 'the JSON callback'
+    ANSIBLE_STDOUT_CALLBACK=ansible.posix.json run --tags consul >"$output"
+    last_task=$(python3 -c 'import json, sys; print(json.load(sys.stdin)["plays"][-1]["tasks"][-1])' <"$output")
+    [[ $last_task == *"'summary': 'prod: nothing to do"* ]]
+else
+    title 'skipped: the JSON callback requires the collection ansible.posix'
+fi
+
 title 'other tags'
 succeeds run --skip-tags consul
 says greetings && never_says 'TASK .*Compare'

@@ -17,8 +17,9 @@ internal sealed class KeepalivedEmitter : IHostEmitter
     {
         if (host is not LoadBalancer { Vip: { Text: var vip } } balancer)
             return [];
-        var (templates, model) = (topology.Templates, CreateModel(balancer, topology));
-        var script = new VipScriptModel(balancer.Address, VipPassword.FileOf(topology) ?? "", Address.IsIPv4(vip));
+        var path = topology.Managed.MachineOf(balancer).LoadBalancers.First().ScriptDir + "/consul-vip";
+        var (templates, model) = (topology.Templates, CreateModel(balancer, topology, path));
+        var script = new VipScriptModel(path, host.Address, VipPassword.FileOf(topology) ?? "", Address.IsIPv4(vip));
         return
         [
             new("/etc/keepalived/keepalived.conf", templates.Render("keepalived.conf", Escapes.Word, model))
@@ -29,7 +30,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
                 "/etc/systemd/system/keepalived.service.d/consul.conf",
                 templates.Render("keepalived-drop-in.conf", Systemd.Argument, script)
             ),
-            new("/usr/local/sbin/consul-vip", templates.Render("keepalived-vip.sh", Shell.Quote, script), "0755"),
+            new(path, templates.Render("keepalived-vip.sh", Shell.Quote, script), "0755"),
             new("/etc/sysctl.d/60-consul-vip.conf", templates.Render("keepalived-sysctl.conf", Escapes.Word, script))
             {
                 ExtraUnit = ExtraUnit.Sysctl,
@@ -37,7 +38,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
         ];
     }
 
-    private static KeepalivedModel CreateModel(LoadBalancer balancer, Topology topology)
+    private static KeepalivedModel CreateModel(LoadBalancer balancer, Topology topology, string script)
     {
         ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
         var addresses = balancers
@@ -57,7 +58,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
                 [.. sharing.Where(b => b.MachineId != first.MachineId).Select(b => b.Address)],
                 [.. users.Select(Check)]
             );
-        return new KeepalivedModel([.. instances], Penalty);
+        return new KeepalivedModel([.. instances], Penalty, script);
 
         VrrpCheckModel Check(LoadBalancer one)
         {
@@ -99,7 +100,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
 }
 
 /// <param name="Penalty">What a failed check subtracts from the priority.</param>
-internal sealed record KeepalivedModel(List<VrrpInstanceModel> Instances, int Penalty);
+internal sealed record KeepalivedModel(List<VrrpInstanceModel> Instances, int Penalty, string Script);
 
 /// <param name="Vip">The shared address.</param>
 /// <param name="Address">This machine's own address.</param>
@@ -119,4 +120,4 @@ internal sealed record VrrpCheckModel(string Name, string? Listener, int? Port);
 
 /// <param name="PasswordFile">Empty without a password.</param>
 /// <param name="IsIpv4">Whether the shared address is.</param>
-internal sealed record VipScriptModel(string Address, string PasswordFile, bool IsIpv4);
+internal sealed record VipScriptModel(string Script, string Address, string PasswordFile, bool IsIpv4);

@@ -261,6 +261,7 @@ public sealed class TopologyResolver
                 draft.Level.GetCopiedSettings(isHaproxy ? HostKinds.Haproxy : HostKinds.Nginx)
             ),
             IsHaproxy = isHaproxy,
+            InheritedBinary = draft.Level.Consul.Text("binary"),
             Vip = resolver.Vip(draft),
         };
     }

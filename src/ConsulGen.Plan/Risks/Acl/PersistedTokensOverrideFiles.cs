@@ -2,7 +2,8 @@ namespace ConsulGen.Plan;
 
 /// <summary>
 /// With <c>acl.enable_token_persistence</c>, a token that was set over the API overrides the one in the files. Setting
-/// an empty token and reloading the files removes it (agent/token/persistence.go; tried with 1.6.5 and 1.18.2).
+/// an empty token and reloading the files removes it (agent/token/persistence.go; tried with 1.6.5 and 1.18.2). On
+/// managed hosts, <c>install.sh</c> deletes such a token.
 /// </summary>
 internal sealed class PersistedTokensOverrideFiles()
     : RiskRule(
@@ -36,7 +37,7 @@ internal sealed class PersistedTokensOverrideFiles()
     }
 
     private static IEnumerable<string> SlotsOf(AgentChange agent) =>
-        agent.Update != HostUpdate.Replace && Persists(agent.Old) && Persists(agent.New)
+        agent is { Update: not HostUpdate.Replace, New.IsManaged: false } && Persists(agent.Old) && Persists(agent.New)
             ? AclSettings.TokensToCreate.Where(s => agent.Key("acl.tokens." + s) is { Old: not null, New: not null })
             : [];
 
