@@ -473,6 +473,13 @@ public class InstallTests
                 install good --restart | tail -n 1
                 look
                 look unit
+
+                cp /opt/bin/consul /opt/bin/launcher
+                mkdir /etc/systemd/system/consul.service.d
+                printf '[Service]\nExecStart=\nExecStart=/opt/bin/launcher agent -config-dir /etc/consul.d\n' \
+                    >/etc/systemd/system/consul.service.d/launcher.conf
+                systemctl daemon-reload && systemctl restart consul
+                run check good --porcelain | grep -c ^summary
                 """,
             ("good", inventory),
             ("unit", inventory + "\nsystemd: { Service: { Nice: 1 } }")
@@ -493,6 +500,7 @@ public class InstallTests
             server1: 0 files changed, consul restarted
             backup unproven
             action restart
+            1
 
             """,
             said
