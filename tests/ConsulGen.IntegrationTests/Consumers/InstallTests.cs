@@ -525,14 +525,14 @@ public class InstallTests
                 sed -i 's|PATH="$PATH:[^"]*"||' {old,new}/install.sh
                 state() { find /etc /opt /var/lib/consulgen -printf '%p %C@\n' 2>&1 | sort; }
                 only() { PATH=/root/all /bin/bash "$2/install.sh" "$1" "${@:3}" "$2/hosts/dc1/server1" 2>&1; }
-                before=$(state) optional=()
+                optional=()
                 for path in all/*; do
-                    name=${path#all/}
+                    name=${path#all/} before=$(state)
                     mv "$path" hidden
                     if [[ $(only check old --porcelain) != *"lacks $name. Install the package "* ]]; then
                         optional+=("$path")
                     elif [[ $(only apply old) != "server1: lacks $name. "* || $(state) != "$before" ]]; then
-                        echo "wrong without $name"
+                        echo "wrong without $name: $(only apply old) $(diff <(echo "$before") <(state))"
                     else
                         echo "$name" >>required
                     fi
@@ -550,6 +550,7 @@ public class InstallTests
             ("new", inventory.Replace("data_dir:", "log_level: DEBUG, data_dir:", StringComparison.Ordinal))
         );
 
+        Assert.False(said.Contains("wrong without", StringComparison.Ordinal), said);
         Assert.Equal(
             """
             8
