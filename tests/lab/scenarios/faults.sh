@@ -16,13 +16,11 @@ change_restart() { toggle disable_coordinates 's/^agent:/&\n  disable_coordinate
 change_service() { toggle 'api: { port' 's/^        web: .*/&\n        api: { port: 81 }/'; }
 change_client() { toggle web3: '/^        web1:/i\        web3: { address: 10.0.1.3 }'; }
 change_entry() { toggle 'name: db' 's/^config_entries:/&\n  - { kind: service-defaults, name: db, protocol: tcp }/'; }
-change_gossip_key() { rotate --rotate gossip.key; }
-change_certificate() { rotate --rotate hosts/dc1/web2-key.pem; }
+change_gossip_key() { replace_secret gossip.key; }
+change_certificate() { replace_secret hosts/dc1/web2-key.pem; }
+change_token() { replace_secret dc1.web2.agent; }
 
-change_token() {
-    rotate --rotate dc1.web2.agent
-    rotate --drop-previous dc1.web2.agent
-}
+replace_secret() { rotate --rotate "$1" && rotate --drop-previous "$1"; } # NAME
 
 change_server() {
     pick "${servers[@]}"

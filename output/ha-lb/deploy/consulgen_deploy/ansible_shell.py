@@ -27,6 +27,8 @@ from .errors import Unreachable
 from .hosts.machines import CommandResult, Item, Machine, Outcome, ShellMachine
 
 STARTED = "consulgen-started"  # A command prints it first, so that an error of sudo can be told from its own.
+# Ansible's error if sudo has refused, and ssh then takes more than a second to exit, as on a busy machine.
+SLOW_EXIT = "Timeout (1s) waiting for privilege escalation"
 
 
 class AnsibleMachines:
@@ -134,10 +136,14 @@ class AnsibleShell:
         command = f"echo {STARTED}; {command}"
         with self._connected():
             if not self._requires_tty:
-                result = self._execute(command, data)
                 # With sudo's requiretty, a command that gets input never starts.
-                if STARTED in result.output or not data:
-                    return result
+                try:
+                    result = self._execute(command, data)
+                    if STARTED in result.output or not data:
+                        return result
+                except AnsibleError as error:
+                    if SLOW_EXIT not in str(error) or not data:
+                        raise
                 self._requires_tty = True
             with self._temporary_file() as path:
                 self._action._transfer_data(path, data)

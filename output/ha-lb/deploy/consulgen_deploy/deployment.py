@@ -51,7 +51,6 @@ class Progress:
     removed: list[HostRecord] = field(default_factory=list)
     consul_changes: int = 0
     repaired: set[str] = field(default_factory=set)  # datacenters that had no leader, and have one now
-    must_restart: set[str] = field(default_factory=set)  # servers that have run since before a restore
     snapshots: dict[str, str] = field(default_factory=dict)  # "PATH on HOST", by datacenter
     waiting_auth_methods: set[tuple[str, str]] = field(default_factory=set)  # the datacenter and the name
 
@@ -128,6 +127,11 @@ class Deployment:
 
     def is_restoring(self, datacenter: str) -> bool:
         return self.snapshot is not None and self.snapshot.datacenter == datacenter
+
+    def accepts_loss(self, datacenter: str) -> bool:
+        """For a restore, the option means the restored datacenter. Others also need the option for a new cluster."""
+        is_meant = self.snapshot is None or self.options.new_cluster
+        return self.is_restoring(datacenter) or (is_meant and DATA_LOST in self.options.accept)
 
     def hide_secrets(self, text: str) -> str:
         for secrets in self._secrets.values():
@@ -217,6 +221,7 @@ class Deployment:
         start = self.clock.seconds()
         shown = ""
         while True:
+            asked_at = self.clock.seconds()
             try:
                 obstacles = find_obstacles()
             except ApiError as error:
@@ -230,7 +235,8 @@ class Deployment:
             if obstacles[0] != shown:
                 shown = obstacles[0]
                 self.environment.operator.show_wait(self.hide_secrets(shown))
-            self.clock.sleep(0.5 if waited < 15 else 1)
+            # Each question starts programs on a server. One that answers slowly gets more time for its own work.
+            self.clock.sleep(min(3, max(0.5 if waited < 15 else 1, self.clock.seconds() - asked_at)))
 
     def retry(self, goal: str, function: Callable[[], Outcome], seconds: float = 0) -> Outcome:
         """Calls the function until it raises no ApiError. Raises TimedOut like wait_until."""

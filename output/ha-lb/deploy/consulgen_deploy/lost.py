@@ -24,7 +24,7 @@ def find_host(run: Deployment, record: HostRecord) -> Host | None:
 
 def is_within_reach(run: Deployment, record: HostRecord) -> bool:
     """Whether this run can make sure that the machine at its address doesn't have the old data."""
-    if run.is_limited:
+    if run.is_limited or run.options.command == "recover":
         return False
     if find_host(run, record):
         return record.key in run.inspections

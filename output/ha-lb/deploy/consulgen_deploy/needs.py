@@ -31,7 +31,8 @@ def find_repair(run: Deployment, host: Host) -> Action:
         return Action.NONE
     report = run.reports[host.key]
     agent = run.agents.get(host.key)
-    if (agent and agent.error) or host.key in run.progress.must_restart:
+    record = run.state.find_record(host)
+    if (agent and agent.error) or (record and record.must_restart):
         return Action.RESTART
     # Somebody has removed what overrode the settings, but the agent still runs with it.
     has_right_files = report.action is Action.NONE and not report.unrepairable

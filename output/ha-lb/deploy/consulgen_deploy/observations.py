@@ -82,6 +82,7 @@ class Snapshot:
     server: Host  # whose API restores it
     path: str
     is_local: bool  # The path is on the operator's machine, and not on that server.
+    origin: Origin | None = None  # once it is checked
 
     def __str__(self) -> str:
         return self.path if self.is_local else f"{self.server.name}:{self.path}"

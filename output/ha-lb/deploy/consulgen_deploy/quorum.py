@@ -100,9 +100,10 @@ def await_quorum_without(run: Deployment, server: Host, seconds: float = 0) -> N
     try:
         run.wait_until(f"{datacenter} keeps its quorum without {server.name}", find_obstacles, seconds)
     except TimedOut as error:
+        old = [other.name for other in expected if other in run.old_hosts and not find_peer(proof.proven, other)]
         raise DeployError(
             f"{error} Bring the other servers back first. If one is gone for good, replace it in the inventory, and "
-            f"add {run.options.spell('prune', ['NAME'])}."
+            f"add {run.options.spell('prune', old or ['NAME'])}."
         ) from None
 
 

@@ -110,12 +110,13 @@ def apply_files(run: Deployment, options: dict[Host, InstallOptions]) -> tuple[d
         else:
             reports[host] = outcome
             run.progress.applied.add(host.key)
-            run.progress.must_restart.discard(host.key)
             record = run.state.find_record(host)
             if options[host].with_initial_token:
                 run.progress.with_initial_token.add(host.key)
             elif record and outcome.action in (Action.START, Action.RESTART):
                 record.initial_token = ""
+            if record and outcome.action in (Action.START, Action.RESTART):
+                record.must_restart = False
             show_change(run, host, outcome)
     return reports, errors
 

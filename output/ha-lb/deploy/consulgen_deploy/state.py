@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 import json
 import zlib
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from .contract import LOAD_BALANCER, SERVER, Host
@@ -31,6 +31,7 @@ class HostRecord:
     machine: str = ""  # its name in the Ansible inventory. Empty for a server that ConsulGen didn't install.
     node_id: str = ""  # of a server that had data
     initial_token: str = ""  # the accessor ID of the management token with which the running server was started
+    must_restart: bool = False  # It has run since before a restore.
     fenced: list[str] = field(default_factory=list)  # the addresses of lost servers that it can't talk to
     # What it had when it last passed its health gate:
     hash: str = ""  # of its files and secrets
@@ -135,9 +136,15 @@ class DeploymentState:
 
     def mark_as_lost(self, record: HostRecord) -> None:
         """From now on, it counts as a server that never had data."""
+        self[record.datacenter].lost.setdefault(record.id, replace(record))
         record.node_id = ""
-        self[record.datacenter].lost[record.id] = record
         self[record.datacenter].attempts.pop(record.id, None)
+
+    def unmark_lost(self, datacenter: str) -> None:
+        """For those that the datacenter still has."""
+        state = self[datacenter]
+        for name in state.lost.keys() & state.hosts.keys():
+            state.hosts[name].node_id = state.lost.pop(name).node_id
 
     def merge(self, copy: DeploymentState, ignored: set[str]) -> None:
         """Takes what is newer in the copy, except for the ignored datacenters."""

@@ -72,6 +72,7 @@ class Api:
         return self._transports[0]
 
     def add(self, transport: Transport) -> None:
+        self.remove(transport)
         self._transports.append(transport)
 
     def remove(self, transport: Transport) -> None:

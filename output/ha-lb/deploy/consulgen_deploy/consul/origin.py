@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from .api import Request, call
 
-PATTERN = r"consulgen-origin ([\w.-]+) ([0-9a-f]{8}) ([\w.-]+) (\d+\.\d+\.\d+) ([\w-]*)\."
+PATTERN = r"consulgen-origin ([\w.-]+) ([0-9a-f]{8}) ([\w.-]+) (\d+\.\d+\.\d+) ([\w-]*) ([\da-f.:,]*);"
 
 
 class Origin(NamedTuple):
@@ -20,11 +20,12 @@ class Origin(NamedTuple):
     cluster: str  # the bundle's name
     version: str  # the newest one among its servers
     cluster_id: str  # of the secrets directory. Empty without secrets.
+    servers: str  # their IP addresses, with commas. A restore into other machines fences these off.
 
 
 def call_origin(bundle_name: str, origin: Origin | None = None) -> Request:
     """Writes the origin, or else reads it."""
-    body = f"consulgen-origin {' '.join(origin)}." if origin else None
+    body = f"consulgen-origin {' '.join(origin)};" if origin else None
     return call("PUT" if origin else "GET", "kv/consulgen/{}/origin", bundle_name, body=body)
 
 

@@ -13,7 +13,7 @@ from typing import Any
 from ..contract import Host
 from ..errors import ApiError
 from ..state import HostRecord
-from .api import Api, call
+from .api import ANONYMOUS, Api, call
 
 
 @dataclass(frozen=True)
@@ -56,6 +56,12 @@ def parse_peers(configuration: dict[str, Any], health: dict[str, Any] | None = N
             )
         )
     return peers
+
+
+def find_leader(api: Api) -> str:
+    """Its ADDRESS:PORT, as far as the API's agent knows. Empty if it knows none, or doesn't answer."""
+    [response] = api.send(call("GET", "status/leader", token=ANONYMOUS))
+    return str(response.body) if response.ok else ""
 
 
 def read_peers(api: Api) -> list[Peer]:

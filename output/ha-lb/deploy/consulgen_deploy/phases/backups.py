@@ -67,12 +67,12 @@ def list_backups(run: Deployment, datacenter: str, with_copies: bool = False) ->
 
 
 def format_backups(run: Deployment, backups: list[Backup]) -> list[str]:
-    lines = [f"{'TIME (UTC)':<19}  {'SIZE':>9}  {'CLUSTER':<18}  NAME"]
+    lines = [f"{'TIME (UTC)':<19}  {'SIZE':>9}  {'CLUSTER':<19}  NAME"]
     for backup in backups:
         is_current = backup.origin == run.state[backup.server.datacenter].origin
         cluster = f"{backup.origin} ({'deployed' if is_current else 'other'})" if backup.origin else "-"
         size = f"{backup.size / 1e6:.1f} MB" if backup.size >= 1e6 else f"{backup.size / 1e3:.1f} kB"
-        lines.append(f"{backup.written_at}  {size:>9}  {cluster:<18}  {backup.server.name}:{backup.path}")
+        lines.append(f"{backup.written_at}  {size:>9}  {cluster:<19}  {backup.server.name}:{backup.path}")
     return lines
 
 
@@ -112,6 +112,7 @@ def choose_snapshot(run: Deployment) -> Snapshot:
             f"{name or 'A backup'} is neither on this machine nor on a reachable server of {datacenter}. To see what "
             f"the servers have, add {run.options.spell('list')}."
         )
+    backups = [backup for backup in backups if backup.origin] or backups
     newest = list({backup.origin: backup for backup in backups}.values())
     if len(newest) > 1:
         lines = [f"{datacenter} has backups of several clusters. Name one. These are the newest of each:"]

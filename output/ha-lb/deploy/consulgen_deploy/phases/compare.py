@@ -37,7 +37,7 @@ class SkipUnchangedHosts(Step):
         run.skipped_hosts = len(run.scope) - len(selected)
         run.scope = selected
         if run.skipped_hosts:
-            run.result.notes.append(f"{count(run.skipped_hosts, 'host')} with unchanged files weren't checked.")
+            run.result.notes.append(f"The run didn't check {count(run.skipped_hosts, 'host')} with unchanged files.")
 
 
 class CompareHosts(Step):

@@ -88,7 +88,10 @@ def lock(run: Deployment, host: Host) -> None:
     run.relays[host.key] = relay
     # No token goes to a server of another cluster.
     if inspection.cluster not in ("", run.contract.name):
-        raise DeployError(f"{host.name} belongs to the cluster {inspection.cluster}, not to {run.contract.name}.")
+        raise DeployError(
+            f"{host.name} belongs to the cluster {inspection.cluster}, not to {run.contract.name}. To reuse the "
+            f"machine, first run `consulgen destroy` with the inventory of {inspection.cluster}."
+        )
     cluster_id = run.secrets_of(host.datacenter).cluster_id
     if cluster_id and inspection.cluster_id not in ("", cluster_id):
         raise DeployError(f"These secrets belong to another cluster than {host.name}. Use its secrets directory.")

@@ -9,6 +9,7 @@ from ..contract import Host
 from ..deployment import Deployment
 from ..errors import DeployError, Unreachable, count, list_names
 from ..lost import find_host, is_within_reach, list_fenced, list_hosts_with_wrong_fences, list_lost_servers
+from ..needs import list_addresses
 from ..options import NO_FENCE
 from ..rollout import run_on_old_host, run_without_files
 from ..state import HostRecord
@@ -16,16 +17,15 @@ from .step import Step
 
 
 def decide(run: Deployment) -> Iterator[Step]:
-    yield from decide_resets(run)
-    hosts = list_hosts_with_wrong_fences(run)
-    if hosts:
-        yield UpdateFences(hosts)
-
-
-def decide_resets(run: Deployment) -> Iterator[Step]:
     records = [record for record in list_lost_servers(run) if is_within_reach(run, record)]
     if records:
         yield ResetLostServers(records)
+    old_servers = [record for record in run.old_hosts if record.id in run.inspections and record.fenced]
+    if old_servers:
+        yield LiftOldFences(old_servers)
+    hosts = list_hosts_with_wrong_fences(run)
+    if hosts:
+        yield UpdateFences(hosts)
 
 
 @dataclass
@@ -58,6 +58,25 @@ class ResetLostServers(Step):
 
 
 @dataclass
+class LiftOldFences(Step):
+    """A server that the bundle no longer has can still be the leader, and must reach the ones that come back."""
+
+    records: list[HostRecord]
+
+    def run(self, run: Deployment) -> None:
+        lost = list_addresses(list_lost_servers(run))
+        for record in self.records:
+            staying = [address for address in record.fenced if address in lost]
+            if staying != record.fenced:
+                run_on_old_host(run, record, create_arguments(staying))
+                record.fenced = staying
+
+
+def create_arguments(addresses: list[str]) -> list[str]:
+    return ["fence", ",".join(addresses)] if addresses else ["fence"]
+
+
+@dataclass
 class UpdateFences(Step):
     hosts: list[Host]
 
@@ -74,7 +93,6 @@ class UpdateFences(Step):
                 run.result.notes.append(f"{outcome}")
             elif outcome:
                 errors.append(f"{outcome}\n")
-        run.save_state()
         if errors:
             raise DeployError(
                 f"{''.join(errors)}If the lost servers stay off, add {run.options.spell_accept(NO_FENCE)}."
@@ -82,7 +100,7 @@ class UpdateFences(Step):
 
     def _update(self, run: Deployment, host: Host) -> None:
         addresses = list_fenced(run, host)
-        run_without_files(run, host, ["fence", ",".join(addresses)] if addresses else ["fence"])
+        run_without_files(run, host, create_arguments(addresses))
         run.progress.changed.add(host.key)
         if host.key in run.reports:
             run.reports[host.key].fenced = addresses

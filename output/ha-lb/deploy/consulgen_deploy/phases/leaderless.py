@@ -54,7 +54,7 @@ def starts_empty(run: Deployment, datacenter: str) -> bool:
     if list_old_servers_with_data(run, datacenter):
         return False
     has_lost_data = list_lost(run, datacenter) or any(record.node_id for record in old_servers)
-    return not has_lost_data or DATA_LOST in run.options.accept or run.is_restoring(datacenter)
+    return not has_lost_data or run.accepts_loss(datacenter)
 
 
 def has_lost_all_data(run: Deployment, datacenter: str) -> bool:
@@ -65,14 +65,26 @@ def has_lost_all_data(run: Deployment, datacenter: str) -> bool:
     return bool(list_lost(run, datacenter)) and not intact and not others
 
 
+def find_empty_cluster(run: Deployment, datacenter: str) -> Iterator[str]:
+    status = run.statuses.get(datacenter)
+    was_restored_by_hand = status and status.origin and status.origin.id == run.state[datacenter].origin
+    if not has_lost_all_data(run, datacenter) or was_restored_by_hand or (status and run.accepts_loss(datacenter)):
+        return
+    text = f"{datacenter} runs, but all of its servers have lost their data. If it is on volumes, stop Consul, and "
+    text += f"mount them. Otherwise run {run.options.spell_command('restore')}. To go on without the data, "
+    if status:
+        yield f"{text}add {spell_empty_start(run)}."
+    else:  # It has no management token.
+        yield f"{text}stop Consul on all servers, move their `data_dir` away, and deploy again."
+
+
+def spell_empty_start(run: Deployment) -> str:
+    return f"{run.options.spell('new_cluster')} {run.options.spell_accept(DATA_LOST)}"
+
+
 def find_refusals(run: Deployment, datacenter: str) -> Iterator[str]:
     if not is_leaderless(run, datacenter):
-        if has_lost_all_data(run, datacenter) and DATA_LOST not in run.options.accept:
-            yield (
-                f"{datacenter} runs, but all of its servers have lost their data. If it is on volumes, stop Consul, "
-                f"and mount them. Otherwise run {run.options.spell_command('restore')}. To go on without the data, add "
-                f"{run.options.spell_accept(DATA_LOST)}."
-            )
+        yield from find_empty_cluster(run, datacenter)
         return
     servers = run.contract.servers_in(datacenter)
     if not all(host.key in run.reports for host in servers):
@@ -103,8 +115,7 @@ def describe_lost_quorum(run: Deployment, datacenter: str, lost: list[Host], int
     text += f"{run.options.spell_command('recover' if intact else 'restore')}."
     if intact:
         return text
-    options = f"{run.options.spell('new_cluster')} {run.options.spell_accept(DATA_LOST)}"
-    return f"{text} To start an empty datacenter, add {options}."
+    return f"{text} To start an empty datacenter, add {spell_empty_start(run)}."
 
 
 def find_missing_confirmation(run: Deployment, datacenter: str) -> Iterator[str]:

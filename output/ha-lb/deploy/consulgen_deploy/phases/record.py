@@ -13,8 +13,10 @@ from ..consul.raft import find_ip, find_peer
 from ..contract import Cluster, Host, parse_version
 from ..deployment import Deployment
 from ..leftovers import list_leftovers
+from ..needs import list_addresses
 from ..rollout import record_success
 from ..state import HostRecord, SecretHistory, identify
+from .leaderless import has_lost_all_data
 from .step import Step
 from .survey import create_kv_store
 
@@ -45,6 +47,8 @@ class RecordIntent(Step):
             record_host(run, host)
         for datacenter in run.datacenters:
             record_objects(run, datacenter)
+            if datacenter in run.statuses and has_lost_all_data(run, datacenter):
+                run.state[datacenter].origin = ""
             record_peers(run, datacenter)
             if not run.is_restoring(datacenter):
                 run.state[datacenter].unfinished = ""  # The operator has given it up.
@@ -154,7 +158,8 @@ class RecordOrigin(Step):
         state.origin = status.origin.id if status.origin else state.origin or uuid.uuid4().hex[:8]
         versions = [parse_version(member.version) for member in status.members.values() if member.is_server]
         version = ".".join(map(str, max(versions)))
-        origin = Origin(self.datacenter, state.origin, run.contract.name, version, state.cluster_id)
+        servers = ",".join(list_addresses(record for record in state.hosts.values() if record.is_server))
+        origin = Origin(self.datacenter, state.origin, run.contract.name, version, state.cluster_id, servers)
         if origin != status.origin:
             request = call_origin(run.contract.name, origin)
             run.retry(f"{self.datacenter} accepts a write", lambda: run.apis[self.datacenter].read(request))

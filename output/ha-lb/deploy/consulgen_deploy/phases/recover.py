@@ -5,20 +5,21 @@ The steps follow Consul's "Disaster recovery" with peers.json. The fence before 
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import partial
 
-from ..consul.api import ANONYMOUS, call
+from ..consul.api import call
 from ..consul.members import force_leave
-from ..consul.raft import write_probe
+from ..consul.raft import find_leader, write_probe
 from ..contract import Host
 from ..deployment import Deployment
 from ..errors import DeployError, list_names
-from ..lost import can_fence, is_exposed
+from ..lost import find_host, list_fenced
 from ..observations import Recovery
-from ..rollout import run_without_files
-from .fences import UpdateFences, decide_resets
+from ..rollout import run_on_old_host, run_without_files
+from .fences import UpdateFences
 from .record import record_host
 from .step import Step
 from .survey import ask_agents
@@ -33,18 +34,18 @@ def decide_checks(run: Deployment) -> Iterator[Step]:
 
 
 def decide(run: Deployment) -> Iterator[Step]:
-    yield RecordLostServers()
-    exposed = list_hosts_to_fence(run)
+    for recovery in run.recoveries:
+        yield SaveStaleSnapshots(recovery)
+        if len(recovery.survivors) > 1:
+            yield ChooseSurvivor(recovery)
+    yield StopLostServers()
+    exposed = [host for host in run.scope if needs_fence(run, host)]
     # Servers first: with thousands of clients, writes would otherwise wait for long.
-    servers, clients = ([host for host in exposed if host.is_server is is_server] for is_server in (True, False))
+    servers = [host for host in exposed if host.is_server]
+    clients = [host for host in exposed if not host.is_server]
     if servers:
         yield UpdateFences(servers)
-    for recovery in run.recoveries:
-        if not has_leader(run, recovery.datacenter):
-            yield SaveStaleSnapshots(recovery)
-            if len(recovery.survivors) > 1:
-                yield ChooseSurvivor(recovery)
-    yield from decide_resets(run)
+    yield RecordLostServers()
     for recovery in run.recoveries:
         yield Elect(recovery.survivors[0])
     if clients:
@@ -52,12 +53,9 @@ def decide(run: Deployment) -> Iterator[Step]:
     yield FinishRecovery()
 
 
-def list_hosts_to_fence(run: Deployment) -> list[Host]:
-    lost = [record for recovery in run.recoveries for record in run.state[recovery.datacenter].lost.values()]
-    unreachable = [record for record in lost if not {record.key, record.id} & run.inspections.keys()]
-    installed = [host for host in run.scope if run.state.find_record(host) or host.key in run.inspections]
-    hosts = [host for host in installed if can_fence(run, host) and not run.state.is_lost(host)]
-    return [host for host in hosts if any(is_exposed(run, host, record) for record in unreachable)]
+def needs_fence(run: Deployment, host: Host) -> bool:
+    is_installed = run.state.find_record(host) is not None
+    return is_installed and not run.state.is_lost(host) and bool(list_fenced(run, host))
 
 
 class FindSurvivors(Step):
@@ -79,18 +77,6 @@ class FindSurvivors(Step):
             run.confirm_loss(text)
 
 
-class RecordLostServers(Step):
-    """From here on, no run trusts them, and no deployment starts until this command has finished."""
-
-    def run(self, run: Deployment) -> None:
-        for recovery in run.recoveries:
-            for record in recovery.lost:
-                run.state.mark_as_lost(record)
-            run.state[recovery.datacenter].unfinished = "recover"
-            run.state[recovery.datacenter].serial += SERIAL_LEAP
-        run.save_state()
-
-
 @dataclass
 class SaveStaleSnapshots(Step):
     """After a restart without a leader, a server knows only its last local snapshot. So this is the last chance."""
@@ -106,19 +92,21 @@ class SaveStaleSnapshots(Step):
             request = call("GET", "snapshot?stale", snapshot_name=name_copy(run, server))
             [response] = run.api_of(server).send(request)
             if response.ok:
-                run.show(f"{server.name}: saved a snapshot as {response.body}")
+                run.result.notes.append(f"A snapshot from before the recovery is {server.name}:{response.body}")
+            else:
+                run.result.notes.append(f"{server.name} can't save a snapshot, but keeps its Raft data: {response}")
 
         run.for_each(self.recovery.survivors, save)
 
 
 def name_copy(run: Deployment, server: Host) -> str:
     """Each run has its own, so that no retry pushes out the first copy."""
-    return f"{server.datacenter}-before-recovery-{run.state[server.datacenter].serial}"
+    return f"{server.datacenter}-before-recovery-{run.lock_holder['run'][:8]}"
 
 
 @dataclass
 class ChooseSurvivor(Step):
-    """The others count as lost from here on. They keep their data in another directory."""
+    """The others count as lost from here on."""
 
     recovery: Recovery
 
@@ -130,23 +118,42 @@ class ChooseSurvivor(Step):
         survivors = self.recovery.survivors
         positions = {host: self._find_position(run, host) for host in survivors}
         survivors.sort(key=lambda host: positions[host], reverse=True)
-        for host in survivors[1:]:
-            run.state.mark_as_lost(record_host(run, host))
-        run.save_state()
+        self.recovery.lost += [record_host(run, host) for host in survivors[1:]]
         del survivors[1:]
         run.show(f"{survivors[0].name}: has the newest data")
 
     def _find_position(self, run: Deployment, server: Host) -> tuple[int, int]:
-        try:
-            raft = ask_raft(run, server)
-            if raft is None:
+        raft = ask_raft(run, server)
+        if raft is None:
+            with contextlib.suppress(DeployError):
                 run_without_files(run, server, ["start"])
                 raft = ask_raft(run, server)
-        except DeployError as error:
-            raise DeployError(f"{error}\nRepair {server.name}, or name it as lost.") from None
         if raft is None:
             raise DeployError(f"{server.name} doesn't say how new its data is. Repair it, or name it as lost.")
         return raft.position
+
+
+class StopLostServers(Step):
+    """Those that are reachable. Their data stays where it is, in case the survivor fails."""
+
+    def run(self, run: Deployment) -> None:
+        for record in (record for recovery in run.recoveries for record in recovery.lost):
+            run.state.mark_as_lost(record)
+            host = find_host(run, record)
+            if host and host.key in run.inspections:
+                run_without_files(run, host, ["stop"])
+            elif record.id in run.inspections:
+                run_on_old_host(run, record, ["stop"])
+
+
+class RecordLostServers(Step):
+    """Until now, a deployment could undo everything. From here on, no run trusts them, and this command must finish."""
+
+    def run(self, run: Deployment) -> None:
+        for recovery in run.recoveries:
+            run.state[recovery.datacenter].unfinished = "recover"
+            run.state[recovery.datacenter].serial += SERIAL_LEAP
+        run.save_state()
 
 
 @dataclass
@@ -159,11 +166,11 @@ class Elect(Step):
 
     def run(self, run: Deployment) -> None:
         server, relay, api = self.server, run.relay_of(self.server), run.api_of(self.server)
-        [leader] = api.send(call("GET", "status/leader", token=ANONYMOUS))
-        if not leader.ok or leader.body != server.raft:  # An earlier run can have got this far.
+        if find_leader(api) != server.raft:  # An earlier run can have got this far.
             node_id = run.inspections[server.key].node_id or record_host(run, server).node_id
             run_without_files(run, server, ["stop"])
-            run.show(f"{server.name}: copied its data to {relay.copy_data(name_copy(run, server))}")
+            copy = relay.copy_data(name_copy(run, server))
+            run.result.notes.append(f"The Raft data from before the recovery is in {server.name}:{copy}")
             relay.write_peers(node_id, server.raft)
             run_without_files(run, server, ["start"])
             run.progress.changed.add(server.key)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..clock import format_utc_now
+from ..consul.raft import find_peer
 from ..contract import Host, parse_version
 from ..deployment import Deployment
 from ..errors import DeployError, list_names
@@ -76,11 +77,11 @@ def find_missing_confirmations(run: Deployment) -> Iterator[str]:
 
 def find_unfinished_command(run: Deployment, datacenter: str) -> Iterator[str]:
     command = run.state[datacenter].unfinished
-    if command and not run.is_restoring(datacenter) and DATA_LOST not in run.options.accept:
-        yield (
-            f"{datacenter} is in the middle of `{command}`. To finish that, run {run.options.spell_command(command)} "
-            f"again. To give it up, add {run.options.spell_accept(DATA_LOST)}."
-        )
+    text = f"{datacenter} is in the middle of `{command}`. To finish that, run {run.options.spell_command(command)}."
+    if command == "recover" and not run.is_restoring(datacenter):
+        yield text
+    elif command == "restore" and not run.accepts_loss(datacenter):
+        yield f"{text} To go on with the data that it has now, add {run.options.spell_accept(DATA_LOST)}."
     lost = [host.name for host in run.hosts if host.datacenter == datacenter and run.state.is_lost(host)]
     if lost and run.is_limited:
         yield f"{list_names(lost)} can only come back if all hosts lift their fences. Deploy without --limit."
@@ -102,7 +103,8 @@ def find_wrong_agents(run: Deployment, datacenter: str) -> Iterator[str]:
             data_dir = run.settings_of(host).data_dir
             yield f"{host.name} runs, but {data_dir} has no data. Set the `data_dir` that it uses."
     status = run.statuses.get(datacenter)
-    if status and len(status.peers) == 1 and any(list_replaced(run, h) for h in run.contract.servers_in(datacenter)):
+    replaced = [record for host in run.contract.servers_in(datacenter) for record in list_replaced(run, host)]
+    if status and len(status.peers) == 1 and any(find_peer(status.peers, record) for record in replaced):
         yield f"The only server of {datacenter} can't be replaced in one step. Add the new one first."
 
 

@@ -45,10 +45,15 @@ class RemoveHosts(Step):
         for record in self.records:
             if record.is_server and record.datacenter in run.statuses:
                 prepare_quorum(run, record)
+            if run.agents.pop(record.id, None):
+                run.apis[record.datacenter].remove(run.relays[record.id])
         uninstalls = [Uninstall(record, leaves_first=record.is_server) for record in self.records]
         run.environment.machines.in_parallel(lambda step: step.run(run), uninstalls)
+        # After a failed move, two old hosts have the same name. The last one takes it out of the cluster.
+        later = {record.key for record in run.old_hosts if record not in self.records}
+        agents = [record for record in self.records if record.is_agent and record.key not in later]
         for datacenter in run.statuses:
-            forget_agents(run, datacenter, [record for record in self.records if record.is_agent])
+            forget_agents(run, datacenter, agents)
         for record in self.records:
             forget_record(run, record)
         run.save_state()

@@ -3,23 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..consul.api import call
 from ..consul.members import call_members, is_alive, parse_members
 from ..contract import SERVER
 from ..deployment import Deployment
 from ..errors import DeployError, list_names
-from ..needs import is_started_by_us, list_management_tokens
+from ..leftovers import find_owner
+from ..needs import is_started_by_us, list_addresses, list_management_tokens
 from ..observations import Snapshot
 from ..state import HostRecord
-from . import fences
+from . import servers
 from .backups import check_snapshot, choose_snapshot, provide_on_server
 from .compare import check
 from .connect import ignore_lost_servers
 from .leaderless import has_lost_all_data, is_leaderless, list_lost, starts_empty
 from .record import record_host
-from .servers import TakeSnapshot
 from .step import Phase, Step, list_titles
 from .survey import SurveyAgain
 
@@ -41,13 +41,16 @@ def decide_secondary(run: Deployment) -> Iterator[Step]:
 
 
 def decide(run: Deployment, snapshot: Snapshot) -> Iterator[Step]:
-    datacenter, state = snapshot.datacenter, run.state[snapshot.datacenter]
-    if state.unfinished == "restore":
-        yield JoinClients(datacenter)
-    if not run.progress.with_initial_token and datacenter in run.statuses:
-        yield TakeSnapshot(datacenter, f"{datacenter}-before-restore-{state.serial}")
+    datacenter = snapshot.datacenter
+    if datacenter in run.statuses and not servers.is_up(run, snapshot.server):
+        yield from servers.decide(run, datacenter)
+    yield JoinClients(datacenter)
+    if datacenter in run.statuses:
+        # Each run has its own name, so that no retry pushes out the first snapshot.
+        yield servers.TakeSnapshot(datacenter, f"{datacenter}-before-restore-{run.lock_holder['run'][:8]}")
+        if datacenter in run.progress.snapshots:
+            run.result.notes.append(f"The data from before the restore is in {run.progress.snapshots[datacenter]}.")
     yield RestoreSnapshot(snapshot)
-    yield from fences.decide(run)
 
 
 def decide_result(run: Deployment) -> Iterator[Step]:
@@ -59,8 +62,8 @@ class ChooseSnapshot(Step):
     def run(self, run: Deployment) -> None:
         if run.is_limited:
             raise DeployError(f"{run.contract.name} can't be restored with --limit.")
-        run.snapshot = choose_snapshot(run)
-        check_snapshot(run, run.snapshot)
+        snapshot = choose_snapshot(run)
+        run.snapshot = replace(snapshot, origin=check_snapshot(run, snapshot))
         datacenter = run.snapshot.datacenter
         if has_lost_all_data(run, datacenter):  # Some can run, with the data of a new and empty cluster.
             for host in list_lost(run, datacenter):
@@ -78,12 +81,21 @@ class ConfirmRestore(Step):
         lines = [f"This replaces all data of {datacenter} with {run.snapshot}. Newer writes are lost."]
         if is_leaderless(run, datacenter) and starts_empty(run, datacenter):
             state.unfinished = "restore"
-            for record in run.old_hosts:
-                if record.datacenter == datacenter and record.node_id:
-                    run.state.mark_as_lost(record)
-            lines.append("The servers start empty. If the old ones still exist, keep them off until this has finished.")
+            for record in list_earlier_servers(run, run.snapshot):
+                run.state.mark_as_lost(record)
+            lines.append("The servers start empty. The old ones are fenced off.")
+        lines.append("Afterwards, the servers restart one at a time, and the cluster gets what the inventory says.")
         titles = list_titles(run, self.phases)
         run.confirm_loss("\n".join([*lines, "", *(f"  {title}" for title in titles)]))
+
+
+def list_earlier_servers(run: Deployment, snapshot: Snapshot) -> list[HostRecord]:
+    """If all disks are gone, so is the deployment state. Then only the snapshot knows them."""
+    datacenter = snapshot.datacenter
+    records = [record for record in run.old_hosts if record.datacenter == datacenter and record.node_id]
+    known = {"", *list_addresses(run.contract.all_hosts), *list_addresses(run.old_hosts)}
+    addresses = [one for one in (snapshot.origin.servers if snapshot.origin else "").split(",") if one not in known]
+    return records + [HostRecord(datacenter, address, "restored", SERVER, "", address) for address in addresses]
 
 
 @dataclass
@@ -94,7 +106,10 @@ class JoinClients(Step):
 
     def run(self, run: Deployment) -> None:
         clients = [host for host in run.contract.clients_in(self.datacenter) if host.key in run.reports]
-        running = [host for host in clients if run.reports[host.key].running_version and host.listed]
+        members = run.statuses[self.datacenter].members
+        running = [
+            host for host in clients if run.reports[host.key].running_version and not is_alive(members, host.node)
+        ]
         # If it fails, the phase `clients` restarts them.
         run.apis[self.datacenter].send(*(call("PUT", "agent/join/{}", one.address) for one in running[:CLIENTS_JOINED]))
 
@@ -105,11 +120,14 @@ class RestoreSnapshot(Step):
 
     @property
     def title(self) -> str:
-        return f"Restore the snapshot, and restart the servers of {self.snapshot.datacenter} one at a time"
+        return f"Restore the snapshot in {self.snapshot.datacenter}"
 
     def run(self, run: Deployment) -> None:
         datacenter, api = self.snapshot.datacenter, run.api_of(self.snapshot.server)
         state = run.state[datacenter]
+        left_over = list_removals(run, datacenter)
+        state.unfinished = "restore"
+        run.save_state()
         with provide_on_server(run, self.snapshot) as path:
             run.retry("the snapshot is restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
         run.show_consul_change(datacenter, f"restored {self.snapshot}")
@@ -119,24 +137,12 @@ class RestoreSnapshot(Step):
         # The snapshot can be older than the management token. The survey then finds one that it has.
         api.login.token, api.login.is_outdated = list_management_tokens(run, datacenter)[0], False
         SurveyAgain(datacenter).run(run)
-        if state.unfinished == "restore":
-            self._mark_earlier_servers_as_lost(run)
+        self._require_restarts(run)
         state.unfinished = state.origin = ""
         run.save_state()
         run.progress.repaired.add(datacenter)
-        # What ConsulGen has deleted since the snapshot goes again.
-        run.options.prune |= {change.prune_name for change in run.statuses[datacenter].changes if change.is_removal}
-        self._require_restarts(run)
-
-    def _mark_earlier_servers_as_lost(self, run: Deployment) -> None:
-        """If all disks are gone, so is the deployment state. Then only the snapshot knows them."""
-        datacenter = self.snapshot.datacenter
-        request = call("GET", "catalog/service/consul", fields=("Node", "Address"))
-        [servers] = run.retry(f"{datacenter} answers", lambda: run.apis[datacenter].read(request))
-        known = {host.address for host in run.contract.all_hosts} | {record.address for record in run.old_hosts}
-        for node, address in ((server["Node"], server["Address"]) for server in servers or []):
-            if address not in known:
-                run.state.mark_as_lost(HostRecord(datacenter, node, f"restored {address}", SERVER, node, address))
+        # What ConsulGen has deleted since the snapshot goes again. What was left over before still needs confirmation.
+        run.options.prune |= list_removals(run, datacenter) - left_over
 
     def _require_restarts(self, run: Deployment) -> None:
         """A restart ends the queries that wait for the old indexes, empties caches of tokens and mesh certificates, and
@@ -148,8 +154,14 @@ class RestoreSnapshot(Step):
                 run.progress.applied.remove(server.key)
                 run.reports[server.key] = check(run, server, run.old_hosts)
                 run.inspections[server.key] = run.relay_of(server).lock_and_inspect()
-            if is_started_by_us(run, server):
-                run.progress.must_restart.add(server.key)
+            record_host(run, server).must_restart = is_started_by_us(run, server)
+
+
+def list_removals(run: Deployment, datacenter: str) -> set[str]:
+    """The names of left-over objects, except those of hosts that are left over too."""
+    old_hosts = {record.key for record in run.old_hosts}
+    changes = [change for change in run.statuses[datacenter].changes if change.is_removal]
+    return {change.prune_name for change in changes if find_owner(run, change) not in old_hosts}
 
 
 @dataclass

@@ -1,4 +1,14 @@
-"""Adds, restarts and removes the servers of a datacenter that has a leader, one at a time."""
+"""Adds, restarts and removes the servers of a datacenter that has a leader, one at a time.
+
+A server restarts if `install.sh check` has reported that its new files need that, or if it doesn't work as its files
+say. After one snapshot, `decide` orders the servers by Rank. For each, ChangeServer does this:
+
+1. The other servers must replicate a new write, and be a quorum of those that should vote (quorum.py).
+2. A leader hands over its leadership.
+3. The deployment state records the attempt. `install.sh apply --restart` swaps the files and restarts (rollout.py).
+4. The server must be a member and a voter again, apply a write made after its restart, pass the health checks that it
+   passed before, and open new TLS connections. Otherwise it is rolled back, and the run ends.
+"""
 
 from __future__ import annotations
 

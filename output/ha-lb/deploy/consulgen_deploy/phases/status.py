@@ -51,8 +51,14 @@ def describe_datacenter(run: Deployment, datacenter: str) -> Json:
     for host in list_contacts(run, datacenter):
         if host.key not in run.agents:
             problems.append(f"{host.name} is unreachable.")
-        elif run.agents[host.key].error:
+        elif run.agents[host.key].error and not run.state.is_lost(host):
             problems.append(f"{host.name} doesn't answer: {run.agents[host.key].error}")
+    state = run.state[datacenter]
+    if state.unfinished:
+        problems.append(f"`{state.unfinished}` hasn't finished. Run {run.options.spell_command(state.unfinished)}.")
+    lost = [host.name for host in run.contract.servers_in(datacenter) if run.state.is_lost(host)]
+    if lost:
+        problems.append(f"A recovery has given up {list_names(lost)}. Deploy to add or replace these servers.")
     try:
         if any(agent.leader for agent in agents):
             data.update(describe_raft(run, datacenter), failing_checks=list_failing_checks(run, datacenter))

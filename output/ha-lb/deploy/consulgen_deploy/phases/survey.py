@@ -38,6 +38,8 @@ class Survey(Step):
 
     def run(self, run: Deployment) -> None:
         agents = ask_agents(run, self.datacenter, waits_for_election=True)
+        if not any(agent.leader for agent in agents):
+            agents = ask_old_servers(run, self.datacenter)
         if any(agent.leader and not agent.is_denied for agent in agents):
             # An agent can still name a leader that is gone.
             with contextlib.suppress(TimedOut):
@@ -69,6 +71,22 @@ def ask_agents(run: Deployment, datacenter: str, waits_for_election: bool = Fals
     for api, status in zip(apis, statuses):
         if not status.leader or status.is_denied:
             run.apis[datacenter].avoid(api.transport)
+    return statuses
+
+
+def ask_old_servers(run: Deployment, datacenter: str) -> list[AgentStatus]:
+    """Returns those that know a leader. The run uses their API until the bundle's servers work."""
+    statuses = []
+    for record in run.old_hosts:
+        if record.datacenter == datacenter and record.id in run.inspections and not run.state.is_lost(record):
+            relay = run.relays[record.id]
+            with contextlib.suppress(ApiError):
+                status = ask_agent(run, datacenter, Api([relay], run.login_of(datacenter)), election_seconds=0)
+                if status.leader:
+                    statuses.append(status)
+                    run.agents[record.id] = status
+                    run.apis[datacenter].add(relay)
+                    run.apis[datacenter].prefer(relay)
     return statuses
 
 

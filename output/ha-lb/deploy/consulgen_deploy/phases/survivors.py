@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import NamedTuple, Union
 
-from ..consul.api import ANONYMOUS, call
-from ..consul.raft import compute_quorum
+from ..consul.api import call
+from ..consul.raft import compute_quorum, find_leader
 from ..consul.settings import find_log_position
 from ..contract import Host
 from ..deployment import Deployment
@@ -18,6 +18,7 @@ from ..options import NO_FENCE
 from ..quorum import had_data, has_data
 from ..state import HostRecord
 from .record import record_host
+from .survey import ask_old_servers
 
 Server = Union[Host, HostRecord]
 
@@ -43,12 +44,10 @@ def ask_raft(run: Deployment, server: Host) -> RaftStatus | None:
 
 
 def has_leader(run: Deployment, datacenter: str) -> bool:
-    def knows_leader(server: Host) -> bool:
-        [leader] = run.api_of(server).send(call("GET", "status/leader", token=ANONYMOUS))
-        return leader.ok and bool(leader.body)
-
     servers = [host for host in run.contract.servers_in(datacenter) if host.key in run.inspections]
-    return True in run.for_each([host for host in servers if not run.state.is_lost(host)], knows_leader).values()
+    trusted = [host for host in servers if not run.state.is_lost(host)]
+    knows_leader = run.for_each(trusted, lambda host: bool(find_leader(run.api_of(host))))
+    return True in knows_leader.values() or bool(ask_old_servers(run, datacenter))
 
 
 def is_named(run: Deployment, server: Server) -> bool:
@@ -71,16 +70,22 @@ def list_datacenters_of_lost(run: Deployment) -> list[str]:
 
 def examine_datacenter(run: Deployment, datacenter: str) -> Recovery:
     """Raises DeployError, with the state of each server, unless a recovery is both required and possible."""
-    hosts = [host for host in run.contract.servers_in(datacenter) if had_data(run, host)]
+    state, in_bundle = run.state[datacenter], run.contract.servers_in(datacenter)
+    is_repeated = bool(state.unfinished == "recover" or state.lost.keys() & state.hosts.keys())
+    if not any(has_data(run, host) and not is_named(run, host) for host in in_bundle):
+        run.state.unmark_lost(datacenter)  # The survivor of the last recovery is lost too.
+    hosts = [host for host in in_bundle if had_data(run, host)]
     old = [record for record in run.old_hosts if record.datacenter == datacenter and record.node_id]
-    intact = [host for host in hosts if has_data(run, host)]
-    statuses = {host: ask_raft(run, host) for host in intact}
-    survivors = [host for host in intact if not is_named(run, host)]
+    statuses = {host: ask_raft(run, host) for host in hosts if has_data(run, host)}
+    # A server that has started, but has never joined, has an empty log.
+    statuses = {host: status for host, status in statuses.items() if status is None or status.position > (0, 0)}
+    survivors = [host for host in statuses if not is_named(run, host)]
     lost = [record_host(run, host) for host in hosts if host not in survivors] + old
     servers: list[Server] = [*hosts, *old]
     lines = [f"  {server.name:<15} {describe_server(run, server, statuses)}" for server in servers]
+    lines += [f"  {host.name:<15} was given up before" for host in in_bundle if run.state.is_lost(host)]
     recovery = Recovery(datacenter, survivors, lost, lines)
-    obstacle = find_obstacle(run, recovery, [statuses[host] for host in survivors])
+    obstacle = ("" if is_repeated else describe_quorum(servers, statuses)) or find_obstacle(run, recovery)
     if obstacle:
         raise DeployError("\n".join([f"{datacenter} has no leader.", *lines, obstacle]))
     return recovery
@@ -95,25 +100,20 @@ def describe_server(run: Deployment, server: Server, statuses: dict[Host, RaftSt
     if not isinstance(server, Host):
         return "has data, but is no longer in the inventory"
     if server not in statuses:
-        return "has lost its data, and has started empty"
+        return "has started without the cluster's data"
     status = statuses[server]
     position = f"has data up to term {status.position[0]}, index {status.position[1]}" if status else "has data"
     return f"{position}, last written at {inspection.written_at} UTC" + ("" if status else ", but doesn't answer")
 
 
-def find_obstacle(run: Deployment, recovery: Recovery, statuses: list[RaftStatus | None]) -> str:
-    """Empty if there is none. statuses: of the survivors."""
+def find_obstacle(run: Deployment, recovery: Recovery) -> str:
+    """Empty if there is none."""
     options, survivors = run.options, recovery.survivors
     if not survivors:
         return (
-            "No reachable server has data to recover from. Bring one back, or mount its volume. If all data is gone, "
-            f"run {options.spell_command('restore')}."
+            "No reachable server has data to recover from. Bring one back, or mount its volume. Otherwise stop Consul "
+            f"on all servers, move their `data_dir` away, and run {options.spell_command('restore')}."
         )
-    if run.state[recovery.datacenter].unfinished != "recover" and are_quorum(recovery, statuses):
-        silent = [host.name for host, status in zip(survivors, statuses) if status is None]
-        if silent:
-            return f"These servers are a quorum, so nothing needs to be lost. Start Consul on {list_names(silent)}."
-        return "These servers are a quorum. Check that they reach each other, and look at Consul's log."
     unnamed = [record.name for record in recovery.lost if not is_named(run, record)]
     if unnamed:
         return (
@@ -127,21 +127,26 @@ def find_obstacle(run: Deployment, recovery: Recovery, statuses: list[RaftStatus
     return describe_missing_fences(run, recovery)
 
 
-def are_quorum(recovery: Recovery, statuses: list[RaftStatus | None]) -> bool:
-    """Autopilot can have removed a server from Raft. Then it doesn't count, although it has data."""
-    servers: list[Server] = [*recovery.survivors, *recovery.lost]
+def describe_quorum(servers: list[Server], statuses: dict[Host, RaftStatus | None]) -> str:
+    """Empty unless the servers with data can elect a leader. One that autopilot has removed from Raft doesn't count."""
     voters = {server.raft for server in servers if server.votes}
-    if all(statuses):
-        voters = max(filter(None, statuses), key=lambda status: status.position).voters
-    return sum(host.raft in voters for host in recovery.survivors) >= compute_quorum(len(voters))
+    silent = [host.name for host, status in statuses.items() if status is None]
+    if statuses and not silent:
+        voters = max(filter(None, statuses.values()), key=lambda status: status.position).voters
+    if sum(host.raft in voters for host in statuses) < compute_quorum(len(voters)):
+        return ""
+    if silent:
+        return (
+            f"The servers with data are a quorum, so nothing needs to be lost. Start Consul on {list_names(silent)}. "
+            "If a server can't start with its data, move its `data_dir` away, and run this command again."
+        )
+    return "The servers with data are a quorum. Check that they reach each other, and look at Consul's log."
 
 
 def describe_missing_fences(run: Deployment, recovery: Recovery) -> str:
     if NO_FENCE in run.options.accept:
         return ""
     for record in recovery.lost:
-        if {record.key, record.id} & run.inspections.keys():
-            continue  # Its data is moved aside at once.
         hosts = [host for host in run.contract.all_hosts if host.datacenter in run.contract.datacenters]
         hosts = [host for host in hosts if is_exposed(run, host, record) and not is_named(run, host)]
         names = [host.name for host in hosts if not can_fence(run, host) or not list_addresses([record])]
@@ -157,11 +162,11 @@ def describe_recovery(recovery: Recovery) -> str:
     survivors = list_names(host.name for host in recovery.survivors)
     lines = [f"{recovery.datacenter} has lost its quorum.", *recovery.lines, ""]
     if len(recovery.survivors) > 1:
-        lines.append(f"The newest of {survivors} becomes the only server. The others' data is moved aside.")
+        lines.append(f"The newest of {survivors} becomes the only server.")
     else:
         lines.append(f"{survivors} becomes the only server.")
     lost = list_names(record.name for record in recovery.lost)
     if lost:
         lines.append(f"Writes that only {lost} had received are lost, even if Consul has acknowledged them.")
-        lines.append("These servers are fenced off until a deployment has moved their data aside.")
+    lines.append("The other servers are fenced off until a deployment has moved their data aside.")
     return "\n".join(lines)
