@@ -24,8 +24,13 @@ from simulator.world import Outcomes, World
 CASES = Path(os.environ["ENGINE_FIXTURES"], "plan")
 # The risks whose cause the engine can see in the running cluster.
 VISIBLE_RISKS = {"version-downgraded", "upgrade-skips-stops", "acl-enforced", "all-servers-replaced"}
-# The engine can't deploy the old inventory of these: its ACLs deny everything, and it has no management token.
-UNDEPLOYABLE = {"upgrade-to-policies"}
+# The cases that don't agree, with the start of their disagreement. The test fails if one of them starts to agree.
+DISAGREEMENTS = {
+    # The plan reloads the agents, but their files stay the same once the values of the secrets are in them.
+    "renamed-secret": "The plan has [('c1', 'reloaded')",
+    # Its ACLs deny everything, and it has no management token for the engine.
+    "upgrade-to-policies": "The old inventory doesn't deploy.",
+}
 # What the engine prints for each host of a stage. Firewall rules and other files aren't compared.
 VERBS = {
     "bootstrap": ["started"],
@@ -80,7 +85,8 @@ class Case:
             not bundle.contract.servers_in(host.datacenter) if host.datacenter in bundle.contract.datacenters else True
         )
         expected = len(bundle.contract.unmanaged_servers_in(host.datacenter)) if is_alone else 99
-        installation = Installation(host, conf, {"consul.hcl": f"bootstrap_expect = {expected}".encode()}, {})
+        files = {"consul.hcl": f"bootstrap_expect = {expected}".encode()}
+        installation = Installation(host, conf, files, {"consul.hcl": "restart"})
         if host.datacenter in bundle.contract.datacenters:
             cluster = bundle.contract.cluster_of(host.datacenter)
             secrets = Secrets(bundle.contract.name, cluster, directory, decrypt_with_command)
@@ -148,5 +154,5 @@ class PlanCases(unittest.TestCase):
         for directory in directories:
             with self.subTest(directory.name):
                 disagreement = Case(directory).find_disagreement()
-                expected = "The old inventory doesn't deploy." if directory.name in UNDEPLOYABLE else ""
-                self.assertEqual(disagreement.partition("\n")[0], expected, disagreement)
+                expected = DISAGREEMENTS.get(directory.name, "")
+                self.assertEqual(disagreement[: len(expected) or None], expected, disagreement)

@@ -118,7 +118,9 @@ internal sealed class SecretDistribution
             : SecretKind.Given;
         if (kind == SecretKind.Given && (secret.Source == SecretSource.File || !agent.IsManaged))
             return null;
-        var reference = $"{SecretFiles.Values}#{name}";
+        // With the other tokens, so that rotating all of them after a theft replaces it too.
+        var isRecoveryToken = name == GeneratedSecrets.RecoveryToken && secret.Source == SecretSource.Generated;
+        var reference = isRecoveryToken ? $"{SecretFiles.Tokens}#servers.recovery" : $"{SecretFiles.Values}#{name}";
         _values.TryAdd(reference, new RequiredValue(kind, reference, secret));
         return reference;
     }

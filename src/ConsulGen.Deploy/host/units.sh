@@ -97,7 +97,7 @@ compare_units() {
 }
 
 has_backup() {
-    local files=("${conf[backup_dir]}/${conf[datacenter]}"-*Z-"$node"?(.????????).snap)
+    local files=("${conf[backup_dir]}/${conf[datacenter]}"-*Z-"$node"{,.????????}.snap)
     [[ ${files[*]} ]]
 }
 

@@ -359,14 +359,14 @@ public sealed class SecretsTests : SecretsFixture
     public void the_directory_can_live_in_git()
     {
         Assert.Equal(0, Run.Program("git", ["init", "-q", Scratch.Path]).ExitCode);
-        Says("warning: Git would commit 8 files with plain", Succeed(Secured, "--new-cluster", "--quiet").Error);
+        Says("warning: Git would commit 7 files with plain", Succeed(Secured, "--new-cluster", "--quiet").Error);
         Scratch.Write(".gitignore", "keys/\n");
         Assert.Equal("", Succeed(Secured, "--quiet").Error);
         File.Delete(Scratch[".gitignore"]);
 
         string[] vault = ["--vault-password-file", Scratch.Write("password", "correct horse\n"), "--quiet"];
         var key = Read("gossip.key");
-        Assert.Equal(new ProgramResult(0, "encrypted   8 files\n", ""), Succeed(Secured, vault));
+        Assert.Equal(new ProgramResult(0, "encrypted   7 files\n", ""), Succeed(Secured, vault));
         var files = Files();
         Assert.All(files.Where(f => f.Key != "index.json"), f => Assert.DoesNotMatch(SecretValue(), f.Value));
         Assert.Equal(key + "\n", Run.Program("ansible-vault", ["view", .. vault[..2], Keys + "/gossip.key"]).Out);

@@ -316,7 +316,7 @@ public class BackupConsumerTests
                 "other",
                 File.ReadAllText(_script)
                     .Replace("node='server1'", "node='server2'", StringComparison.Ordinal)
-                    .Replace("name=$datacenter", "sh \"$MINE\"; exit\nname=$datacenter", StringComparison.Ordinal)
+                    .Replace("time=$(date", "sh \"$MINE\"; exit\ntime=$(date", StringComparison.Ordinal)
             );
             return Support.Run.Program(
                 "env",

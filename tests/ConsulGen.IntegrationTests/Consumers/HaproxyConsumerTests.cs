@@ -151,7 +151,7 @@ public class HaproxyConsumerTests
             on s1 python3 $scratch/agent.py 10.0.0.1 '"10.0.0.1:8300"' >/dev/null 2>&1 &
             on lb unshare --mount bash -c 'mount --bind $0/resolv.conf /etc/resolv.conf &&
                 exec haproxy -db -f $0/haproxy.cfg' $scratch >$scratch/log 2>&1 &
-            for i in {1..100}; do ! grep -q 'could not resolve' $scratch/log || break; sleep 0.1; done
+            for i in {1..100}; do ! grep -qs 'could not resolve' $scratch/log || break; sleep 0.1; done
             on lb dnsmasq -k --no-resolv --no-hosts --user=root --address=/{{name}}/10.0.0.1 >/dev/null 2>&1 &
             ask() { exec 3<>/dev/tcp/10.0.2.1/8500 && printf 'GET /v1/kv/a HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3; }
             export -f ask

@@ -59,7 +59,7 @@ public sealed class EngineTests : IDisposable
             {
                 // As the plan tells you to.
                 if (plan.Out.Contains("--rotate gossip.key", StringComparison.Ordinal))
-                    Tool.Run("secrets", InventoryOf("new"), "-o", $"{directory}/new-secrets", "--rotate", "gossip.key");
+                    RotateGossipKeys();
                 return true;
             }
         }
@@ -69,6 +69,16 @@ public sealed class EngineTests : IDisposable
 
         // The file's name is the cluster's default name.
         string InventoryOf(string side) => $"{directory}/{side}-inventory/prod.yml";
+
+        void RotateGossipKeys()
+        {
+            var secrets = $"{directory}/old-secrets";
+            foreach (var key in Directory.GetFiles(secrets, "gossip.key", SearchOption.AllDirectories))
+            {
+                var name = Path.GetRelativePath(secrets, key);
+                Tool.Run("secrets", InventoryOf("new"), "-o", $"{directory}/new-secrets", "--rotate", name);
+            }
+        }
 
         bool TryPrepare(string side)
         {
