@@ -10,19 +10,6 @@ internal static class NativeMethods
 {
     private const int CurrentDirectory = -100; // AT_FDCWD of Linux
 
-    /// <summary>Creates a hard link to a file or, on Linux, to a symbolic link.</summary>
-    public static bool TryLink(string existing, string created) =>
-        !OperatingSystem.IsWindows() && Link(Terminated(existing), Terminated(created)) == 0;
-
-    /// <summary>Swaps two directories in one step, so that both paths always exist.</summary>
-    public static bool TryExchange(string one, string other)
-    {
-        const uint Exchange = 2; // RENAME_EXCHANGE
-        return TryOnLinux(() =>
-            RenameAt2(CurrentDirectory, Terminated(one), CurrentDirectory, Terminated(other), Exchange)
-        );
-    }
-
     /// <summary>Locks a file without waiting. On Windows, opening it has locked it already.</summary>
     public static bool TryLock(SafeFileHandle file)
     {
@@ -97,12 +84,6 @@ internal static class NativeMethods
     }
 
     private static byte[] Terminated(string path) => Encoding.UTF8.GetBytes(path + '\0');
-
-    [DllImport("libc", EntryPoint = "link")]
-    private static extern int Link(byte[] existing, byte[] created);
-
-    [DllImport("libc", EntryPoint = "renameat2")]
-    private static extern int RenameAt2(int fromDirectory, byte[] from, int toDirectory, byte[] to, uint flags);
 
     [DllImport("libc", EntryPoint = "flock")]
     private static extern int Lock(SafeFileHandle file, int operation);

@@ -10,13 +10,13 @@ internal sealed class Workspace : IDisposable
 {
     private readonly WorkspaceOptions _options;
     private readonly CliContext _context;
-    private readonly Bundle _bundle;
-    private readonly Dictionary<string, Content?> _bundleChanges = new(StringComparer.Ordinal);
     private readonly List<SourceText> _exports;
+    private readonly BundleComparison _comparison;
 
-    private Workspace(WorkspaceOptions options, Compilation inventory, Bundle bundle, CliContext context)
+    private Workspace(WorkspaceOptions options, Compilation inventory, Bundle bundle, bool force, CliContext context)
     {
-        (_options, Inventory, _bundle, _context) = (options, inventory, bundle, context);
+        (_options, Inventory, _context) = (options, inventory, context);
+        _comparison = CompareBundle(bundle, force);
         _exports = [.. inventory.HostExports.Where(e => !File.Exists(e.Path) || File.ReadAllText(e.Path) != e.Text)];
     }
 
@@ -41,7 +41,7 @@ internal sealed class Workspace : IDisposable
         {
             foreach (var export in _exports)
                 yield return export.Path;
-            if (_bundleChanges.Count > 0)
+            if (_comparison.HasWork)
                 yield return BundleDirectory;
             if (Secrets?.Files.Count > 0)
                 yield return SecretsDirectory;
@@ -56,7 +56,6 @@ internal sealed class Workspace : IDisposable
         var workspace = Compile(options, path => ExportHosts(path, options, context), context);
         try
         {
-            workspace.CompareBundle(force: false);
             workspace.UpdateSecrets(mayCreateSecrets(workspace.Topology));
             return workspace;
         }
@@ -69,20 +68,18 @@ internal sealed class Workspace : IDisposable
 
     /// <summary>Uses the hosts and the secrets as they are on disk, and the bundle as the inventory says.</summary>
     /// <exception cref="DeployException">The inventory has errors.</exception>
-    public static Workspace Open(WorkspaceOptions options, CliContext context)
-    {
-        var workspace = Compile(options, export: null, context);
-        workspace.CompareBundle(force: true);
-        return workspace;
-    }
+    public static Workspace Open(WorkspaceOptions options, CliContext context) => Compile(options, export: null, context);
 
     /// <summary>Shows the new bundle and the new secrets below a private directory, for the engine.</summary>
     public (string Bundle, string Secrets) Stage(string directory)
     {
+        var changes = _comparison.ListFilesToDelete().ToDictionary(path => path, Content? (_) => null);
+        foreach (var file in _comparison.ListPartsToWrite().SelectMany(part => part()))
+            changes[file.Path] = file.Content;
         var files = Secrets?.Files ?? [];
         var secrets = files.ToDictionary(f => f.Path, f => f.Text is null ? null : new Content(f.Text));
         return (
-            OverlayDirectory.Create(Path.Join(directory, "bundle"), BundleDirectory, _bundleChanges),
+            OverlayDirectory.Create(Path.Join(directory, "bundle"), BundleDirectory, changes),
             OverlayDirectory.Create(Path.Join(directory, "secrets"), SecretsDirectory, secrets)
         );
     }
@@ -99,8 +96,8 @@ internal sealed class Workspace : IDisposable
             File.WriteAllText(export.Path, export.Text);
         }
 
-        if (_bundleChanges.Count > 0)
-            new BundleWriter(_options.Output).Write(_bundle, force: false);
+        if (_comparison.HasWork)
+            new BundleWriter(_options.Output).Write(_comparison.Survey);
     }
 
     /// <summary>What to do with the saved files, as sentences. Empty if nothing changes.</summary>
@@ -114,6 +111,7 @@ internal sealed class Workspace : IDisposable
     /// <summary>Releases the lock of the secrets.</summary>
     public void Dispose() => Secrets?.Dispose();
 
+    /// <param name="export">Null if nothing will be saved. Edits in the bundle don't matter then.</param>
     private static Workspace Compile(WorkspaceOptions options, AnsibleExporter? export, CliContext context)
     {
         if (options.Inventory == "-")
@@ -125,7 +123,7 @@ internal sealed class Workspace : IDisposable
         _ = Task.Run(BundleBuilder.LoadTemplates);
         var inventory = InventoryInput.From(options.Inventory, context).Compile(export: export);
         if (inventory.Build() is { } bundle)
-            return new Workspace(options, inventory, bundle, context);
+            return new Workspace(options, inventory, bundle, force: export is null, context);
         new TextFormat(FindingReport.UseColor(options.Color, context)).Write([inventory], context.Out);
         context.Out.Flush();
         const string Message = "The inventory has errors. Nothing was changed.";
@@ -145,20 +143,17 @@ internal sealed class Workspace : IDisposable
             : throw new DeployException($"Can't export the hosts of {path}. Nothing was changed.", result.Error);
     }
 
-    private void CompareBundle(bool force)
+    private BundleComparison CompareBundle(Bundle bundle, bool force)
     {
         _context.Progress.Begin("Building file");
-        var (changes, toWrite) = new BundleWriter(_options.Output, _context.Progress.Count).Preview(_bundle, force);
-        var kept = changes.Changes.Where(c => c.Kind is ChangeKind.Edited or ChangeKind.InTheWay).ToList();
+        var comparison = new BundleWriter(_options.Output, _context.Progress.Count).Preview(bundle, force);
+        var kept = comparison.Changes.Changes.Where(c => c.Kind is ChangeKind.Edited or ChangeKind.InTheWay).ToList();
         if (kept.Count > 0)
             throw new DeployException(
                 $"{BundleDirectory} has files that no build wrote: {HostNames.Short(kept.Select(c => c.Path))}. Move "
                     + "the changes to `files` or `templates` in the inventory, and run `consulgen build --force`."
             );
-        foreach (var removed in changes.Changes.Where(c => c.Kind == ChangeKind.Removed))
-            _bundleChanges[removed.Path] = null;
-        foreach (var file in toWrite)
-            _bundleChanges[file.Path] = file.Content;
+        return comparison;
     }
 
     private void UpdateSecrets(bool mayCreate)

@@ -1,155 +1,121 @@
 namespace ConsulGen.Cli;
 
 /// <summary>
-/// Compares a new bundle with the directory on disk, path by path. It decides what to report and what the next
-/// directory contains, and changes nothing.
+/// Compares the files that can have changed with the directory on disk, path by path. It decides what to report, to
+/// delete and to write, and changes nothing.
 /// </summary>
 internal sealed class BundleComparison
 {
-    private readonly DirectoryListing _disk;
+    private readonly string _directory;
     private readonly bool _force;
-    private readonly Lazy<Manifest?> _former;
-    private readonly List<BundleChange> _changes = [];
-    private readonly HashSet<string> _reported = new(StringComparer.Ordinal);
+    private readonly bool _hasManifest;
+    private readonly Dictionary<string, ChangeKind> _changes = new(StringComparer.Ordinal);
     private readonly List<BundleEntry> _toWrite = [];
+    private readonly Dictionary<string, DiskEntry> _disk = new(StringComparer.Ordinal);
 
-    /// <summary>Paths that the next directory won't contain.</summary>
+    /// <summary>What the manifest on disk says about the files that can have changed, and about stale ones.</summary>
+    private readonly Dictionary<string, string> _formerHashes = new(StringComparer.Ordinal);
+
+    /// <summary>Files and links to delete.</summary>
     private readonly HashSet<string> _dropped = new(StringComparer.Ordinal);
 
-    /// <summary>Directories with files that stay.</summary>
-    private readonly HashSet<string> _occupied = new(StringComparer.Ordinal);
-
-    /// <summary>Directories that no build created. They stay even if they are empty.</summary>
-    private readonly HashSet<string> _foreign = new(StringComparer.Ordinal);
+    /// <summary>Directories to delete, if they contain only what is deleted too.</summary>
+    private readonly HashSet<string> _staleDirectories = new(StringComparer.Ordinal);
 
     /// <summary>Whether each directory of the bundle can be created. It can't if something else has its path.</summary>
     private readonly Dictionary<string, bool> _open = new(StringComparer.Ordinal) { [""] = true };
 
-    public BundleComparison(DirectoryListing disk, BundleIndex index, bool force)
+    public BundleComparison(BundleSurvey survey, bool force)
     {
-        _disk = disk;
-        _force = force;
-        _former = new Lazy<Manifest?>(ReadManifest);
-        var differing = HashDiffering(index.Files);
-        CompareStaleFiles(index.Files);
-        FindDirectoriesThatStay();
-        for (var i = 0; i < differing.Length; i++)
-            CompareFile(index.Files[i], differing[i]);
-        _changes.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
+        survey.Place.Check();
+        (Survey, _force, _directory) = (survey, force, Path.GetFullPath(survey.Place.DirectoryPath));
+        if (survey is { HasManifest: true, Suspects.Count: 0 })
+            return;
+        var files = survey.Index.Files;
+        var isSettled = new bool[files.Length];
+        var stale = new List<string>();
+        var manifest = Find(Manifest.FileName) is { Kind: EntryKind.File, Length: > 0 }
+            ? File.ReadAllBytes(FullPath(Manifest.FileName))
+            : [];
+        // The manifest also shows what another build has changed since the survey.
+        _hasManifest = Manifest.TryRead(manifest, (path, hash) =>
+        {
+            var at = survey.Index.IndexOf(path);
+            if (at < 0)
+                stale.Add(path);
+            if (at >= 0 && files[at].Sha256 == hash && !survey.Suspects.Contains(path))
+                isSettled[at] = true;
+            else
+                _formerHashes[path] = hash;
+        });
+        if (_hasManifest)
+            stale.ForEach(CompareStaleFile);
+        for (var i = 0; i < files.Length; i++)
+            if (!isSettled[i] || !_hasManifest)
+                CompareFile(files[i]);
     }
 
-    public ImmutableArray<BundleChange> Changes => [.. _changes];
+    public BundleSurvey Survey { get; }
+
+    public BundleChanges Changes =>
+        new(
+            [.. _changes.Select(c => new BundleChange(c.Key, c.Value)).OrderBy(c => c.Path, StringComparer.Ordinal)],
+            Survey.Index.Files.Length
+        );
 
     /// <summary>False if all differences are files that must be kept.</summary>
     public bool HasWork => _toWrite.Count > 0 || _dropped.Count > 0;
 
-    public IReadOnlyList<BundleEntry> ToWrite => _toWrite;
-
-    /// <summary>Files and links that move to the next directory unchanged, including those of other programs.</summary>
-    public IReadOnlyList<DiskEntry> ListUnchangedEntries() =>
-        [.. _disk.Entries.Where(e => e.Kind != EntryKind.Directory && !_dropped.Contains(e.Path))];
-
-    /// <summary>
-    /// The directories of the next bundle, including itself. Existing ones have their mode, and new ones have mode 0.
-    /// </summary>
-    public IReadOnlyList<DiskEntry> Directories()
-    {
-        var directories = new HashSet<string>(_occupied, StringComparer.Ordinal) { "" };
-        directories.UnionWith(_foreign);
-        foreach (var file in _toWrite)
-            RelativePath.AddParents(directories, file.Path);
-        return
+    /// <summary>Each function builds the files to write of one part, so that they aren't all in memory.</summary>
+    public List<Func<IEnumerable<BundleFile>>> ListPartsToWrite() =>
         [
-            .. directories.Select(f =>
-                (f.Length == 0 ? _disk.Top : _disk.Find(f)) is { Kind: EntryKind.Directory } old
-                    ? old
-                    : new DiskEntry(f, EntryKind.Directory)
-            ),
+            .. _toWrite
+                .GroupBy(file => file.Part, file => file.Path)
+                .Select<IGrouping<int, string>, Func<IEnumerable<BundleFile>>>(part =>
+                    part.Key == BundleIndex.PartOfManifest
+                        ? () => [Survey.Index.Manifest]
+                        : () => Survey.Bundle.Part(part.Key).IntersectBy(part, file => file.Path)
+                ),
         ];
-    }
 
-    /// <summary>
-    /// For each file that exists on disk: null if its content is the same, or the hash of the file on disk.
-    /// </summary>
-    private string?[] HashDiffering(ImmutableArray<BundleEntry> files)
-    {
-        var hashes = new string?[files.Length];
-        ParallelWork.For(files.Length, i =>
-        {
-            if (_disk.Find(files[i].Path) is { Kind: EntryKind.File } entry)
-                hashes[i] =
-                    FileContent.Hash(FullPath(entry.Path), entry.Length) is var hash && hash != files[i].Sha256
-                        ? hash
-                        : null;
-        });
-        return hashes;
-    }
+    /// <summary>Without the manifest, which is replaced in one step.</summary>
+    public List<string> ListFilesToDelete() => [.. _dropped.Where(path => path != Manifest.FileName)];
 
-    private void CompareStaleFiles(ImmutableArray<BundleEntry> files)
+    /// <summary>Call it after the files are deleted. It returns directories one by one, when they are empty.</summary>
+    public IEnumerable<string> ListDirectoriesToDelete() =>
+        _staleDirectories
+            .Where(path => !_open.GetValueOrDefault(path) && Find(path).Kind == EntryKind.Directory)
+            .OrderDescending(StringComparer.Ordinal)
+            .Where(path => !Directory.EnumerateFileSystemEntries(FullPath(path)).Any());
+
+    private void CompareStaleFile(string path)
     {
-        if (_former.Value is not { } former)
+        RelativePath.AddParents(_staleDirectories, path);
+        var entry = Find(path);
+        if (entry.Kind is not (EntryKind.File or EntryKind.Link))
             return;
-        var generated = files.Select(f => f.Path).ToHashSet(StringComparer.Ordinal);
-        DiskEntry[] stale =
-        [
-            .. former
-                .Files.Keys.Where(p => !generated.Contains(p))
-                .Select(_disk.Find)
-                .Where(e => e.Kind is EntryKind.File or EntryKind.Link),
-        ];
-        var removed = new bool[stale.Length];
-        ParallelWork.For(stale.Length, i =>
-            removed[i] =
-                _force
-                || (
-                    stale[i].Kind == EntryKind.File
-                    && IsAsWritten(stale[i].Path, FileContent.Hash(FullPath(stale[i].Path), stale[i].Length))
-                )
-        );
-        for (var i = 0; i < stale.Length; i++)
-        {
-            if (removed[i])
-                Drop(stale[i].Path, ChangeKind.Removed);
-            else
-                Report(stale[i].Path, ChangeKind.Edited);
-        }
+        if (_force || (entry.Kind == EntryKind.File && IsAsWritten(path, Hash(path))))
+            Drop(path, ChangeKind.Removed);
+        else
+            Report(path, ChangeKind.Edited);
     }
 
-    private void FindDirectoriesThatStay()
-    {
-        var ours = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var path in _former.Value?.Files.Keys ?? [])
-            RelativePath.AddParents(ours, path);
-        foreach (var entry in _disk.Entries)
-        {
-            if (entry.Kind != EntryKind.Directory)
-            {
-                if (!_dropped.Contains(entry.Path))
-                    RelativePath.AddParents(_occupied, entry.Path);
-            }
-            else if (!ours.Contains(entry.Path))
-            {
-                _foreign.Add(entry.Path);
-                RelativePath.AddParents(_occupied, entry.Path);
-            }
-        }
-    }
-
-    private void CompareFile(BundleEntry file, string? differing)
+    private void CompareFile(BundleEntry file)
     {
         if (!IsOpen(RelativePath.Parent(file.Path)))
             return;
-        var entry = _dropped.Contains(file.Path) ? default : _disk.Find(file.Path);
+        var entry = Find(file.Path);
+        var hash = entry.Kind == EntryKind.File ? Hash(file.Path) : "";
         switch (entry.Kind)
         {
             case EntryKind.None:
                 Write(file, ChangeKind.Added);
                 break;
-            case EntryKind.File when differing is null:
+            case EntryKind.File when hash == file.Sha256:
                 if (!FileContent.HasModeOf(entry.Mode, file.Executable))
                     Write(file, ChangeKind.Changed);
                 break;
-            case EntryKind.File when _force || IsAsWritten(file.Path, differing):
+            case EntryKind.File when _force || IsAsWritten(file.Path, hash):
                 Write(file, ChangeKind.Changed);
                 break;
             case EntryKind.File:
@@ -158,14 +124,33 @@ internal sealed class BundleComparison
             case EntryKind.Link when _force:
                 Write(file, ChangeKind.Changed);
                 break;
-            case EntryKind.Directory when !_occupied.Contains(file.Path) && (_force || !_foreign.Contains(file.Path)):
-                _foreign.Remove(file.Path);
+            case EntryKind.Directory when (_force || _staleDirectories.Contains(file.Path)) && IsEmptied(file.Path):
+                _staleDirectories.Add(file.Path);
                 Write(file, ChangeKind.Added);
                 break;
             default:
                 Report(file.Path, ChangeKind.InTheWay);
                 break;
         }
+    }
+
+    /// <summary>Whether everything in a directory is deleted.</summary>
+    private bool IsEmptied(string directory) =>
+        Directory
+            .EnumerateFileSystemEntries(FullPath(directory))
+            .Select(entry => $"{directory}/{Path.GetFileName(entry)}")
+            .All(path =>
+                _dropped.Contains(path)
+                || (_staleDirectories.Contains(path) && Find(path).Kind == EntryKind.Directory && IsEmptied(path))
+            );
+
+    /// <summary>Finds nothing below a symbolic link.</summary>
+    private DiskEntry Find(string path)
+    {
+        if (_disk.TryGetValue(path, out var known))
+            return known;
+        var isReachable = path.Length == 0 || Find(RelativePath.Parent(path)).Kind == EntryKind.Directory;
+        return _disk[path] = isReachable ? DiskEntry.Read(FullPath(path)) : default;
     }
 
     /// <summary>
@@ -176,7 +161,7 @@ internal sealed class BundleComparison
         if (_open.TryGetValue(directory, out var known))
             return known;
         var open = IsOpen(RelativePath.Parent(directory));
-        if (open && _disk.Find(directory).Kind is EntryKind.File or EntryKind.Link && !_dropped.Contains(directory))
+        if (open && Find(directory).Kind is EntryKind.File or EntryKind.Link && !_dropped.Contains(directory))
         {
             open = _force;
             if (_force)
@@ -193,16 +178,14 @@ internal sealed class BundleComparison
     /// again.
     /// </summary>
     private bool IsAsWritten(string path, string hash) =>
-        path == Manifest.FileName
-            ? _former.Value is not null
-            : _former.Value is { } former && former.Files.TryGetValue(path, out var item) && item.Sha256 == hash;
+        _hasManifest && (path == Manifest.FileName || _formerHashes.GetValueOrDefault(path) == hash);
 
-    private bool IsOurs(string path) => path == Manifest.FileName || _former.Value?.Files.ContainsKey(path) == true;
+    private bool IsOurs(string path) => path == Manifest.FileName || (_hasManifest && _formerHashes.ContainsKey(path));
 
     private void Write(BundleEntry file, ChangeKind kind)
     {
         _toWrite.Add(file);
-        if (_disk.Find(file.Path).Kind != EntryKind.None)
+        if (kind == ChangeKind.Changed)
             _dropped.Add(file.Path);
         Report(file.Path, kind);
     }
@@ -213,18 +196,11 @@ internal sealed class BundleComparison
         Report(path, kind);
     }
 
-    private void Report(string path, ChangeKind kind)
-    {
-        if (_reported.Add(path))
-            _changes.Add(new BundleChange(path, kind));
-    }
+    private void Report(string path, ChangeKind kind) => _changes.TryAdd(path, kind);
 
-    private Manifest? ReadManifest() =>
-        _disk.Find(Manifest.FileName) is { Kind: EntryKind.File, Length: > 0 }
-            ? Manifest.Parse(File.ReadAllText(FullPath(Manifest.FileName), Encoding.UTF8))
-            : null;
+    private string Hash(string path) => FileContent.Hash(FullPath(path), Find(path).Length);
 
-    private string FullPath(string path) => Path.Join(_disk.DirectoryPath, path);
+    private string FullPath(string path) => Path.Join(_directory, path);
 }
 
 /// <summary>
@@ -260,55 +236,4 @@ public enum ChangeKind
 
     /// <summary>No build wrote it: a file, a symbolic link, or a directory in the place of a file.</summary>
     InTheWay,
-}
-
-/// <summary>
-/// Checks in one pass whether the directory on disk already contains the bundle, which is the usual case. It doesn't
-/// list the directory, which would take longer than reading the files. The manifest is one of these files, so there
-/// can't be old ones either.
-/// </summary>
-internal sealed class UnchangedBundle
-{
-    private readonly LinkFreeDirectory _directory;
-    private readonly Action? _onFile;
-    private bool _differs;
-
-    private UnchangedBundle(Bundle bundle, BundleDirectory place, Action? onFile)
-    {
-        (_directory, _onFile) = (new LinkFreeDirectory(place.DirectoryPath), onFile);
-        _differs = DirectoryListing.EntryAt(Path.Join(place.DirectoryPath, Manifest.FileName)).Kind != EntryKind.File;
-        Index = bundle.Index(CompareFiles);
-        RelativePath.CheckDirectories(Index);
-        HasManifest = _directory.Holds([Index.Manifest]);
-        IsUnchanged = !_differs && HasManifest;
-    }
-
-    public BundleIndex Index { get; }
-
-    /// <summary>Whether the directory has exactly the bundle's files.</summary>
-    public bool IsUnchanged { get; }
-
-    /// <summary>Whether the manifest is the same.</summary>
-    public bool HasManifest { get; }
-
-    public static UnchangedBundle Compare(Bundle bundle, BundleDirectory place, Action? onFile)
-    {
-        place.Check();
-        return new UnchangedBundle(bundle, place, onFile);
-    }
-
-    public BundleChanges Changes(ImmutableArray<BundleChange> changes) => new(changes, Index.Files.Length);
-
-    private void CompareFiles(IReadOnlyList<BundleFile> files)
-    {
-        foreach (var file in files)
-        {
-            RelativePath.Check(file.Path);
-            _onFile?.Invoke();
-        }
-
-        // After the first difference, the detailed comparison finds the others.
-        if (!Volatile.Read(ref _differs) && !_directory.Holds(files))
-            Volatile.Write(ref _differs, true);
-    }
 }

@@ -1,9 +1,9 @@
 namespace ConsulGen.Cli;
 
 /// <summary>
-/// Writes a bundle in one step. Even if a build is killed, either the old bundle or the new one is complete. Files that
-/// no build wrote, or that someone edited, are kept. It doesn't use fsync, because Git has the bundle after a power
-/// failure. Each change replaces the directory, so it can't be a mount point, and open shells must enter it again.
+/// Writes the files of a bundle that have changed. Files that no build wrote, or that someone edited, are kept. A build
+/// that is killed can leave files missing, but never an old file beside a new one: see <see cref="StagingDirectory"/>.
+/// It doesn't use fsync, because Git has the bundle after a power failure.
 /// </summary>
 /// <param name="outputDirectory">The parent directory. It is created if it is missing.</param>
 /// <param name="onFile">Called for each file that is built, from several threads.</param>
@@ -11,131 +11,76 @@ public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
 {
     /// <summary>What <see cref="Write"/> without force would report. Writes nothing.</summary>
     /// <exception cref="BundleWriteException">The directory can't be read, or is a symbolic link.</exception>
-    public BundleChanges Compare(Bundle bundle) =>
-        RunInBundleDirectory(
-            bundle,
-            directory => $"Can't read {directory}",
-            place =>
-            {
-                var survey = UnchangedBundle.Compare(bundle, place, onFile);
-                return survey.IsUnchanged
-                    ? survey.Changes([])
-                    : survey.Changes(Compare(place, survey.Index, force: false).Changes);
-            }
-        );
+    public BundleChanges Compare(Bundle bundle) => Preview(bundle, force: false).Changes;
 
-    /// <summary>What <see cref="Write"/> would report, and the files that it would write. Writes nothing.</summary>
+    /// <summary>What <see cref="Write"/> would do. Writes nothing.</summary>
     /// <exception cref="BundleWriteException">The directory can't be read, or is a symbolic link.</exception>
-    public (BundleChanges Changes, List<BundleFile> ToWrite) Preview(Bundle bundle, bool force)
-    {
-        var toWrite = new List<BundleFile>();
-        var changes = RunInBundleDirectory(
-            bundle,
-            directory => $"Can't read {directory}",
-            place =>
-            {
-                var survey = UnchangedBundle.Compare(bundle, place, onFile);
-                if (survey.IsUnchanged)
-                    return survey.Changes([]);
-                var comparison = Compare(place, survey.Index, force);
-                foreach (var part in comparison.ToWrite.GroupBy(file => file.Part, file => file.Path))
-                    toWrite.AddRange(
-                        part.Key == BundleIndex.PartOfManifest
-                            ? [survey.Index.Manifest]
-                            : bundle.Part(part.Key).IntersectBy(part, file => file.Path)
-                    );
-                return survey.Changes(comparison.Changes);
-            }
-        );
-        return (changes, toWrite);
-    }
+    internal BundleComparison Preview(Bundle bundle, bool force) =>
+        RunInBundleDirectory(bundle, "read", place => new BundleComparison(new(bundle, place, onFile), force));
 
     /// <param name="bundle">The whole bundle.</param>
     /// <param name="force">Replaces edited files, and other files and links in their place, but never a directory with
     /// other files.</param>
-    /// <exception cref="BundleWriteException">Nothing was written.</exception>
+    /// <exception cref="BundleWriteException">The disk or another build is in the way.</exception>
     public BundleChanges Write(Bundle bundle, bool force) =>
-        RunInBundleDirectory(
-            bundle,
-            directory => $"Can't write {directory}, which is unchanged",
-            place =>
-            {
-                var survey = place.IsFree ? null : UnchangedBundle.Compare(bundle, place, onFile);
-                if (survey is not null && FindUnchanged(place, survey, force) is { } changes)
-                    return changes;
-                Directory.CreateDirectory(outputDirectory);
-                using var buildLock =
-                    LockFile.TryTake(place.Lock)
-                    ?? throw new BundleWriteException(
-                        $"Another build is writing {place.DirectoryPath}. Try again when it has finished."
-                    );
-                place.Recover();
-                try
-                {
-                    if (place.IsFree)
-                        return WriteNew(place, bundle);
-                    // Another build may have created it in the meantime.
-                    var index = (survey ?? UnchangedBundle.Compare(bundle, place, onFile)).Index;
-                    var comparison = Compare(place, index, force);
-                    if (comparison.HasWork)
-                    {
-                        var staging = new StagingDirectory(place.Staging, place.DirectoryPath, bundle);
-                        staging.WriteNextBundle(comparison, index);
-                        place.Swap();
-                    }
+        RunInBundleDirectory(bundle, "write", place =>
+        {
+            var survey = place.IsFree ? null : new BundleSurvey(bundle, place, onFile);
+            // This needs no lock, so the directory may be read-only. Another manifest always means work.
+            if (survey is { HasManifest: true } && !place.HasLeftovers && TryCompare(survey, force) is { } same)
+                return same.Changes;
+            return Write(bundle, place, survey, force);
+        });
 
-                    return new BundleChanges(comparison.Changes, index.Files.Length);
-                }
-                finally
-                {
-                    place.TryRemoveLeftovers();
-                }
-            }
-        );
+    /// <summary>Writes a bundle without building and reading all its files again.</summary>
+    /// <exception cref="BundleWriteException">The disk or another build is in the way.</exception>
+    internal BundleChanges Write(BundleSurvey survey) =>
+        RunInBundleDirectory(survey.Bundle, "write", place => Write(survey.Bundle, place, survey, force: false));
 
-    private BundleChanges WriteNew(BundleDirectory place, Bundle bundle)
+    private BundleChanges Write(Bundle bundle, BundleDirectory place, BundleSurvey? survey, bool force)
     {
-        var index = new StagingDirectory(place.Staging, place.DirectoryPath, bundle).WriteFirstBundle(onFile);
-        place.Swap();
-        return new BundleChanges(
-            [.. index.Files.Select(f => new BundleChange(f.Path, ChangeKind.Added))],
-            index.Files.Length
-        );
+        Directory.CreateDirectory(outputDirectory);
+        using var buildLock =
+            LockFile.TryTake(place.Lock)
+            ?? throw new BundleWriteException(
+                $"Another build is writing {place.DirectoryPath}. Try again when it has finished."
+            );
+        place.Recover();
+        try
+        {
+            var staging = new StagingDirectory(place, bundle);
+            if (place.IsFree)
+            {
+                var files = staging.WriteFirstBundle(onFile).Files;
+                return new([.. files.Select(f => new BundleChange(f.Path, ChangeKind.Added))], files.Length);
+            }
+
+            // Another build may have created it in the meantime.
+            var comparison = new BundleComparison(survey ?? new(bundle, place, onFile), force);
+            if (comparison.HasWork)
+                staging.WriteChanges(comparison);
+            return comparison.Changes;
+        }
+        finally
+        {
+            place.TryRemoveStaging();
+        }
     }
 
-    /// <summary>
-    /// Null if something must be written. Needs no lock, because it only reads. The directory may be read-only.
-    /// </summary>
-    private static BundleChanges? FindUnchanged(BundleDirectory place, UnchangedBundle survey, bool force)
+    /// <summary>Null if something must be written.</summary>
+    private static BundleComparison? TryCompare(BundleSurvey survey, bool force)
     {
         try
         {
-            if (place.HasLeftovers)
-                return null;
-            if (survey.IsUnchanged)
-                return survey.Changes([]);
-            // Another manifest always means that something changed.
-            return survey.HasManifest && Compare(place, survey.Index, force) is { HasWork: false } same
-                ? survey.Changes(same.Changes)
-                : null;
+            return new BundleComparison(survey, force) is { HasWork: false } same ? same : null;
         }
         catch (IOException)
         {
-            return null; // another build may just now exchange the folders; with the lock, what fails is reported
+            return null; // Another build may be deleting files. With the lock, a failure is reported.
         }
     }
 
-    private static BundleComparison Compare(BundleDirectory place, BundleIndex index, bool force)
-    {
-        place.Check();
-        return new BundleComparison(DirectoryListing.Read(place.DirectoryPath), index, force);
-    }
-
-    private BundleChanges RunInBundleDirectory(
-        Bundle bundle,
-        Func<string, string> failureOf,
-        Func<BundleDirectory, BundleChanges> action
-    )
+    private T RunInBundleDirectory<T>(Bundle bundle, string verb, Func<BundleDirectory, T> action)
     {
         RelativePath.CheckName(bundle.Name);
         var place = new BundleDirectory(outputDirectory, bundle.Name);
@@ -145,10 +90,10 @@ public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new BundleWriteException($"{failureOf(place.DirectoryPath)}: {e.Message.TrimEnd('.')}.", e);
+            throw new BundleWriteException($"Can't {verb} {place.DirectoryPath}: {e.Message.TrimEnd('.')}.", e);
         }
     }
 }
 
-/// <summary>The disk stops a build. The bundle is unchanged. The message is for the user and names the path.</summary>
+/// <summary>The disk stops a build. The message is for the user and names the path.</summary>
 public sealed class BundleWriteException(string message, Exception? inner = null) : Exception(message, inner);

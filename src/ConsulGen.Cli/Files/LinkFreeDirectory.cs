@@ -33,7 +33,7 @@ internal sealed class LinkFreeDirectory(string directory)
     private bool Holds(BundleFile file)
     {
         var path = Path.Join(_directory, file.Path);
-        return DirectoryListing.EntryAt(path) is { Kind: EntryKind.File } entry
+        return DiskEntry.Read(path) is { Kind: EntryKind.File } entry
             && FileContent.HasModeOf(entry.Mode, file.Executable)
             && entry.Length == file.Content.Bytes.Length
             // An empty file can be a pipe, where reading would wait.

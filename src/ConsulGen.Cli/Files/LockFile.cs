@@ -17,7 +17,7 @@ internal sealed class LockFile : IDisposable
     /// <exception cref="IOException">The path is a symbolic link, or the file can't be created.</exception>
     public static LockFile? TryTake(string path)
     {
-        if (DirectoryListing.EntryAt(path).Kind == EntryKind.Link)
+        if (DiskEntry.Read(path).Kind == EntryKind.Link)
             throw new IOException($"{path} is a symbolic link, but consulgen needs this name for its lock. Remove it.");
         try
         {
@@ -49,6 +49,6 @@ internal sealed class LockFile : IDisposable
     {
         var length = Random.Shared.Next(1, 1 << 16);
         stream.SetLength(length);
-        return DirectoryListing.EntryAt(path) is { Kind: EntryKind.File } entry && entry.Length == length;
+        return DiskEntry.Read(path) is { Kind: EntryKind.File } entry && entry.Length == length;
     }
 }

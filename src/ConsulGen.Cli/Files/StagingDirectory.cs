@@ -1,23 +1,13 @@
 namespace ConsulGen.Cli;
 
-/// <summary>
-/// Creates the next bundle next to the current one. Unchanged files are hard links, so they aren't copied, and other
-/// programs' files keep their inode, owner and attributes.
-/// </summary>
-internal sealed class StagingDirectory(string directory, string former, Bundle bundle)
+/// <summary>Writes new files next to the bundle, so that a full disk changes nothing, and then moves them in.</summary>
+internal sealed class StagingDirectory(BundleDirectory place, Bundle bundle)
 {
-    private const UnixFileMode OwnerMayAll = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-
-    private const UnixFileMode NewDirectory =
-        OwnerMayAll
-        | UnixFileMode.GroupRead
-        | UnixFileMode.GroupExecute
-        | UnixFileMode.OtherRead
-        | UnixFileMode.OtherExecute;
+    private const UnixFileMode NewDirectory = (UnixFileMode)0b111_101_101;
 
     // With a relative path, each access would need the current directory first.
-    private readonly string _directory = Path.GetFullPath(directory);
-    private readonly string _former = Path.GetFullPath(former);
+    private readonly string _directory = Path.GetFullPath(place.Staging);
+    private readonly string _target = Path.GetFullPath(place.DirectoryPath);
     private bool _umaskIsHarmless;
 
     /// <summary>Writes a new bundle in one pass, if there is no old one.</summary>
@@ -25,40 +15,54 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
     public BundleIndex WriteFirstBundle(Action? onFile)
     {
         CreateRoot();
-        MakeDirectory(new DiskEntry("", EntryKind.Directory));
-        var index = bundle.Index(Write);
+        var index = bundle.Index(files => Write(files, onFile));
         Write([index.Manifest]);
+        Directory.Move(_directory, _target);
         return index;
-
-        // Several parts can create the same directory.
-        void Write(IReadOnlyList<BundleFile> files)
-        {
-            var previous = "";
-            foreach (var file in files)
-            {
-                RelativePath.Check(file.Path);
-                foreach (var parent in RelativePath.ParentsExcept(file.Path, previous))
-                    MakeDirectory(new DiskEntry(parent, EntryKind.Directory));
-                Create(file);
-                onFile?.Invoke();
-                previous = file.Path;
-            }
-        }
     }
 
-    /// <summary>Creates the next bundle from unchanged and changed files.</summary>
-    public void WriteNextBundle(BundleComparison plan, BundleIndex index)
+    /// <summary>
+    /// Deletes the old files, then replaces the manifest, and then adds the new files. So each of our files matches the
+    /// manifest at every moment. A deployment refuses missing files, and the next build adds them.
+    /// </summary>
+    public void WriteChanges(BundleComparison comparison)
     {
-        var directories = plan.Directories();
         CreateRoot();
-        foreach (var level in directories.GroupBy(f => Depth(f.Path)).OrderBy(l => l.Key))
-            ParallelWork.ForEach([.. level], MakeDirectory);
-        ParallelWork.ForEach(plan.ListUnchangedEntries(), LinkOrCopy);
-        ParallelWork.ForEach([.. plan.ToWrite.GroupBy(f => f.Part)], files => Write(files, index));
-        if (OperatingSystem.IsWindows())
-            return;
-        foreach (var closed in directories.Where(f => f.Mode != default && !f.Mode.HasFlag(OwnerMayAll)))
-            File.SetUnixFileMode(Path.Join(_directory, closed.Path), closed.Mode);
+        ParallelWork.ForEach(comparison.ListPartsToWrite(), part => Write(part()));
+        ParallelWork.ForEach(comparison.ListFilesToDelete(), path => File.Delete(Path.Join(_target, path)));
+        foreach (var path in comparison.ListDirectoriesToDelete())
+            Directory.Delete(Path.Join(_target, path));
+        var manifest = Path.Join(_directory, Manifest.FileName);
+        if (File.Exists(manifest))
+            File.Move(manifest, Path.Join(_target, Manifest.FileName), overwrite: true);
+        MoveEntries(_directory, _target);
+    }
+
+    private static void MoveEntries(string from, string to) =>
+        ParallelWork.ForEach(new DirectoryInfo(from).GetFileSystemInfos(), entry =>
+        {
+            var target = Path.Join(to, entry.Name);
+            if (entry is FileInfo)
+                File.Move(entry.FullName, target);
+            else if (DiskEntry.Read(target).Kind == EntryKind.Directory)
+                MoveEntries(entry.FullName, target);
+            else
+                Directory.Move(entry.FullName, target);
+        });
+
+    /// <summary>Several threads can call it, and create the same directory.</summary>
+    private void Write(IEnumerable<BundleFile> files, Action? onFile = null)
+    {
+        var previous = "";
+        foreach (var file in files)
+        {
+            RelativePath.Check(file.Path);
+            foreach (var parent in RelativePath.ParentsExcept(file.Path, previous))
+                MakeDirectory(Path.Join(_directory, parent));
+            FileContent.Create(Path.Join(_directory, file.Path), file.Content.Bytes, file.Executable, _umaskIsHarmless);
+            onFile?.Invoke();
+            previous = file.Path;
+        }
     }
 
     /// <summary>
@@ -66,17 +70,15 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
     /// </summary>
     private void CreateRoot()
     {
-        if (OperatingSystem.IsWindows())
-            Directory.CreateDirectory(_directory);
-        else
-            _umaskIsHarmless =
-                (Directory.CreateDirectory(_directory, NewDirectory).UnixFileMode & ~UnixFileMode.SetGroup)
+        _umaskIsHarmless =
+            !OperatingSystem.IsWindows()
+            && (Directory.CreateDirectory(_directory, NewDirectory).UnixFileMode & ~UnixFileMode.SetGroup)
                 == NewDirectory;
+        MakeDirectory(_directory);
     }
 
-    private void MakeDirectory(DiskEntry entry)
+    private void MakeDirectory(string path)
     {
-        var path = Path.Join(_directory, entry.Path);
         if (OperatingSystem.IsWindows())
         {
             Directory.CreateDirectory(path);
@@ -84,46 +86,8 @@ internal sealed class StagingDirectory(string directory, string former, Bundle b
         }
 
         Directory.CreateDirectory(path, NewDirectory);
-        if (entry.Mode == default && _umaskIsHarmless)
-            return;
         // Directories inherit the setgid bit, which a plain 0755 would remove.
-        var mode =
-            entry.Mode != default
-                ? entry.Mode | OwnerMayAll
-                : NewDirectory | (File.GetUnixFileMode(path) & UnixFileMode.SetGroup);
-        File.SetUnixFileMode(path, mode);
+        if (!_umaskIsHarmless)
+            File.SetUnixFileMode(path, NewDirectory | (File.GetUnixFileMode(path) & UnixFileMode.SetGroup));
     }
-
-    private void Write(IGrouping<int, BundleEntry> files, BundleIndex index)
-    {
-        var wanted = files.Select(f => f.Path).ToHashSet(StringComparer.Ordinal);
-        foreach (var file in files.Key == BundleIndex.PartOfManifest ? [index.Manifest] : bundle.Part(files.Key))
-            if (wanted.Contains(file.Path))
-                Create(file);
-    }
-
-    private void Create(BundleFile file) =>
-        FileContent.Create(Path.Join(_directory, file.Path), file.Content.Bytes, file.Executable, _umaskIsHarmless);
-
-    private void LinkOrCopy(DiskEntry entry)
-    {
-        var from = Path.Join(_former, entry.Path);
-        var to = Path.Join(_directory, entry.Path);
-        if ((entry.Kind == EntryKind.File || OperatingSystem.IsLinux()) && NativeMethods.TryLink(from, to))
-            return;
-        if (entry.Kind == EntryKind.File)
-        {
-            File.Copy(from, to);
-            return;
-        }
-
-        var link = new FileInfo(from);
-        var target = link.LinkTarget ?? throw new IOException($"Cannot read the symbolic link '{from}'");
-        if (link.Attributes.HasFlag(FileAttributes.Directory))
-            Directory.CreateSymbolicLink(to, target);
-        else
-            File.CreateSymbolicLink(to, target);
-    }
-
-    private static int Depth(string path) => path.Length == 0 ? 0 : 1 + path.AsSpan().Count('/');
 }

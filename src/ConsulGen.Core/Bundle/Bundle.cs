@@ -43,6 +43,10 @@ public sealed record BundleIndex(ImmutableArray<BundleEntry> Files, BundleFile M
     /// <summary>A small bundle is worth a second thread too, because its shared files take half its time.</summary>
     private const int MaxPortions = 128;
 
+    private static readonly Comparer<BundleEntry> ByPath = Comparer<BundleEntry>.Create(
+        (a, b) => string.CompareOrdinal(a.Path, b.Path)
+    );
+
     public static BundleIndex Create(Bundle bundle, Action<IReadOnlyList<BundleFile>>? look)
     {
         var partEntries = new BundleEntry[bundle.Parts][];
@@ -66,6 +70,9 @@ public sealed record BundleIndex(ImmutableArray<BundleEntry> Files, BundleFile M
             partEntries[part] = [.. files.Select(f => new BundleEntry(f.Path, f.Content.Hash, f.Executable, part))];
         }
     }
+
+    /// <summary>The position of a path in <see cref="Files"/>. Negative if the bundle doesn't have it.</summary>
+    public int IndexOf(string path) => Files.BinarySearch(new BundleEntry(path, "", false, 0), ByPath);
 
     private static void CheckOrder(ImmutableArray<BundleEntry>.Builder files)
     {

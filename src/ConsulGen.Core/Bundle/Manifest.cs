@@ -7,7 +7,7 @@ namespace ConsulGen.Core;
 /// <c>manifest.json</c> with the SHA-256 and mode of each other file. The next build uses it to find files that it
 /// wrote, and files that someone changed.
 /// </summary>
-public sealed record Manifest(IReadOnlyDictionary<string, Manifest.Item> Files)
+public static partial class Manifest
 {
     public const string FileName = "manifest.json";
 
@@ -24,10 +24,6 @@ public sealed record Manifest(IReadOnlyDictionary<string, Manifest.Item> Files)
 
     /// <summary>The length of a file's line without its path, rounded up.</summary>
     private const int LineLength = 107;
-
-    /// <param name="Sha256">In lower-case hex.</param>
-    /// <param name="Executable">Whether the mode is 0755 instead of 0644.</param>
-    public readonly record struct Item(string Sha256, bool Executable);
 
     /// <summary>The files must be in ordinal order of paths.</summary>
     public static Content Write(IReadOnlyList<BundleEntry> files)
@@ -53,29 +49,29 @@ public sealed record Manifest(IReadOnlyDictionary<string, Manifest.Item> Files)
         }
     }
 
-    /// <summary>Null if the text isn't a manifest of this version.</summary>
-    public static Manifest? Parse(string text)
+    /// <summary>False if the bytes aren't a manifest of this version, which can show after some of its files.</summary>
+    /// <param name="onFile">Gets each file's path, and its SHA-256 in lower-case hex.</param>
+    public static bool TryRead(ReadOnlyMemory<byte> bytes, Action<string, string> onFile)
     {
         try
         {
-            using var document = JsonDocument.Parse(text);
+            using var document = JsonDocument.Parse(bytes.Span.StartsWith("\ufeff"u8) ? bytes[3..] : bytes);
             if (document.RootElement.GetProperty("format").GetInt32() != FormatVersion)
-                return null;
-            var files = new Dictionary<string, Item>(StringComparer.Ordinal);
+                return false;
             foreach (var file in document.RootElement.GetProperty("files").EnumerateObject())
             {
-                var hash = file.Value.GetProperty("sha256").GetString();
-                if (hash is null || !IsInside(file.Name))
-                    return null;
-                files[file.Name] = new Item(hash, file.Value.GetProperty("mode").GetString() == "0755");
+                var (path, hash) = (file.Name, file.Value.GetProperty("sha256").GetString());
+                if (hash is null || !IsInside(path))
+                    return false;
+                onFile(path, hash);
             }
 
-            return new Manifest(files);
+            return true;
         }
         catch (Exception e)
             when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
         {
-            return null;
+            return false;
         }
     }
 
@@ -87,9 +83,8 @@ public sealed record Manifest(IReadOnlyDictionary<string, Manifest.Item> Files)
     /// Manifests are in Git, so anyone can change them. One with paths outside the bundle is rejected.
     /// </summary>
     private static bool IsInside(string path) =>
-        path.Length > 0
-        && path[0] != '/'
-        && !path.Contains('\0', StringComparison.Ordinal)
-        && !path.Contains('\\', StringComparison.Ordinal)
-        && path.Split('/').All(part => part is not ("" or "." or ".."));
+        path.AsSpan().IndexOfAny('\0', '\\') < 0 && !EmptyOrDots().IsMatch(path);
+
+    [GeneratedRegex(@"(\A|/)\.{0,2}(/|\z)")]
+    private static partial Regex EmptyOrDots();
 }

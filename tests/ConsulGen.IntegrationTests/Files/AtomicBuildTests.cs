@@ -11,7 +11,7 @@ public sealed class AtomicBuildTests : IDisposable
     public void Dispose() => _output.Dispose();
 
     [LongFact]
-    public void a_killed_build_leaves_the_old_bundle_or_the_new_one()
+    public void a_killed_build_leaves_no_old_file_beside_a_new_one()
     {
         var random = new Random(1);
         for (var round = 0; round < 12; round++)
@@ -23,13 +23,15 @@ public sealed class AtomicBuildTests : IDisposable
                 builder.WaitForExit();
             }
 
-            _output.AssertBundleHolds(
-                _output.Read("hosts/h0/changes") == "0 0\n" ? BuilderProcess.First : BuilderProcess.Second
-            );
+            var (old, next) = (BuilderProcess.First, BuilderProcess.Second);
+            var named = _output.Read(Manifest.FileName) == old.Text(Manifest.FileName) ? old : next;
+            foreach (var path in Directory.EnumerateFiles(_output[""], "*", SearchOption.AllDirectories))
+                Assert.Equal(named.Text(Path.GetRelativePath(_output[""], path)), File.ReadAllText(path));
+            var wanted = round % 2 == 0 ? old : next;
+            Assert.DoesNotMatch("Edited|InTheWay", _output.Build(wanted));
+            _output.AssertHolds(wanted);
+            Assert.Single(Directory.GetDirectories(_output["hosts/h0"]));
         }
-
-        _output.Build(BuilderProcess.First);
-        _output.AssertHolds(BuilderProcess.First);
     }
 
     [Fact]
@@ -38,25 +40,20 @@ public sealed class AtomicBuildTests : IDisposable
         _output.Build(_first);
         Directory.CreateDirectory(Path.Join(_output.Neighbour("new"), "deep"));
         File.WriteAllText(Path.Join(_output.Neighbour("new"), "deep", "file"), "half");
-        Directory.CreateDirectory(_output.Neighbour("old"));
         File.WriteAllText(_output.Neighbour("lock"), "");
         Assert.Equal("", _output.Build(_first));
         _output.AssertHolds(_first);
     }
 
     [Fact]
-    public void brings_the_old_bundle_back_when_a_build_was_killed_between_two_renames()
+    public void a_rebuild_touches_only_the_directories_with_a_change()
     {
-        _output.Build(_first);
-        _output.Put("a", "mine\n");
-        Directory.Move(_output[""].TrimEnd('/'), _output.Neighbour("old"));
-        Directory.CreateDirectory(_output.Neighbour("new"));
-        Assert.Equal("Edited a", _output.Build(_first));
-        Assert.Equal("mine\n", _output.Read("a"));
-        Assert.Equal(
-            [OutputDirectory.Name],
-            Directory.EnumerateFileSystemEntries(_output.Path).Select(Path.GetFileName)
-        );
+        var same = new BundleFile("same/file", "1\n");
+        _output.Build(OutputDirectory.BundleOf(new BundleFile("d/b", "1\n"), same));
+        string Describe() => _output.Inodes("prod/same") + _output.Inode("") + _output.Inode("d");
+        var before = Describe();
+        _output.Build(OutputDirectory.BundleOf(new BundleFile("d/c", "2\n"), same));
+        Assert.Equal(before, Describe());
     }
 
     [Fact]

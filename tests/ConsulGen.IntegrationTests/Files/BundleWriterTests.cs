@@ -110,10 +110,10 @@ public sealed class BundleWriterTests : IDisposable
         _output.Build(_two);
         File.SetUnixFileMode(
             _output["hosts"],
-            UnixFileMode.UserRead | UnixFileMode.UserExecute | UnixFileMode.SetGroup
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.SetGroup
         );
         _output.Build(OutputDirectory.BundleOf(new BundleFile("hosts/b", "b\n"), _two.Files[1]));
-        Assert.Equal("2500", _output.Mode("hosts"));
+        Assert.Equal("2700", _output.Mode("hosts"));
         Assert.Equal("b\n", _output.Read("hosts/b"));
         Assert.Equal(
             [OutputDirectory.Name],

@@ -147,7 +147,6 @@ public sealed class ForeignFilesTests : IDisposable
 
     [Theory]
     [InlineData("new")]
-    [InlineData("old")]
     [InlineData("lock")]
     public void refuses_links_with_the_names_that_a_build_needs(string suffix)
     {

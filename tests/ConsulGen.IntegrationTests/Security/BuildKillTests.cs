@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace ConsulGen.Tests.Security;
 
 /// <summary>
-/// Kills builds of 300 hosts at random moments. Afterwards, either the old or the new bundle is complete, and the next
-/// build removes temporary files.
+/// Kills builds of 300 hosts at random moments. Afterwards, all files belong to either the old or the new bundle, and
+/// the next build completes it.
 /// </summary>
 public sealed class BuildKillTests : IDisposable
 {
@@ -13,7 +13,7 @@ public sealed class BuildKillTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [LongFact]
-    public void a_build_that_is_killed_leaves_a_whole_bundle()
+    public void a_build_that_is_killed_never_mixes_two_bundles()
     {
         var watch = new Stopwatch();
         foreach (var port in new[] { 80, 81 })
@@ -36,9 +36,9 @@ public sealed class BuildKillTests : IDisposable
             );
             Run.Program("timeout", ["--signal", "KILL", pause, .. Command(next, "out")]);
 
-            if (!IsWhole(there))
+            if (!IsPartOf(there))
             {
-                Assert.True(IsWhole(next), $"round {round}: neither the old bundle nor the new one");
+                Assert.True(IsPartOf(next), $"round {round}: neither the old bundle nor the new one");
                 there = next;
             }
 
@@ -57,6 +57,11 @@ public sealed class BuildKillTests : IDisposable
 
     private bool IsWhole(int port) =>
         Run.Program("diff", ["-rq", _scratch[$"right/{port}/x"], _scratch["out/x"]]).ExitCode == 0;
+
+    private bool IsPartOf(int port) =>
+        Run.Program("diff", ["-rq", _scratch[$"right/{port}/x"], _scratch["out/x"]])
+            .Out.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .All(line => line.StartsWith("Only in " + _scratch["right"], StringComparison.Ordinal));
 
     private static string Inventory(int port) =>
         $$"""

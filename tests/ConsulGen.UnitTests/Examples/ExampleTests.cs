@@ -73,9 +73,9 @@ public class ExampleTests
     public void the_manifest_lists_every_other_file(string name)
     {
         var bundle = Inputs.Built(Inputs.CompileFile(Repository.PathOf($"inventories/{name}.yml")));
-        var manifest = Manifest.Parse(bundle.Text(Manifest.FileName));
-        Assert.NotNull(manifest);
-        Assert.Equal(bundle.Files.Select(f => f.Path).Where(p => p != Manifest.FileName), manifest.Files.Keys);
+        List<string> listed = [];
+        Assert.True(Manifest.TryRead(Encoding.UTF8.GetBytes(bundle.Text(Manifest.FileName)), (p, _) => listed.Add(p)));
+        Assert.Equal(bundle.Files.Select(f => f.Path).Where(p => p != Manifest.FileName), listed);
         Assert.Equal(
             bundle.Files.Where(f => f.Path is "install.sh" or "deploy/pack.py"),
             bundle.Files.Where(f => f.Executable)

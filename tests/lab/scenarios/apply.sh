@@ -36,19 +36,20 @@ cat "$output"
 title 'the next run finishes it, on a terminal'
 succeeds answer y bash -c 'launch apply'
 says '✓ Restart'
-cd "$PWD" && check_promise
+check_promise
 
 title 'only an optional host may be off'
 stop web2
 edit 's/rack: a/rack: b/'
-succeeds launch apply --yes
+# From within the bundle, which this run changes.
+succeeds consulgen apply "$INVENTORY" -o .. --secrets "$HOME/secrets" --yes -- -i "$HOME/hosts.ini"
 says 'Pending: web2'
 stop web1
 fails 'Error: web1' launch apply --yes
 start web1 && start web2
 succeeds launch apply --yes --changed
 says "didn't check"
-cd "$PWD" && check_promise
+check_promise
 
 title 'status without a leader'
 on server1 'systemctl stop consul' && on server2 'systemctl stop consul'
