@@ -6,10 +6,13 @@ namespace ConsulGen.Cli;
 /// <remarks>With <c>init</c>, the generated code would set missing properties to null.</remarks>
 internal sealed class EngineMessage
 {
-    /// <summary>step, wait, line, preview, question or result. The result is the last message.</summary>
+    /// <summary>step, wait, line, preview, question, decrypt or result. The result is the last message.</summary>
     public string Event { get; set; } = "";
 
     public string Text { get; set; } = "";
+
+    /// <summary>Of a request to decrypt <see cref="Text"/>: its file, for messages.</summary>
+    public string Path { get; set; } = "";
 
     /// <summary>Of a preview: how many hosts the engine has compared with the bundle.</summary>
     public int Compared { get; set; }

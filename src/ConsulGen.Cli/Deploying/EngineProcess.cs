@@ -70,7 +70,7 @@ internal sealed class EngineProcess : IDisposable
         }
     }
 
-    public void Send(string name, bool value)
+    public void Send(string name, JsonNode value)
     {
         try
         {

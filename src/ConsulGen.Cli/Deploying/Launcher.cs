@@ -12,6 +12,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(0.2);
 
     private readonly StepDisplay _steps = new(context);
+    private AnsibleVault? _vault;
     private int _interrupts;
     private int _handledInterrupts;
 
@@ -116,6 +117,9 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
                     _steps.IsComparing = false;
                     engine.Send("confirmed", _interrupts == 0 && Confirm(message));
                     break;
+                case "decrypt":
+                    Decrypt(engine, message);
+                    break;
                 case "result":
                     _steps.Finish(hasFailed: message.Errors.Count > 0 && _interrupts == 0);
                     return message;
@@ -123,6 +127,20 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
 
         _steps.Finish(hasFailed: true);
         throw engine.DescribeFailure();
+    }
+
+    /// <summary>For the engine without Ansible.</summary>
+    private void Decrypt(EngineProcess engine, EngineMessage request)
+    {
+        try
+        {
+            _vault ??= workspace.Secrets?.Vault ?? AnsibleVault.Find(options.VaultPasswordFile, context);
+            engine.Send("text", AnsibleVault.Decrypt(_vault, request.Text, request.Path));
+        }
+        catch (SecretsException e)
+        {
+            engine.Send("error", e.Message);
+        }
     }
 
     private EngineMessage? Receive(EngineProcess engine)

@@ -1,93 +1,132 @@
+using System.Buffers.Binary;
 using System.Diagnostics;
+using System.Security.Cryptography;
 
 namespace ConsulGen.Cli;
 
-/// <summary>Encrypts and decrypts with <c>ansible-vault</c>. Plain text only passes through pipes.</summary>
-/// <param name="passwordFile">Null for the one in Ansible's own settings.</param>
-internal sealed partial class AnsibleVault(string? passwordFile, ProgressLine progress)
+/// <summary>
+/// Reads and writes the files of Ansible Vault. Source: "Ansible Vault payload format 1.1 - 1.2" in Ansible's
+/// documentation, and <c>VaultAES256</c> in its code.
+/// </summary>
+internal sealed class AnsibleVault(VaultPasswords passwords, ProgressLine progress)
 {
-    private const string PasswordVariable = "ANSIBLE_VAULT_PASSWORD_FILE";
+    private const int Iterations = 10_000;
+    private const int KeyBytes = 32;
+    private const int BlockBytes = 16;
+    private const int LineLength = 80;
 
-    private bool _hasRun;
+    private readonly VaultPasswords _passwords = passwords;
 
-    /// <summary>Whether Ansible's own settings name a password file. Asking Ansible would take half a second.</summary>
-    /// <remarks>Ansible reads only the first file that it finds: "The configuration file" in its manual.</remarks>
-    public static bool IsConfigured(Func<string, string?> variable)
-    {
-        string?[] files =
-        [
-            variable("ANSIBLE_CONFIG"),
-            "ansible.cfg",
-            variable("HOME") + "/.ansible.cfg",
-            "/etc/ansible/ansible.cfg",
-        ];
-        return variable(PasswordVariable) is [_, ..]
-            || (Array.Find(files, File.Exists) is { } file && PasswordSetting().IsMatch(File.ReadAllText(file)));
-    }
+    /// <summary>Null if neither the option nor Ansible's settings name a password file.</summary>
+    /// <param name="passwordFile">Replaces <c>vault_password_file</c>, and encrypts. Can be null.</param>
+    public static AnsibleVault? Find(string? passwordFile, CliContext context) =>
+        new VaultPasswords(passwordFile, context) is { IsEmpty: false } found ? new(found, context.Progress) : null;
 
     /// <summary>Gives one of Ansible's programs this password file, unless it is null.</summary>
     public static ProcessStartInfo WithPassword(ProcessStartInfo start, string? passwordFile)
     {
         // Unlike the option, the variable replaces a password file in ansible.cfg.
         if (passwordFile is not null)
-            start.Environment[PasswordVariable] = Path.GetFullPath(passwordFile);
+            start.Environment["ANSIBLE_VAULT_PASSWORD_FILE"] = Path.GetFullPath(passwordFile);
         return start;
     }
 
     public static bool IsEncrypted(string text) => text.StartsWith("$ANSIBLE_VAULT;", StringComparison.Ordinal);
 
-    /// <summary>
-    /// Whether an encrypted file has all its parts in hex: a salt, an HMAC of 32 bytes, and whole AES blocks. Only the
-    /// password shows other damage. Source: "Ansible Vault payload format 1.1 - 1.2" in Ansible's documentation.
-    /// </summary>
-    public static bool IsComplete(string text)
+    /// <summary>Whether an encrypted file has all its parts. Only the password shows other damage.</summary>
+    public static bool IsComplete(string text) => Parse(text) is not null;
+
+    /// <summary>Tries each password, whatever vault ID the file has.</summary>
+    /// <param name="vault">Null if no password is known.</param>
+    /// <param name="file">For messages.</param>
+    /// <exception cref="SecretsException">No password is right, or the file is damaged.</exception>
+    public static string Decrypt(AnsibleVault? vault, string text, string file)
     {
-        var payload = string.Concat(text.Split('\n', StringSplitOptions.TrimEntries).Skip(1));
-        return payload.Length % 2 == 0
-            && payload.All(char.IsAsciiHexDigit)
-            && Encoding.ASCII.GetString(Convert.FromHexString(payload)).Split('\n') is [_, { Length: 64 }, var data]
-            && data.Length > 0
-            && data.Length % 32 == 0;
+        if (vault is null)
+            throw new SecretsException(
+                $"{file} is encrypted. Add --vault-password-file FILE, or set vault_password_file in ansible.cfg."
+            );
+        if (Parse(text) is not var (salt, signature, data))
+            throw new SecretsException($"{file} is damaged. Restore it from Git or from a backup.");
+        foreach (var password in vault._passwords.ReadAll())
+        {
+            var (cipherKey, signingKey, counter) = DeriveKeys(password, salt);
+            if (!CryptographicOperations.FixedTimeEquals(HMACSHA256.HashData(signingKey, data), signature))
+                continue;
+            var padded = ApplyCounterMode(data, cipherKey, counter);
+            return Encoding.UTF8.GetString(padded, 0, Math.Max(0, padded.Length - padded[^1]));
+        }
+
+        throw new SecretsException($"Can't decrypt {file}. The Vault password is wrong, or the file is damaged.");
     }
 
-    /// <param name="file">For messages.</param>
-    /// <exception cref="SecretsException">The password is wrong, or the file is damaged.</exception>
-    public string Decrypt(string text, string file) => Run(text, file, "decrypt");
-
-    /// <summary>The encrypted texts, in the same order. Each takes half a second of one processor.</summary>
-    /// <exception cref="SecretsException"><c>ansible-vault</c> fails.</exception>
-    public string[] Encrypt(List<(string Text, string File)> files)
+    /// <summary>The encrypted texts, in the same order. Each takes about 10 ms of one processor.</summary>
+    /// <exception cref="SecretsException">The password can't be read.</exception>
+    public string[] Encrypt(List<string> texts)
     {
-        progress.Begin("Encrypting file", files.Count);
+        if (texts.Count == 0)
+            return [];
+        var (label, password) = _passwords.ReadForEncryption();
+        var header = label == VaultPasswords.DefaultLabel ? "1.1;AES256" : "1.2;AES256;" + label;
+        var encrypted = new string[texts.Count];
+        progress.Begin("Encrypting file", texts.Count);
+        ParallelWork.For(texts.Count, portion: 1, action: i =>
+        {
+            progress.Count();
+            var lines = CreatePayload(texts[i], password).Chunk(LineLength).Select(line => new string(line) + "\n");
+            encrypted[i] = $"$ANSIBLE_VAULT;{header}\n{string.Concat(lines)}";
+        });
+        return encrypted;
+    }
+
+    private static string CreatePayload(string text, byte[] password)
+    {
+        var (plain, salt) = (Encoding.UTF8.GetBytes(text), RandomNumberGenerator.GetBytes(KeyBytes));
+        var (cipherKey, signingKey, counter) = DeriveKeys(password, salt);
+        var padding = BlockBytes - (plain.Length % BlockBytes); // PKCS #7
+        var data = ApplyCounterMode([.. plain, .. Enumerable.Repeat((byte)padding, padding)], cipherKey, counter);
+        byte[][] parts = [salt, HMACSHA256.HashData(signingKey, data), data];
+        var payload = string.Join('\n', parts.Select(part => Convert.ToHexStringLower(part)));
+        return Convert.ToHexStringLower(Encoding.ASCII.GetBytes(payload));
+    }
+
+    /// <summary>Null unless the file has a salt, an HMAC of 32 bytes, and whole AES blocks.</summary>
+    private static (byte[] Salt, byte[] Signature, byte[] Data)? Parse(string text)
+    {
         try
         {
-            return [.. files.AsParallel().AsOrdered().Select(Encrypt)];
+            var payload = Convert.FromHexString(string.Concat(text.Split('\n', StringSplitOptions.TrimEntries)[1..]));
+            var parts = Array.ConvertAll(Encoding.ASCII.GetString(payload).Split('\n'), Convert.FromHexString);
+            return parts is [_, { Length: KeyBytes }, [_, ..] data] && data.Length % BlockBytes == 0
+                ? (parts[0], parts[1], data)
+                : null;
         }
-        catch (AggregateException e) when (e.InnerException is SecretsException first)
+        catch (FormatException)
         {
-            throw first;
+            return null;
         }
     }
 
-    private string Encrypt((string Text, string File) file)
+    private static (byte[] CipherKey, byte[] SigningKey, UInt128 Counter) DeriveKeys(byte[] password, byte[] salt)
     {
-        progress.Count();
-        return Run(file.Text, file.File, "encrypt", "--encrypt-vault-id=default");
+        const int BothKeys = 2 * KeyBytes;
+        var keys = new byte[BothKeys + BlockBytes];
+        Rfc2898DeriveBytes.Pbkdf2(password, salt, keys, Iterations, HashAlgorithmName.SHA256);
+        var counter = BinaryPrimitives.ReadUInt128BigEndian(keys.AsSpan(BothKeys));
+        return (keys[..KeyBytes], keys[KeyBytes..BothKeys], counter);
     }
 
-    private string Run(string text, string file, params string[] arguments)
+    /// <summary>AES-CTR, which .NET lacks. It both encrypts and decrypts whole blocks.</summary>
+    private static byte[] ApplyCounterMode(byte[] data, byte[] key, UInt128 counter)
     {
-        var start = WithPassword(new ProcessStartInfo("ansible-vault", [.. arguments, "--output=-"]), passwordFile);
-        // The password file can be a program that asks for a passphrase the first time.
-        var result = _hasRun
-            ? ExternalProgram.Run(start, text)
-            : progress.Pause(() => ExternalProgram.Run(start, text));
-        _hasRun = true;
-        return result.ExitCode == 0
-            ? result.Output
-            : throw new SecretsException($"ansible-vault can't {arguments[0]} {file}: {result.Error.Split('\n')[^1]}");
+        var counters = new byte[data.Length];
+        for (var offset = 0; offset < data.Length; offset += BlockBytes)
+            BinaryPrimitives.WriteUInt128BigEndian(counters.AsSpan(offset), counter++);
+        using var aes = Aes.Create();
+        aes.Key = key;
+        var result = aes.EncryptEcb(counters, PaddingMode.None);
+        for (var i = 0; i < result.Length; i++)
+            result[i] ^= data[i];
+        return result;
     }
-
-    [GeneratedRegex(@"^vault_password_file[ \t]*[=:][ \t]*\S", RegexOptions.Multiline)]
-    private static partial Regex PasswordSetting();
 }

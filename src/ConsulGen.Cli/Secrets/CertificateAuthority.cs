@@ -39,6 +39,8 @@ internal sealed class CertificateAuthority
         var issuer = files.Certificates.FirstOrDefault(c => files.Key?.Matches(c) ?? true)
             ?? throw store.Damaged(SecretFiles.CaKey, $"is not the key of a certificate in {SecretFiles.Ca}");
         Chain = BuildChain([issuer]) is (var chain, X509ChainStatusFlags.NoError) ? chain : [issuer];
+        DatesOfAll = DatesOf(files.Certificates);
+        Fingerprint = SecretStore.Hash($"{files.Text} {(CanIssue ? issuer.Thumbprint : "")}");
     }
 
     public static TimeSpan CertificateLifetime { get; } = TimeSpan.FromDays(365);
@@ -52,6 +54,12 @@ internal sealed class CertificateAuthority
     public bool CanIssue => Files.Key is not null;
 
     public (DateTime NotBefore, DateTime Expires) Dates => DatesOf(Chain);
+
+    /// <summary>The time in UTC in which every CA that hosts trust is valid.</summary>
+    public (DateTime NotBefore, DateTime Expires) DatesOfAll { get; }
+
+    /// <summary>A hash of the certificates, and of which one has the key.</summary>
+    public string Fingerprint { get; }
 
     /// <summary>ConsulGen created it, and so may renew it.</summary>
     public bool IsOwn => IsSelfSigned(Chain[0]) && Chain[0].GetNameInfo(X509NameType.SimpleName, false) == Name;

@@ -49,6 +49,8 @@ internal sealed class CertificateUpdate(ClusterUpdate update)
     {
         var (path, keyPath) = (required.Path, required.KeyPath);
         var isRotated = update.Rotates(keyPath);
+        if (!isRotated && IsVerified(required, ca))
+            return;
         var from = _store.Has(path) || _store.Has(keyPath) ? _store : update.Source ?? _store;
         var files = PemFile.Read(from, path, keyFile: null);
         var isKnown = _store.Matches(path, files.Text);
@@ -102,6 +104,28 @@ internal sealed class CertificateUpdate(ClusterUpdate update)
         _store.Set(path, new PemFile(certificates, null).Text, CertificateAuthority.DatesOf(certificates));
         if (key is not null)
             _store.Set(keyPath, key.Pem);
+        _store.Entries[path] = _store.Entries[path] with { Verified = HashInputs(required, ca) };
+    }
+
+    /// <summary>Whether an earlier run has verified the same files for the same host and CA.</summary>
+    private bool IsVerified(RequiredCertificate required, CertificateAuthority ca) =>
+        _store.Entries.GetValueOrDefault(required.Path) is { Verified: { } verified } entry
+        && verified == HashInputs(required, ca)
+        && entry.NotBefore <= _now
+        && entry.Expires > _soon
+        && ca.DatesOfAll.NotBefore <= _now
+        && ca.DatesOfAll.Expires > _soon
+        && _store.IsIntact(required.Path)
+        && _store.IsIntact(required.KeyPath);
+
+    /// <summary>Covers all inputs of <see cref="CertificateAuthority.FindFault"/>, except for the time.</summary>
+    private string HashInputs(RequiredCertificate required, CertificateAuthority ca)
+    {
+        var (certificate, key) = (_store.Entries[required.Path], _store.Entries.GetValueOrDefault(required.KeyPath));
+        var role = required.Agent is { } agent ? $"{agent.Role} {agent.Datacenter} {DnsService.DomainOf(agent)}" : "";
+        var dates = FormattableString.Invariant($"{certificate.NotBefore:s} {certificate.Expires:s}");
+        var text = string.Join('\n', [ca.Fingerprint, role, dates, certificate.Sha256, key?.Sha256, .. required.Names]);
+        return SecretStore.Hash(text)[..32];
     }
 
     private PemFile? FindCa()

@@ -33,6 +33,12 @@ internal sealed record IndexEntry(DateTime Created)
 
     /// <summary>The hash of a host's encrypted key. While it stays the same, nothing has to decrypt the key.</summary>
     public string? Encrypted { get; init; }
+
+    /// <summary>
+    /// Of a host's certificate: a hash of all that its last verification depended on. While it stays the same, nothing
+    /// has to parse the certificate or its key.
+    /// </summary>
+    public string? Verified { get; init; }
 }
 
 [JsonSerializable(typeof(SecretIndex))]

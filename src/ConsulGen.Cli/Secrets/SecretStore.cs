@@ -13,6 +13,8 @@ internal sealed class SecretStore
 
     private readonly AnsibleVault? _vault;
     private readonly DateTime _now;
+    private readonly string _fullPath;
+    private readonly Dictionary<string, string?> _onDisk = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string?> _original = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string?> _changed = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SortedDictionary<string, string>> _tables = new(StringComparer.Ordinal);
@@ -21,7 +23,7 @@ internal sealed class SecretStore
     /// <param name="directory">As the user has typed it.</param>
     public SecretStore(string directory, AnsibleVault? vault, DateTimeOffset now)
     {
-        (Directory, _vault) = (directory, vault);
+        (Directory, _fullPath, _vault) = (directory, Path.GetFullPath(directory), vault);
         _now = DateTime.UnixEpoch.AddSeconds(now.ToUnixTimeSeconds());
         if (ReadFile(SecretFiles.Index) is not { } text)
             return;
@@ -56,6 +58,8 @@ internal sealed class SecretStore
 
     public static string FileOf(string reference) => reference.Split('#')[0];
 
+    public static string Hash(string text) => Content.HashOf(Encoding.UTF8.GetBytes(text));
+
     /// <summary>For messages: <c>secrets/gossip.key</c>, or <c>dc1.web1.agent in secrets/tokens.json</c>.</summary>
     public string Describe(string reference) =>
         reference.Split('#', 2) is [var file, var key] ? $"{key} in {Describe(file)}" : Path.Join(Directory, reference);
@@ -80,6 +84,9 @@ internal sealed class SecretStore
     /// <summary>Whether a file is encrypted, and has the same bytes as when it was last checked.</summary>
     public bool IsUnchanged(string file) =>
         Entries.GetValueOrDefault(file)?.Encrypted is { } hash && ReadFile(file) is { } text && Hash(text) == hash;
+
+    /// <summary>Whether a file has the value in the index. An unchanged file isn't decrypted.</summary>
+    public bool IsIntact(string file) => IsUnchanged(file) || (Get(file) is { } value && Matches(file, value));
 
     /// <summary>Stores a value, and puts it into the index.</summary>
     /// <param name="dates">Of a certificate, in UTC.</param>
@@ -171,7 +178,10 @@ internal sealed class SecretStore
             );
     }
 
-    /// <summary>The files to write, and those to delete, whose text is null. A vault encrypts all secrets.</summary>
+    /// <summary>
+    /// The files to write, and those to delete, whose text is null. A vault encrypts all secrets. From now on, the
+    /// store treats them as written.
+    /// </summary>
     public Dictionary<string, string?> Finish(SecretIndex index)
     {
         foreach (var file in _changedTables)
@@ -188,6 +198,8 @@ internal sealed class SecretStore
         var text = JsonSerializer.Serialize(index with { Secrets = Entries }, SecretsJson.Strict.SecretIndex) + "\n";
         if (text != ReadFile(SecretFiles.Index))
             files[SecretFiles.Index] = text;
+        foreach (var (file, content) in files)
+            _onDisk[file] = content;
         return files;
     }
 
@@ -199,7 +211,7 @@ internal sealed class SecretStore
         var secret = files
             .Where(f => f.Value is not null && Entries.GetValueOrDefault(f.Key)?.Expires is null)
             .ToList();
-        foreach (var (file, text) in secret.Zip(vault.Encrypt([.. secret.Select(f => (f.Value!, Describe(f.Key)))])))
+        foreach (var (file, text) in secret.Zip(vault.Encrypt([.. secret.Select(f => f.Value!)])))
             files[file.Key] = text;
         foreach (var key in Entries.Keys.Where(IsHostKey).ToList())
             if ((files.GetValueOrDefault(key) ?? (_original.ContainsKey(key) ? ReadFile(key) : null)) is { } text)
@@ -242,21 +254,19 @@ internal sealed class SecretStore
             return known;
         var text = ReadFile(file);
         if (text is not null && AnsibleVault.IsEncrypted(text))
-            text = _vault?.Decrypt(text, Describe(file))
-                ?? throw new SecretsException(
-                    $"{Describe(file)} is encrypted. Add --vault-password-file FILE, or set vault_password_file in "
-                        + "ansible.cfg."
-                );
+            text = AnsibleVault.Decrypt(_vault, text, Describe(file));
         return _original[file] = text?.TrimEnd('\n');
     }
 
-    /// <summary>Devices and pipes have no length, and reading them might never end.</summary>
+    /// <summary>Reads each file once. Devices and pipes have no length, and reading them might never end.</summary>
     private string? ReadFile(string file)
     {
-        var info = new FileInfo(Path.Join(Directory, file));
-        if (info.LinkTarget is not null)
+        if (_onDisk.TryGetValue(file, out var known))
+            return known;
+        var info = new FileInfo(Path.Join(_fullPath, file));
+        if (info.Exists && info.Attributes.HasFlag(FileAttributes.ReparsePoint))
             info = (FileInfo)info.ResolveLinkTarget(returnFinalTarget: true)!;
-        return !info.Exists ? null
+        return _onDisk[file] = !info.Exists ? null
             : info.Length == 0 ? ""
             : Encoding.UTF8.GetString(File.ReadAllBytes(info.FullName));
     }
@@ -275,8 +285,6 @@ internal sealed class SecretStore
 
     private string Hash(string reference, string value) =>
         Hash(FileOf(reference) == SecretFiles.Values ? Get(Salt) + value : value);
-
-    private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     private static bool IsPlain(string reference) =>
         !reference.Any(c => c == '\\' || char.IsControl(c))

@@ -6,7 +6,6 @@ namespace ConsulGen.Cli;
 internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, Topology topology, CliContext context)
     : IDisposable
 {
-    private AnsibleVault? _vault;
     private SecretsDirectory? _locked;
 
     /// <param name="Cluster">The directory of a separate cluster; otherwise empty.</param>
@@ -20,7 +19,10 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     /// <summary>The directory of secrets, from the current directory.</summary>
     public string DirectoryPath { get; } = options.Output ?? DefaultDirectory(topology);
 
-    public bool IsEncrypted => _vault is not null;
+    /// <summary>Null if the secrets are plain text.</summary>
+    public AnsibleVault? Vault { get; private set; }
+
+    public bool IsEncrypted => Vault is not null;
 
     /// <summary>What <see cref="Save"/> writes: relative paths with their text. Null deletes a file.</summary>
     public List<(string Path, string? Text)> Files { get; } = [];
@@ -72,6 +74,7 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     public void Check()
     {
+        Vault = FindVault();
         Open();
         foreach (var cluster in Clusters)
             Try(cluster.Check);
@@ -81,6 +84,7 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     /// <exception cref="InputException">No secret has this name, or several.</exception>
     public string Show(string name)
     {
+        Vault = FindVault();
         Open();
         var secrets =
             from cluster in Clusters
@@ -110,7 +114,7 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
                 "The inventory has `imported: true`, so its cluster already runs. Take over its secrets with "
                     + $"`{Command("--from", "DIRECTORY")}`. If it has never had any, remove that line first."
             );
-        _vault = FindVault();
+        Vault = FindVault();
         _locked = Path.Exists(DirectoryPath) ? new SecretsDirectory(DirectoryPath, IsEncrypted) : null;
         Open();
         var hasSecrets = _locked is { WasInterrupted: false } && Clusters.TrueForAll(c => c.Store.Index is not null);
@@ -159,19 +163,21 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     /// </summary>
     private AnsibleVault? FindVault()
     {
-        if (options.VaultPasswordFile is null && (options.Check || !AnsibleVault.IsConfigured(Variable)))
+        if (options.VaultPasswordFile is null && options.Check)
+            return null;
+        if (AnsibleVault.Find(options.VaultPasswordFile, context) is not { } vault)
             return null;
         var stores = topology.RequiredSecrets.Clusters.Select(cluster =>
             new SecretStore(Path.Join(DirectoryPath, cluster.Directory), null, Now)
         );
         var isPlain = options.VaultPasswordFile is null && stores.Any(store => store.IsPlainText);
-        return isPlain ? null : new AnsibleVault(options.VaultPasswordFile, Progress);
+        return isPlain ? null : vault;
     }
 
     private IEnumerable<(string Path, string? Text)> Finish(ClusterUpdate cluster)
     {
         var (store, required) = (cluster.Store, cluster.Required);
-        if (_vault is not null && store.PlainFiles.Any())
+        if (Vault is not null && store.PlainFiles.Any())
             cluster.Report("encrypted", Quantity.Format(store.PlainFiles.Count(), "file"));
         var index = new SecretIndex(topology.Name, (store.Index ?? cluster.Source?.Index)?.Id ?? Guid.NewGuid(), [])
         {
@@ -188,7 +194,6 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     private void Open()
     {
-        _vault ??= FindVault();
         if (options.From is { } from && !Directory.Exists(from))
             throw new SecretsException($"{from} is not a directory.");
         foreach (var required in topology.RequiredSecrets.Clusters.Where(c => !c.IsEmpty))
@@ -209,7 +214,7 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     /// <exception cref="SecretsException">The directory belongs to another cluster.</exception>
     private SecretStore Open(string root, ClusterSecrets required)
     {
-        var store = new SecretStore(Path.Join(root, required.Directory), _vault, Now);
+        var store = new SecretStore(Path.Join(root, required.Directory), Vault, Now);
         // Without an index of its own, the cluster must not move in beside or above another one.
         string[] around =
             store.Index is null && Directory.Exists(root) ? [root, .. Directory.GetDirectories(root)] : [];

@@ -89,6 +89,39 @@ public sealed class LauncherTests : IDisposable
     }
 
     [ConsumerFact("python3")]
+    public void lists_an_object_once_that_both_the_plan_and_the_engine_name()
+    {
+        _scratch.Write("prod.yml", Inventory + "config_entries: [{ kind: service-defaults, name: web }]\n");
+        Apply(FirstStart, "--yes", "--new-cluster");
+        File.Copy(_scratch["output/prod/deploy/source.json"], _scratch["deployed.json"]);
+        _scratch.Write("prod.yml", Inventory);
+
+        var ran = Apply(
+            """
+            preview(differences=[f"The entry service-defaults/{name} is left over" for name in ("web", "db")])
+            send("result")
+            """,
+            "--check"
+        );
+
+        Assert.Single(Regex.Matches(ran.Out, "service-defaults.web"));
+        Assert.Contains("service-defaults/db", ran.Out, StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("python3")]
+    public void the_engine_keeps_its_current_directory_in_the_bundle()
+    {
+        Apply(FirstStart, "--yes", "--new-cluster");
+        _scratch.Write("prod.yml", Inventory + "agent: { log_level: DEBUG }\n");
+        const string InBundle = """
+            bundle = os.open("output/prod", os.O_RDONLY)
+            preview(steps=["Reload s1"]); os.fchdir(bundle); os.getcwd(); send("result")
+            """;
+
+        Assert.Equal(0, Apply(InBundle, "--yes").ExitCode);
+    }
+
+    [ConsumerFact("python3")]
     public void yes_stops_before_any_change_if_no_removal_is_confirmed()
     {
         const string Removal = """preview(steps=["Reload s1"], prune=["web2"]); send("result")""";
@@ -160,7 +193,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Matches(@"\A[\w+/]{43}=\n\z", Launch(["secrets", "prod.yml", "--show", "gossip.key"]).Out);
         _scratch.Write("password", "wrong\n");
         var refused = Launch(["prepare", "prod.yml"]);
-        Assert.Contains("can't decrypt secrets/prod/gossip.key", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("Can't decrypt secrets/prod/gossip.key", refused.Error, StringComparison.Ordinal);
     }
 
     private string Read(string path) => File.ReadAllText(_scratch[path]);

@@ -385,6 +385,6 @@ public sealed class SecretsTests : SecretsFixture
         Succeed(more, vault);
         Assert.DoesNotContain(ChangedSince(files), f => f.EndsWith("-key.pem", StringComparison.Ordinal));
         Scratch.Write("password", "wrong\n");
-        Says("ansible-vault can't decrypt", Fail(more, vault[..2]));
+        Says("The Vault password is wrong", Fail(more, vault[..2]));
     }
 }

@@ -8,11 +8,12 @@ change 'the other team starts its server' '/server[23]:/d' '/^\(firewall\|backup
     '/service-defaults/d' '/^    clients:/,$d'
 id=$(api server1 acl/policy/name/dns | grep -oPm 1 '^\{"ID":"\K[^"]+')
 api server1 "acl/policy/$id" -X PUT -d '{"Name": "their-dns"}' >/dev/null
-cd && mkdir theirs && cp secrets/{ca.pem,gossip.key,management.token} theirs && rm -r secrets bundles
-printf '#!/bin/sh\nexit 1\n' | tee bin/ansible-playbook >bin/ssh && chmod +x bin/ansible-playbook bin/ssh
+cd && mkdir theirs && cp secrets/{ca.pem,gossip.key,management.token} theirs && rm -r bundles
+for program in ansible-playbook ansible-vault ssh; do ln -s /bin/false "bin/$program"; done
+echo password >vault-password && export ANSIBLE_VAULT_PASSWORD_FILE=$HOME/vault-password
 
 title 'a policy and an entry'
-edit 's/^name: prod/name: shop\nmanaged: false\ndeploy: { api: "https:\/\/10.0.0.1:8501", secrets: secrets }/' \
+edit 's/^name: prod/name: shop\nmanaged: false\ndeploy: { api: "https:\/\/10.0.0.1:8501", secrets: encrypted }/' \
     's/^acl: .*/acl: { policies: { app: { key_prefix: { app\/: write } } } }/' \
     '$a\config_entries: [{ kind: service-defaults, name: web, protocol: http }]'
 succeeds consulgen secrets "$INVENTORY" --from theirs
@@ -25,7 +26,9 @@ succeeds consulgen status "$INVENTORY"
 title 'the keyring'
 succeeds consulgen secrets "$INVENTORY" --rotate gossip.key
 succeeds consulgen apply "$INVENTORY" --yes
-[[ $(on server1 'cat /opt/consul/serf/local.keyring' | tr -d ' \n') == "[\"$(<secrets/gossip.key)\"]" ]]
+grep -q ANSIBLE_VAULT encrypted/gossip.key
+key=$(consulgen secrets "$INVENTORY" --show gossip.key)
+[[ $(on server1 'cat /opt/consul/serf/local.keyring' | tr -d ' \n') == "[\"$key\"]" ]]
 
 title 'a removal'
 edit '/^config_entries/d'

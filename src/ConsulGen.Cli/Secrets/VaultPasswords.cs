@@ -1,0 +1,143 @@
+using System.Diagnostics;
+
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// Finds the passwords of Ansible Vault as Ansible does: "Managing vault passwords" and "The configuration file" in its
+/// manual. Asking Ansible would take half a second. Each password is read once, when it is first needed.
+/// </summary>
+internal sealed partial class VaultPasswords
+{
+    public const string DefaultLabel = "default";
+
+    private readonly List<(string Label, Lazy<byte[]> Password)> _identities = [];
+    private readonly CliContext _context;
+    private readonly string? _configFile;
+    private readonly string? _encryptionLabel;
+
+    public VaultPasswords(string? passwordFile, CliContext context)
+    {
+        _context = context;
+        _configFile = FindConfigFile();
+        var label = ReadSetting("vault_identity")?.Text ?? DefaultLabel;
+        var file = passwordFile is null ? ReadSetting("vault_password_file") : (passwordFile, ".");
+        if (file is var (path, directory))
+            Add(label, Path.Combine(directory, Expand(path)));
+        foreach (var item in ReadSetting("vault_identity_list")?.Text.Split(',', StringSplitOptions.TrimEntries) ?? [])
+            if (item.Trim('"', '\'').Split('@', 2) is [.., not ("" or "prompt" or "prompt_ask_vault_pass")] parts)
+                Add(parts is [[_, ..] own, _] ? own : label, Expand(parts[^1]));
+        var chosen = passwordFile is null ? ReadSetting("vault_encrypt_identity")?.Text : null;
+        _encryptionLabel = chosen ?? (file is not null || _identities.Count == 1 ? _identities[0].Label : null);
+    }
+
+    public bool IsEmpty => _identities.Count == 0;
+
+    /// <summary>Like Ansible, it skips passwords that it can't read, unless none is right.</summary>
+    /// <exception cref="SecretsException">After the others: a password can't be read.</exception>
+    public IEnumerable<byte[]> ReadAll()
+    {
+        SecretsException? failure = null;
+        foreach (var (_, source) in _identities)
+        {
+            byte[] password;
+            try
+            {
+                password = source.Value;
+            }
+            catch (SecretsException e)
+            {
+                failure ??= e;
+                continue;
+            }
+
+            yield return password;
+        }
+
+        if (failure is not null)
+            throw failure;
+    }
+
+    /// <exception cref="SecretsException">The password can't be read, or the settings don't choose one.</exception>
+    public (string Label, byte[] Password) ReadForEncryption() =>
+        _identities.Find(identity => identity.Label == _encryptionLabel) is ({ } label, var password)
+            ? (label, password.Value)
+            : throw new SecretsException(
+                $"Choose the vault ID for the secrets: {string.Join(", ", _identities.Select(i => i.Label))}. "
+                    + "Set vault_encrypt_identity in ansible.cfg, or add --vault-password-file FILE."
+            );
+
+    private void Add(string label, string path) => _identities.Add((label, new(() => Read(label, path))));
+
+    /// <summary>The messages of a script aren't shown, because they can contain the password.</summary>
+    private byte[] Read(string label, string path)
+    {
+        if (!File.Exists(path))
+            throw new SecretsException($"The Vault password file {path} doesn't exist.");
+        const UnixFileMode AnyExecute = (UnixFileMode)0b001_001_001;
+        byte[] password;
+        if (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & AnyExecute) == 0)
+        {
+            password = File.ReadAllBytes(path).AsSpan().Trim(" \t\n\r\v\f"u8).ToArray();
+        }
+        else
+        {
+            var isClient = Path.GetFileNameWithoutExtension(path).EndsWith("-client", StringComparison.Ordinal);
+            var start = new ProcessStartInfo(Path.GetFullPath(path), isClient ? ["--vault-id", label] : []);
+            // It can ask for a passphrase.
+            var result = _context.Progress.Pause(() => ExternalProgram.Run(start));
+            if (result.ExitCode != 0)
+                throw new SecretsException(
+                    $"The Vault password script {path} failed with exit code {result.ExitCode}. To see why, run it "
+                        + "yourself. If it isn't a script, remove its execute permission."
+                );
+            password = result.Bytes.AsSpan().Trim("\r\n"u8).ToArray();
+        }
+
+        // Ansible would decrypt such a file with another password.
+        if (password is [] || password.AsSpan().StartsWith("$ANSIBLE_VAULT"u8))
+            throw new SecretsException($"The Vault password from {path} is empty, or is encrypted itself.");
+        return password;
+    }
+
+    /// <summary>Ansible reads only the first file, and none in a current directory that everyone can change.</summary>
+    private string? FindConfigFile()
+    {
+        var named = _context.Variable("ANSIBLE_CONFIG") is { } path ? Expand(path) : null;
+        var isSafe = OperatingSystem.IsWindows() || !File.GetUnixFileMode(".").HasFlag(UnixFileMode.OtherWrite);
+        string?[] files =
+        [
+            Directory.Exists(named) ? Path.Join(named, "ansible.cfg") : named,
+            isSafe ? "ansible.cfg" : null,
+            Expand("~/.ansible.cfg"),
+            "/etc/ansible/ansible.cfg",
+        ];
+        return Array.Find(files, File.Exists);
+    }
+
+    /// <summary>A variable or a key of <c>[defaults]</c>, and where its relative path starts. Null if unset.</summary>
+    private (string Text, string Directory)? ReadSetting(string key)
+    {
+        if (_context.Variable("ANSIBLE_" + key.ToUpperInvariant()) is [_, ..] variable)
+            return (variable, ".");
+        var section = _configFile is null ? "" : DefaultsSection().Match(File.ReadAllText(_configFile)).Value;
+        var setting = Setting().Matches(section).LastOrDefault(match => match.Groups["key"].Value == key);
+        var text = Comment().Replace(setting?.Groups["value"].Value ?? "", "").Trim().Trim('"', '\'');
+        return text.Length == 0 ? null : (text, Path.GetDirectoryName(Path.GetFullPath(_configFile!))!);
+    }
+
+    private string Expand(string path) =>
+        Variable().Replace(path, m => _context.Variable(m.Value == "~" ? "HOME" : m.Groups["name"].Value) ?? m.Value);
+
+    [GeneratedRegex(@"^\[defaults\].*(\n(?!\[).*)*", RegexOptions.Multiline)]
+    private static partial Regex DefaultsSection();
+
+    /// <summary>Lines that are indented further continue the value.</summary>
+    [GeneratedRegex(@"^([ \t]*)(?<key>\w+)[ \t]*[=:](?<value>.*(\n\1[ \t].*)*)", RegexOptions.Multiline)]
+    private static partial Regex Setting();
+
+    [GeneratedRegex(@"(\s;|\n\s*#).*")]
+    private static partial Regex Comment();
+
+    [GeneratedRegex(@"^~(?=/)|\$(?<name>\w+)|\$\{(?<name>\w+)\}")]
+    private static partial Regex Variable();
+}
