@@ -8,6 +8,7 @@ import select
 import socket
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Any
 
 from .errors import DeployError
@@ -84,11 +85,22 @@ class Launcher(Operator):
 
     def confirm_preview(self, preview: dict[str, Any]) -> bool:
         self._send("preview", **preview)
-        return self._receive_confirmation()
+        return self._receive().get("confirmed") is True
+
+    def decrypt(self, path: Path, content: bytes) -> bytes:
+        """For a run without Ansible. Raises DeployError."""
+        self._send("decrypt", path=str(path), text=content.decode())
+        answer = self._receive()
+        if "stop" in answer:
+            self._is_stopped = True
+            answer = self._receive()
+        if "text" not in answer:
+            raise DeployError(answer.get("error", "consulgen has ended."))
+        return str(answer["text"]).encode()
 
     def confirm(self, text: str) -> bool:
         self._send("question", text=text)
-        return self._receive_confirmation()
+        return self._receive().get("confirmed") is True
 
     def wants_to_stop(self) -> bool:
         """While a step runs, the only message is the one to stop."""
@@ -105,14 +117,15 @@ class Launcher(Operator):
         except OSError:
             self._is_stopped = True
 
-    def _receive_confirmation(self) -> bool:
+    def _receive(self) -> dict[str, Any]:
+        """Empty if the launcher has ended."""
         while b"\n" not in self._received:
             try:
                 data = self._socket.recv(4096)
             except OSError:
                 data = b""
             if not data:
-                return False
+                return {}
             self._received += data
         line, _, self._received = self._received.partition(b"\n")
-        return json.loads(line).get("confirmed") is True
+        return dict(json.loads(line))

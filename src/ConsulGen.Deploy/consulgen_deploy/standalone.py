@@ -39,6 +39,7 @@ def main(default_bundle: Path, arguments: list[str], usage: str) -> int | str:
         operator = Launcher(options.launcher) if options.launcher else Operator(print)
     except (DeployError, OSError, TypeError, ValueError) as error:
         return f"run.py: {error}"
-    result = run_command(bundle, options, Environment(NoMachines(), operator, Clock(), decrypt_with_command, set()))
+    decrypt = operator.decrypt if isinstance(operator, Launcher) else decrypt_with_command
+    result = run_command(bundle, options, Environment(NoMachines(), operator, Clock(), decrypt, set()))
     print("\n".join(result.format()))
     return 1 if result.errors else 0
