@@ -68,7 +68,8 @@ internal sealed class Workspace : IDisposable
 
     /// <summary>Uses the hosts and the secrets as they are on disk, and the bundle as the inventory says.</summary>
     /// <exception cref="DeployException">The inventory has errors.</exception>
-    public static Workspace Open(WorkspaceOptions options, CliContext context) => Compile(options, export: null, context);
+    public static Workspace Open(WorkspaceOptions options, CliContext context) =>
+        Compile(options, export: null, context);
 
     /// <summary>Shows the new bundle and the new secrets below a private directory, for the engine.</summary>
     public (string Bundle, string Secrets) Stage(string directory)
