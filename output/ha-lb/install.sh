@@ -491,7 +491,7 @@ compare_units() {
 }
 
 has_backup() {
-    local files=("${conf[backup_dir]}/${conf[datacenter]}"-*Z-"$node"?(.????????).snap)
+    local files=("${conf[backup_dir]}/${conf[datacenter]}"-*Z-"$node"{,.????????}.snap)
     [[ ${files[*]} ]]
 }
 

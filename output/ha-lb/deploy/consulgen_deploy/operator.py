@@ -100,7 +100,7 @@ class Launcher(Operator):
 
     def confirm(self, text: str) -> bool:
         self._send("question", text=text)
-        return self._receive_confirmation()
+        return self._receive().get("confirmed") is True
 
     def wants_to_stop(self) -> bool:
         """While a step runs, the only message is the one to stop."""

@@ -83,7 +83,7 @@ class ConfirmRestore(Step):
             state.unfinished = "restore"
             for record in list_earlier_servers(run, run.snapshot):
                 run.state.mark_as_lost(record)
-            lines.append("The servers start empty. The old ones are fenced off.")
+            lines.append("The servers start empty. Agents with systemd are fenced off from the old ones.")
         lines.append("Afterwards, the servers restart one at a time, and the cluster gets what the inventory says.")
         titles = list_titles(run, self.phases)
         run.confirm_loss("\n".join([*lines, "", *(f"  {title}" for title in titles)]))
