@@ -93,7 +93,7 @@ public sealed record Compilation
             DefaultName = defaultName,
         };
         var path = PathOf(sources, defaultName);
-        if (root is null || Read(root, defaultName, path, findings) is not var (secrets, inventory, topology))
+        if (root is null || Read(root, defaultName, path, findings, files) is not var (secrets, inventory, topology))
             return input with { Findings = FinishUnreadable(findings, profile) };
         var settings = LintSettings.Read(inventory.Lint, profile, findings);
         TodoComments.Report(yaml, findings);
@@ -219,7 +219,8 @@ public sealed record Compilation
         YamlMapping root,
         string defaultName,
         string path,
-        FindingBag findings
+        FindingBag findings,
+        ReferencedFiles? files = null
     )
     {
         // The readers also accept invalid inventories, so all their findings are reported together.
@@ -229,7 +230,7 @@ public sealed record Compilation
         if (!TopologySize.Check(inventory, findings))
             return null;
         var secrets = SecretFinder.Find(root);
-        var topology = TopologyResolver.Resolve(inventory, findings);
+        var topology = TopologyResolver.Resolve(inventory, findings, files);
         return Limits.AreExceeded(findings) ? null : (secrets, inventory, topology);
     }
 

@@ -205,6 +205,7 @@ public static class RuleCatalog
         new UnknownCaProvider(),
         new UnknownLogLevel(),
         new UnknownPrimaryDatacenter(),
+        new UnknownQueryTarget(),
         new UnknownRelease(),
         new UnknownServiceKind(),
         new UnknownSyslogFacility(),

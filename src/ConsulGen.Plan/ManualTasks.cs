@@ -114,11 +114,12 @@ internal static class ManualTasks
             datacenter?.Servers.Any(s => s.Mesh.FederatesThroughGateways) is true;
     }
 
-    /// <summary>The playbook never restarts an app. A restart also does what a reload would.</summary>
+    /// <summary>The playbook restarts no app but Envoy. A restart also does what a reload would.</summary>
     private static IEnumerable<string> ForApps(TopologyChange change) =>
         from agent in change.Agents
         where agent is { Old: not null, New: { IsManaged: true, Apps.IsEmpty: false } }
         from files in AppFile.FindChanged(agent.Old!, change.Old, agent.Agent, change.New).GroupBy(f => f.App.Name)
+        where files.First().App.Preset != AppPreset.Envoy
         let action = files.Any(f => f.Action == "restart") ? "Restart" : "Reload"
         group agent.Name by (action, App: files.Key, Directory: files.First().App.DirectoryOn(agent.Agent)) into hosts
         select $"{hosts.Key.action} {hosts.Key.App} on {HostNames.Short(hosts)}"

@@ -44,6 +44,7 @@ VERBS = {
 SIGNS = {
     "snapshot": "saved a snapshot on",
     "write-entries": "> Write configuration entries",
+    "write-keys": "> Write keys and prepared queries",
     "open-firewalls": "> Load new firewall rules",
 }
 

@@ -4,6 +4,7 @@ It shares no code with the playbook, and doesn't read deploy/. It looks at the m
 Consul with curl. It prints what is wrong, and exits with 1 then.
 """
 
+import base64
 import glob
 import json
 import os
@@ -136,11 +137,11 @@ def check_agent(host):
     expect(f"{host.node}: node_meta", agent["Meta"].get("rack"), host.setting("rack"))
     wanted = re.search(r'disable_coordinates"? *[=:] *true', host.config) is not None
     expect(f"{host.node}: disable_coordinates", config["DisableCoordinates"] == wanted)
-    names = {path.stem[len("service-") :] for path in host.path.glob(f"rootfs{host.config_dir}/service-*")}
+    texts = {p.stem[len("service-") :]: p.read_text() for p in host.path.glob(f"rootfs{host.config_dir}/service-*")}
     if (host.path / "secrets.json").exists():  # A service with a token is there.
-        names |= {
-            s.get("id", s["name"]) for s in json.loads((host.path / "secrets.json").read_text()).get("services", [])
-        }
+        services = json.loads((host.path / "secrets.json").read_text()).get("services", [])
+        texts.update((service.get("id", service["name"]), json.dumps(service)) for service in services)
+    names = set(texts) | {f"{name}-sidecar-proxy" for name, text in texts.items() if "sidecar_service" in text}
     external = {
         json.loads(p.read_text())["ID"] for p in BUNDLE.glob(f"cluster/{host.datacenter}/services/{host.node}/*")
     }
@@ -175,11 +176,27 @@ def check_datacenter(agents, all_agents):
         expect(f"{first.datacenter} has no backup", bool(saved))
     check_acl(first)
     check_auth_methods(first)
+    check_keys(first)
     if (BUNDLE / "cluster" / first.datacenter / "config").is_dir() or len(federated) == 1:
         entries = [json.loads(path.read_text()) for path in BUNDLE.glob(f"cluster/{first.datacenter}/config/*")]
         found = {(e["Name"], e.get("Protocol")) for e in first.ask("config/service-defaults") or []}
         wanted = {(e["Name"], e.get("protocol")) for e in entries if e["Kind"] == "service-defaults"}
         expect(f"{first.datacenter}: entries", {entry for entry in found if "foreign" not in entry[0]}, wanted)
+
+
+def check_keys(server):
+    directory = BUNDLE / "cluster" / server.datacenter
+    wanted = json.loads((directory / "kv.json").read_text()) if (directory / "kv.json").exists() else {}
+    items = server.ask("kv/?recurse") if wanted else []
+    stored = {item["Key"]: base64.b64decode(item["Value"] or "").decode(errors="replace") for item in items}
+    different = [key for key, value in wanted.get("managed", {}).items() if stored.get(key) != value]
+    expect(f"{server.datacenter}: wrong keys", different + [k for k in wanted.get("once", {}) if k not in stored], [])
+    wanted = json.loads((directory / "queries.json").read_text()) if (directory / "queries.json").exists() else {}
+    found = {query["Name"]: query["Service"] for query in server.ask("query") or [] if "foreign" not in query["Name"]}
+    expect(f"{server.datacenter}: prepared queries", set(found), set(wanted))
+    for name in set(found) & set(wanted):
+        for key in ("Service", "OnlyPassing", "Tags"):
+            expect(f"query {name} has another {key}", (found[name][key] or None) == wanted[name]["Service"].get(key))
 
 
 def check_acl(server):

@@ -106,6 +106,9 @@ internal static class InventoryInput
             try
             {
                 LinkPolicy.CheckBelow(directory ?? LinkPolicy.RepositoryOf(home), path);
+                // Its text can reach the bundle and the plan, also for a stranger's pull request.
+                if (SecretsDirectory.Contains(path))
+                    return new FileResult(null, "It is in a directory of secrets.");
                 var maxBytes = directory is null ? MaxBytes : MaxTemplateBytes;
                 return new FileResult(ReadFile(path, maxBytes, context, isLinkChecked: true));
             }

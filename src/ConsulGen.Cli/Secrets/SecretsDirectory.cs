@@ -45,6 +45,22 @@ internal sealed class SecretsDirectory : IDisposable
     /// <summary>Whether this run has finished the work of a killed one.</summary>
     public bool WasInterrupted { get; }
 
+    /// <summary>Whether the file is below a directory of secrets, also through a link.</summary>
+    public static bool Contains(string file)
+    {
+        string[] others = [SecretFiles.Ca, SecretFiles.GossipKey, SecretFiles.ManagementToken, SecretFiles.Values];
+        for (var parent = Directory.GetParent(LinkPolicy.NameOf(file)); parent is not null; parent = parent.Parent)
+        {
+            var directory = parent.FullName;
+            if (Has(SecretFiles.Index) && Array.Exists(others, Has))
+                return true;
+
+            bool Has(string name) => File.Exists(Path.Join(directory, name));
+        }
+
+        return false;
+    }
+
     /// <param name="files">Relative paths with their text. Null deletes a file.</param>
     public void Commit(IReadOnlyCollection<(string Path, string? Text)> files)
     {

@@ -63,6 +63,12 @@ public sealed record DatacenterEntry(string Name, SourceSpan Span, ImmutableArra
 
     /// <summary>In natural order of names.</summary>
     public ImmutableArray<ExternalMachine> External { get; init; } = [];
+
+    /// <summary>Its <c>kv</c>, merged into that of the inventory.</summary>
+    public MapValue Kv { get; init; } = MapValue.Empty;
+
+    /// <summary>Its <c>prepared_queries</c>, merged into those of the inventory.</summary>
+    public MapValue PreparedQueries { get; init; } = MapValue.Empty;
 }
 
 /// <summary>A machine without an agent. Another host's agent registers its services.</summary>

@@ -161,7 +161,17 @@ public sealed class InventoryReader
                     ? new SourceReader(_findings).Read("networks", _values.Read(networks, level.Label, default))
                     : [],
                 External = [.. ReadExternal(map, level).OrderBy(m => m.Name, NaturalOrder.Instance)],
+                Kv = Inherit("kv", ValueRules.Lines),
+                PreparedQueries = Inherit("prepared_queries", ValueRules.Plain),
             };
+
+            MapValue Inherit(string setting, ValueRules rules) =>
+                map[setting] is { IsNull: true }
+                    ? MapValue.Empty
+                    : Merge.Maps(
+                        _values.Map(root, setting, "inventory", rules),
+                        _values.Map(map, setting, level.Label, rules)
+                    );
         }
     }
 

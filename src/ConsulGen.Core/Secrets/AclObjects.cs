@@ -233,7 +233,7 @@ internal static class AclPolicies
         $"{resource} {HclWriter.Quote(name)} {{\n  policy = \"{policy}\"\n}}\n";
 
     /// <summary>Consul allows only letters, digits, hyphens and underscores in the name of a policy.</summary>
-    private static string NameFrom(string name) => Slug.CreateCaseSafe(name.Replace('.', '/'));
+    public static string NameFrom(string name) => Slug.CreateCaseSafe(name.Replace('.', '/'));
 }
 
 /// <summary>An ACL token that the cluster needs: who uses it, and what it allows.</summary>

@@ -61,6 +61,9 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <summary>Null without backups. Only servers make them.</summary>
     public Backup? Backup { get; init; }
 
+    /// <summary>Whether ConsulGen runs an Envoy for each of its sidecars and gateways.</summary>
+    public bool HasEnvoy => Settings.Flag("envoy") is true;
+
     public MapValue Systemd => Settings.Map("systemd");
 
     public MapValue Supervisor => Settings.Map("supervisor");
@@ -90,6 +93,26 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// versions).
     /// </summary>
     public string? NodeId => Config.Text("node_id") is { Length: > 0 } id ? id.ToLowerInvariant() : null;
+
+    /// <summary>Changes each service, and each service and check in its configuration.</summary>
+    public Agent WithDefinitions(Func<MapValue, MapValue> change)
+    {
+        return this with
+        {
+            Services = [.. Services.Select(s => s with { Definition = change(s.Definition) })],
+            Config = Config.Select(e =>
+                e.Key is "service" or "services" or "check" or "checks" ? Change(e.Value) : e.Value
+            ),
+        };
+
+        Value Change(Value value) =>
+            value switch
+            {
+                MapValue definition => change(definition),
+                ListValue list => list.With([.. list.Items.Select(Change)]),
+                _ => value,
+            };
+    }
 }
 
 /// <summary>How Consul is installed on a host: the inventory's <c>consul</c> block.</summary>

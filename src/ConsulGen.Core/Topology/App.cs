@@ -1,6 +1,6 @@
 namespace ConsulGen.Core;
 
-/// <summary>A program that uses the agent of its host: an entry of the inventory's <c>apps</c>.</summary>
+/// <summary>A program that uses the agent of its host: an entry of <c>apps</c>, or an Envoy.</summary>
 /// <param name="Settings">With the preset's defaults, after placeholders are expanded.</param>
 public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValue Settings)
 {
@@ -20,6 +20,10 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
         Preset.GroupBy is { } key ? [$"app:{Name}", $"app:{Name}:{Settings.Text(key)}"] : [$"app:{Name}"];
 
     public string DirectoryOn(Agent agent) => $"/etc/{agent.Install.Unit}-apps/{Name}";
+
+    /// <summary>The unit that restarts it when its files change. Null unless it is one of the agent's Envoys.</summary>
+    public ExtraUnit? UnitOn(Agent agent) =>
+        Preset == AppPreset.Envoy ? new($"{agent.Install.Unit}-{Name}.service", ExtraUnitKind.Dedicated) : null;
 
     /// <summary>
     /// The app's copy of the CA, because it can't read the agent's directory. Null if the API has no TLS, or if

@@ -120,6 +120,12 @@ public sealed class Topology
     /// <summary><see cref="ConfigEntries"/>, then the entries in <c>config_entries.bootstrap</c> of servers.</summary>
     public ImmutableArray<ConfigEntry> AllConfigEntries => _allEntries.Value;
 
+    /// <summary>By datacenter, and in each in ordinal order of keys.</summary>
+    public ImmutableArray<KvPair> KvPairs { get; init; } = [];
+
+    /// <summary>By datacenter, and in each in ordinal order of names.</summary>
+    public ImmutableArray<PreparedQuery> PreparedQueries { get; init; } = [];
+
     public IEnumerable<ExternalService> ExternalServices => Datacenters.SelectMany(d => d.External);
 
     /// <summary>
@@ -225,6 +231,8 @@ public sealed class Topology
             IsImported = IsImported,
             InventoryPath = InventoryPath,
             ConfigEntries = ConfigEntries,
+            KvPairs = KvPairs,
+            PreparedQueries = PreparedQueries,
             CustomFiles = files ?? CustomFiles,
             Templates = templates ?? Templates,
             AclDefinitions = acl ?? AclDefinitions,

@@ -11,6 +11,7 @@ compare_host() {
     compare_keyring
     compare_saved_tokens
     compare_units
+    compare_proxies
     configure_selinux check
     if [[ ${installed[node]-} && ! ${installed[cluster_id]-} && ${packed[cluster_id]-} ]]; then
         add_problem "the cluster's ID isn't recorded"
@@ -165,7 +166,9 @@ report_differences() { # [would]
         if [[ ${option[diff]-} ]]; then show_difference "$path"; fi
     done
     while read -r name action path; do
-        if contains "$path" "${changed[@]}"; then report app "$action $name" "$name needs a $action for $path"; fi
+        if [[ $action != none ]] && contains "$path" "${changed[@]}"; then
+            report app "$action $name" "$name needs a $action for $path"
+        fi
     done <<<"${conf[app_file]-}"
     for path in "${removed[@]}"; do report remove "$path" "${1:+would }remove $path"; done
     for problem in "${problems[@]}"; do report problem "$problem" "$problem"; done

@@ -51,6 +51,18 @@ list_missing_nginx_parts() { # only before the first installation, because it st
     fi
 }
 
+list_wrong_envoy() { # The agent sends an older one no configuration, and `consul connect envoy` refuses a newer one.
+    local oldest newest output
+    [[ ${conf[envoy]-} && ! $root ]] && hash envoy 2>/dev/null || return 0
+    read -r oldest newest <<<"${conf[envoy]}"
+    output=$(timeout 60 envoy --version 2>&1) || true
+    if [[ ! $output =~ /(1\.([0-9]+)\.[0-9]+) ]]; then
+        echo "an Envoy that runs. \`envoy --version\` says: ${output//$'\n'/}"
+    elif ((BASH_REMATCH[2] < oldest || BASH_REMATCH[2] > newest)); then
+        echo "Envoy 1.$oldest to 1.$newest for Consul $version. Replace Envoy ${BASH_REMATCH[1]}."
+    fi
+}
+
 list_missing() {
     list_missing_programs
     [[ $subcommand == check || $subcommand == apply ]] || return 0
@@ -59,6 +71,7 @@ list_missing() {
     fi
     list_wrong_family
     list_missing_nginx_parts
+    list_wrong_envoy
     if [[ ${conf[install]-} == external && ! $root && $service_manager != none && ! -e $binary ]]; then
         echo "$binary. Install Consul $version, because the inventory has consul.install: external."
     fi

@@ -96,6 +96,21 @@ compare_units() {
     fi
 }
 
+compare_proxies() { # Envoy opens its port only when the agent has sent its configuration.
+    local name port log
+    [[ $has_service_manager ]] || return 0
+    while read -r name port; do
+        [[ $name && ${installed[extra_unit]-} == *"$name "* ]] || continue
+        if [[ ! $(ss -Hltn "sport = :$port") ]]; then
+            log=$(journalctl -n 1 -o cat --no-pager "_SYSTEMD_UNIT=$name")
+            report silent_proxy "$name doesn't listen on port $port${log:+. Its log ends with: ${log##*$'\n'}}"
+            if [[ ! ${stale_units[$name]-} ]]; then add_problem "$name doesn't listen on port $port"; fi
+            stale_units[$name]=1
+        fi
+        if [[ ${stale_units[$name]-} ]]; then report restarts_proxy "$name"; fi
+    done <<<"${conf[proxy]-}"
+}
+
 has_backup() {
     local files=("${conf[backup_dir]}/${conf[datacenter]}"-*Z-"$node"{,.????????}.snap)
     [[ ${files[*]} ]]

@@ -131,6 +131,17 @@ internal static class GeneralIssues
                 + "discovery. HashiCorp withdrew this release.",
             "CHANGELOG 1.22.4; github.com/hashicorp/consul pull requests 23267 and 23272"
         ),
+        new(
+            "1.18.21+ent, 1.21.11+ent, 1.22.5",
+            null,
+            "`cache` or `http_config.use_cache: true`, which show that programs ask with `?cached`",
+            (a, _) => a.Config.Map("http_config").Flag("use_cache") ?? !a.Config.Map("cache").IsEmpty,
+            "The agent stops refreshing an answer in its cache, so requests with `?cached` get old instances for good.",
+            "CHANGELOG 1.22.5 (23157); github.com/hashicorp/consul issue 23368; run with 1.21.4 and 2.1.0-dev"
+        )
+        {
+            Workaround = "Set `http_config.use_cache: false`.",
+        },
     ];
 
     /// <summary>The source "Upgrading specific versions" in Consul's documentation.</summary>

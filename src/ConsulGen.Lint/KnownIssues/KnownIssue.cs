@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-/// <summary>A bug of some Consul releases that later ones fix, if an inventory can show that it is affected.</summary>
+/// <summary>A bug of some Consul releases, if an inventory can show that it is affected.</summary>
 public sealed class KnownIssue
 {
     private static readonly Lazy<ImmutableArray<KnownIssue>> Table = new(() =>
@@ -23,19 +23,19 @@ public sealed class KnownIssue
     private readonly Func<Agent, Datacenter, bool> _affects;
 
     /// <param name="since">The first releases with the bug, or the oldest known release.</param>
-    /// <param name="fixedIn">The first releases without it.</param>
+    /// <param name="fixedIn">The first releases without it. Null if none is known.</param>
     /// <param name="condition">What an affected inventory has, in Markdown.</param>
     /// <param name="effect">What happens, as sentences.</param>
     public KnownIssue(
         string since,
-        string fixedIn,
+        string? fixedIn,
         string condition,
         Func<Agent, Datacenter, bool> affects,
         string effect,
         string source
     )
     {
-        (Since, FixedIn) = (FirstReleases.Parse(since), FirstReleases.Parse(fixedIn));
+        (Since, FixedIn) = (FirstReleases.Parse(since), fixedIn is null ? null : FirstReleases.Parse(fixedIn));
         (Condition, _affects, Effect, Source) = (condition, affects, effect, source);
     }
 
@@ -44,7 +44,7 @@ public sealed class KnownIssue
 
     public FirstReleases Since { get; }
 
-    public FirstReleases FixedIn { get; }
+    public FirstReleases? FixedIn { get; }
 
     public string Condition { get; }
 
@@ -64,7 +64,7 @@ public sealed class KnownIssue
     /// <summary>Whether the bug needs older clients, which every upgrade has while it upgrades the servers.</summary>
     public bool NeedsOlderClients { get; init; }
 
-    public bool IsIn(ConsulVersion version) => Since.Include(version) && !FixedIn.Include(version);
+    public bool IsIn(ConsulVersion version) => Since.Include(version) && FixedIn?.Include(version) is not true;
 
     public bool Affects(Agent agent, Datacenter datacenter, Topology topology) =>
         AffectsAgent(agent, datacenter) && AffectsCluster(topology);
@@ -80,12 +80,14 @@ public sealed class KnownIssue
         [
             .. All.Where(i => i.IsIn(version))
                 .OrderBy(i => i.NeedsAttacker)
-                .ThenBy(i => i.FixedIn.FirstAfter(version).IsSameLine(version) ? 0 : 1),
+                .ThenBy(i => i.FixedIn?.FirstAfter(version).IsSameLine(version) is true ? 0 : 1),
         ];
 
     /// <summary>The next release that fixes this bug, and has no other one that affects the agent.</summary>
     public string Fix(Agent agent, Datacenter datacenter, Topology topology)
     {
+        if (FixedIn is null)
+            return $"No release is known to fix it. Workaround: {Workaround}";
         var to = FixedIn.FirstAfter(agent.Version) with { Edition = agent.Version.Edition };
         while (Next() is { } next)
             to = next with { Edition = agent.Version.Edition };
@@ -98,8 +100,8 @@ public sealed class KnownIssue
         {
             var then = agent with { Install = agent.Install with { Version = to } };
             foreach (var issue in In(to))
-                if (!issue.IsIn(agent.Version) && issue.Affects(then, datacenter, topology))
-                    return issue.FixedIn.FirstAfter(to);
+                if (issue.FixedIn is { } fix && !issue.IsIn(agent.Version) && issue.Affects(then, datacenter, topology))
+                    return fix.FirstAfter(to);
             return null;
         }
     }

@@ -12,14 +12,17 @@ internal sealed record ClusterObject(string Type, string Scope, string Name, str
     /// <summary>Whether it is a policy that the inventory doesn't define.</summary>
     public bool IsDerived { get; init; }
 
+    /// <summary>Whether it is a key that a deployment only creates.</summary>
+    public bool IsCreatedOnce { get; init; }
+
     /// <summary>What an ACL object allows, such as <c>service "web": write</c>.</summary>
     public ImmutableArray<string> Rights { get; init; } = [];
 
-    /// <summary>The definition of an entry, service or auth method.</summary>
+    /// <summary>The definition of an entry, service, query or auth method, or the value of a key.</summary>
     public MapValue Body { get; init; } = MapValue.Empty;
 }
 
-/// <summary>The ACL objects, configuration entries and external services that differ between two topologies.</summary>
+/// <summary>The objects in Consul that differ between two topologies.</summary>
 internal sealed partial class ClusterObjects(TopologyChange change)
 {
     public const string Token = "token";
@@ -28,6 +31,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     public const string AuthMethod = "auth method";
     public const string Entry = "entry";
     public const string ExternalService = "external service";
+    public const string Key = "key";
+    public const string Query = "prepared query";
 
     public static readonly ImmutableArray<string> AclTypes = [Token, Policy, Role, AuthMethod];
 
@@ -43,11 +48,13 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         var remaining = change.New.RequiredSecrets.Acl.Select(a => a.Primary).ToHashSet();
         var same = FindSameTokens(change);
         var old = List(change.Old, same).Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
+        old = old.Where(o => o.Type is not (Key or Query) || change.Datacenter(o.Scope)?.New is not null);
         var (before, after) = (ById(old), ById(List(change.New, same)));
         return
         [
             .. from id in before.Keys.Union(after.Keys)
             let pair = (Old: before.GetValueOrDefault(id), New: after.GetValueOrDefault(id))
+            where pair is not (({ IsCreatedOnce: true }, null) or (not null, { IsCreatedOnce: true }))
             where
                 pair is not ({ } a, { } b)
                 || !a.Rights.SequenceEqual(b.Rights)
@@ -86,7 +93,9 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     }
 
     private static Dictionary<(string, string, string), ClusterObject> ById(IEnumerable<ClusterObject> objects) =>
-        objects.GroupBy(o => (o.Type, o.Scope, o.Name)).ToDictionary(g => g.Key, g => g.First());
+        objects
+            .GroupBy(o => (o.Type, o.Scope, o.Type is Key or Query ? o.PruneName : o.Name))
+            .ToDictionary(g => g.Key, g => g.First());
 
     private static IEnumerable<ClusterObject> List(Topology topology, HashSet<AclToken> skipped) =>
         [
@@ -111,7 +120,20 @@ internal sealed partial class ClusterObjects(TopologyChange change)
                 Owner = external.Agent,
                 Body = external.Service.Definition,
             }),
+            .. from pair in topology.KvPairs
+            let name = AddDatacenter(pair.Key, pair.Datacenter, topology)
+            select new ClusterObject(Key, pair.Datacenter, name, "key:" + pair.Key)
+            {
+                Body = MapValue.Derived(("value", ScalarValue.From(pair.Value))),
+                IsCreatedOnce = pair.IsCreatedOnce,
+            },
+            .. from query in topology.PreparedQueries
+            let name = AddDatacenter(query.Name, query.Datacenter, topology)
+            select new ClusterObject(Query, query.Datacenter, name, "query:" + query.Name) { Body = query.Definition },
         ];
+
+    private static string AddDatacenter(string name, string datacenter, Topology topology) =>
+        topology.Datacenters.Length > 1 ? $"{name} in {datacenter}" : name;
 
     private static IEnumerable<ClusterObject> List(AclObjects acl, HashSet<AclToken> skipped)
     {

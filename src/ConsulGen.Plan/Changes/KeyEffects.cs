@@ -51,6 +51,7 @@ public static class KeyEffects
             ChangeClass.Procedure,
             "agents with and without a key can't talk to each other"
         ),
+        ("envoy", ChangeClass.NoEffect, ChangeClass.NoEffect, "a unit for each sidecar and gateway"),
         ("node_id", ChangeClass.NotInPlace, ChangeClass.NotInPlace, "the cluster treats it as another node"),
         ("node_name", ChangeClass.Procedure, ChangeClass.Procedure, "the old name leaves the cluster first"),
         ("optional", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment uses it"),

@@ -37,6 +37,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         }
 
         AddIf(objects.Writes(ClusterObjects.Entry), StageAction.WriteEntries);
+        AddIf(objects.Writes(ClusterObjects.Key) || objects.Writes(ClusterObjects.Query), StageAction.WriteKeys);
         // A reload can't cost the quorum, so servers reload together with the clients.
         var agents = kept.SelectMany(d => d.Agents.Where(a => a.New?.Datacenter == d.Name)).ToList();
         foreach (var (update, action) in InPlace)

@@ -31,9 +31,13 @@ public enum StageAction
     Restart,
     Remove,
     WriteEntries,
+
+    /// <summary>Keys and prepared queries.</summary>
+    WriteKeys,
+
     RegisterServices,
 
-    /// <summary>Deletes old tokens, policies, configuration entries and external services.</summary>
+    /// <summary>Deletes old objects in Consul.</summary>
     Prune,
 
     UpdateFirewalls,

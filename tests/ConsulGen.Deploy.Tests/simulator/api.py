@@ -1,15 +1,12 @@
-"""The part of Consul's HTTP API that the engine uses."""
+"""The endpoints of agents and operators, as far as the engine uses them."""
 
 from __future__ import annotations
 
-import base64
-import json
 from typing import Any
 from urllib.parse import parse_qsl, unquote
 
-from consulgen_deploy.consul.acl import ANONYMOUS_ID, hash_policy
-
-from .model import Agent, Datacenter, Store, describe_autopilot
+from .datacenter import Datacenter
+from .model import Agent, Store, describe_autopilot
 
 Answer = tuple[int, Any]
 
@@ -231,113 +228,3 @@ class Call:
             return 500, f"{missing} nodes didn't answer"
         keys = {key: sum(key in other.keyring for other in reached) for data in reached for key in data.keyring}
         return 200, [{"Keys": keys, "NumNodes": len(reached)}]
-
-    # --- The store ---
-
-    def answer_catalog(self, what: str, name: str = "") -> Answer:
-        nodes = self.open_store().nodes
-        if what == "deregister":
-            nodes.pop(self.body["Node"].lower(), None)
-            return OK
-        if what == "node":
-            node = nodes.get(name.lower())
-            return 200, node and {"Node": {"ID": node["ID"]}, "Services": node["Services"]}
-        selected = [key for key, node in nodes.items() if what == "nodes" or name in node["Services"]]
-        return 200, [{"Node": key, "ID": nodes[key]["ID"], "Address": nodes[key]["Address"]} for key in selected]
-
-    def answer_health(self, what: str, name: str) -> Answer:
-        nodes = self.open_store().nodes
-        if what == "node":
-            return 200, self.list_checks(name, nodes[name.lower()]) if name.lower() in nodes else []
-        checks = [check for key, node in nodes.items() for check in self.list_checks(key, node)]
-        return 200, [check for check in checks if check["Status"] == name]
-
-    def list_checks(self, name: str, node: dict[str, Any]) -> list[dict[str, Any]]:
-        member = self.datacenter.members.get(name.lower())
-        checks = [("serfHealth", "", "passing" if member and member.status == 1 else "critical")]
-        checks += [(f"service:{service}", service, status) for service, status in node["Checks"].items()]
-        keys = ("CheckID", "ServiceName", "Status")
-        common = {"Node": name, "Output": "", "Type": "http", "CreateIndex": node["CreateIndex"]}
-        return [{**dict(zip(keys, check)), "Name": check[0], **common} for check in checks]
-
-    def answer_kv(self, *parts: str) -> Answer:
-        kv, key = self.open_store().kv, "/".join(parts)
-        keys = [other for other in kv if other == key or ("recurse" in self.query and other.startswith(key))]
-        if self.method == "GET":
-            return (200, [kv[other] for other in keys]) if keys else NOT_FOUND
-        if self.method == "DELETE":
-            for other in keys:
-                del kv[other]
-            return OK
-        if "acquire" in self.query and kv.get(key, {}).get("Session"):
-            return 200, False
-        value = base64.b64encode(json.dumps(self.body).encode()).decode()
-        kv[key] = {
-            "Key": key,
-            "Value": value,
-            "ModifyIndex": self.datacenter.write(),
-            "Session": self.query.get("acquire"),
-        }
-        return OK
-
-    def answer_session(self, action: str, session: str = "") -> Answer:
-        kv = self.open_store().kv
-        for key in [key for key, item in kv.items() if action == "destroy" and item["Session"] == session]:
-            del kv[key]
-        return 200, {"ID": self.world.create_id()}
-
-    def answer_config(self, *parts: str) -> Answer:
-        entries, name = self.open_store().entries, "/".join(parts)
-        if self.method == "PUT":
-            entries[f"{self.body['Kind']}/{self.body.get('Name') or self.body['Kind']}"] = self.body
-        elif self.method == "DELETE":
-            entries.pop(name, None)
-        elif name not in entries:
-            return NOT_FOUND
-        return (200, entries[name]) if self.method == "GET" else OK
-
-    def answer_acl(self, kind: str, name: str = "") -> Answer:
-        own = self.open_store()
-        store = (
-            own if kind.startswith(("auth-method", "binding-rule")) else self.world.find_acl_store(self.datacenter.name)
-        )
-        assert store
-        if kind.startswith("token"):
-            return self.answer_tokens(store, kind, name)
-        if kind.endswith("s"):
-            prefix = kind.removesuffix("s").replace("policie", "policy") + "/"
-            items = [item for key, item in store.objects.items() if key.startswith(prefix)]
-            return 200, [item for item in items if item.get("AuthMethod") == self.query.get("authmethod")]
-        if self.method == "GET":
-            return 200, store.objects[f"{kind}/{name}"]
-        if self.method == "DELETE":
-            del store.objects[f"{kind}/{name}"]
-            return OK
-        name = name or (self.body["Name"] if kind == "auth-method" else self.world.create_id())
-        policy_hash = {"Hash": hash_policy(self.body)} if kind == "policy" else {}
-        store.objects[f"{kind}/{name}"] = {**self.body, "ID": name, **policy_hash}
-        return OK
-
-    def answer_tokens(self, store: Store, kind: str, accessor: str) -> Answer:
-        tokens = store.tokens
-        tokens.setdefault(ANONYMOUS_ID, {"AccessorID": ANONYMOUS_ID, "SecretID": "anonymous", "Description": ""})
-        if kind == "tokens":
-            return 200, list(tokens.values())
-        if accessor == "self":
-            return 200, self.find_token()
-        if accessor and accessor not in tokens:
-            return 403, "ACL not found"
-        if self.method == "GET":
-            return 200, tokens[accessor]
-        if self.method == "DELETE":
-            del tokens[accessor]
-            return OK
-        policies = {item["Name"] for key, item in store.objects.items() if key.startswith("policy/")}
-        links = [link["Name"] for link in self.body.get("Policies", []) if "Name" in link]
-        if any(name not in policies and not name.startswith(("global-", "builtin/")) for name in links):
-            return 500, "No such ACL policy"
-        if not accessor and any(token["SecretID"] == self.body["SecretID"] for token in tokens.values()):
-            return 500, "Invalid Token: SecretID is already in use"
-        secret = tokens[accessor]["SecretID"] if accessor else self.body["SecretID"]
-        tokens[self.body["AccessorID"]] = {**self.body, "SecretID": secret}
-        return OK

@@ -73,6 +73,7 @@ BAD_CHECK = replace(BASE, breaks_check=True)
 BAD_SLOW_CHECK = replace(BAD_CHECK, has_slow_check=True)
 BAD_AGENT = replace(BASE, breaks_agent=True)
 AUTOPILOT = replace(BASE, sets_autopilot=True)
+OTHER_KEYS = replace(BASE, has_second_entry=True)
 TWO_DATACENTERS = replace(BASE, has_second_datacenter=True)
 STORIES = [
     BASE,
@@ -87,6 +88,7 @@ STORIES = [
     BAD_AGENT,
     AUTOPILOT,
     TWO_DATACENTERS,
+    OTHER_KEYS,
 ]
 
 
@@ -155,8 +157,12 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
             {"kind": "service-defaults", "name": name, "protocol": "http"}
             for name in (["web", "db"] if variant.has_second_entry else ["web"])
         ],
+        "kv": {"app/rack": "b" if variant.reloads else "a", "app/counter": {"value": 1, "once": True}},
         "datacenters": {"dc1": dc1},
     }
+    if variant.has_second_entry:
+        inventory["kv"] = {"app/database": "db"}
+        inventory["prepared_queries"] = {"web": {"service": "web", "only_passing": variant.reloads}}
     if variant.has_second_datacenter:
         far = {
             "servers": {"hosts": {"far1": {"address": "10.2.0.1"}}},

@@ -15,7 +15,7 @@ from consulgen_deploy.options import Options
 
 from . import promises
 from .commits import BASE, ROTATIONS, VARIANTS, Variant
-from .machine import SimulatedMachine
+from .installer import SimulatedMachine
 from .model import BrokenPromise, Store
 from .world import Outcomes, World, load_bundle
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 from collections.abc import Iterator
 
 from consulgen_deploy.bundle import Bundle
@@ -9,7 +10,7 @@ from consulgen_deploy.contract import Cluster, Host
 from consulgen_deploy.hosts.installer import pack_host
 from consulgen_deploy.secrets import Secrets, decrypt_with_command
 
-from .machine import SimulatedMachine
+from .installer import SimulatedMachine
 from .world import World
 
 
@@ -82,6 +83,14 @@ def compare_cluster(
                 yield f"{name} has the voters {sorted(voters)}"
         if datacenter.log is None or datacenter.log.store.entries != bundle.read_entries(name):
             yield f"{name} has other entries"
+            continue
+        store = datacenter.log.store
+        for key, value in bundle.read_keys(name)[0].items():
+            if base64.b64decode(store.kv.get(key, {}).get("Value", "")).decode() != value:
+                yield f"{name} has another value for {key}"
+        services = {query["Name"]: query["Service"] for query in store.queries.values()}
+        if any(services.get(query["Name"]) != query["Service"] for query in bundle.read_queries(name).values()):
+            yield f"{name} has other prepared queries"
     acl, store = bundle.read_acl(cluster), world.find_acl_store(cluster.name)
     if not acl or store is None:
         return

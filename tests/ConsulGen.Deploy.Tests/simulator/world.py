@@ -21,8 +21,9 @@ from consulgen_deploy.operator import Operator, Result
 from consulgen_deploy.options import Options
 from consulgen_deploy.secrets import decrypt_with_command
 
-from .machine import SimulatedMachine
-from .model import Agent, BrokenPromise, Datacenter, Installation, Store, format_id
+from .datacenter import Datacenter
+from .installer import SimulatedMachine
+from .model import Agent, BrokenPromise, Installation, Store, format_id
 
 load_bundle = functools.cache(Bundle)
 

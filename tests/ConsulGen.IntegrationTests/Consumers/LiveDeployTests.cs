@@ -71,6 +71,15 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void apps_work_with_their_presets(string version, string scenario) =>
         Run(scenario, version, inventoryName: "apps");
 
+    [LabTheory("node", "npm", "traefik")]
+    [ConsulSince("1.21.4")]
+    public void the_mesh_gets_its_configuration_and_carries_requests(string version) =>
+        log.WriteLine(Lab.RunScenario("mesh", version, name: "mesh", environment: ("XDS_CLIENT", InstallXdsClient())));
+
+    [LabTheory("dig", "script")]
+    [ConsulSince("1.7.3")]
+    public void keys_and_queries_follow_the_inventory(string version) => Run("keys", version, inventoryName: "keys");
+
     [LabTheory]
     [ConsulUpgrade]
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
@@ -114,6 +123,14 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
                 """
             )
         );
+
+    private static string InstallXdsClient()
+    {
+        var directory = Repository.PathOf("artifacts/xds-client");
+        var built = Support.Run.Program("bash", [Repository.PathOf("tests/lab/xds-client/install"), directory]);
+        Assert.True(built.ExitCode == 0, built.Error);
+        return directory;
+    }
 
     private void Run(string scenario, string version, string variables = "", string inventoryName = "prod") =>
         log.WriteLine(Lab.RunScenario(scenario, version, variables, inventoryName));

@@ -61,7 +61,8 @@ public sealed class TableTests
     public void lists_the_known_bugs_of_releases()
     {
         var rows = KnownIssue.All.Select(f =>
-            $"| {f.Since} | {f.FixedIn} | {f.Condition} | {f.Effect} | {f.Workaround ?? ""} | {f.Source} |\n"
+            $"| {f.Since} | {f.FixedIn?.ToString() ?? "none yet"} | {f.Condition} | {f.Effect} | {f.Workaround ?? ""} "
+            + $"| {f.Source} |\n"
         );
         const string head =
             "| since | fixed in | affects | what happens | workaround | source |\n| --- | --- | --- | --- | --- | --- "

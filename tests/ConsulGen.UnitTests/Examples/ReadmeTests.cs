@@ -66,67 +66,16 @@ public class ReadmeTests
             StringComparison.Ordinal
         );
 
-    [Fact]
-    public void it_says_how_to_start_a_sidecar() =>
-        Assert.Contains(
-            "\nconsul connect envoy -sidecar-for web  #",
-            Readme(
-                $"dc1: {{ {Servers}, clients: {{ services: {{ web: {{ connect: {{ sidecar_service: {{}} }} }} }}, "
-                    + "hosts: { c1: { address: 10.0.0.4 } } } }"
-            ),
-            StringComparison.Ordinal
-        );
-
-    [Fact]
-    public void it_says_which_envoy_to_install() =>
-        Assert.Contains(
-            "Install Envoy 1.29,",
-            Readme(
-                $"dc1: {{ consul: {{ version: 1.19.2 }}, {Servers}, clients: {{ services: {{ web: {{ connect: {{ "
-                    + "sidecar_service: {} } } }, hosts: { c1: { address: 10.0.0.4 } } } }"
-            ),
-            StringComparison.Ordinal
-        );
-
-    [Fact]
-    public void a_sidecar_knows_the_ca_of_an_agent_with_grpc_over_tls() =>
-        Assert.Contains(
-            "\nconsul connect envoy -sidecar-for web -grpc-addr https://127.0.0.1:8503 -grpc-ca-file /etc/ca.pem  #",
-            Readme(
-                $"dc1: {{ {Servers}, clients: {{ agent: {{ ports: {{ grpc_tls: 8503 }}, tls: {{ defaults: {{ "
-                    + "ca_file: /etc/ca.pem, cert_file: /etc/a.pem, key_file: /etc/a.key } } }, services: { web: { "
-                    + "connect: { sidecar_service: {} } } }, hosts: { c1: { address: 10.0.0.4 } } } }"
-            ),
-            StringComparison.Ordinal
-        );
-
     [Theory]
-    [InlineData("1.7.3", "ports: { grpc: 8502 }", "")]
-    [InlineData("1.7.3", "ports: { grpc: 8502, https: 8501 }", " -grpc-addr https://127.0.0.1:8502 -ca-file /c/ca")]
-    [InlineData("1.21.4", "ports: { grpc: 8502, grpc_tls: 8503 }", " -grpc-addr 127.0.0.1:8502")]
-    [InlineData("1.21.4", "ports: { grpc: 9502, grpc_tls: -1 }", " -grpc-addr 127.0.0.1:9502")]
-    [InlineData("1.7.3", "ports: { grpc: 8502 }, addresses: { grpc: 10.0.0.4 }", " -grpc-addr 10.0.0.4:8502")]
-    public void a_sidecar_finds_the_grpc_port(string version, string keys, string options) =>
+    [InlineData(true, "- Envoy 1.26 to 1.29 on c1\n")]
+    [InlineData(false, "Nothing here starts the sidecars and gateways of c1.")]
+    public void it_says_who_runs_envoy(bool hasEnvoy, string text) =>
         Assert.Contains(
-            $"\nconsul connect envoy -sidecar-for web{options}  #",
+            text,
             Readme(
-                $"dc1: {{ consul: {{ version: {version} }}, {Servers}, clients: {{ agent: {{ {keys}, ca_file: /c/ca, "
-                    + "cert_file: /c/a, key_file: /c/k }, services: { web: { connect: { sidecar_service: {} } } }, "
-                    + "hosts: { c1: { address: 10.0.0.4 } } } }"
-            ),
-            StringComparison.Ordinal
-        );
-
-    [Theory]
-    [InlineData("ingress-gateway", "1.21.4", "\nconsul connect envoy -gateway ingress  # on c1\n")]
-    [InlineData("mesh-gateway", "1.8.0", "\nconsul connect envoy -gateway mesh  # on c1\n")]
-    [InlineData("mesh-gateway", "1.7.0", "\nconsul connect envoy -mesh-gateway  # on c1\n")]
-    public void it_says_how_to_start_a_gateway(string kind, string version, string command) =>
-        Assert.Contains(
-            command,
-            Readme(
-                $"dc1: {{ {Servers}, clients: {{ services: {{ gw: {{ kind: {kind}, port: 8443 }} }}, "
-                    + $"hosts: {{ c1: {{ address: 10.0.0.4, consul: {{ version: {version} }} }} }} }} }}"
+                $"dc1: {{ consul: {{ version: 1.19.2 }}, envoy: {(hasEnvoy ? "true" : "false")}, {Servers}, clients: "
+                    + "{ services: { web: { connect: { sidecar_service: {} } } }, hosts: { c1: { address: 10.0.0.4 } } "
+                    + "} }"
             ),
             StringComparison.Ordinal
         );

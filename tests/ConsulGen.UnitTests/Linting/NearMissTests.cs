@@ -38,6 +38,8 @@ public sealed class NearMissTests
     [InlineData(20, 3, "1.28 to 1.33")]
     [InlineData(21, 1, "1.28 to 1.33")]
     [InlineData(21, 2, "1.31 to 1.33")]
+    [InlineData(22, 1, "1.32 to 1.35")]
+    [InlineData(22, 7, "1.33 to 1.35")]
     public void a_patch_of_consul_changes_the_envoy_releases(int minor, int patch, string expected) =>
         Assert.Equal(expected, EnvoyVersions.For(new(1, minor, patch))?.ToString());
 

@@ -38,6 +38,8 @@ public class InventorySchemaTests
             "traits",
             "networks",
             "external_services",
+            "kv",
+            "prepared_queries",
             "hosts",
             "groups",
             "address",

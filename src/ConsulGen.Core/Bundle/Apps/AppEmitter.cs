@@ -7,7 +7,8 @@ internal sealed class AppEmitter : IHostEmitter
         host is Agent agent ? AppFile.ListFor(agent, topology).Select(f => f.File) : [];
 }
 
-/// <param name="Action"><c>reload</c> or <c>restart</c>: what the app needs to read a change of the file.</param>
+/// <param name="Action"><c>reload</c> or <c>restart</c>: what the app needs to read a change of the file.
+/// <c>none</c> if a deployment restarts it.</param>
 public sealed record AppFile(App App, HostFile File, string Action)
 {
     /// <summary>The files that are new or differ after a change.</summary>
@@ -24,8 +25,10 @@ public sealed record AppFile(App App, HostFile File, string Action)
             {
                 var (file, path) = ((MapValue)value, $"{app.DirectoryOn(agent)}/{name}");
                 var text = topology.Templates.Render(file.Text("template")!, Escapes.ForPath(path), variables);
-                var placed = text.Contains(App.TokenMark, StringComparison.Ordinal)
-                    ? new HostFile(path, new Content(text), "0400", app.User, "root")
+                var placed =
+                    app.UnitOn(agent) is { } unit ? new HostFile(path, text, "0600") { ExtraUnit = unit }
+                    : text.Contains(App.TokenMark, StringComparison.Ordinal)
+                        ? new HostFile(path, new Content(text), "0400", app.User, "root")
                     : new HostFile(path, text);
                 if (text.Length > 0)
                     yield return new AppFile(app, placed, file.Text("action")!);

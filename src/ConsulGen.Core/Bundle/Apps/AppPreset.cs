@@ -7,6 +7,7 @@ namespace ConsulGen.Core;
 public sealed class AppPreset
 {
     private const string ResourcePrefix = "apps/";
+    private const string EnvoyName = "envoy";
 
     private static readonly Lazy<ImmutableSortedDictionary<string, AppPreset>> Loaded = new(() =>
         Resources
@@ -23,7 +24,11 @@ public sealed class AppPreset
         (Policy, Acl) = (ParseTemplate("policy"), ParseTemplate("acl"));
     }
 
-    public static IReadOnlyDictionary<string, AppPreset> All => Loaded.Value;
+    /// <summary>Those that <c>apps</c> can name.</summary>
+    public static IReadOnlyDictionary<string, AppPreset> All => field ??= Loaded.Value.Remove(EnvoyName);
+
+    /// <summary>For the sidecars and gateways of hosts with <c>envoy: true</c>.</summary>
+    public static AppPreset Envoy => Loaded.Value[EnvoyName];
 
     /// <summary>For programs without a preset of their own.</summary>
     public static AppPreset Generic => All["generic"];
@@ -56,10 +61,14 @@ public sealed class AppPreset
             : All.GetValueOrDefault(app.Key) ?? Generic;
 
     /// <summary>Adds what the presets of a level's apps need to its <c>agent</c>, which has priority.</summary>
-    internal static MapValue AddNeeds(MapValue apps, MapValue agent)
+    internal static MapValue AddNeeds(MapValue level)
     {
-        foreach (var app in apps.Entries.Where(e => e.Value is MapValue))
-            foreach (var need in Find(app)?.Needs.Entries ?? [])
+        var agent = level.Map("agent");
+        var apps = level.Map("apps").Entries.Where(e => e.Value is MapValue).Select(e => (e, Find(e)));
+        if (level.Flag(EnvoyName) is true)
+            apps = apps.Append((level.Find(EnvoyName)!, Envoy));
+        foreach (var (app, preset) in apps)
+            foreach (var need in preset?.Needs.Entries ?? [])
             {
                 var value = need.Key.Split('.').Reverse().Aggregate(((MapValue)need.Value)["value"]!, Wrap);
                 agent = Merge.Maps((MapValue)MoveTo(value, new Origin(app.KeySpan, "app " + app.Key)), agent);

@@ -7,7 +7,13 @@ namespace ConsulGen.Core;
 internal sealed class ClusterEmitter : ITopologyEmitter
 {
     public IEnumerable<BundleFile> Emit(Topology topology) =>
-        [.. topology.RequiredSecrets.Clusters.SelectMany(EmitAcl), .. EmitEntries(topology), .. EmitServices(topology)];
+        [
+            .. topology.RequiredSecrets.Clusters.SelectMany(EmitAcl),
+            .. EmitEntries(topology),
+            .. EmitServices(topology),
+            .. topology.KvPairs.GroupBy(pair => pair.Datacenter).Select(EmitKeys),
+            .. topology.PreparedQueries.GroupBy(query => query.Datacenter).Select(EmitQueries),
+        ];
 
     private static IEnumerable<BundleFile> EmitAcl(ClusterSecrets cluster)
     {
@@ -76,6 +82,21 @@ internal sealed class ClusterEmitter : ITopologyEmitter
         select new BundleFile(
             $"cluster/{datacenter.Name}/services/{external.Agent.Name}/{external.Service.Id}.json",
             new Content(JsonWriter.Write(RegistrationKeys.Rename(external.Service.Definition)))
+        );
+
+    private static BundleFile EmitKeys(IGrouping<string, KvPair> pairs)
+    {
+        var parts =
+            from pair in pairs
+            group (pair.Key, (Value)ScalarValue.From(pair.Value)) by pair.IsCreatedOnce into part
+            select (part.Key ? "once" : "managed", (Value)MapValue.InOrder(part));
+        return new BundleFile($"cluster/{pairs.Key}/kv.json", JsonWriter.Write(MapValue.Derived(parts)));
+    }
+
+    private static BundleFile EmitQueries(IGrouping<string, PreparedQuery> queries) =>
+        new(
+            $"cluster/{queries.Key}/queries.json",
+            JsonWriter.Write(MapValue.InOrder(queries.Select(query => (query.Name, (Value)query.ToApi()))))
         );
 
     /// <summary>The names sort in the order in which Consul accepts the entries.</summary>

@@ -14,6 +14,10 @@ internal static class HostRequirements
         if (agent is not { Install.HasService: false })
             foreach (var program in ListPrograms(host, files))
                 yield return ("program", program);
+        foreach (var app in agent?.Apps.Where(app => app.Preset == AppPreset.Envoy) ?? [])
+            yield return ("proxy", $"{app.UnitOn(agent!)!.Name} {app.Settings.Number("port")}");
+        if (RunsEnvoy(agent) && EnvoyVersions.For(agent!.Version) is { } envoy)
+            yield return ("envoy", $"{envoy.Oldest} {envoy.Newest}");
         if (host is not LoadBalancer balancer)
             yield break;
         // The booleans and types of fedora-selinux/selinux-policy. nginx runs as httpd_t.
@@ -28,6 +32,8 @@ internal static class HostRequirements
             yield return ("selinux_port", balancer.AnswersUdp(listener) ? $"udp {listener.Port}" : null);
         }
     }
+
+    public static bool RunsEnvoy(Agent? agent) => agent?.Apps.Any(app => app.Preset == AppPreset.Envoy) is true;
 
     /// <summary>Each program with its package.</summary>
     private static IEnumerable<string?> ListPrograms(Host host, List<HostFile> files)
@@ -49,6 +55,7 @@ internal static class HostRequirements
         yield return agent?.Resolver == HostTools.Resolved ? "resolvectl systemd-resolved" : null;
         yield return agent is { Install.Supervisor: true, ActiveBackup: not null } ? "crontab cron or cronie" : null;
         yield return agent?.ActiveBackup is null ? null : "gzip gzip";
+        yield return RunsEnvoy(agent) ? "envoy envoy" : null;
         yield return host.Firewall?.Tool switch
         {
             FirewallTool.Nftables => "nft nftables",

@@ -25,8 +25,6 @@ internal sealed class ReadmeModel(Topology topology)
 
     public sealed record HostAddress(string Name, string Address);
 
-    public sealed record HostCommand(string Host, string Command);
-
     /// <param name="Names">Its secrets, for <c>secrets --show</c>.</param>
     public sealed record SecretFile(string Path, string[] Names);
 
@@ -113,21 +111,20 @@ internal sealed class ReadmeModel(Topology topology)
             .Distinct();
 
     public bool HasClusterFiles =>
-        !_secrets.Acl.IsEmpty || !topology.ConfigEntries.IsEmpty || topology.ExternalServices.Any();
+        !_secrets.Acl.IsEmpty
+        || !topology.ConfigEntries.IsEmpty
+        || !topology.KvPairs.IsEmpty
+        || !topology.PreparedQueries.IsEmpty
+        || topology.ExternalServices.Any();
 
-    /// <summary>An example for sidecars, and one for each kind of gateway.</summary>
-    public IEnumerable<HostCommand> Envoys =>
-        from proxy in FindProxies()
-        let options = proxy.Options.Concat(GrpcPorts.EnvoyOptions(proxy.Agent))
-        let command = ConsulCommand.Create(proxy.Agent, ["connect", "envoy", .. options])
-        where command is not null
-        select new HostCommand(proxy.Agent.Name, command);
+    /// <summary>Null if no host runs Envoy.</summary>
+    public string? EnvoyHosts => ListNames(_managed.Agents.Where(HostRequirements.RunsEnvoy));
 
-    /// <summary>The newest Envoy that the first agent with a proxy supports.</summary>
-    public string? EnvoyVersion =>
-        FindProxies().Select(p => EnvoyVersions.For(p.Agent.Version)).FirstOrDefault() is { } envoy
-            ? $"1.{envoy.Newest}"
-            : null;
+    /// <summary>Null if each sidecar and gateway has a unit.</summary>
+    public string? HostsWithoutEnvoy =>
+        ListNames(
+            _managed.Agents.Where(a => !a.HasEnvoy && a.Services.Any(s => DefinitionKeys.HasProxy(s.Definition)))
+        );
 
     public string? ApiHost => FindEncryptedApi().Agent?.Name;
 
@@ -177,29 +174,14 @@ internal sealed class ReadmeModel(Topology topology)
             yield return "supervisor";
         if (host.Firewall is { Tool: var tool })
             yield return tool.ToString().ToLowerInvariant();
+        if (host is Agent agent && HostRequirements.RunsEnvoy(agent))
+            yield return $"Envoy {EnvoyVersions.For(agent.Version)}".TrimEnd();
         if (host is Agent { Resolver: { } resolver })
             yield return resolver == HostTools.Resolved ? "systemd-resolved 247 or later" : resolver;
     }
 
-    private IEnumerable<(Agent Agent, string[] Options)> FindProxies() =>
-        (
-            from defined in _managed.Definitions
-            where defined.Agent.Version.Has(Feature.EnvoyConfiguration)
-            from service in defined.Services
-            let options = EnvoyOptionsOf(defined.Agent, service)
-            where options is not null
-            select (defined.Agent, Options: options)
-        ).DistinctBy(proxy => proxy.Options is ["-gateway", var kind] ? kind : proxy.Options[0]);
-
-    private static string[]? EnvoyOptionsOf(Agent agent, MapValue service)
-    {
-        if (DefinitionKeys.IsGateway(service))
-            return agent.Version.Has(Feature.IngressAndTerminatingGateways)
-                ? ["-gateway", service.Text("kind")!.Split('-')[0]]
-                : ["-mesh-gateway"];
-        var hasSidecar = service.At("connect", "sidecar_service") is MapValue or ListValue;
-        return hasSidecar && DefinitionKeys.IdOf(service) is { } id ? ["-sidecar-for", id.Text] : null;
-    }
+    private static string? ListNames(IEnumerable<Agent> agents) =>
+        HostNames.Short(agents.Select(a => a.Name)) is [_, ..] names ? names : null;
 
     private (Agent? Agent, HttpApi? Api) FindEncryptedApi() =>
         _managed

@@ -13,6 +13,7 @@ namespace ConsulGen.Core;
 [JsonSerializable(typeof(AlertsModel))]
 [JsonSerializable(typeof(BackupModel))]
 [JsonSerializable(typeof(DnsForwardModel))]
+[JsonSerializable(typeof(EnvoyModel))]
 [JsonSerializable(typeof(FirewallModel))]
 [JsonSerializable(typeof(FirewallUnitModel))]
 [JsonSerializable(typeof(HaproxyModel))]

@@ -34,35 +34,6 @@ public static class GrpcPorts
             && !ports.Values.Contains(false);
     }
 
-    /// <summary>
-    /// The options with which <c>consul connect envoy</c> finds the port. Without them, it assumes localhost, guesses
-    /// TLS from the HTTP address before 1.14.1, and needs agent:read to find the number
-    /// (command/connect/envoy/envoy.go).
-    /// </summary>
-    public static IEnumerable<string> EnvoyOptions(Agent agent)
-    {
-        var ports = Find(agent);
-        var name = agent.Ports.Grpc.IsOpen ? "grpc" : "grpc_tls";
-        if (!ports.TryGetValue(agent.Ports[name].Number, out var usesTls))
-            return [];
-        var host = Listening.LocalAddressOf(agent, name);
-        var address =
-            (host is null ? Listening.SocketOf(agent, name) : null)
-            ?? (usesTls ? "https://" : "") + Address.WithPort(host ?? agent.Address, agent.Ports[name]);
-        if (address == "127.0.0.1:8502" && ports.Count == 1)
-            return [];
-        var caOption =
-            agent.Version.Has(Feature.GrpcTlsPort) ? "-grpc-ca-file"
-            : HttpApi.FromAgent(agent)?.Ca is null ? "-ca-file"
-            : null;
-        return
-            usesTls
-            && caOption is not null
-            && agent.Tls.Find(TlsSettings.Grpc, "ca_file") is { IsSet: true, Value: ScalarValue ca }
-            ? ["-grpc-addr", address, caOption, ca.Text]
-            : ["-grpc-addr", address];
-    }
-
     private static bool IsEncrypted(Agent agent)
     {
         if (agent.Version.Has(Feature.GrpcTlsPort))

@@ -34,7 +34,7 @@ public sealed record EnvoyVersions(int Oldest, int Newest, int OldestPatch = 0)
     /// <summary>Null for releases that aren't in the table.</summary>
     /// <remarks>
     /// Patches of some lines change the Envoy releases: CHANGELOG 1.20.3 and 2.0.0, and the history of ENVOY_VERSIONS
-    /// in 1.21. For 2.0.0, the limit is unconfirmed, so it is the lower one.
+    /// in 1.21 and 1.22. For 2.0.0, the limit is unconfirmed, so it is the lower one.
     /// </remarks>
     public static EnvoyVersions? For(ConsulVersion consul) =>
         (Supported.GetValueOrDefault((consul.Major, consul.Minor)), consul) switch
@@ -42,6 +42,7 @@ public sealed record EnvoyVersions(int Oldest, int Newest, int OldestPatch = 0)
             ({ } line, { Major: 1, Minor: 20, Patch: < 3 }) => line with { Newest = 31 },
             (_, { Major: 1, Minor: 21, Patch: < 2 }) => new(28, 33),
             ({ } line, { Major: 1, Minor: 21, Patch: 2 }) => line with { Newest = 33 },
+            ({ } line, { Major: 1, Minor: 22, Patch: >= 3 }) => line with { Oldest = 33 },
             ({ } line, { Major: 2, Minor: 0, Patch: 0 }) => line with { Newest = 37 },
             var (line, _) => line,
         };

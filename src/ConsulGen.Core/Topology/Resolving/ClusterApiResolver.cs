@@ -1,8 +1,8 @@
 namespace ConsulGen.Core;
 
 /// <summary>
-/// Resolves what is written to the running cluster over its API: configuration entries, and services on machines
-/// without an agent.
+/// Resolves what is written to the running cluster over its API: configuration entries, keys, prepared queries,
+/// and services on machines without an agent.
 /// </summary>
 internal sealed class ClusterApiResolver(HostReferences others, FindingBag findings)
 {
@@ -14,10 +14,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
     {
         if (inventory.ConfigEntries.IsEmpty)
             return [];
-        var placeholders = new Placeholders(null, EffectiveLevel.Resolve(inventory.Root, _levels).Vars, _room, findings)
-        {
-            HostReferences = others,
-        };
+        var placeholders = PlaceholdersOf(inventory.Root);
         return
         [
             .. inventory
@@ -26,6 +23,32 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
                 .Select(e => new ConfigEntry(EntryKeys.Text(e, "kind"), EntryKeys.Text(e, "name"), e)),
         ];
     }
+
+    public IEnumerable<KvPair> Keys(DatacenterEntry datacenter, ReferencedFiles files) =>
+        new KvReader(files, findings).Read(datacenter.Name, Expand(datacenter, datacenter.Kv));
+
+    public IEnumerable<PreparedQuery> Queries(DatacenterEntry datacenter)
+    {
+        foreach (var (name, span, value) in Expand(datacenter, datacenter.PreparedQueries).Entries)
+            // DNS asks in lower case, and Consul ignores the case of a query's name.
+            if (!NamePatterns.IsNode(name) || name.Any(char.IsAsciiLetterUpper))
+                findings.Add(
+                    "invalid-name",
+                    span,
+                    $"`{TruncatedText.Truncate(name)}` can't be the name of a prepared query.",
+                    "Use lower-case letters, digits, `-`, `_` and `.`. Begin and end with a letter or digit."
+                );
+            else if (value is MapValue definition && definition["service"] is null)
+                findings.Add("missing-key", span, $"The query `{name}` has no `service`.", "Name the service to find.");
+            else if (value is MapValue complete)
+                yield return new PreparedQuery(datacenter.Name, name, complete);
+    }
+
+    private MapValue Expand(DatacenterEntry datacenter, MapValue map) =>
+        map.IsEmpty ? map : Merge.Prune(PlaceholdersOf(datacenter.Level!).Expand(map));
+
+    private Placeholders PlaceholdersOf(Level level, HostFacts? facts = null) =>
+        new(facts, EffectiveLevel.Resolve(level, _levels).Vars, _room, findings) { HostReferences = others };
 
     public ImmutableArray<ExternalService> Services(
         string inventory,
@@ -58,10 +81,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             new HostEntry(machine.Name, machine.Span, Role.Client, machine.Level),
             index
         );
-        var placeholders = new Placeholders(facts, EffectiveLevel.Resolve(machine.Level, _levels).Vars, _room, findings)
-        {
-            HostReferences = others,
-        };
+        var placeholders = PlaceholdersOf(machine.Level, facts);
         facts.Address = placeholders.Expand(address).Text;
         if (!Address.IsValid(facts.Address))
         {

@@ -12,7 +12,7 @@ internal sealed class EffectiveLevel(MapValue settings)
     public MapValue Consul { get; } = settings.Map("consul");
 
     /// <summary>With the settings that the presets of apps need.</summary>
-    public MapValue Agent { get; } = AppPreset.AddNeeds(settings.Map("apps"), settings.Map("agent"));
+    public MapValue Agent { get; } = AppPreset.AddNeeds(settings);
 
     public MapValue Apps { get; } = settings.Map("apps");
 

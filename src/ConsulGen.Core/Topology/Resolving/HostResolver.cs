@@ -289,7 +289,7 @@ internal sealed class HostResolver
                 install.Supervisor ? draft.Level.SupervisorSettings : draft.Level.SystemdSettings
             ),
         };
-        agent = _tokens.AddTo(agent, draft.Security, draft.Agent);
+        agent = _tokens.AddTo(EnvoyProxies.AddTo(agent, Findings), draft.Security, draft.Agent);
         return agent with
         {
             Secrets = _secrets.Read(agent.Config, agent.Services, draft.Placeholders),

@@ -23,10 +23,11 @@ public sealed class TopologyResolver
         _findings = findings;
     }
 
-    public static Topology Resolve(Inventory inventory, FindingBag findings) =>
-        new TopologyResolver(inventory, findings).Resolve();
+    /// <param name="files">Reads the files of <c>kv</c>. Without it, their keys are skipped.</param>
+    public static Topology Resolve(Inventory inventory, FindingBag findings, ReferencedFiles? files = null) =>
+        new TopologyResolver(inventory, findings).Resolve(files ?? new ReferencedFiles(null));
 
-    private Topology Resolve()
+    private Topology Resolve(ReferencedFiles files)
     {
         var monitoring = MonitoringReader.Read(_inventory.Prometheus, _findings);
         if (monitoring is not null && _inventory.Federation.Kind == Federation.None)
@@ -116,6 +117,8 @@ public sealed class TopologyResolver
             Deploy = _inventory.Deploy,
             IsImported = _inventory.IsImported,
             ConfigEntries = reported.Entries(_inventory),
+            KvPairs = [.. _inventory.Datacenters.SelectMany(d => reported.Keys(d, files))],
+            PreparedQueries = [.. _inventory.Datacenters.SelectMany(reported.Queries)],
         };
     }
 

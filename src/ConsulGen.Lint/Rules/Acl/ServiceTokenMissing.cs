@@ -13,6 +13,7 @@ internal sealed class ServiceTokenMissing()
         {
             if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
                 continue;
+            CheckProxies(topology.Definitions.Where(d => d.Agent.Datacenter == datacenter.Name), report);
             var bare = datacenter
                 .Servers.Concat(datacenter.Clients)
                 .Where(a =>
@@ -42,6 +43,21 @@ internal sealed class ServiceTokenMissing()
                     + $"`service_token: {{ env: SERVICE_TOKEN }}` to `secrets`."
             );
         }
+    }
+
+    /// <summary>For Envoy's configuration, the agent never uses config_file_service_registration.</summary>
+    private static void CheckProxies(IEnumerable<AgentDefinitions> definitions, Report report)
+    {
+        var registering = definitions.Where(d => d.Agent.Acl is { HasServiceToken: true, HasDefaultToken: false });
+        foreach (var defined in registering)
+            foreach (var service in defined.Services.Where(s => DefinitionKeys.HasProxy(s) && Tenancy.IsDefault(s)))
+                if ((service["token"] ?? service.At("connect", "sidecar_service", "token")) is null)
+                    report(
+                        service.Span.SpanOr(defined.Agent),
+                        $"The proxy of {DefinitionKeys.Describe(service)} gets no configuration, because its "
+                            + "definition has no token.",
+                        "Set the service's `token`, or use `acl` at the top of the inventory, which does that."
+                    );
     }
 
     /// <summary>Services, and checks of the node, which need the same token.</summary>

@@ -3,6 +3,8 @@ namespace ConsulGen.Lint;
 internal sealed class AppCannotConnect()
     : LintRule("app-cannot-connect", Severity.Error, "An app can't use the HTTP API of its agent")
 {
+    private const string NoPlainGrpc = "it has no gRPC port without TLS";
+
     public override void Check(Topology topology, Report report)
     {
         var problems =
@@ -15,14 +17,21 @@ internal sealed class AppCannotConnect()
             report(
                 hosts.Key.Span,
                 $"{hosts.Key.Name} can't use the agent of {HostNames.Short(hosts)}, because {hosts.Key.reason}.",
-                "Open `ports.http` on these hosts, with `addresses.http: 127.0.0.1`."
+                hosts.Key.reason == NoPlainGrpc
+                    ? "Remove `ports.grpc` and `addresses.grpc` for these hosts. `envoy` then sets them."
+                    : "Open `ports.http` on these hosts, with `addresses.http: 127.0.0.1`."
             );
     }
+
+    private static bool HasPlainGrpc(Agent agent) =>
+        agent.Ports.Grpc.IsOpen
+        && !(Listening.KnownBindsOf(agent, "grpc").IsEmpty && Listening.IsKnown(agent, "grpc"));
 
     private static string? FindReason(Agent agent, App app) =>
         HttpApi.FromAgent(agent) switch
         {
             null => "it has no HTTP API",
+            _ when app.Preset == AppPreset.Envoy && !HasPlainGrpc(agent) => NoPlainGrpc,
             { Socket: not null } when app.Preset != AppPreset.Generic => "its API has only a Unix socket",
             { Client: not null } => "its API requires a client certificate",
             // An external CA file can contain the mesh's root. auto-encrypt-without-http warns about it.

@@ -26,6 +26,12 @@ internal sealed class ProxyDefinition()
             && agent.Version.Has(Feature.NativeServicesNeedPort)
         )
             Tell(service["connect"], $"{Refuses}, because this service has `native`, but no port.", "Set `port`.");
+        if (FindUncheckedAddress(service) is { } address)
+            Tell(
+                address,
+                "This sidecar is never healthy, because Consul checks it at another address than its `bind_address`.",
+                "Remove `bind_address`, and set the service's `address`. That moves both the listener and its check."
+            );
         switch (service.Text("kind"))
         {
             case "connect-proxy":
@@ -48,6 +54,19 @@ internal sealed class ProxyDefinition()
                 message,
                 help
             );
+    }
+
+    /// <summary>The default check of a sidecar ignores <c>bind_address</c> (agent/sidecar_service.go).</summary>
+    private static Value? FindUncheckedAddress(MapValue service)
+    {
+        var sidecar = service.Map("connect").Map("sidecar_service");
+        var proxy = sidecar.Map("proxy");
+        var checkedAt = sidecar.Text("address") ?? service.Text("address") ?? proxy.Text("local_service_address");
+        return proxy.At("config", "bind_address") is ScalarValue { Text: not ("" or "0.0.0.0" or "::") } bound
+            && bound.Text != (checkedAt ?? "127.0.0.1")
+            && AgentDefinitions.ChecksOf(sidecar).IsEmpty
+            ? bound
+            : null;
     }
 
     private delegate void ReportProblem(Value? value, string message, string help);

@@ -24,9 +24,8 @@ internal sealed class ProxyWithoutGrpc()
                 service.Span.SpanOr(defined.Agent),
                 $"The proxy of {DefinitionKeys.Describe(service)} gets no configuration, because the agent's gRPC port "
                     + $"is off.",
-                defined.Agent.Version.Has(Feature.GrpcTlsPort)
-                    ? "Set `ports.grpc: 8502`, or `ports.grpc_tls: 8503` for TLS."
-                    : "Set `ports.grpc: 8502`."
+                "Set `ports.grpc: 8502` and `addresses.grpc: 127.0.0.1`."
+                    + (defined.Agent.Version.Has(Feature.EnvoyUnits) ? " Or set `envoy: true`." : "")
             );
         }
     }

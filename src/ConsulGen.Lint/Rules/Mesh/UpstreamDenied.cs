@@ -7,6 +7,8 @@ internal sealed class UpstreamDenied()
 {
     protected override void CheckMesh(Topology topology, Report report)
     {
+        foreach (var datacenter in topology.Datacenters)
+            CheckTraefik(topology, datacenter, report);
         var set = EntrySet.FromTopology(topology);
         if (!set.FindAll("service-intentions").Any())
             return;
@@ -54,12 +56,35 @@ internal sealed class UpstreamDenied()
                 report(
                     place,
                     $"{called} rejects connections from {caller}, because {reason}.",
-                    $"Allow them in `config_entries`: `{{ kind: service-intentions, name: {called}, sources: [{{ name: "
-                        + $"{caller}, action: allow }}] }}`.{hint}"
+                    SuggestIntention(caller, called) + hint
                 );
             }
         }
     }
+
+    /// <summary>Traefik calls a service with this tag through the mesh, under the name <c>traefik</c>.</summary>
+    private static void CheckTraefik(Topology topology, Datacenter datacenter, Report report)
+    {
+        var apps = datacenter.Agents.SelectMany(a => a.Apps).Where(app => app.Preset.Name == "traefik").ToList();
+        var services =
+            from defined in apps.Count == 0 ? [] : topology.Definitions
+            where defined.Agent.Datacenter == datacenter.Name
+            from service in defined.Services
+            where DefinitionKeys.HasTag(service, "traefik.consulcatalog.connect=true")
+            select (Name: service.Text("name") ?? "", Span: service["tags"]!.Span.SpanOr(defined.Agent));
+        foreach (var (name, span) in services.Distinct())
+        {
+            var (called, start) = (TruncatedText.Truncate(name), "Traefik can't call this service through the mesh");
+            if (!apps.Exists(app => app.Settings.Flag("mesh") is true))
+                report(span, $"{start}, because it gets no certificate.", "Set `mesh: true` for the app `traefik`.");
+            if (new Intentions(topology, datacenter).For("traefik", name).Allows is false)
+                report(span, $"{start}, because no intention lets it in.", SuggestIntention("traefik", called));
+        }
+    }
+
+    private static string SuggestIntention(string caller, string called) =>
+        $"Allow the calls in `config_entries`: `{{ kind: service-intentions, name: {called}, sources: [{{ name: "
+        + $"{caller}, action: allow }}] }}`.";
 
     private static string RouteHint(string service) =>
         $" Intentions for {TruncatedText.Truncate(service)} don't apply to the services that it forwards to.";

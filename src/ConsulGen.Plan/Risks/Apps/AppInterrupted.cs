@@ -12,6 +12,7 @@ internal sealed class AppInterrupted()
             from agent in change.Agents
             where agent is { Old: not null, New: not null, Update: >= HostUpdate.Restart }
             from app in agent.Agent.Apps
+            where app.Preset != AppPreset.Envoy
             from problem in FindProblems(agent, agent.Old!, app)
             group (agent.Name, app.Span) by (app.Name, problem);
         foreach (var hosts in affected)

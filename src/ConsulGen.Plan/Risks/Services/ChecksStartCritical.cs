@@ -10,6 +10,7 @@ internal sealed class ChecksStartCritical()
 {
     public override void Check(TopologyChange change, Report report)
     {
+        CheckSidecars(change, report);
         foreach (var datacenter in change.Datacenters)
         {
             var instances = (datacenter.Old?.Agents ?? [])
@@ -41,5 +42,39 @@ internal sealed class ChecksStartCritical()
                 );
             }
         }
+    }
+
+    /// <summary>
+    /// After a change of the defaults that a sidecar uses, its agent registers it again, with the first status of its
+    /// checks. Run with Consul 1.21.4 and 2.0.4.
+    /// </summary>
+    private static void CheckSidecars(TopologyChange change, Report report)
+    {
+        var changed = ListDefaults(change.New, change.Old).Concat(ListDefaults(change.Old, change.New)).ToList();
+        var sidecars =
+            from agent in changed.Count == 0 ? [] : change.Agents
+            from service in agent.New is null ? [] : agent.Old?.Services ?? []
+            let sidecar = service.Definition.At("connect", "sidecar_service") as MapValue
+            where sidecar is not null && !AgentDefinitions.ChecksOf(sidecar).Any(c => c.Text("status") == "passing")
+            let used = DefinitionKeys.UpstreamsOf(service.Definition).Select(u => u.Text("destination_name"))
+            let entry = changed.Find(e => e.Kind == "proxy-defaults" || used.Append(service.Name).Contains(e.Name))
+            where entry is not null
+            group (Host: agent.Name, Service: service.Name) by entry;
+        foreach (var affected in sidecars)
+            report(
+                Severity.Warning,
+                affected.Key.Body.Span,
+                $"After this change of {affected.Key.Kind}, the sidecars of "
+                    + $"{HostNames.Short(affected.Select(s => s.Service).Distinct())} are critical for up to 10 "
+                    + "seconds, and get no calls.",
+                "Before this change, deploy a check with `status: passing` for each sidecar. `envoy: true` adds one.",
+                affected.Select(s => s.Host).Distinct()
+            );
+
+        static IEnumerable<ConfigEntry> ListDefaults(Topology topology, Topology except) =>
+            topology.ConfigEntries.Where(entry =>
+                entry.Kind is "proxy-defaults" or "service-defaults"
+                && !except.ConfigEntries.Any(other => ValueComparison.AreEqual(entry.Body, other.Body))
+            );
     }
 }

@@ -37,7 +37,8 @@ internal sealed class GrpcTlsChanged()
             ? "Open a separate port for TLS with `ports.grpc_tls`. Close the plaintext port when all proxies use the "
                 + "new one."
             : $"Consul {agent.Version} can't serve gRPC with and without TLS. Accept this risk, and right after each "
-                + $"agent restarts, restart its proxies with `{string.Join(' ', GrpcPorts.EnvoyOptions(agent))}`.";
+                + "agent restarts, restart its proxies with `https://` in `-grpc-addr`, and with the CA of the agent's "
+                + "certificate. With `auto_encrypt`, that is the mesh's CA.";
 
     private static (int Port, bool IsEncrypted)? Crossed(AgentChange agent)
     {

@@ -27,6 +27,10 @@ public sealed partial class Feature
     /// <remarks>CHANGELOG 1.3.0; agent/config/builder.go of 1.1.0.</remarks>
     public static readonly Feature EnvoyConfiguration = new("1.3.0");
 
+    /// <summary>The gRPC port never has TLS, and services from files have a token of their own.</summary>
+    /// <remarks>CHANGELOG 1.14.0 and 1.15.0.</remarks>
+    public static readonly Feature EnvoyUnits = new("1.15.0");
+
     /// <summary>A service can be a mesh gateway.</summary>
     /// <remarks>CHANGELOG 1.6.0.</remarks>
     public static readonly Feature MeshGateways = new("1.6.0");

@@ -96,10 +96,10 @@ internal sealed class AgentTokens
             return AddTo(agent, preset, declared);
         var inputs = new TokenInputs(preset, declared, agent.Datacenter, agent.IsServer, agent.Version, agent.Ports);
         if (_last is { } last && last.Inputs == inputs)
-            return WithAcl(agent, last.Acl);
+            return AddToProxies(WithAcl(agent, last.Acl));
         agent = AddTo(agent, preset, declared);
         _last = (inputs, agent.Config.Map("acl"));
-        return agent;
+        return AddToProxies(agent);
     }
 
     private Agent AddTo(Agent agent, MapValue preset, MapValue declared)
@@ -114,8 +114,9 @@ internal sealed class AgentTokens
             !agent.Acl.HasDefaultToken
             && !IsRemoved(preset.At("tokens", registration))
             && !IsRemoved(written.At("tokens", registration));
+        var agentToken = new SecretValue(GeneratedSecrets.AgentToken) { Origin = preset.Origin };
         if (registers && !agent.Version.Has(Feature.FileServiceToken))
-            agent = AddToDefinitions(agent, new SecretValue(GeneratedSecrets.AgentToken) { Origin = preset.Origin });
+            agent = agent.WithDefinitions(definition => AddToken(definition, agentToken));
         var needed = AgentToken
             .FromAgent(agent, first: null)
             .Where(t => t.Secret is null && t.Name != registration)
@@ -159,26 +160,21 @@ internal sealed class AgentTokens
     /// Before 1.15.0, services and checks without a token use the default token, which every request without a token
     /// gets too (agent/local/state.go).
     /// </summary>
-    private static Agent AddToDefinitions(Agent agent, SecretValue token)
-    {
-        var addition = MapValue.Derived(("token", token));
-        return agent with
-        {
-            Services = [.. agent.Services.Select(s => s with { Definition = (MapValue)Add(s.Definition) })],
-            Config = agent.Config.Select(e =>
-                e.Key is "service" or "services" or "check" or "checks" ? Add(e.Value) : e.Value
-            ),
-        };
+    private static MapValue AddToken(MapValue definition, Value token) =>
+        definition["token"] is null && Tenancy.IsDefault(definition)
+            ? MapValue.Sorted([.. definition.Entries, .. MapValue.Derived(("token", token)).Entries], definition.Origin)
+            : definition;
 
-        Value Add(Value value) =>
-            value switch
-            {
-                MapValue definition when definition["token"] is null && Tenancy.IsDefault(definition) =>
-                    MapValue.Sorted([.. definition.Entries, .. addition.Entries], definition.Origin),
-                ListValue list => new ListValue([.. list.Items.Select(Add)]) { Origin = list.Origin },
-                _ => value,
-            };
-    }
+    /// <summary>
+    /// The agent builds Envoy's configuration with the token in the definition, or else with the default token. It
+    /// never uses the one that registers the service (agent/proxycfg-sources/local/sync.go).
+    /// </summary>
+    private static Agent AddToProxies(Agent agent) =>
+        AgentDefinitions.FromAgent(agent).Services.Any(DefinitionKeys.HasProxy)
+        && agent.Acl.IsOn
+        && agent.Acl.TokenFor(AgentToken.ServiceRegistration) is { } token
+            ? agent.WithDefinitions(d => DefinitionKeys.HasProxy(d) ? AddToken(d, token) : d)
+            : agent;
 
     private static bool IsRemoved(Value? value) => value is ScalarValue { Kind: ScalarKind.Null };
 

@@ -1,0 +1,27 @@
+namespace ConsulGen.Core;
+
+/// <summary>A key of the inventory's <c>kv</c>, in one datacenter.</summary>
+/// <param name="Value">Consul stores it as UTF-8.</param>
+/// <param name="IsCreatedOnce">Whether a deployment only creates it, and never compares or deletes it.</param>
+public sealed record KvPair(string Datacenter, string Key, string Value, bool IsCreatedOnce);
+
+/// <summary>An entry of the inventory's <c>prepared_queries</c>, in one datacenter.</summary>
+/// <param name="Definition">In the inventory's keys.</param>
+public sealed record PreparedQuery(string Datacenter, string Name, MapValue Definition)
+{
+    /// <summary>The body for <c>/v1/query</c>. Source: Consul's documentation "Prepared Query HTTP API".</summary>
+    public MapValue ToApi() =>
+        MapValue.InOrder(
+            ("Name", ScalarValue.From(Name)),
+            ("Service", Rename(Definition.Without("dns"))),
+            ("DNS", Rename(Definition.Map("dns")))
+        );
+
+    private static MapValue Rename(MapValue map) =>
+        MapValue.InOrder(
+            from entry in map.Entries
+            let words = entry.Key.Split('_').Select(word => char.ToUpperInvariant(word[0]) + word[1..])
+            let value = entry is { Key: "failover", Value: MapValue failover } ? Rename(failover) : entry.Value
+            select (entry.Key == "ttl" ? "TTL" : string.Concat(words), value)
+        );
+}

@@ -1,0 +1,83 @@
+"""Keys and prepared queries, in the simulator."""
+
+from __future__ import annotations
+
+import base64
+import unittest
+from typing import Any
+
+from consulgen_deploy.consul import keys
+from consulgen_deploy.consul.api import Api, Login, Request, Response
+from consulgen_deploy.options import Options
+from simulator import commits
+from test_stories import Case
+
+
+class Keys(Case):
+    @property
+    def kv(self) -> dict[str, dict[str, Any]]:
+        log = self.story.world.datacenters["dc1"].log
+        assert log
+        return log.store.kv
+
+    def put(self, key: str, text: str, session: str = "") -> None:
+        value = base64.b64encode(text.encode()).decode()
+        self.kv[key] = {"Key": key, "Value": value, "Flags": 7, "ModifyIndex": 1, "Session": session}
+
+    def get(self, key: str) -> str:
+        return base64.b64decode(self.kv[key]["Value"]).decode()
+
+    def test_a_changed_key_is_repaired_unless_it_is_only_created(self) -> None:
+        self.put("app/rack", "by hand")
+        self.put("app/counter", "2", session="held")
+        self.succeeds(self.story.deploy(), "updated key app/rack")
+        self.assertEqual((self.get("app/rack"), self.kv["app/rack"]["Flags"], self.get("app/counter")), ("a", 7, "2"))
+        self.succeeds(self.story.deploy(), "nothing to do")
+
+    def test_only_our_managed_keys_are_pruned(self) -> None:
+        self.put("app/rack2", "foreign")
+        self.fails(self.story.deploy(commits.OTHER_KEYS), "consulgen_prune=key:app/rack")
+        for _ in range(2):
+            self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune={"key:app/rack"}))
+        found = sorted(key for key in self.kv if key.startswith("app/"))
+        self.assertEqual(found, ["app/counter", "app/database", "app/rack2"])
+
+    def test_a_key_with_the_same_value_is_adopted(self) -> None:
+        self.put("app/database", "db")
+        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune={"true"}))
+        self.succeeds(self.story.deploy(prune={"true"}), "deleted key app/database", "deleted query web")
+
+    def test_another_value_must_be_accepted(self) -> None:
+        self.put("app/database", "theirs")
+        outcomes = self.story.deploy(commits.OTHER_KEYS, prune={"true"})
+        self.fails(outcomes, "key:app/database", "consulgen_accept=foreign-values", "Nothing was changed")
+        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune={"true"}, accept={"foreign-values"}))
+
+    def test_a_key_that_appears_during_the_run_is_not_overwritten(self) -> None:
+        story, bundle = self.story, self.story.load(commits.OTHER_KEYS)
+        story.world.before_step = lambda title: self.put("app/database", "theirs")
+        outcomes = story.world.run(bundle, Options(secrets=str(story.directory / "secrets0"), prune={"true"}))
+        self.fails(outcomes, "consulgen_accept=foreign-values")
+        self.assertEqual(self.get("app/database"), "theirs")
+
+    def test_a_locked_key_is_neither_written_nor_deleted(self) -> None:
+        self.put("app/rack", "a", session="held")
+        self.fails(self.story.deploy(), "A session has locked app/rack", "Nothing was changed")
+        self.fails(self.story.deploy(commits.OTHER_KEYS, prune={"true"}), "A session has locked app/rack")
+
+
+class Transactions(unittest.TestCase):
+    name = "server1"
+
+    def send(self, requests: list[Request]) -> list[Response]:
+        self.sizes = [len(request.body) for request in requests]
+        return [Response(200, {"Results": None})] * len(requests)
+
+    def read_file(self, path: str) -> str:
+        return ""
+
+    def test_they_stay_within_the_limits_of_consul(self) -> None:
+        api = Api([self], Login(""))
+        wanted = {"big1": "x" * 390_000, "big2": "x" * 300_000, **{f"small{number}": "x" for number in range(70)}}
+        keys.send_in_transactions(api, keys.compare_keys(api, wanted, {}, set()))
+        self.assertEqual(self.sizes, [1, 64, 7])
