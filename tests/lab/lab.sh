@@ -221,6 +221,11 @@ root_of() { # HOST: its root file system. Empty for that of this machine.
     done
 }
 
+list_service_ports() { # FILES. Services with a token are in secrets.json, where sidecars are indented further.
+    grep -rhoPs '^ *"?port"? *[=:] *\K[0-9]+' "$1"/etc/*/service* || :
+    grep -oPs '^ {6}"port": \K[0-9]+' "$1/../secrets.json" || :
+}
+
 add_host() { add_machine "$@" && wait_for "$1"; }
 
 add_machine() { # NAME ADDRESS [FILES]
@@ -236,7 +241,7 @@ add_machine() { # NAME ADDRESS [FILES]
     cp -a --reflink=auto "$LAB/run/system-${system##*/}/." "$root"
     echo "$1" >"$root/etc/hostname"
     # Something that answers the health checks of its services.
-    ports=$(grep -rhoPs '^ *"?port"? *[=:] *\K[0-9]+' "${3:-/nothing}"/etc/*/service* | sort -u | sed 's/.*/listen &;/')
+    ports=$(list_service_ports "${3:-/nothing}" | sort -u | sed 's/.*/listen &;/')
     printf '%s\n' 'pid /run/services.pid; error_log /dev/null; daemon off; events {}' \
         "http { access_log off; server { $ports location / { return 200; } } }" >"$root/etc/services.nginx"
     [[ ! $ports ]] || ln -s ../services.service "$root/etc/systemd/system/multi-user.target.wants"
@@ -403,6 +408,6 @@ ip address add 10.255.255.254/32 dev lab
 ip route add default dev lab
 export -f deploy start_hosts add_host add_machine on unplug plug crash stop power_off start boot wait_for
 export -f leader ask keep_closed list_open_ports during prepare playbook check_promise edit api copy_programs
-export -f serve_downloads root_of make_system launch
+export -f serve_downloads root_of make_system launch list_service_ports
 add_machine bastion 10.255.255.253 && start_hosts && wait_for bastion || exit
 bash "$@"
