@@ -210,6 +210,18 @@ list_missing_nginx_parts() { # only before the first installation, because it st
     fi
 }
 
+list_wrong_envoy() { # The agent sends an older one no configuration, and `consul connect envoy` refuses a newer one.
+    local oldest newest output
+    [[ ${conf[envoy]-} && ! $root ]] && hash envoy 2>/dev/null || return 0
+    read -r oldest newest <<<"${conf[envoy]}"
+    output=$(timeout 60 envoy --version 2>&1) || true
+    if [[ ! $output =~ /(1\.([0-9]+)\.[0-9]+) ]]; then
+        echo "an Envoy that runs. \`envoy --version\` says: ${output//$'\n'/}"
+    elif ((BASH_REMATCH[2] < oldest || BASH_REMATCH[2] > newest)); then
+        echo "Envoy 1.$oldest to 1.$newest for Consul $version. Replace Envoy ${BASH_REMATCH[1]}."
+    fi
+}
+
 list_missing() {
     list_missing_programs
     [[ $subcommand == check || $subcommand == apply ]] || return 0
@@ -218,6 +230,7 @@ list_missing() {
     fi
     list_wrong_family
     list_missing_nginx_parts
+    list_wrong_envoy
     if [[ ${conf[install]-} == external && ! $root && $service_manager != none && ! -e $binary ]]; then
         echo "$binary. Install Consul $version, because the inventory has consul.install: external."
     fi
@@ -488,6 +501,21 @@ compare_units() {
         add_problem 'the firewall has loaded other rules'
         stale_units[$unit-firewall.service]=1
     fi
+}
+
+compare_proxies() { # Envoy opens its port only when the agent has sent its configuration.
+    local name port log
+    [[ $has_service_manager ]] || return 0
+    while read -r name port; do
+        [[ $name && ${installed[extra_unit]-} == *"$name "* ]] || continue
+        if [[ ! $(ss -Hltn "sport = :$port") ]]; then
+            log=$(journalctl -n 1 -o cat --no-pager "_SYSTEMD_UNIT=$name")
+            report silent_proxy "$name doesn't listen on port $port${log:+. Its log ends with: ${log##*$'\n'}}"
+            if [[ ! ${stale_units[$name]-} ]]; then add_problem "$name doesn't listen on port $port"; fi
+            stale_units[$name]=1
+        fi
+        if [[ ${stale_units[$name]-} ]]; then report restarts_proxy "$name"; fi
+    done <<<"${conf[proxy]-}"
 }
 
 has_backup() {
@@ -828,6 +856,7 @@ compare_host() {
     compare_keyring
     compare_saved_tokens
     compare_units
+    compare_proxies
     configure_selinux check
     if [[ ${installed[node]-} && ! ${installed[cluster_id]-} && ${packed[cluster_id]-} ]]; then
         add_problem "the cluster's ID isn't recorded"
@@ -982,7 +1011,9 @@ report_differences() { # [would]
         if [[ ${option[diff]-} ]]; then show_difference "$path"; fi
     done
     while read -r name action path; do
-        if contains "$path" "${changed[@]}"; then report app "$action $name" "$name needs a $action for $path"; fi
+        if [[ $action != none ]] && contains "$path" "${changed[@]}"; then
+            report app "$action $name" "$name needs a $action for $path"
+        fi
     done <<<"${conf[app_file]-}"
     for path in "${removed[@]}"; do report remove "$path" "${1:+would }remove $path"; done
     for problem in "${problems[@]}"; do report problem "$problem" "$problem"; done

@@ -124,7 +124,12 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
         // Policies and roles change only the app's token, and no file.
         static MapValue Describe(Agent agent) =>
-            MapValue.Derived(agent.Apps.Select(app => (app.Name, (Value)app.Settings.Without("policies", "roles"))));
+            MapValue.Derived(agent.Apps.Select(app => (app.Name, DescribeApp(app))));
+
+        static Value DescribeApp(App app) =>
+            app.Preset == AppPreset.Envoy
+                ? ScalarValue.From($"a unit with admin port {app.Settings.Number("admin_port")}")
+                : app.Settings.Without("policies", "roles");
     }
 
     private void CollectServices(Agent old, Agent next, List<(string, Value?, Value?)> pairs)

@@ -10,6 +10,8 @@ internal static partial class InventoryReference
     [
         "datacenter",
         "external_machine",
+        "kv_value",
+        "prepared_query",
         "group",
         "hosts_from",
         "hosts_from_defaults",

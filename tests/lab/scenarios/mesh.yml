@@ -29,7 +29,7 @@ datacenters:
                   proxy: { upstreams: [{ destination_name: db, local_bind_port: 9191 }] }
         db1:
           address: 10.0.2.1
-          tls: { clients: auto }
+          tls: { clients: auto_encrypt }
           services:
             db:
               port: 5432

@@ -36,6 +36,7 @@ class HostSettings:
     backup_dir: str  # empty without backups
     firewall: str  # its tool
     apps: list[str]  # their names
+    has_proxies: bool  # units that run Envoy
     sources: dict[str, str]  # the reference of each secret, by its path in the archive for install.sh
 
     @property
@@ -71,6 +72,7 @@ class HostSettings:
             backup_dir=get("backup_dir") if get("backup") else "",
             firewall=get("firewall"),
             apps=sorted({name for name, _ in get_pairs("app_file")}),
+            has_proxies=bool(get("proxy")),
             sources={target: reference for reference, target in get_pairs("source")},
         )
 
@@ -150,6 +152,19 @@ class Bundle:
         """Services of machines without an agent, by HOST/ID. HOST is the agent that registers them."""
         services = self._read_directory(f"cluster/{datacenter}/services/")
         return {f"{path.split('/')[0]}/{item.get('ID') or item['Name']}": item for path, item in services.items()}
+
+    def read_keys(self, datacenter: str) -> tuple[dict[str, str], dict[str, str]]:
+        """The values by name: of the keys that a run manages, and of those that it only creates."""
+        keys = self._read_json(f"cluster/{datacenter}/kv.json")
+        return keys.get("managed", {}), keys.get("once", {})
+
+    def read_queries(self, datacenter: str) -> dict[str, Any]:
+        """Prepared queries by name."""
+        return self._read_json(f"cluster/{datacenter}/queries.json")
+
+    def _read_json(self, path: str) -> dict[str, Any]:
+        """Empty if the bundle has no such file."""
+        return dict(json.loads(self._read(path))) if path in self._hashes else {}
 
     def _read_directory(self, prefix: str) -> dict[str, Any]:
         """JSON files by their path below the prefix, without the extension."""

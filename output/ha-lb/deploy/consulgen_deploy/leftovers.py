@@ -128,7 +128,7 @@ def list_unknown_names(run: Deployment) -> list[str]:
     for record in run.old_hosts:
         known |= list_names_for(record.key)
     for name, datacenter in run.state.datacenters.items():
-        known.update(datacenter.pruned, datacenter.owners)
+        known.update(datacenter.pruned, datacenter.owners, datacenter.owned)
         known.update(f"entry:{entry}" for entry in datacenter.entries)
         known.update(f"service:{path.partition('/')[2]}" for path in datacenter.services)
         for record in datacenter.hosts.values():

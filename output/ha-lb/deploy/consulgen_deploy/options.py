@@ -16,6 +16,7 @@ DATA_LOST = "data-lost"
 STATE_LOST = "state-lost"
 FAILING_CHECKS = "failing-checks"
 FOREIGN_SNAPSHOT = "foreign-snapshot"
+FOREIGN_VALUES = "foreign-values"
 NO_FENCE = "lost-servers-stay-off"
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Mapping
 from dataclasses import replace
 
@@ -10,7 +11,7 @@ from .consul.acl import derive_accessor
 from .consul.api import call
 from .contract import Host
 from .deployment import Deployment
-from .errors import ApiError, DeployError, Unreachable
+from .errors import ApiError, DeployError, TimedOut, Unreachable
 from .health import HealthGate, note_health
 from .hosts.installer import Action, InstallOptions, Report, pack_host, pack_old_host, pack_settings, run_installer
 from .leftovers import list_machine_names
@@ -71,6 +72,7 @@ def change_hosts(run: Deployment, options: dict[Host, InstallOptions]) -> None:
         own = {host: reports[host] for host in gated if host.datacenter == datacenter and host in reports}
         if own:
             failures.update(HealthGate(run, datacenter, own).find_failures())
+    failures.update(await_proxies(run, [host for host in gated if host in reports and host not in failures]))
     for host in reports:
         if host not in failures:
             record_success(run, host)
@@ -78,6 +80,25 @@ def change_hosts(run: Deployment, options: dict[Host, InstallOptions]) -> None:
         errors.append(f"{failures[host]} {outcome}{suggest_way_out(run, host, failures[host])}")
     if errors:
         raise DeployError("\n".join(errors))
+
+
+def await_proxies(run: Deployment, hosts: list[Host]) -> dict[Host, str]:
+    """Envoy opens its port once it has its configuration. Returns why each host has failed after the timeout."""
+    obstacles = {host: "" for host in hosts if run.settings_of(host).has_proxies}
+
+    def ask(host: Host) -> str:
+        report = run_on_host(run, host, ["check", *create_install_options(run, host, run.old_hosts).to_arguments()])
+        return "; ".join(f"{host.name}: {text}" for text in report.silent_proxies)
+
+    def find_obstacles() -> list[str]:
+        outcomes = run.for_each(list(obstacles), ask)
+        obstacles.clear()
+        obstacles.update((host, str(outcome)) for host, outcome in outcomes.items() if outcome)
+        return list(obstacles.values())
+
+    with contextlib.suppress(TimedOut):
+        run.wait_until("the proxies have their configuration", find_obstacles)
+    return {host: f"{text.rstrip('.')}." for host, text in obstacles.items()}
 
 
 def record_attempts(run: Deployment, datacenter: str, hosts: list[Host]) -> None:

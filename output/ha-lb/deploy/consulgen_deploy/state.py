@@ -95,6 +95,7 @@ class DatacenterState:
     owners: dict[str, str] = field(default_factory=dict)  # the key of the host that owns an ACL object, by KIND:NAME
     entries: dict[str, Any] = field(default_factory=dict)  # see consul/entries.py
     services: dict[str, Any] = field(default_factory=dict)  # external ones, by HOST/ID
+    owned: list[str] = field(default_factory=list)  # our keys and prepared queries, as KIND:NAME
     autopilot: list[str] = field(default_factory=list)  # the keys that were written
     pruned: list[str] = field(default_factory=list)  # names of what earlier runs have removed
     lost: dict[str, HostRecord] = field(default_factory=dict)  # servers whose data must never come back, by ID
@@ -109,6 +110,9 @@ class DatacenterState:
         state.attempts = {name: Attempt(**item) for name, item in data["attempts"].items()}
         state.secrets = {name: SecretHistory(**item) for name, item in data["secrets"].items()}
         return state
+
+    def list_owned(self, kind: str) -> set[str]:
+        return {name.partition(":")[2] for name in self.owned if name.startswith(f"{kind}:")}
 
     def note_pruned(self, *names: str) -> None:
         self.pruned = sorted({*self.pruned, *names})

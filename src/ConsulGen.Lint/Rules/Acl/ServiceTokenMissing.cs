@@ -55,7 +55,7 @@ internal sealed class ServiceTokenMissing()
                     report(
                         service.Span.SpanOr(defined.Agent),
                         $"The proxy of {DefinitionKeys.Describe(service)} gets no configuration, because its "
-                            + "definition has no token.",
+                            + $"definition has no token.",
                         "Set the service's `token`, or use `acl` at the top of the inventory, which does that."
                     );
     }

@@ -11,7 +11,7 @@ datacenters:
         fine: { address: 10.0.1.1 }
         supervised: { address: 10.0.1.2, consul: { service_manager: supervisor } }
         closed: { address: 10.0.1.3, agent: { ports: { grpc: -1 } } }
-        taken: { address: 10.0.1.4, apps: { envoy-web: { user: envoy } } }
+        clash: { address: 10.0.1.4, apps: { envoy-web: { user: envoy } } }
         edge: { address: 10.0.1.5, apps: { traefik: {} } }
         bound:
           address: 10.0.1.6

@@ -27,10 +27,12 @@ STATES = {
 @dataclass(frozen=True)
 class Change:
     verb: Verb
-    kind: str  # policy, role, token, auth-method, entry, service or setting
+    kind: str  # policy, role, token, auth-method, entry, service, setting, key or query
     name: str
     request: Request
     agent: str = ""  # the name of the host that registers an external service
+    is_foreign: bool = False  # It has another value, and no run has written it.
+    is_locked: bool = False  # A session holds the key.
 
     @property
     def is_removal(self) -> bool:
@@ -41,6 +43,8 @@ class Change:
         return f"{self.kind}:{self.name}"
 
     def __str__(self) -> str:
+        if self.is_foreign:
+            return f"The {self.kind} `{self.name}` has another value, which ConsulGen didn't write"
         return f"The {self.kind} {self.name} {STATES[self.verb]}"
 
 

@@ -95,6 +95,8 @@ class Report:
         self.diff = values.get("diff", [])
         self.changes_firewall = "firewall" in values
         self.changes_only_firewall = "only" in values.get("firewall", [])
+        self.restarts_proxy = "restarts_proxy" in values  # an Envoy that is installed
+        self.silent_proxies = values.get("silent_proxy", [])  # a sentence for each Envoy that doesn't listen
         # For the operator:
         self.manual_tasks = values.get("manual", [])
         self.apps = values.get("app", [])  # what each needs: reload or restart, and its name

@@ -14,6 +14,7 @@ from . import (
     external_services,
     fences,
     finish,
+    kv,
     leaders,
     objects,
     prepare,
@@ -57,11 +58,12 @@ DEPLOY = Workflow(
         restore.decide_secondary,
         servers.decide_secondaries,
         objects.decide,  # Write auth methods, configuration entries and autopilot's settings.
+        kv.decide,  # Write keys and prepared queries.
         clients.decide,  # Reload agents, and change clients and load balancers, in batches.
         external_services.decide,
         removal.decide,  # Remove old clients, load balancers and datacenters.
         record.decide_secrets,  # From here on, the old secrets count as replaced.
-        prune.decide,  # Delete old entries, tokens, policies and gossip keys.
+        prune.decide,  # Delete old entries, keys, tokens, policies and gossip keys.
         record.decide_origin,  # Mark the data as this cluster's, for its backups.
         finish.decide,  # Load the final firewall rules, and try a backup.
         verify.decide,  # Ask the hosts and the cluster again.

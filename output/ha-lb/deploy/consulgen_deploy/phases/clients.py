@@ -48,7 +48,8 @@ def create_batches(run: Deployment, hosts: list[Host]) -> list[list[Host]]:
 
 
 def order_batches(run: Deployment, hosts: list[Host]) -> list[list[Host]]:
-    reloading = [host for host in hosts if stays_up(run, host)]
+    with_proxy = [host for host in hosts if stays_up(run, host) and run.reports[host.key].restarts_proxy]
+    reloading = [host for host in hosts if stays_up(run, host) and not run.reports[host.key].restarts_proxy]
     agents = [host for host in hosts if host.is_agent and not stays_up(run, host)]
     starting = [host for host in agents if find_action(run, host) is Action.START]
     batches = split_off_canaries(run, reloading)
@@ -56,7 +57,10 @@ def order_batches(run: Deployment, hosts: list[Host]) -> list[list[Host]]:
     replacing = [host for host in starting if list_replaced(run, host)]
     batches += group_by_batch(run, replacing)
     batches.append([host for host in starting if host not in replacing])
-    batches += group_by_batch(run, [host for host in agents if find_action(run, host) is Action.RESTART])
+    # A service is as unreachable while its proxy restarts as while its agent does.
+    batches += [[host] for host in with_proxy if host.is_server]
+    restarting = [host for host in agents if find_action(run, host) is Action.RESTART]
+    batches += group_by_batch(run, restarting + [host for host in with_proxy if not host.is_server])
     balancers = [host for host in hosts if not host.is_agent]
     balancers.sort(key=lambda host: find_action(run, host) is Action.START)
     return batches + [[host] for host in balancers]

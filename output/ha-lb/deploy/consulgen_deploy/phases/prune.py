@@ -10,6 +10,7 @@ from ..consul.changes import Verb
 from ..deployment import Deployment
 from ..differences import describe_keyring
 from ..leftovers import may_delete, select_changes
+from . import kv
 from .credentials import update_acl_changes
 from .objects import WriteAuthMethods, WriteEntries, send_and_show
 from .step import Step
@@ -23,6 +24,8 @@ def decide(run: Deployment) -> Iterator[Step]:
             yield WriteEntries(datacenter, deletes=True)
         if may_delete_any(run, datacenter, auth_methods.KIND):
             yield WriteAuthMethods(datacenter, deletes=True)
+        if may_delete_any(run, datacenter, *kv.KINDS):
+            yield kv.WriteKv(datacenter, deletes=True)
     for cluster in run.clusters:
         datacenter = cluster.primary_datacenter
         if datacenter in run.statuses and may_delete_any(run, datacenter, *acl.KINDS):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ..clock import format_utc_now
+from ..consul.changes import Change
 from ..consul.raft import find_peer
 from ..contract import Host, parse_version
 from ..deployment import Deployment
@@ -15,7 +16,7 @@ from ..needs import is_started_by_us, lacks_gossip_key
 from ..observations import TokenStatus
 from ..options import DATA_LOST, OLDER_SECRETS, STATE_LOST
 from ..secrets import list_public_keys
-from . import leaderless
+from . import kv, leaderless
 from .compare import check
 from .step import Step
 from .survey import list_agents
@@ -37,6 +38,7 @@ class Refuse(Step):
         refusals = [*find_refusals(run), *find_unknown_names(run), *find_closed_firewalls(run)]
         if run.options.asks:  # The preview shows them, and the answer confirms them.
             run.options.prune |= {leftover.name for leftover in list_leftovers(run) if leftover.needs_confirmation}
+            run.options.accept |= {change.prune_name for change in list_changes(run) if change.is_foreign}
             run.options.new_cluster = True
         unconfirmed = list(find_missing_confirmations(run))
         if run.options.is_check:
@@ -47,7 +49,12 @@ class Refuse(Step):
             raise DeployError("\n".join(dict.fromkeys(refusals)))
 
 
+def list_changes(run: Deployment) -> list[Change]:
+    return [change for status in run.statuses.values() for change in status.changes]
+
+
 def find_refusals(run: Deployment) -> Iterator[str]:
+    yield from kv.describe_locks(run, list_changes(run))
     for datacenter in run.datacenters:
         yield from find_unfinished_command(run, datacenter)
         yield from find_wrong_agents(run, datacenter)
@@ -60,6 +67,7 @@ def find_refusals(run: Deployment) -> Iterator[str]:
 
 def find_missing_confirmations(run: Deployment) -> Iterator[str]:
     """Why a run can't go on, although a preview can."""
+    yield from kv.describe_foreign_values(run, list_changes(run))
     for datacenter in run.datacenters:
         yield from leaderless.find_missing_confirmation(run, datacenter)
     # An old commit must not get halfway. The playbook applies the rest, so that a forgotten removal blocks no repair.

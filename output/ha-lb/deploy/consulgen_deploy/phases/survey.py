@@ -6,7 +6,7 @@ import contextlib
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ..consul import acl, auth_methods, entries, settings
+from ..consul import acl, auth_methods, entries, keys, queries, settings
 from ..consul.api import ANONYMOUS, Api, call
 from ..consul.changes import Change
 from ..consul.keyring import Keyring, read_keyring
@@ -52,13 +52,13 @@ def list_agents(run: Deployment, datacenter: str) -> list[AgentStatus]:
 
 def ask_agents(run: Deployment, datacenter: str, waits_for_election: bool = False) -> list[AgentStatus]:
     """Asks each agent whose API the run uses, and makes the datacenter's API prefer one that works."""
-    keys = [key for key in run.inspections if key.startswith(f"{datacenter}/") and key in run.contract.hosts]
-    lost = [key for key in keys if run.state.is_lost(run.contract.hosts[key])]
+    host_keys = [key for key in run.inspections if key.startswith(f"{datacenter}/") and key in run.contract.hosts]
+    lost = [key for key in host_keys if run.state.is_lost(run.contract.hosts[key])]
     run.agents.update((key, AgentStatus(error="it is a lost server")) for key in lost)
-    keys = [key for key in keys if key not in lost]
-    apis = [run.api_of(run.contract.hosts[key]) for key in keys]
-    if not keys and not run.contract.servers_in(datacenter):  # `deploy.api`
-        keys, apis = [f"{datacenter}/"], [run.apis[datacenter]]
+    host_keys = [key for key in host_keys if key not in lost]
+    apis = [run.api_of(run.contract.hosts[key]) for key in host_keys]
+    if not host_keys and not run.contract.servers_in(datacenter):  # `deploy.api`
+        host_keys, apis = [f"{datacenter}/"], [run.apis[datacenter]]
 
     def ask(api: Api) -> AgentStatus:
         try:
@@ -67,7 +67,7 @@ def ask_agents(run: Deployment, datacenter: str, waits_for_election: bool = Fals
             return AgentStatus(error=str(error))
 
     statuses = run.environment.machines.in_parallel(ask, apis)
-    run.agents.update(zip(keys, statuses))
+    run.agents.update(zip(host_keys, statuses))
     for api, status in zip(apis, statuses):
         if not status.leader or status.is_denied:
             run.apis[datacenter].avoid(api.transport)
@@ -202,7 +202,7 @@ def compare_objects(run: Deployment, datacenter: str) -> list[Change]:
     for host in run.scope if agents else []:
         if host.datacenter == datacenter and host.name in agents:
             changes += entries.compare_services(api, host.name, host.node, services, state.services)
-    changes += compare_autopilot(run, datacenter)
+    changes += compare_autopilot(run, datacenter) + compare_kv(run, datacenter)
     if accepts_token(run, datacenter):
         changes += compare_acl(run, datacenter) + compare_auth_methods(run, datacenter)
     return changes
@@ -218,8 +218,14 @@ def compare_autopilot(run: Deployment, datacenter: str) -> list[Change]:
     """A key that the inventory no longer sets goes back to its default."""
     if not run.contract.servers_in(datacenter) or run.is_limited:
         return []
-    keys = {*run.contract.autopilot.get(datacenter, []), *run.state[datacenter].autopilot}
-    return settings.compare_autopilot(run.apis[datacenter], keys)
+    names = {*run.contract.autopilot.get(datacenter, []), *run.state[datacenter].autopilot}
+    return settings.compare_autopilot(run.apis[datacenter], names)
+
+
+def compare_kv(run: Deployment, datacenter: str) -> list[Change]:
+    api, state = run.apis[datacenter], run.state[datacenter]
+    changes = keys.compare_keys(api, *run.bundle.read_keys(datacenter), state.list_owned(keys.KIND))
+    return changes + queries.compare_queries(api, run.bundle.read_queries(datacenter), state.list_owned(queries.KIND))
 
 
 def compare_acl(run: Deployment, datacenter: str) -> list[Change]:

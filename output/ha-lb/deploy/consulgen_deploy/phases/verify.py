@@ -13,6 +13,7 @@ from ..errors import DeployError, TimedOut
 from ..hosts.installer import Action
 from ..needs import is_started_by_us, waits_for_operator
 from ..quorum import Proof
+from ..rollout import await_proxies
 from .compare import check
 from .step import Step
 from .survey import ask_agents, ask_datacenter
@@ -72,6 +73,10 @@ class VerifyHosts(Step):
     def run(self, run: Deployment) -> None:
         touched = run.progress.changed | run.progress.applied
         changed = [host for host in run.hosts if host.key in touched]
+        # The servers of a new datacenter have passed no health gate.
+        failures = await_proxies(run, [host for host in changed if host.is_server])
+        if failures:
+            raise DeployError("\n".join(failures.values()))
         reports = {host: run.reports[host.key] for host in run.hosts}
         for host, outcome in run.for_each(changed, lambda host: check(run, host, run.old_hosts)).items():
             if isinstance(outcome, DeployError):

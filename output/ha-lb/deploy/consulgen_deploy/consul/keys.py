@@ -1,0 +1,75 @@
+"""Compares the bundle's keys with a datacenter's KV store, and writes them with check-and-set.
+
+Any write without flags resets a key's flags, so they can't mark our keys. The deployment state has their names.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+from typing import Any
+
+from ..errors import list_names
+from .api import Api, Request, call
+from .changes import Change, Verb
+
+Json = dict[str, Any]
+
+KIND = "key"
+# The limits of a transaction (agent/txn_endpoint.go): 64 operations in Consul 1.7, and 512 KiB of JSON.
+MAX_OPERATIONS = 64
+MAX_BYTES = 500_000
+
+
+def read_keys(api: Api, names: list[str]) -> Json:
+    """Those that exist, by name. `get` would fail the whole transaction if one is missing."""
+    operations = [{"KV": {"Verb": "get-tree", "Key": name}} for name in names]
+    starts = range(0, len(operations), MAX_OPERATIONS)
+    bodies = api.read(*(call("PUT", "txn", body=operations[start : start + MAX_OPERATIONS]) for start in starts))
+    return {result["KV"]["Key"]: result["KV"] for body in bodies for result in body["Results"] or []}
+
+
+def compare_keys(api: Api, managed: dict[str, str], once: dict[str, str], owned: set[str]) -> list[Change]:
+    """managed, once: values by name. The latter are only created. owned: the names that earlier runs have written."""
+    wanted = {**managed, **once}
+    stored = read_keys(api, sorted(wanted.keys() | owned))
+    changes = []
+    for name, text in wanted.items():
+        value = base64.b64encode(text.encode()).decode()
+        item = stored.get(name)
+        if item is None:
+            changes.append(Change(Verb.CREATE, KIND, name, call_key("cas", name, Value=value, Index=0)))
+        elif name in managed and ((item["Value"] or "") != value or item.get("Session")):
+            request = call_key("cas", name, Value=value, Index=item["ModifyIndex"], Flags=item["Flags"])
+            is_foreign = name not in owned and (item["Value"] or "") != value
+            is_locked = bool(item.get("Session"))
+            changes.append(Change(Verb.UPDATE, KIND, name, request, is_foreign=is_foreign, is_locked=is_locked))
+    for name in sorted((owned - wanted.keys()) & stored.keys()):
+        request = call_key("delete-cas", name, Index=stored[name]["ModifyIndex"])
+        changes.append(Change(Verb.DELETE, KIND, name, request, is_locked=bool(stored[name].get("Session"))))
+    return changes
+
+
+def call_key(verb: str, name: str, **fields: object) -> Request:
+    return call("PUT", "txn", body=[{"KV": {"Verb": verb, "Key": name, **fields}}])
+
+
+def send_in_transactions(api: Api, changes: list[Change]) -> tuple[list[Change], list[str]]:
+    """Returns the changes that were made, and a sentence for each transaction that Consul has rejected."""
+    batches: list[list[Change]] = []
+    size = 0
+    for change in changes:
+        own_size = len(json.dumps(change.request.body))
+        if not batches or len(batches[-1]) == MAX_OPERATIONS or size + own_size > MAX_BYTES:
+            batches.append([])
+            size = 0
+        batches[-1].append(change)
+        size += own_size
+    requests = [call("PUT", "txn", body=[change.request.body[0] for change in batch]) for batch in batches]
+    made, problems = [], []
+    for batch, response in zip(batches, api.send(*requests)):
+        if response.ok:
+            made += batch
+        else:
+            problems.append(f"Can't write {list_names(change.name for change in batch)}: {response}")
+    return made, problems
