@@ -5,9 +5,11 @@ from __future__ import annotations
 import base64
 import unittest
 from typing import Any
+from unittest import mock
 
 from consulgen_deploy.consul import keys
 from consulgen_deploy.consul.api import Api, Login, Request, Response
+from consulgen_deploy.consul.changes import Change
 from consulgen_deploy.options import Options
 from simulator import commits
 from test_stories import Case
@@ -60,10 +62,22 @@ class Keys(Case):
         self.fails(outcomes, "consulgen_accept=foreign-values")
         self.assertEqual(self.get("app/database"), "theirs")
 
+    def test_a_key_that_appears_just_before_its_creation_is_not_overwritten(self) -> None:
+        send = keys.send_in_transactions
+
+        def send_late(api: Api, changes: list[Change]) -> tuple[list[Change], list[str]]:
+            self.put("app/database", "theirs")
+            return send(api, changes)
+
+        with mock.patch.object(keys, "send_in_transactions", send_late):
+            self.fails(self.story.deploy(commits.OTHER_KEYS, prune={"true"}), "consulgen_accept=foreign-values")
+        self.succeeds(self.story.deploy(prune={"true"}))
+        self.assertEqual(self.get("app/database"), "theirs")
+
     def test_a_locked_key_is_neither_written_nor_deleted(self) -> None:
         self.put("app/rack", "a", session="held")
         self.fails(self.story.deploy(), "A session has locked app/rack", "Nothing was changed")
-        self.fails(self.story.deploy(commits.OTHER_KEYS, prune={"true"}), "A session has locked app/rack")
+        self.fails(self.story.deploy(commits.OTHER_KEYS, asks=True), "has locked app/rack", "Nothing was changed")
 
 
 class Transactions(unittest.TestCase):

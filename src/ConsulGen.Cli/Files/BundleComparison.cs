@@ -16,8 +16,10 @@ internal sealed class BundleComparison
     /// <summary>What the manifest on disk says about the files that can have changed, and about stale ones.</summary>
     private readonly Dictionary<string, string> _formerHashes = new(StringComparer.Ordinal);
 
-    /// <summary>Files and links to delete.</summary>
-    private readonly HashSet<string> _dropped = new(StringComparer.Ordinal);
+    /// <summary>Files and links to delete. On macOS and Windows, a path in another case finds them too.</summary>
+    private readonly HashSet<string> _dropped = new(
+        OperatingSystem.IsLinux() ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase
+    );
 
     /// <summary>Directories to delete, if they contain only what is deleted too.</summary>
     private readonly HashSet<string> _staleDirectories = new(StringComparer.Ordinal);
@@ -104,7 +106,7 @@ internal sealed class BundleComparison
     {
         if (!IsOpen(RelativePath.Parent(file.Path)))
             return;
-        var entry = Find(file.Path);
+        var entry = _dropped.Contains(file.Path) ? default : Find(file.Path);
         var hash = entry.Kind == EntryKind.File ? Hash(file.Path) : "";
         switch (entry.Kind)
         {

@@ -3,7 +3,7 @@ namespace ConsulGen.Core;
 /// <summary>A key of the inventory's <c>kv</c>, in one datacenter.</summary>
 /// <param name="Value">Consul stores it as UTF-8.</param>
 /// <param name="IsCreatedOnce">Whether a deployment only creates it, and never compares or deletes it.</param>
-public sealed record KvPair(string Datacenter, string Key, string Value, bool IsCreatedOnce);
+public sealed record KvPair(string Datacenter, string Key, SourceSpan Span, string Value, bool IsCreatedOnce);
 
 /// <summary>An entry of the inventory's <c>prepared_queries</c>, in one datacenter.</summary>
 /// <param name="Definition">In the inventory's keys.</param>
@@ -21,7 +21,22 @@ public sealed record PreparedQuery(string Datacenter, string Name, MapValue Defi
         MapValue.InOrder(
             from entry in map.Entries
             let words = entry.Key.Split('_').Select(word => char.ToUpperInvariant(word[0]) + word[1..])
-            let value = entry is { Key: "failover", Value: MapValue failover } ? Rename(failover) : entry.Value
+            let value = entry switch
+            {
+                { Key: "failover", Value: MapValue failover } => Rename(failover),
+                { Key: "connect" or "nearest_n" or "only_passing" } => entry.Value,
+                _ => ToStrings(entry.Value),
+            }
             select (entry.Key == "ttl" ? "TTL" : string.Concat(words), value)
         );
+
+    /// <summary>A placeholder can stand for a number, which Consul would reject.</summary>
+    private static Value ToStrings(Value value) =>
+        value switch
+        {
+            ScalarValue scalar => ScalarValue.From(scalar.Spelling),
+            ListValue list => list.With([.. list.Items.Select(ToStrings)]),
+            MapValue map => map.Select(entry => ToStrings(entry.Value)),
+            _ => value,
+        };
 }

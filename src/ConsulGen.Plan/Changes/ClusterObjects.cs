@@ -124,7 +124,9 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             let name = AddDatacenter(pair.Key, pair.Datacenter, topology)
             select new ClusterObject(Key, pair.Datacenter, name, "key:" + pair.Key)
             {
-                Body = MapValue.Derived(("value", ScalarValue.From(pair.Value))),
+                Body = MapValue
+                    .Derived(("once", ScalarValue.From(true)), ("value", ScalarValue.From(pair.Value)))
+                    .Without(pair.IsCreatedOnce ? "" : "once"),
                 IsCreatedOnce = pair.IsCreatedOnce,
             },
             .. from query in topology.PreparedQueries

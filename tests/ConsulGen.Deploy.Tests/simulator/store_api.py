@@ -61,11 +61,10 @@ class StoreCall(Call):
 
     def answer_txn(self) -> Answer:
         operations = [operation["KV"] for operation in self.body]
-        if operations[0]["Verb"] == "get-tree":
+        if operations[0]["Verb"] == "get-or-empty":
             self.method = "GET"
             kv = self.open_store().kv
-            found = [{"KV": item} for one in operations for key, item in kv.items() if key.startswith(one["Key"])]
-            return 200, {"Results": found or None}
+            return 200, {"Results": [{"KV": kv.get(one["Key"], {**one, "ModifyIndex": 0})} for one in operations]}
         kv = self.open_store().kv
         if any(kv.get(one["Key"], {"ModifyIndex": 0})["ModifyIndex"] != one["Index"] for one in operations):
             return 409, "index is stale"

@@ -20,6 +20,7 @@ public sealed class KeyFileTests : IDisposable
     [InlineData("keys/gossip.key", "in a directory of secrets")]
     [InlineData("keys/hosts/dc1/s1-key.pem", "in a directory of secrets")]
     [InlineData("../other.txt", "not in the inventory's directory")]
+    [InlineData("ansible/.vault-password", "A hidden file")]
     [InlineData("missing.txt", "There is no file")]
     [InlineData("large.txt", "more than 390000 bytes")]
     public void other_files_are_findings(string file, string reason)

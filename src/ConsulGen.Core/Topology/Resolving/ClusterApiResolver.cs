@@ -38,7 +38,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
                     $"`{TruncatedText.Truncate(name)}` can't be the name of a prepared query.",
                     "Use lower-case letters, digits, `-`, `_` and `.`. Begin and end with a letter or digit."
                 );
-            else if (value is MapValue definition && definition["service"] is null)
+            else if (value is MapValue definition && definition["service"] is not ScalarValue { Text.Length: > 0 })
                 findings.Add("missing-key", span, $"The query `{name}` has no `service`.", "Name the service to find.");
             else if (value is MapValue complete)
                 yield return new PreparedQuery(datacenter.Name, name, complete);

@@ -16,7 +16,8 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
         let isValid = CheckName(entry)
         let value = ReadValue(entry)
         where isValid && value is not null
-        select new KvPair(datacenter, entry.Key, value, (entry.Value as MapValue)?.Flag("once") is true);
+        let isCreatedOnce = (entry.Value as MapValue)?.Flag("once") is true
+        select new KvPair(datacenter, entry.Key, entry.KeySpan, value, isCreatedOnce);
 
     private bool CheckName(Entry entry)
     {
@@ -30,7 +31,7 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
             isReserved
                 ? $"Choose another prefix. Deployments keep their own data below `{ReservedPrefix}`."
                 : "Use up to 512 characters without spaces, `,`, `%` and `\\`. Don't begin with `/`, and leave out "
-                    + "`//`, `/./` and `/../`."
+                    + "`//`, `/./`, `/../` and placeholders."
         );
         return false;
     }
@@ -43,6 +44,8 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
                 $"This key has {(map["value"] is null ? "neither `value` nor" : "both `value` and")} `file`.",
                 "Set one of them. To remove an inherited one, set it to `null`."
             ),
+            MapValue map when map.Text("file")?.Split('/', '\\').Any(part => part is ['.', not '.', ..]) is true =>
+                Report("A hidden file can't be the value of a key, because it often has a password.", "Rename it."),
             MapValue map when map["file"] is ScalarValue file =>
                 files.ReadContent(file, "invalid-path", findings)?.Text,
             _ when ((entry.Value as MapValue)?["value"] ?? entry.Value) is ScalarValue scalar => scalar.Spelling,
@@ -64,6 +67,6 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
     /// Transactions accept more, but Consul 2 rejects it, or a GET redirects to another key. <c>--prune</c> splits its
     /// names at spaces and commas.
     /// </summary>
-    [GeneratedRegex(@"^(?!/)(?!.*//)[^\s,%\\]{1,512}\z")]
+    [GeneratedRegex(@"^(?!/)(?!.*(//|\$\{))[^\s,%\\]{1,512}\z")]
     private static partial Regex Name();
 }

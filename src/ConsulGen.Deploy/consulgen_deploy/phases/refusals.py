@@ -40,6 +40,7 @@ class Refuse(Step):
             run.options.prune |= {leftover.name for leftover in list_leftovers(run) if leftover.needs_confirmation}
             run.options.accept |= {change.prune_name for change in list_changes(run) if change.is_foreign}
             run.options.new_cluster = True
+        refusals += kv.describe_locks(run, list_changes(run))
         unconfirmed = list(find_missing_confirmations(run))
         if run.options.is_check:
             run.result.notes += unconfirmed
@@ -54,7 +55,6 @@ def list_changes(run: Deployment) -> list[Change]:
 
 
 def find_refusals(run: Deployment) -> Iterator[str]:
-    yield from kv.describe_locks(run, list_changes(run))
     for datacenter in run.datacenters:
         yield from find_unfinished_command(run, datacenter)
         yield from find_wrong_agents(run, datacenter)

@@ -11,6 +11,13 @@ internal sealed class PlaintextSecret()
                 $"The secret {secret.Name} is in plain text, so it would also be in the generated files and in Git.",
                 "Use `env: VARIABLE`, which `consulgen secrets` reads, or `file: PATH` for a file on the host."
             );
+        var withValue = topology.KvPairs.Where(pair => pair.Value.Length > 0);
+        foreach (var pair in withValue.Where(pair => SecretNames.IsName(pair.Key.Split('/')[^1])))
+            report(
+                pair.Span,
+                "The name of this key suggests a secret, but its value would be in the generated files and in Git.",
+                "Remove the key, and write it with `consul kv put`. A deployment leaves such keys alone."
+            );
         AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
         {
             if (

@@ -9,6 +9,7 @@ internal sealed class SidecarPortsMove()
     {
         if (!change.Old.UsesMesh)
             return;
+        CheckEnvoys(change, report);
         var moved =
             from agent in change.Datacenters.SelectMany(d => d.Agents)
             where agent is { Old.Services.Length: > 0, New.Services.Length: > 0 }
@@ -24,6 +25,26 @@ internal sealed class SidecarPortsMove()
                 "Set `connect.sidecar_service.port` of each existing service to the port that its sidecar has now. "
                     + "Or restart the proxies of each host after its update.",
                 service.Select(s => s.Name)
+            );
+    }
+
+    /// <summary>With <c>envoy</c>, a port moves only if the inventory says so, or if a new proxy takes it.</summary>
+    private static void CheckEnvoys(TopologyChange change, Report report)
+    {
+        var moved =
+            from agent in change.Agents
+            from old in agent.Old?.Apps ?? []
+            where old.Preset == AppPreset.Envoy
+            from next in agent.New?.Apps ?? []
+            where next.Name == old.Name && next.Settings.Number("admin_port") != old.Settings.Number("admin_port")
+            group (agent.Name, next.Span) by (next.Name, Port: old.Settings.Number("port"));
+        foreach (var proxy in moved)
+            report(
+                Severity.Warning,
+                proxy.First().Span,
+                $"{proxy.Key.Name} gets other ports, so it restarts and drops its connections.",
+                $"To avoid that, set its port to {proxy.Key.Port}, and give new proxies ports with other last digits.",
+                proxy.Select(p => p.Name)
             );
     }
 

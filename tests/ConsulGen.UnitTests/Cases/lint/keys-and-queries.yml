@@ -8,13 +8,15 @@ kv:
   a//b: a
   a/../b: a
   with space: a
+  ${datacenter}/a: a
+  app/db-password: harmless
   neither: { once: true }
   both: { value: a, file: a.txt }
   list: "${vars.list}"
   hidden: { secret: token }
 prepared_queries:
   Web: { service: web }
-  empty: {}
+  empty: { service: "" }
   far: { service: db, failover: { datacenters: [dc2, dc22] } }
   only-far: { service: db }
   nowhere: { service: cache, dns: { ttl: 10 seconds } }
