@@ -17,9 +17,7 @@ public class InstallTests
     /// files.
     /// </summary>
     [NamespaceTheory("unshare", "mount", "pivot_root", "openssl", "nft", SystemdMachine.Systemd, OfRoot = true)]
-    [ConsulRelease("1.8.4")]
-    [ConsulRelease("1.10.11")]
-    [ConsulRelease("1.21.4")]
+    [ConsulSince("1.7.3")]
     public void a_failure_brings_the_old_files_back(string version)
     {
         var said = Tell(
@@ -106,7 +104,7 @@ public class InstallTests
     }
 
     [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
-    [ConsulSince("1.10.11")]
+    [ConsulSince("1.7.3")]
     public void a_stopped_agent_stays_enabled_if_its_start_fails(string version)
     {
         var said = SystemdMachine.Tell(
@@ -128,7 +126,7 @@ public class InstallTests
 
     /// <summary>As the plan says, although the unit names the file.</summary>
     [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
-    [ConsulSince("1.10.11")]
+    [ConsulSince("1.7.3")]
     public void another_format_of_the_configuration_needs_only_a_reload(string version)
     {
         var said = SystemdMachine.Tell(
@@ -148,7 +146,7 @@ public class InstallTests
     }
 
     [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
-    [ConsulSince("1.10.11")]
+    [ConsulSince("1.7.3")]
     public void refuses_files_of_another_machine(string version)
     {
         var said = SystemdMachine.Tell(
@@ -232,7 +230,7 @@ public class InstallTests
 
     /// <summary>SELinux is imitated: its programs only note what they were told.</summary>
     [NamespaceTheory("unshare", "mount", "pivot_root", "nginx", SystemdMachine.Systemd, OfRoot = true)]
-    [ConsulSince("1.10.11")]
+    [ConsulSince("1.7.3")]
     public void a_load_balancer_gets_what_nginx_and_selinux_require(string version)
     {
         var said = SystemdMachine.Tell(
@@ -290,7 +288,7 @@ public class InstallTests
     }
 
     [NamespaceTheory("unshare", "mount", "pivot_root", "supervisord", SystemdMachine.Systemd, OfRoot = true)]
-    [ConsulSince("1.10.11")]
+    [ConsulSince("1.7.3")]
     public void works_with_supervisor(string version)
     {
         var said = SystemdMachine.Tell(
@@ -376,7 +374,7 @@ public class InstallTests
     }
 
     [NamespaceTheory("unshare", "mount", "pivot_root", "nft", "dnsmasq", SystemdMachine.Systemd, OfRoot = true)]
-    [ConsulSince("1.10.11")]
+    [ConsulSince("1.7.3")]
     public void a_rollback_restores_the_units_beside_consul(string version)
     {
         var said = SystemdMachine.Tell(
@@ -509,7 +507,7 @@ public class InstallTests
 
     /// <summary>Hides one program at a time, before a first start and before a change.</summary>
     [NamespaceTheory("unshare", "mount", "pivot_root", "nft", SystemdMachine.Systemd, OfRoot = true)]
-    [ConsulSince("1.10.11")]
+    [ConsulSince("1.7.3")]
     public void a_missing_program_is_named_before_any_change_or_makes_no_difference(string version)
     {
         var inventory = Inventory(version, "systemd", SystemdMachine.Address) + "\nfirewall: nftables\nbackup: {}";
