@@ -58,7 +58,7 @@ public sealed class EngineTests : IDisposable
             if (TryPrepare("new"))
             {
                 // As the plan tells you to.
-                if (plan.Out.Contains("--rotate gossip.key", StringComparison.Ordinal))
+                if (plan.Out.Contains("--rotate ", StringComparison.Ordinal))
                     RotateGossipKeys();
                 return true;
             }
