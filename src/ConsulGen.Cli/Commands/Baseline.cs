@@ -7,7 +7,6 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal sealed partial class Baseline
 {
-    /// <summary>Version 1 had paths as the user typed them.</summary>
     private const int FormatVersion = 2;
 
     /// <summary>Enough for several hundred thousand findings.</summary>
@@ -18,15 +17,11 @@ internal sealed partial class Baseline
     private readonly ImmutableSortedDictionary<string, int> _counts;
     private readonly Dictionary<string, string> _files = new(StringComparer.Ordinal);
 
-    private readonly int _format;
-
-    private Baseline(string path, ImmutableSortedDictionary<string, int> counts, int format = FormatVersion) =>
-        (_path, _directory, _counts, _format) = (
-            path,
-            LinkPolicy.NameOf(Path.GetDirectoryName(Path.GetFullPath(path)) ?? "."),
-            counts,
-            format
-        );
+    private Baseline(string path, ImmutableSortedDictionary<string, int> counts)
+    {
+        (_path, _counts) = (path, counts);
+        _directory = LinkPolicy.NameOf(Path.GetDirectoryName(Path.GetFullPath(path)) ?? ".");
+    }
 
     /// <param name="path">The baseline's file, which doesn't need to exist yet.</param>
     public Baseline(string path, IEnumerable<Finding> findings)
@@ -43,8 +38,7 @@ internal sealed partial class Baseline
             using var document = JsonDocument.Parse(
                 Encoding.UTF8.GetString(InputFile.Read(path, MaxBytes)).TrimStart('\ufeff')
             );
-            var format = document.RootElement.GetProperty("format").GetInt32();
-            if (format is not (1 or FormatVersion))
+            if (document.RootElement.GetProperty("format").GetInt32() != FormatVersion)
                 throw new InputException(
                     $"{path} has the format of another ConsulGen version. Create it again with --write-baseline."
                 );
@@ -56,7 +50,7 @@ internal sealed partial class Baseline
                     f => f.Value.GetInt32() is > 0 and var count ? count : throw new FormatException(),
                     StringComparer.Ordinal
                 );
-            return new Baseline(path, counts, format);
+            return new Baseline(path, counts);
         }
         catch (Exception e)
             when (e
@@ -78,7 +72,7 @@ internal sealed partial class Baseline
     {
         var left = _counts.ToDictionary(StringComparer.Ordinal);
         var shown = compilations
-            .Select(c => c with { Findings = [.. c.Findings.Where(f => !KeysOf(f).Any(k => TryConsume(left, k)))] })
+            .Select(c => c with { Findings = [.. c.Findings.Where(f => !TryConsume(left, Key(f)))] })
             .ToList();
         return (shown, left.Values.Sum(count => (long)count));
     }
@@ -124,21 +118,9 @@ internal sealed partial class Baseline
             directory.Length == 0
                 ? finding.Message
                 : Regex.Replace(finding.Message, Regex.Escape(directory) + "(?=[^/:]+:[0-9]+:[0-9]+)", "");
-        return Key(ToRelativePath(path), finding.Rule, message);
+        // Positions in a message ("already used at line 9") change as lines do.
+        return $"{ToRelativePath(path)}: {finding.Rule}: {Position().Replace(message, "*")}";
     }
-
-    private IEnumerable<string> KeysOf(Finding finding) =>
-        _format == FormatVersion
-            ? [Key(finding)]
-            :
-            [
-                Key(ReportPath.Plain(finding.Span.Path), finding.Rule, finding.Message),
-                Key(ReportPath.WithoutDots(finding.Span.Path), finding.Rule, finding.Message),
-            ];
-
-    // Positions in a message ("already used at line 9") change as lines do.
-    private static string Key(string file, string rule, string message) =>
-        $"{file}: {rule}: {Position().Replace(message, "*")}";
 
     /// <summary>Something that isn't a file, such as standard input, keeps its name.</summary>
     private string ToRelativePath(string path) =>

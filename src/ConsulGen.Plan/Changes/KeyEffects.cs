@@ -85,7 +85,7 @@ public static class KeyEffects
 
     public static KeyChange Classify(string path, Value? old, Value? next, Agent before, Agent after)
     {
-        var effect = FindInventoryKeyEffect(path, old, next, after)
+        var effect = FindInventoryKeyEffect(path, next, after)
             ?? FindEquivalence(path, old, next, before, after)
             ?? FindSpecialCase(path, isReplaced: old is not null && next is not null, before, after)
             ?? GetDefaultEffect(path, before, after);
@@ -106,7 +106,7 @@ public static class KeyEffects
     private sealed record Effect(ChangeClass Class, string? Note = null, bool KeepsValue = false);
 
     /// <summary>For keys that Consul itself doesn't read.</summary>
-    private static Effect? FindInventoryKeyEffect(string path, Value? old, Value? next, Agent after) =>
+    private static Effect? FindInventoryKeyEffect(string path, Value? next, Agent after) =>
         path switch
         {
             "managed" when after.IsManaged => new(

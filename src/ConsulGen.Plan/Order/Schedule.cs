@@ -88,31 +88,29 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         var cluster = RaftCluster.WithVoters(old, s => "old " + s.Name);
         var kept = datacenter.KeptServers.ToLookup(a => a.Update);
         foreach (var server in datacenter.AddedServers)
-            Run(server.Old is null ? StageAction.Add : StageAction.Replace, server, Join(server));
+            Run(server.Old is null ? StageAction.Add : StageAction.Replace, server.Agent, cluster);
         foreach (var server in kept[HostUpdate.Restart])
-            Run(StageAction.Restart, server, [Move(RaftMoveKind.Stop, server), Move(RaftMoveKind.Start, server)]);
+            Run(StageAction.Restart, server.Agent, cluster.Stop("old " + server.Old!.Name));
         foreach (var server in kept[HostUpdate.Replace])
-            Run(StageAction.Replace, server, [Move(RaftMoveKind.Leave, server), .. Join(server)]);
+            Run(StageAction.Replace, server.Agent, cluster.Leave("old " + server.Old!.Name));
         foreach (var server in datacenter.RemovedServers)
-            Run(StageAction.Remove, new AgentChange(server.Old, null), [Move(RaftMoveKind.Leave, server)]);
+            Run(StageAction.Remove, server.Old!, cluster.Leave("old " + server.Old!.Name));
 
-        void Run(StageAction action, AgentChange server, RaftMove[] moves)
+        // `without` is the cluster while the server is away, which is the worst moment of a step.
+        void Run(StageAction action, Agent server, RaftCluster without)
         {
-            var effect = QuorumEffect.Simulate(cluster, moves);
-            cluster = effect.After;
+            var stopsWrites = cluster.HasQuorum && !without.HasQuorum;
+            if (action != StageAction.Restart)
+                cluster = action == StageAction.Remove ? without : Join(without, server);
             var voters = action == StageAction.Restart ? (int?)null : cluster.Voters;
-            Add(new Stage(action, [server.Agent]) { Voters = voters, StopsWrites = effect.StopsWrites });
+            Add(new Stage(action, [server]) { Voters = voters, StopsWrites = stopsWrites });
         }
 
-        static RaftMove Move(RaftMoveKind kind, AgentChange server) => new(kind, "old " + server.Old!.Name);
-
-        RaftMove[] Join(AgentChange change)
+        RaftCluster Join(RaftCluster others, Agent server)
         {
-            var (server, id) = (change.Agent, "new " + change.Name);
+            var id = "new " + server.Name;
             var zone = server.Version.IsEnterprise ? Autopilot.ZoneOf(server, zoneTag) : null;
-            return Voters.MayVote(server)
-                ? [new(RaftMoveKind.Join, id, zone), new(RaftMoveKind.Promote, id)]
-                : [new(RaftMoveKind.Join, id)];
+            return Voters.MayVote(server) ? others.Join(id, zone).Promote(id) : others.Join(id);
         }
     }
 

@@ -85,8 +85,6 @@ public sealed class RaftCluster
     /// <summary>Stops the server, which still counts for the quorum.</summary>
     public RaftCluster Stop(string server) => With(server, Servers[server] with { IsRunning = false });
 
-    public RaftCluster Start(string server) => With(server, Servers[server] with { IsRunning = true });
-
     private RaftCluster With(string server, RaftServer? next)
     {
         var old = Servers.TryGetValue(server, out var known) ? known : default;
@@ -106,56 +104,3 @@ public sealed class RaftCluster
 /// <param name="Zone">The redundancy zone, in which one server votes. Null if it has none, and for a read
 /// replica.</param>
 public readonly record struct RaftServer(bool IsVoter, bool IsRunning, string? Zone = null);
-
-public enum RaftMoveKind
-{
-    Join,
-    Promote,
-    Leave,
-    Stop,
-    Start,
-}
-
-/// <summary>A change of one server in a <see cref="RaftCluster"/>.</summary>
-/// <param name="Zone">For a server that joins, see <see cref="RaftServer"/>.</param>
-public readonly record struct RaftMove(RaftMoveKind Kind, string Server, string? Zone = null)
-{
-    public RaftCluster Apply(RaftCluster cluster) =>
-        Kind switch
-        {
-            RaftMoveKind.Join => cluster.Join(Server, Zone),
-            RaftMoveKind.Promote => cluster.Promote(Server),
-            RaftMoveKind.Leave => cluster.Leave(Server),
-            RaftMoveKind.Stop => cluster.Stop(Server),
-            RaftMoveKind.Start => cluster.Start(Server),
-            _ => throw new InvalidOperationException($"no such move: {Kind}"),
-        };
-}
-
-/// <summary>The voters of a datacenter before, during and after a step.</summary>
-/// <param name="Lowest">The moment with the fewest running voters.</param>
-public sealed record QuorumEffect(RaftCluster Before, RaftCluster Lowest, RaftCluster After)
-{
-    /// <summary>Whether writes and elections fail during the step.</summary>
-    public bool StopsWrites => Before.HasQuorum && !Lowest.HasQuorum;
-
-    /// <summary>
-    /// A step can stop writes only if no order avoids it: in a datacenter that tolerates no failure, or that is
-    /// removed.
-    /// </summary>
-    public bool IsAllowed => !StopsWrites || Before.Tolerance <= 0 || After.Voters == 0;
-
-    /// <summary>Applies the moves one after another.</summary>
-    public static QuorumEffect Simulate(RaftCluster before, params ReadOnlySpan<RaftMove> moves)
-    {
-        var (lowest, now) = (before, before);
-        foreach (var move in moves)
-        {
-            now = move.Apply(now);
-            if (now.Tolerance < lowest.Tolerance)
-                lowest = now;
-        }
-
-        return new QuorumEffect(before, lowest, now);
-    }
-}

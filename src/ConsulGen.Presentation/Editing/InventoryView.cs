@@ -103,16 +103,6 @@ public sealed class InventoryView(Compilation compilation, Topology topology)
         return SourceSpan.None;
     }
 
-    /// <summary>The scalars in a node, or the node itself.</summary>
-    public static IEnumerable<YamlScalar> Scalars(YamlNode node) =>
-        node switch
-        {
-            YamlScalar scalar => [scalar],
-            YamlSequence sequence => sequence.Items.SelectMany(Scalars),
-            YamlMapping mapping => mapping.Entries.SelectMany(e => Scalars(e.Value).Prepend(e.Key)),
-            _ => [],
-        };
-
     private static YamlNode? Find(YamlNode? node, ImmutableArray<string> path)
     {
         foreach (var key in path)

@@ -90,20 +90,6 @@ public sealed class BaselineTests : IDisposable
     }
 
     [Fact]
-    public void a_baseline_with_older_paths_still_works()
-    {
-        _scratch.Write("inv/x.yml", Old);
-        Tool.Run("lint", _scratch["inv/x.yml"], "--baseline", _scratch["base.json"], "--write-baseline");
-        _scratch.Write(
-            "base.json",
-            File.ReadAllText(_scratch["base.json"])
-                .Replace("inv/x.yml:", _scratch["inv/x.yml"] + ":", StringComparison.Ordinal)
-                .Replace("\"format\": 2", "\"format\": 1", StringComparison.Ordinal)
-        );
-        Assert.Equal(0, Tool.Run("lint", _scratch["inv/x.yml"], "--baseline", _scratch["base.json"]).ExitCode);
-    }
-
-    [Fact]
     public void does_not_apply_to_another_file_with_the_same_name()
     {
         _scratch.Write("x.yml", Old);
@@ -129,7 +115,7 @@ public sealed class BaselineTests : IDisposable
     public void large_counts_of_fixed_findings_do_not_overflow()
     {
         _scratch.Write("x.yml", Old);
-        _scratch.Write("base.json", "{\"format\": 1, \"findings\": {\"a\": 2147483647, \"b\": 2147483647}}");
+        _scratch.Write("base.json", "{\"format\": 2, \"findings\": {\"a\": 2147483647, \"b\": 2147483647}}");
         var result = Tool.Run(Lint());
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("4294967294 findings in ", result.Error, StringComparison.Ordinal);
@@ -139,9 +125,9 @@ public sealed class BaselineTests : IDisposable
     [InlineData("{")]
     [InlineData("[]")]
     [InlineData("{\"format\": 3, \"findings\": {}}")]
-    [InlineData("{\"format\": 1, \"findings\": {\"a\": \"b\"}}")]
-    [InlineData("{\"format\": 1, \"findings\": {\"a\": -1}}")]
-    [InlineData("{\"format\": 1, \"findings\": {\"a\": 99999999999}}")]
+    [InlineData("{\"format\": 2, \"findings\": {\"a\": \"b\"}}")]
+    [InlineData("{\"format\": 2, \"findings\": {\"a\": -1}}")]
+    [InlineData("{\"format\": 2, \"findings\": {\"a\": 99999999999}}")]
     public void an_invalid_baseline_is_reported(string text)
     {
         _scratch.Write("x.yml", Old);

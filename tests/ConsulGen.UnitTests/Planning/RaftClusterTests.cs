@@ -41,45 +41,17 @@ public class RaftClusterTests
         Assert.True(Of(3).Leave("1").Leave("2").HasQuorum);
         Assert.Equal(
             (2, 2),
-            (Of(3).Stop("1").Stop("2").Start("1").Leave("2").Voters, Of(3).Stop("2").Leave("2").RunningVoters)
+            (Of(3).Stop("1").Stop("2").Leave("2").Voters, Of(3).Stop("2").Leave("2").RunningVoters)
         );
         Assert.False(RaftCluster.Empty.HasQuorum);
     }
 
-    [Fact]
-    public void a_step_is_as_bad_as_its_worst_moment()
-    {
-        var restart = QuorumEffect.Simulate(
-            Of(3),
-            new RaftMove(RaftMoveKind.Stop, "1"),
-            new RaftMove(RaftMoveKind.Start, "1")
-        );
-        var two = QuorumEffect.Simulate(
-            Of(3),
-            new RaftMove(RaftMoveKind.Stop, "1"),
-            new RaftMove(RaftMoveKind.Stop, "2"),
-            new RaftMove(RaftMoveKind.Start, "1")
-        );
-
-        Assert.Equal((2, 0), (restart.Lowest.RunningVoters, restart.Lowest.Tolerance));
-        Assert.Equal((false, true), (restart.StopsWrites, restart.IsAllowed));
-        Assert.Equal((true, false), (two.StopsWrites, two.IsAllowed));
-    }
-
     [Theory]
-    [InlineData(1, true)]
-    [InlineData(2, true)]
-    [InlineData(3, false)]
-    public void only_a_cluster_that_survives_no_loss_may_stop(int voters, bool stops)
-    {
-        var effect = QuorumEffect.Simulate(
-            Of(voters),
-            new RaftMove(RaftMoveKind.Stop, "1"),
-            new RaftMove(RaftMoveKind.Start, "1")
-        );
-
-        Assert.Equal((stops, true), (effect.StopsWrites, effect.IsAllowed));
-    }
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public void a_restart_keeps_the_quorum_only_with_three_voters(int voters, bool keeps) =>
+        Assert.Equal(keeps, Of(voters).Stop("1").HasQuorum);
 
     private static RaftCluster Of(int voters) =>
         RaftCluster.WithVoters(Enumerable.Range(1, voters).Select(v => FormattableString.Invariant($"{v}")));

@@ -18,21 +18,6 @@ public static class MermaidDiagram
         (Ports, "fill:#f6f8fa,stroke:#d1d9e0,color:#1f2328"),
     ];
 
-    /// <summary>
-    /// GitHub, GitLab and Mermaid itself show no larger charts (<c>maxTextSize</c>, <c>maxEdges</c>).
-    /// </summary>
-    private const int MaxCharacters = 50_000;
-
-    private const int MaxArrows = 500;
-
-    /// <summary>The chart for a Markdown page. Null if it is too large to be shown.</summary>
-    public static string? ForMarkdown(TopologyDiagram diagram)
-    {
-        if (diagram.AllFlows.Sum(f => f.IsSingle ? 1 : f.From.Length + f.To.Length) > MaxArrows)
-            return null;
-        return Write(diagram) is { Length: <= MaxCharacters } chart ? chart : null;
-    }
-
     public static string Write(TopologyDiagram diagram)
     {
         var chart = new MermaidFlowchart("TB");

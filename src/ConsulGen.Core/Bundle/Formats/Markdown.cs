@@ -58,16 +58,3 @@ public static class Markdown
         return longest;
     }
 }
-
-/// <summary>Rows of a Markdown table. Use <see cref="Markdown.TableCell"/> for users' texts.</summary>
-internal static class MarkdownTable
-{
-    public static void Head(StringBuilder text, params IEnumerable<string> columns)
-    {
-        Row(text, columns);
-        Row(text, columns.Select(_ => "---"));
-    }
-
-    public static void Row(StringBuilder text, params IEnumerable<string> cells) =>
-        text.Line($"| {string.Join(" | ", cells)} |");
-}

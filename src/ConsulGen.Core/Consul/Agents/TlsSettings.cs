@@ -155,8 +155,6 @@ public sealed record TlsFiles(
     /// <summary>An example of a file in a directory of CAs.</summary>
     private const string InDirectory = "/consul-agent-ca.pem";
 
-    public IEnumerable<string> All => [.. Cas, .. Certificates.SelectMany(c => new[] { c.Certificate, c.Key })];
-
     public static TlsFiles UsedBy(Agent agent)
     {
         var (cas, certificates) = (new List<string>(1), new List<(string, string)>(1));

@@ -38,9 +38,6 @@ public sealed class MeshServices
             foreach (var gateway in defined.Services.Where(DefinitionKeys.IsGateway))
                 _gateways.TryAdd(NameOf(gateway) ?? "", defined.Agent);
         _linked = FindLinked(topology, datacenter);
-        var defaults = topology
-            .AllConfigEntries.Where(e => e.Kind is "service-defaults" or "proxy-defaults")
-            .ToLookup(e => e.Kind == "proxy-defaults" ? "*" : e.Name, e => new EntryFields(e.Body));
         var calls = ImmutableArray.CreateBuilder<MeshCall>();
         foreach (var service in definitions.SelectMany(d => d.Services))
         {
@@ -60,15 +57,7 @@ public sealed class MeshServices
                         && (upstream.Text("datacenter") ?? defined.Agent.Datacenter) == datacenter
                         && IsService(upstream)
                     )
-                        calls.Add(
-                            new MeshCall(
-                                defined.Agent,
-                                caller ?? "a proxy",
-                                destination,
-                                upstream,
-                                GatewayMode(defaults, caller, service, upstream)
-                            )
-                        );
+                        calls.Add(new MeshCall(defined.Agent, caller ?? "a proxy", destination, upstream));
             }
 
         Calls = calls.ToImmutable();
@@ -131,40 +120,11 @@ public sealed class MeshServices
             linked.Add("*");
         return linked;
     }
-
-    /// <summary>
-    /// The nearest setting wins (agent/configentry/merge_service_config.go and agent/consul/discoverychain/compile.go).
-    /// </summary>
-    /// <param name="defaults">The service-defaults by name, and the proxy-defaults as <c>*</c>.</param>
-    private static string? GatewayMode(
-        ILookup<string, EntryFields> defaults,
-        string? caller,
-        MapValue service,
-        MapValue upstream
-    )
-    {
-        var proxy = service.At("connect", "sidecar_service", "proxy") as MapValue ?? service.Map("proxy");
-        var (own, called) = (defaults[caller ?? ""], upstream.Text("destination_name") ?? "");
-        IEnumerable<EntryFields> places =
-        [
-            new(upstream),
-            new(proxy),
-            .. own.SelectMany(d => d.In("upstream_config").Items("overrides")).Where(o => o.Text("name") == called),
-            .. own.Select(d => d.In("upstream_config").In("defaults")),
-            .. own,
-            .. defaults["*"],
-            .. defaults[called],
-        ];
-        return places.Select(p => p.In("mesh_gateway").Text("mode")).FirstOrDefault(m => m.Length > 0);
-    }
 }
 
 /// <param name="Caller">The name of the calling service.</param>
 /// <param name="Upstream">Its definition of the upstream.</param>
-/// <param name="GatewayMode">
-/// <c>local</c> or <c>remote</c> if calls to other datacenters use mesh gateways. Null or <c>none</c> if they don't.
-/// </param>
-public sealed record MeshCall(Agent Agent, string Caller, string Destination, MapValue Upstream, string? GatewayMode);
+public sealed record MeshCall(Agent Agent, string Caller, string Destination, MapValue Upstream);
 
 /// <summary>Mesh gateways that forward connections to the servers of their datacenter.</summary>
 public static class MeshGateways

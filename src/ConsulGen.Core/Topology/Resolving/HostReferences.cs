@@ -20,9 +20,6 @@ public sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, Ho
         || name.StartsWith("servers.", StringComparison.Ordinal)
         || name.StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>The names of valid placeholders, without those for single hosts.</summary>
-    public IEnumerable<string> Names => inventory.Datacenters.Select(d => "servers." + d.Name).Prepend("servers");
-
     /// <summary>The value of a placeholder, or a message and help if it has none.</summary>
     /// <param name="datacenter">The datacenter of the host that uses it.</param>
     public (Value? Value, string Message, string Help) Find(string name, string datacenter)

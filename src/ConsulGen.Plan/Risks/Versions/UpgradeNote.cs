@@ -218,7 +218,7 @@ internal sealed record UpgradeNote(
     }
 
     /// <summary>The keys that the inventory uses in a datacenter, each once.</summary>
-    public static ImmutableArray<AgentKey> KeysOf(Topology topology, Datacenter datacenter)
+    public static ImmutableArray<AgentKey> KeysOf(Datacenter datacenter)
     {
         var keys = new SortedDictionary<string, AgentKey>(StringComparer.Ordinal);
         AgentKeyWalk.WalkDeclared(datacenter.Agents, visit =>

@@ -32,7 +32,7 @@ internal sealed class UpgradeSkipsStops()
                 }
 
                 var hops = UpgradePath.FindHops(servers.Key.Old, servers.Key.New);
-                var keys = UpgradeNote.KeysOf(change.Old, old);
+                var keys = UpgradeNote.KeysOf(old);
                 var notes = hops.Select(h =>
                         (h.Name, Text: string.Join(" ", UpgradeNote.For(h, old, change.Old, keys)))
                     )

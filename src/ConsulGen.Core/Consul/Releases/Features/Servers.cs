@@ -21,24 +21,9 @@ public sealed partial class Feature
     /// <remarks>CHANGELOG 1.9.0.</remarks>
     public static readonly Feature AutopilotStateCommand = new("1.9.0");
 
-    /// <summary>
-    /// Autopilot can confuse a server with a member that left with the same node ID, and repeatedly removes it from
-    /// Raft.
-    /// </summary>
-    /// <remarks>agent/consul/autopilot.go, autopilotServers; run with 1.18.2.</remarks>
-    public static readonly Feature AutopilotMatchesServersByNodeId = new("1.9.0");
-
-    /// <summary>consul leave on the leader first transfers the leadership. Before, it causes an election.</summary>
-    /// <remarks>agent/consul/server.go, Leave, of those releases and the ones before them.</remarks>
-    public static readonly Feature LeaveTransfersLeadership = new("1.8.17, 1.9.11, 1.10.4, 1.11.0");
-
     /// <summary>consul operator raft transfer-leader exists.</summary>
     /// <remarks>CHANGELOG 1.15.0.</remarks>
     public static readonly Feature TransferLeaderCommand = new("1.15.0");
-
-    /// <summary>consul keyring -list-primary exists.</summary>
-    /// <remarks>the help of consul keyring in 1.8.4, which lacks it, and in 1.10.11.</remarks>
-    public static readonly Feature ListPrimaryKeysOption = new("1.10.0");
 
     /// <summary>
     /// primary_datacenter exists. Before, only acl_datacenter names the primary, and also turns on ACLs.
