@@ -51,10 +51,7 @@ internal static class BuildCommand
         if (compilation.Build() is not { } bundle)
             return ExitCode.GateFails;
         if (options.Output.Length == 0)
-        {
-            context.Error.WriteLine("consulgen: --output is empty. To write to this directory, use --output .");
-            return ExitCode.Usage;
-        }
+            throw new InputException("--output is empty. To write to this directory, use --output .");
 
         LinkPolicy.Check(options.Output);
         context.Progress.Begin(options.Check ? "Comparing file" : "Building file");
@@ -109,12 +106,5 @@ internal static class BuildCommand
     private static string Target(BuildOptions options, Bundle bundle) => $"{options.Output.TrimEnd('/')}/{bundle.Name}";
 
     private static string Word(ChangeKind kind) =>
-        kind switch
-        {
-            ChangeKind.Added => "added",
-            ChangeKind.Changed => "changed",
-            ChangeKind.Removed => "removed",
-            ChangeKind.Edited => "edited",
-            _ => "foreign",
-        };
+        kind == ChangeKind.InTheWay ? "foreign" : kind.ToString().ToLowerInvariant();
 }

@@ -62,11 +62,10 @@ internal static class ExplainCommand
         var close = KeySynonyms.Find(options.Rule, KeySynonyms.Keys)
             ?? Suggestion.ForArgument(options.Rule, [.. RuleCatalog.All.Keys, .. RiskCatalog.All.Keys])
             ?? Suggestion.For(options.Rule, AgentKeys.Instance.All.Select(k => k.Path).Concat(InventoryKeyPage.Names));
-        context.Error.WriteLine(
-            $"consulgen: Unknown rule or key \"{options.Rule}\". "
+        throw new InputException(
+            $"Unknown rule or key \"{options.Rule}\". "
                 + (close is null ? "To list all rules, run: consulgen explain" : $"Did you mean \"{close}\"?")
         );
-        return ExitCode.Usage;
     }
 
     private static int ListRules(CliContext context)

@@ -11,10 +11,7 @@ internal static class FileWatcher
     public static int Run(IReadOnlyCollection<string> inventories, CliContext context, Func<CliContext, int> action)
     {
         if (inventories.Contains("-"))
-        {
-            context.Error.WriteLine("consulgen: --watch can't watch standard input. Name a file.");
-            return ExitCode.Usage;
-        }
+            throw new InputException("--watch can't watch standard input. Name a file.");
 
         while (true)
         {

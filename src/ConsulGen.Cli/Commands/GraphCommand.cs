@@ -10,37 +10,23 @@ internal sealed class GraphOptions : CommandOptions
     [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = InventoryHelp)]
     public string Inventory { get; set; } = DefaultInventory;
 
-    [GraphFormatChoices]
+    [Choices("svg", "mermaid")]
     [Option("format", Default = "svg", HelpText = "svg for browsers, or mermaid for Markdown on GitHub and GitLab.")]
     public string Format { get; set; } = "svg";
 }
 
-internal sealed class GraphFormatChoicesAttribute : ChoicesAttribute
-{
-    public override IEnumerable<string> Names => GraphCommand.Formats;
-}
-
 internal static class GraphCommand
 {
-    private static readonly (string Name, Func<TopologyDiagram, string> Write)[] All =
-    [
-        ("svg", SvgDiagram.Write),
-        ("mermaid", MermaidDiagram.Write),
-    ];
-
-    public static IEnumerable<string> Formats => All.Select(f => f.Name);
-
     public static int Run(GraphOptions options, CliContext context)
     {
-        if (Array.Find(All, f => f.Name == options.Format).Write is not { } write)
-        {
-            return context.RefuseFormat(options.Format, Formats);
-        }
+        if (options.Format is not ("svg" or "mermaid"))
+            return context.RefuseFormat(options.Format, "svg", "mermaid");
 
         if (FindingReport.LoadTopology(options.Inventory, context, context.Error) is not var (_, topology))
             return ExitCode.Usage;
 
-        context.Out.Write(write(TopologyDiagram.FromTopology(topology)));
+        var diagram = TopologyDiagram.FromTopology(topology);
+        context.Out.Write(options.Format == "svg" ? SvgDiagram.Write(diagram) : MermaidDiagram.Write(diagram));
         return ExitCode.Ok;
     }
 }

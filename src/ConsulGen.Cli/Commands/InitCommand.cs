@@ -48,16 +48,10 @@ internal static class InitCommand
 
     public static int Run(InitOptions options, CliContext context)
     {
-        using var preset = typeof(InitCommand).Assembly.GetManifestResourceStream($"{Prefix}{options.Preset}.yml");
-        if (preset is null)
-        {
-            context.Error.WriteLine(
-                $"consulgen: Unknown preset \"{options.Preset}\". "
-                    + Suggestion.DescribeChoices(options.Preset, [.. Presets])
+        if (!Presets.Contains(options.Preset))
+            throw new InputException(
+                $"Unknown preset \"{options.Preset}\". {Suggestion.DescribeChoices(options.Preset, [.. Presets])}"
             );
-            return ExitCode.Usage;
-        }
-
         var isFile = Path.GetExtension(options.Path) is ".yml" or ".yaml" && !Directory.Exists(options.Path);
         var directory = isFile ? InventoryInput.DirectoryOf(options.Path) : options.Path;
         LinkPolicy.Check(directory);
@@ -65,8 +59,8 @@ internal static class InitCommand
             isFile ? options.Path
             : directory == "." ? FileName
             : Path.Join(directory, FileName);
-        using var reader = new StreamReader(preset);
-        var text = reader.ReadToEnd().Replace(VersionMark, VersionText, StringComparison.Ordinal);
+        var preset = Resources.Text($"{Prefix}{options.Preset}.yml", typeof(InitCommand).Assembly);
+        var text = preset.Replace(VersionMark, VersionText, StringComparison.Ordinal);
         try
         {
             Directory.CreateDirectory(directory);
@@ -75,10 +69,9 @@ internal static class InitCommand
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            context.Error.WriteLine(
-                File.Exists(path) ? $"consulgen: {path} already exists." : $"consulgen: Can't write {path}: {e.Message}"
+            throw new InputException(
+                File.Exists(path) ? $"{path} already exists." : $"Can't write {path}: {e.Message}"
             );
-            return ExitCode.Usage;
         }
 
         context.Note($"Created {path}. Put your hosts into it. Then start the cluster:");

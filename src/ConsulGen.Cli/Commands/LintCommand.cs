@@ -48,16 +48,10 @@ internal static class LintCommand
         if (format is null)
             return context.RefuseFormat(options.Format, FindingsFormats.Names);
         if (options.WriteBaseline && options.Baseline is null)
-        {
-            context.Error.WriteLine("consulgen: --write-baseline needs --baseline FILE.");
-            return ExitCode.Usage;
-        }
+            throw new InputException("--write-baseline needs --baseline FILE.");
 
         if (options.Fix && options.Inventories.Contains("-"))
-        {
-            context.Error.WriteLine("consulgen: --fix can't change standard input. Name a file.");
-            return ExitCode.Usage;
-        }
+            throw new InputException("--fix can't change standard input. Name a file.");
 
         context = context with { CustomFile = options.Baseline };
         return options.Watch
@@ -88,9 +82,12 @@ internal static class LintCommand
                 ReportSuccess(compilations, context);
             return isComplete ? code : ExitCode.Usage;
         }
-        return options.WriteBaseline
-            ? Write(compilations, options, options.Baseline, context)
-            : Apply(compilations, options, options.Baseline, format, context);
+        if (!options.WriteBaseline)
+            return Apply(compilations, options, options.Baseline, format, context);
+        var all = compilations.SelectMany(c => c.Findings).ToList();
+        new Baseline(options.Baseline, all).Write();
+        context.Note($"Wrote {Quantity.Format(all.Count, "finding")} to {options.Baseline}.");
+        return ExitCode.Ok;
     }
 
     private static (string, int, int, string) Identify(Finding finding) =>
@@ -134,19 +131,6 @@ internal static class LintCommand
             return;
         var hosts = compilations.Sum(c => c.Topology?.Datacenters.Sum(d => d.Agents.Length + d.LoadBalancers.Length));
         context.Note($"OK: {Quantity.Format(hosts ?? 0, "host")}, no {problems}.");
-    }
-
-    private static int Write(
-        IReadOnlyList<Compilation> compilations,
-        LintOptions options,
-        string path,
-        CliContext context
-    )
-    {
-        var findings = compilations.SelectMany(c => c.Findings).ToList();
-        new Baseline(path, findings).Write();
-        context.Note($"Wrote {Quantity.Format(findings.Count, "finding")} to {path}.");
-        return ExitCode.Ok;
     }
 
     private static int Apply(

@@ -144,7 +144,7 @@ internal static class PlanCommand
                 output.WriteLine("## ⛔ The old or the new inventory can't be read. The job's log says why.");
         }
         else if (options.Format == "json")
-            JsonText.Write(output, json => PlanJson.Create(plan).WriteTo(json));
+            JsonText.Write(output, PlanJson.Create(plan));
         else if (options.Format == "markdown")
             new PlanMarkdownFormat(output).Write(plan);
         else

@@ -37,14 +37,7 @@ internal static class SimulateCommand
         if (FindingReport.LoadTopology(inventory, context) is not var (_, topology))
             return ExitCode.Usage;
 
-        var failures = asked.Select(f => (Text: f, Failure: Failure.Parse(f))).ToList();
-        if (
-            failures.Select(f => Problem(f.Text, f.Failure, topology)).FirstOrDefault(p => p is not null) is { } problem
-        )
-        {
-            context.Error.WriteLine("consulgen: " + problem);
-            return ExitCode.Usage;
-        }
+        var failures = asked.ConvertAll(text => ReadFailure(text, topology));
 
         ISimulationFormat format = options.Format == "json" ? new SimulationJsonFormat() : new SimulationTextFormat();
         if (failures.Count == 0)
@@ -53,20 +46,23 @@ internal static class SimulateCommand
             return ExitCode.Ok;
         }
 
-        var outcomes = FailureOutcome.Simulate(topology, [.. failures.Select(f => f.Failure).OfType<Failure>()]);
+        var outcomes = FailureOutcome.Simulate(topology, failures);
         format.Write(outcomes, context.Out);
         return outcomes.Any(o => o is { IsGone: false, Servers: { Voters: > 0, HasQuorum: false } })
             ? ExitCode.GateFails
             : ExitCode.Ok;
     }
 
-    private static string? Problem(string text, Failure? failure, Topology topology)
+    private static Failure ReadFailure(string text, Topology topology)
     {
-        if (failure is null)
-            return $"Can't read --fail \"{text}\". Use node=a,b, machine=10.0.0.1, zone=x or datacenter=dc2.";
-        if (failure.Unknown(topology).FirstOrDefault() is not { } unknown)
-            return null;
+        if (Failure.Parse(text) is not { } failure)
+            throw new InputException(
+                $"Can't read --fail \"{text}\". Use node=a,b, machine=10.0.0.1, zone=x or datacenter=dc2."
+            );
+        if (failure.Names.Except(failure.KnownNames(topology)).FirstOrDefault() is not { } unknown)
+            return failure;
         var close = Suggestion.For(unknown, failure.KnownNames(topology));
-        return $"Unknown {failure.Kind} \"{unknown}\"." + (close is null ? "" : $" Did you mean \"{close}\"?");
+        var help = close is null ? "" : $" Did you mean \"{close}\"?";
+        throw new InputException($"Unknown {failure.Kind} \"{unknown}\".{help}");
     }
 }

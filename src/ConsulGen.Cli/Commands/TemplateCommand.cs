@@ -24,12 +24,7 @@ internal static class TemplateCommand
         }
 
         if (!names.Contains(name))
-        {
-            context.Error.WriteLine(
-                $"consulgen: Unknown template \"{name}\". {Suggestion.DescribeChoices(name, [.. names])}"
-            );
-            return ExitCode.Usage;
-        }
+            throw new InputException($"Unknown template \"{name}\". {Suggestion.DescribeChoices(name, names)}");
 
         context.Out.Write(TemplateSet.BuiltInText(name));
         context.Note($"To use your copy, add this to the inventory: templates: {{ {name}: {name}.liquid }}");

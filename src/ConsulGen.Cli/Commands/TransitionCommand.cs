@@ -42,19 +42,13 @@ internal static class TransitionCommand
     public static int Run(TransitionOptions options, CliContext context)
     {
         if (TransitionCatalog.Find(options.Kind) is not { } transition)
-        {
-            context.Error.WriteLine(
-                $"consulgen: Unknown transition \"{options.Kind}\". "
+            throw new InputException(
+                $"Unknown transition \"{options.Kind}\". "
                     + Suggestion.DescribeChoices(options.Kind, [.. TransitionCatalog.All.Select(t => t.Name)])
             );
-            return ExitCode.Usage;
-        }
 
         if (options.Output.Length == 0)
-        {
-            context.Error.WriteLine("consulgen: --output is empty. Name a directory.");
-            return ExitCode.Usage;
-        }
+            throw new InputException("--output is empty. Name a directory.");
 
         var (old, next) = InventoryPair.Compile(options.Old, options.New, context);
         if (old.Topology is null || next.Topology is null || next.HasErrors)

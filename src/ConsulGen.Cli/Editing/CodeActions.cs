@@ -27,12 +27,7 @@ internal static class CodeActions
     private static IEnumerable<CodeAction> Create(OpenFile file, Finding finding)
     {
         if (finding.Fix is { } fix)
-            yield return Action(
-                $"Write {TruncatedText.Truncate(SafeText.Sanitize(fix.Text))}",
-                isPreferred: true,
-                fix.Span,
-                fix.Text
-            );
+            yield return Action($"Write {TruncatedText.Truncate(SafeText.Sanitize(fix.Text))}", isPreferred: true, fix);
         if (!RuleCatalog.All[finding.Rule].IsConfigurable || finding.Span.Source is not { } source)
             yield break;
         var line = source.Line(finding.Span.Line);
@@ -41,11 +36,13 @@ internal static class CodeActions
         yield return Action(
             $"Ignore {finding.Rule} here, with a reason",
             isPreferred: false,
-            new SourceSpan(source, finding.Span.Line, 1, 0),
-            $"{indent}# consulgen:ignore {finding.Rule} \n"
+            new Fix(new SourceSpan(source, finding.Span.Line, 1, 0), $"{indent}# consulgen:ignore {finding.Rule} \n")
         );
 
-        CodeAction Action(string title, bool isPreferred, SourceSpan span, string text) =>
-            new(title, "quickfix", [Diagnostic(finding)], isPreferred, Ranges.Edit(file, [(span, text)]));
+        CodeAction Action(string title, bool isPreferred, Fix change)
+        {
+            var edit = new WorkspaceEdit(new() { [file.UriOf(change.Span.Source!)] = [Ranges.ToEdit(change)] });
+            return new CodeAction(title, "quickfix", [Diagnostic(finding)], isPreferred, edit);
+        }
     }
 }

@@ -105,19 +105,6 @@ internal static class Ranges
         return new Range(new Position(line, column), new Position(line, column + span.Length));
     }
 
-    private static TextEdit ToEdit(Fix fix) =>
+    public static TextEdit ToEdit(Fix fix) =>
         new(ToRange(fix.Span) with { End = new Position(fix.End.Line - 1, fix.End.Column - 1) }, fix.Text);
-
-    /// <summary>Groups edits by file.</summary>
-    public static WorkspaceEdit Edit(OpenFile file, IEnumerable<(SourceSpan Span, string Text)> edits) =>
-        new(
-            edits
-                .Where(e => e.Span.Exists)
-                .GroupBy(e => file.UriOf(e.Span.Source!), StringComparer.Ordinal)
-                .ToDictionary(
-                    g => g.Key,
-                    g => g.Select(e => ToEdit(new Fix(e.Span, e.Text))).ToList(),
-                    StringComparer.Ordinal
-                )
-        );
 }

@@ -5,30 +5,21 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal sealed class GitLabFormat : IFindingsFormat
 {
-    public void Write(IReadOnlyList<Compilation> compilations, TextWriter output) => JsonText.Write(output, json =>
-        {
-            json.WriteStartArray();
-            foreach (var tracked in Fingerprints.Track(compilations))
-                Write(tracked, json);
-            json.WriteEndArray();
-        });
+    public void Write(IReadOnlyList<Compilation> compilations, TextWriter output) => JsonText.Write(output, JsonText.List(Fingerprints.Track(compilations).Select(Describe)));
 
-    private static void Write(TrackedFinding tracked, Utf8JsonWriter json)
-    {
-        var finding = tracked.Finding;
-        json.WriteStartObject();
-        json.WriteString("description", FindingText.WithHelp(finding, "; "));
-        json.WriteString("check_name", finding.Rule);
-        json.WriteString("fingerprint", tracked.Fingerprint);
-        json.WriteString("severity", Degree(finding.Severity));
-        json.WriteStartObject("location");
-        json.WriteString("path", tracked.Path);
-        json.WriteStartObject("lines");
-        json.WriteNumber("begin", Region.FromSpan(finding.Span).Line);
-        json.WriteEndObject();
-        json.WriteEndObject();
-        json.WriteEndObject();
-    }
+    private static JsonObject Describe(TrackedFinding tracked) =>
+        new()
+        {
+            ["description"] = FindingText.WithHelp(tracked.Finding, "; "),
+            ["check_name"] = tracked.Finding.Rule,
+            ["fingerprint"] = tracked.Fingerprint,
+            ["severity"] = Degree(tracked.Finding.Severity),
+            ["location"] = new JsonObject
+            {
+                ["path"] = tracked.Path,
+                ["lines"] = new JsonObject { ["begin"] = Region.FromSpan(tracked.Finding.Span).Line },
+            },
+        };
 
     private static string Degree(Severity severity) =>
         severity switch

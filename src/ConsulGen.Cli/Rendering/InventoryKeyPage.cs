@@ -70,10 +70,5 @@ internal static class InventoryKeyPage
                 );
     }
 
-    private static string Read(string name)
-    {
-        using var stream = typeof(InventoryKeyPage).Assembly.GetManifestResourceStream($"{Prefix}{name}.yml");
-        using var reader = new StreamReader(stream ?? throw new InvalidOperationException(name));
-        return reader.ReadToEnd();
-    }
+    private static string Read(string name) => Resources.Text($"{Prefix}{name}.yml", typeof(InventoryKeyPage).Assembly);
 }

@@ -1,4 +1,5 @@
 using System.Xml;
+using System.Xml.Linq;
 
 namespace ConsulGen.Cli;
 
@@ -22,67 +23,47 @@ internal sealed class JUnitFormat : IFindingsFormat
     {
         using var buffer = new MemoryStream();
         using (var xml = XmlWriter.Create(buffer, Settings))
-        {
-            xml.WriteStartDocument();
-            xml.WriteStartElement("testsuites");
-            foreach (var compilation in compilations)
-                Write(compilation, xml);
-            xml.WriteEndElement();
-        }
+            new XElement("testsuites", compilations.Select(CreateSuite)).Save(xml);
 
         output.Write(Encoding.UTF8.GetString(buffer.GetBuffer(), 0, (int)buffer.Length));
         output.Write('\n');
     }
 
-    private void Write(Compilation compilation, XmlWriter xml)
+    private XElement CreateSuite(Compilation compilation)
     {
         var path = ReportPath.Find(compilation);
-        xml.WriteStartElement("testsuite");
-        Attribute("name", compilation.Topology?.Name ?? path, xml);
-        Attribute("tests", Number(Math.Max(1, compilation.Findings.Length)), xml);
-        Attribute("failures", Number(compilation.Findings.Count(IsFailure)), xml);
-        Attribute("errors", "0", xml);
-        Attribute("skipped", "0", xml);
-        Attribute("time", "0", xml);
-        if (compilation.Findings.IsEmpty)
-            WriteCase(path, "no findings", xml);
+        var suite = new XElement(
+            "testsuite",
+            Attribute("name", compilation.Topology?.Name ?? path),
+            new XAttribute("tests", Math.Max(1, compilation.Findings.Length)),
+            new XAttribute("failures", compilation.Findings.Count(IsFailure)),
+            new XAttribute("errors", 0),
+            new XAttribute("skipped", 0),
+            new XAttribute("time", 0),
+            compilation.Findings.IsEmpty ? CreateCase(path, "no findings", null) : null
+        );
         var source = new MaskedSource(compilation);
         var names = new Dictionary<(string Path, string Name), int>();
         foreach (var finding in compilation.Findings)
         {
             var key = (Path: ReportPath.Find(finding.Span, compilation), Name: Name(finding));
             var number = names[key] = names.GetValueOrDefault(key) + 1;
-            WriteCase(key.Path, number == 1 ? key.Name : $"{key.Name} ({Number(number)})", xml, () =>
-                WriteOutcome(finding, source, xml)
-            );
+            var name = number == 1 ? key.Name : $"{key.Name} ({number})";
+            suite.Add(CreateCase(key.Path, name, CreateOutcome(finding, source)));
         }
-
-        xml.WriteEndElement();
+        return suite;
     }
 
-    private static void WriteCase(string path, string name, XmlWriter xml, Action? outcome = null)
-    {
-        xml.WriteStartElement("testcase");
-        Attribute("classname", path, xml);
-        Attribute("name", name, xml);
-        Attribute("time", "0", xml);
-        outcome?.Invoke();
-        xml.WriteEndElement();
-    }
+    private static XElement CreateCase(string path, string name, XElement? outcome) =>
+        new("testcase", Attribute("classname", path), Attribute("name", name), new XAttribute("time", 0), outcome);
 
-    private void WriteOutcome(Finding finding, MaskedSource source, XmlWriter xml)
+    private XElement CreateOutcome(Finding finding, MaskedSource source)
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture) { NewLine = "\n" };
         _text.Write(finding, source, text);
-        xml.WriteStartElement(IsFailure(finding) ? "failure" : "system-out");
-        if (IsFailure(finding))
-        {
-            Attribute("message", finding.Message, xml);
-            Attribute("type", finding.Rule, xml);
-        }
-
-        xml.WriteString(text.ToString());
-        xml.WriteEndElement();
+        return IsFailure(finding)
+            ? new("failure", Attribute("message", finding.Message), Attribute("type", finding.Rule), text.ToString())
+            : new("system-out", text.ToString());
     }
 
     private static bool IsFailure(Finding finding) => finding.Severity == Severity.Error;
@@ -92,9 +73,6 @@ internal sealed class JUnitFormat : IFindingsFormat
             ? FormattableString.Invariant($"{finding.Rule} at {finding.Span.Line}:{finding.Span.Column}")
             : finding.Rule;
 
-    private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
-
     /// <summary>XML can't represent most control characters, so they are replaced.</summary>
-    private static void Attribute(string name, string text, XmlWriter xml) =>
-        xml.WriteAttributeString(name, SafeText.Sanitize(text));
+    private static XAttribute Attribute(string name, string text) => new(name, SafeText.Sanitize(text));
 }

@@ -1,3 +1,5 @@
+using static ConsulGen.Presentation.JsonText;
+
 namespace ConsulGen.Cli;
 
 /// <summary>SARIF 2.1.0 for GitHub's code scanning: one run with the findings, and the pages of their rules.</summary>
@@ -10,56 +12,37 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
         var shown =
             all.Count <= maxResults ? all : [.. all.OrderByDescending(r => r.Finding.Severity).Take(maxResults)];
         ImmutableArray<string> rules = [.. shown.Select(r => r.Finding.Rule).Distinct().Order(StringComparer.Ordinal)];
-        JsonText.Write(output, json =>
+        var driver = new JsonObject
         {
-            json.WriteStartObject();
-            json.WriteString("$schema", "https://json.schemastore.org/sarif-2.1.0.json");
-            json.WriteString("version", "2.1.0");
-            json.WriteStartArray("runs");
-            json.WriteStartObject();
-            WriteTool(rules, json);
-            if (shown.Count < all.Count)
-                WriteCut(shown.Count, all.Count, json);
-            json.WriteString("columnKind", "utf16CodeUnits");
-            json.WriteStartArray("results");
-            foreach (var result in shown)
-                WriteResult(result, rules, json);
-            json.WriteEndArray();
-            json.WriteEndObject();
-            json.WriteEndArray();
-            json.WriteEndObject();
-        });
+            ["name"] = "consulgen",
+            ["version"] = ProgramVersion.Number,
+            ["rules"] = List(rules.Select(rule => Describe(RuleCatalog.All[rule]))),
+        };
+        var run = new JsonObject { ["tool"] = new JsonObject { ["driver"] = driver } };
+        if (shown.Count < all.Count)
+            run["invocations"] = List(DescribeCut(shown.Count, all.Count));
+        run["columnKind"] = "utf16CodeUnits";
+        run["results"] = List(shown.Select(result => Describe(result, rules)));
+        var report = new JsonObject
+        {
+            ["$schema"] = "https://json.schemastore.org/sarif-2.1.0.json",
+            ["version"] = "2.1.0",
+            ["runs"] = List(run),
+        };
+        JsonText.Write(output, report);
     }
 
-    private static void WriteTool(ImmutableArray<string> rules, Utf8JsonWriter json)
-    {
-        json.WriteStartObject("tool");
-        json.WriteStartObject("driver");
-        json.WriteString("name", "consulgen");
-        json.WriteString("version", ProgramVersion.Number);
-        json.WriteStartArray("rules");
-        foreach (var rule in rules)
-            WriteRule(RuleCatalog.All[rule], json);
-        json.WriteEndArray();
-        json.WriteEndObject();
-        json.WriteEndObject();
-    }
-
-    private static void WriteRule(RuleDescriptor rule, Utf8JsonWriter json)
+    private static JsonObject Describe(RuleDescriptor rule)
     {
         var page = RuleCatalog.Page(rule.Name) ?? rule.Title;
-        json.WriteStartObject();
-        json.WriteString("id", rule.Name);
-        WriteText("shortDescription", rule.Title, json);
-        WriteText("fullDescription", Summary(page) ?? rule.Title, json);
-        json.WriteStartObject("help");
-        json.WriteString("text", page);
-        json.WriteString("markdown", page);
-        json.WriteEndObject();
-        json.WriteStartObject("defaultConfiguration");
-        json.WriteString("level", Level(rule.Severity));
-        json.WriteEndObject();
-        json.WriteEndObject();
+        return new JsonObject
+        {
+            ["id"] = rule.Name,
+            ["shortDescription"] = Text(rule.Title),
+            ["fullDescription"] = Text(Summary(page) ?? rule.Title),
+            ["help"] = new JsonObject { ["text"] = page, ["markdown"] = page },
+            ["defaultConfiguration"] = new JsonObject { ["level"] = Level(rule.Severity) },
+        };
     }
 
     /// <summary>The text under "What it checks".</summary>
@@ -70,98 +53,59 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
         return start < 0 ? null : page[(start + heading.Length)..].Split("\n## ", 2)[0].Trim();
     }
 
-    private static void WriteCut(int shown, int all, Utf8JsonWriter json)
+    private static JsonObject DescribeCut(int shown, int all)
     {
-        json.WriteStartArray("invocations");
-        json.WriteStartObject();
-        json.WriteBoolean("executionSuccessful", true);
-        json.WriteStartArray("toolExecutionNotifications");
-        json.WriteStartObject();
-        json.WriteString("level", "warning");
-        WriteText(
-            "message",
-            FormattableString.Invariant($"Only the {shown} most severe of {all} findings, which is GitHub's limit."),
-            json
-        );
-        json.WriteEndObject();
-        json.WriteEndArray();
-        json.WriteEndObject();
-        json.WriteEndArray();
+        var message = Text($"Only the {shown} most severe of {all} findings, which is GitHub's limit.");
+        return new JsonObject
+        {
+            ["executionSuccessful"] = true,
+            ["toolExecutionNotifications"] = List(new JsonObject { ["level"] = "warning", ["message"] = message }),
+        };
     }
 
-    private static void WriteResult(TrackedFinding result, ImmutableArray<string> rules, Utf8JsonWriter json)
+    private static JsonObject Describe(TrackedFinding tracked, ImmutableArray<string> rules)
     {
-        var finding = result.Finding;
-        json.WriteStartObject();
-        json.WriteString("ruleId", finding.Rule);
-        json.WriteNumber("ruleIndex", rules.BinarySearch(finding.Rule, StringComparer.Ordinal));
-        json.WriteString("level", Level(finding.Severity));
-        WriteText("message", FindingText.WithHelp(finding, "\n"), json);
-        WriteLocation(result, json);
-        json.WriteStartObject("partialFingerprints");
-        json.WriteString("primaryLocationLineHash", result.Fingerprint);
-        json.WriteEndObject();
+        var (finding, region) = (tracked.Finding, Region.FromSpan(tracked.Finding.Span));
+        var result = new JsonObject
+        {
+            ["ruleId"] = finding.Rule,
+            ["ruleIndex"] = rules.BinarySearch(finding.Rule, StringComparer.Ordinal),
+            ["level"] = Level(finding.Severity),
+            ["message"] = Text(FindingText.WithHelp(finding, "\n")),
+            ["locations"] = List(
+                new JsonObject { ["physicalLocation"] = InFile(tracked, "region", Describe(region, region.Line)) }
+            ),
+            ["partialFingerprints"] = new JsonObject { ["primaryLocationLineHash"] = tracked.Fingerprint },
+        };
         if (finding.Fix is { } fix)
-            WriteFix(fix, result, json);
-        json.WriteEndObject();
+            result["fixes"] = List(Describe(fix, tracked));
+        return result;
     }
 
-    private static void WriteFix(Fix fix, TrackedFinding result, Utf8JsonWriter json)
+    private static JsonObject Describe(Fix fix, TrackedFinding tracked)
     {
-        json.WriteStartArray("fixes");
-        json.WriteStartObject();
-        WriteText("description", SafeText.Sanitize(result.Finding.Help ?? result.Finding.Message), json);
-        json.WriteStartArray("artifactChanges");
-        json.WriteStartObject();
-        WriteArtifact(result.Path, json);
-        json.WriteStartArray("replacements");
-        json.WriteStartObject();
-        WriteRegion("deletedRegion", new Region(fix.Span.Line, fix.Span.Column, fix.End.Column), fix.End.Line, json);
-        WriteText("insertedContent", fix.Text, json);
-        json.WriteEndObject();
-        json.WriteEndArray();
-        json.WriteEndObject();
-        json.WriteEndArray();
-        json.WriteEndObject();
-        json.WriteEndArray();
+        var deleted = Describe(new Region(fix.Span.Line, fix.Span.Column, fix.End.Column), fix.End.Line);
+        var replacement = new JsonObject { ["deletedRegion"] = deleted, ["insertedContent"] = Text(fix.Text) };
+        return new JsonObject
+        {
+            ["description"] = Text(SafeText.Sanitize(tracked.Finding.Help ?? tracked.Finding.Message)),
+            ["artifactChanges"] = List(InFile(tracked, "replacements", List(replacement))),
+        };
     }
 
-    private static void WriteLocation(TrackedFinding result, Utf8JsonWriter json)
-    {
-        json.WriteStartArray("locations");
-        json.WriteStartObject();
-        json.WriteStartObject("physicalLocation");
-        WriteArtifact(result.Path, json);
-        var region = Region.FromSpan(result.Finding.Span);
-        WriteRegion("region", region, region.Line, json);
-        json.WriteEndObject();
-        json.WriteEndObject();
-        json.WriteEndArray();
-    }
+    private static JsonObject InFile(TrackedFinding tracked, string key, JsonNode value) =>
+        new() { ["artifactLocation"] = new JsonObject { ["uri"] = ReportPath.Uri(tracked.Path) }, [key] = value };
 
-    private static void WriteArtifact(string path, Utf8JsonWriter json)
-    {
-        json.WriteStartObject("artifactLocation");
-        json.WriteString("uri", ReportPath.Uri(path));
-        json.WriteEndObject();
-    }
+    private static JsonObject Describe(Region region, int endLine) =>
+        new()
+        {
+            ["startLine"] = region.Line,
+            ["startColumn"] = region.Column,
+            ["endLine"] = endLine,
+            ["endColumn"] = region.EndColumn,
+        };
 
-    private static void WriteRegion(string name, Region region, int endLine, Utf8JsonWriter json)
-    {
-        json.WriteStartObject(name);
-        json.WriteNumber("startLine", region.Line);
-        json.WriteNumber("startColumn", region.Column);
-        json.WriteNumber("endLine", endLine);
-        json.WriteNumber("endColumn", region.EndColumn);
-        json.WriteEndObject();
-    }
-
-    private static void WriteText(string name, string text, Utf8JsonWriter json)
-    {
-        json.WriteStartObject(name);
-        json.WriteString("text", text);
-        json.WriteEndObject();
-    }
+    private static JsonObject Text(string text) => new() { ["text"] = text };
 
     private static string Level(Severity severity) =>
         severity == Severity.Info ? "note" : FindingText.Describe(severity);

@@ -59,7 +59,7 @@ public static class NamePatterns
         && path.Split('/').All(part => part is not ("." or "..") && part.Length <= MaxFileNameLength);
 
     /// <summary>Git can't check out such a file on Windows.</summary>
-    private static bool IsWindowsDevice(string name)
+    internal static bool IsWindowsDevice(string name)
     {
         var dot = name.IndexOf('.', StringComparison.Ordinal);
         var length = dot < 0 ? name.Length : dot;

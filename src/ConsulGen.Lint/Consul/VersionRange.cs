@@ -4,20 +4,8 @@ namespace ConsulGen.Lint;
 public sealed record VersionRange(Agent Oldest, Agent Newest)
 {
     /// <summary>Null if there are no agents.</summary>
-    public static VersionRange? FromAgents(IEnumerable<Agent> agents)
-    {
-        Agent? oldest = null,
-            newest = null;
-        foreach (var agent in agents)
-        {
-            if (oldest is null || agent.Version < oldest.Version)
-                oldest = agent;
-            if (newest is null || agent.Version > newest.Version)
-                newest = agent;
-        }
-
-        return oldest is null || newest is null ? null : new VersionRange(oldest, newest);
-    }
+    public static VersionRange? FromAgents(IEnumerable<Agent> agents) =>
+        agents.MinBy(a => a.Version) is { } oldest ? new VersionRange(oldest, agents.MaxBy(a => a.Version)!) : null;
 
     /// <summary>The number of minor releases between them.</summary>
     public int MinorsAhead => UpgradePath.MinorsAhead(Newest.Version, Oldest.Version);

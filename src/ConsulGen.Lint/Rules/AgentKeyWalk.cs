@@ -42,7 +42,7 @@ public static class AgentKeyWalk
     /// <param name="visit">Returns whether to visit the keys below this one.</param>
     public static void WalkDeclared(IEnumerable<Agent> agents, Func<Visit, bool> visit)
     {
-        var walked = new HashSet<(MapValue, ConsulVersion)>(new ByReference());
+        var walked = new HashSet<(MapValue, ConsulVersion)>();
         Agent? last = null;
         foreach (var agent in agents)
         {
@@ -167,14 +167,5 @@ public static class AgentKeyWalk
                         Walk(inner, prefix, version, visit, i < others.Length ? others[i] as MapValue : null);
                 break;
         }
-    }
-
-    private sealed class ByReference : IEqualityComparer<(MapValue Map, ConsulVersion Version)>
-    {
-        public bool Equals((MapValue Map, ConsulVersion Version) x, (MapValue Map, ConsulVersion Version) y) =>
-            ReferenceEquals(x.Map, y.Map) && x.Version == y.Version;
-
-        public int GetHashCode((MapValue Map, ConsulVersion Version) item) =>
-            HashCode.Combine(System.Runtime.CompilerServices.RuntimeHelpers.GetHashCode(item.Map), item.Version);
     }
 }

@@ -248,13 +248,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
     }
 
     /// <summary>Paths can be equal, because a key can contain a dot. The first one counts.</summary>
-    private static Dictionary<string, Value?> ByPath(IEnumerable<(string Path, Value? Value)> values)
-    {
-        var known = new Dictionary<string, Value?>(StringComparer.Ordinal);
-        foreach (var (path, value) in values)
-            known.TryAdd(path, value);
-        return known;
-    }
+    private static Dictionary<string, Value?> ByPath(IEnumerable<(string Path, Value? Value)> values) =>
+        values.DistinctBy(v => v.Path).ToDictionary(StringComparer.Ordinal);
 
     private MapValue InstallationOf(Agent agent) => _installations.GetOrAdd(agent.Install, Installation);
 

@@ -18,13 +18,6 @@ public sealed record Failure(string Kind, ImmutableArray<string> Names)
         return names.Length == 0 ? null : new Failure(parts[0], [.. names]);
     }
 
-    /// <summary>The names that don't exist in the topology.</summary>
-    public IEnumerable<string> Unknown(Topology topology)
-    {
-        var known = KnownNames(topology).ToHashSet(StringComparer.Ordinal);
-        return Names.Where(n => !known.Contains(n));
-    }
-
     public IEnumerable<string> KnownNames(Topology topology) =>
         Kind switch
         {

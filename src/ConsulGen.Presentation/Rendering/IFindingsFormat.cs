@@ -8,13 +8,7 @@ public interface IFindingsFormat
 
 public static class FindingText
 {
-    public static string Describe(Severity severity) =>
-        severity switch
-        {
-            Severity.Error => "error",
-            Severity.Warning => "warning",
-            _ => "info",
-        };
+    public static string Describe(Severity severity) => severity.ToString().ToLowerInvariant();
 
     /// <summary>The message and its help, for formats that have only one field for both.</summary>
     public static string WithHelp(Finding finding, string separator) =>

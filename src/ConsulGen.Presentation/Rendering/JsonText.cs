@@ -22,6 +22,12 @@ public static class JsonText
         output.Write('\n');
     }
 
+    public static void Write(TextWriter output, JsonNode document) => Write(output, json => document.WriteTo(json));
+
+    public static JsonArray List(params IEnumerable<JsonNode> items) => new([.. items]);
+
+    public static JsonArray List(IEnumerable<string> texts) => List(texts.Select(text => (JsonNode)text));
+
     /// <summary>Call it after each item of a long list, so that the whole document is never in memory.</summary>
     public static void WriteFinishedPiece(this Utf8JsonWriter json)
     {

@@ -1,3 +1,5 @@
+using static ConsulGen.Presentation.JsonText;
+
 namespace ConsulGen.Presentation;
 
 /// <summary>
@@ -77,8 +79,4 @@ public static class PlanJson
             ["voters"] = stage.Voters,
             ["stops_writes"] = stage.StopsWrites,
         };
-
-    private static JsonArray List(IEnumerable<JsonNode> items) => new([.. items]);
-
-    private static JsonArray List(IEnumerable<string> texts) => List(texts.Select(text => (JsonNode)text));
 }

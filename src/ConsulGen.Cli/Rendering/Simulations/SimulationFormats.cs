@@ -21,13 +21,8 @@ internal sealed class SimulationTextFormat : ISimulationFormat
                 output.WriteLine(FormattableString.Invariant($"  failed clients: {outcome.LostClients}"));
             foreach (var service in outcome.Services)
                 output.WriteLine(
-                    service.IsLost
-                        ? FormattableString.Invariant(
-                            $"  service {service.Name}: unavailable, 0 of {service.All} instances left"
-                        )
-                        : FormattableString.Invariant(
-                            $"  service {service.Name}: {service.Left} of {service.All} instances left"
-                        )
+                    $"  service {service.Name}: {(service.IsLost ? "unavailable, " : "")}{service.Left} of "
+                        + $"{service.All} instances left"
                 );
             foreach (var listener in outcome.LostListeners)
                 output.WriteLine($"  load balancer {listener}: unavailable");
@@ -91,63 +86,42 @@ internal sealed class SimulationTextFormat : ISimulationFormat
 /// <summary>JSON: <c>{ "datacenters": [ … ] }</c>. Later versions only add properties.</summary>
 internal sealed class SimulationJsonFormat : ISimulationFormat
 {
-    public void Write(ImmutableArray<FailureOutcome> outcomes, TextWriter output) => Write(output, json =>
+    public void Write(ImmutableArray<FailureOutcome> outcomes, TextWriter output) =>
+        JsonText.Write(output, new JsonObject { ["datacenters"] = JsonText.List(outcomes.Select(Describe)) });
+
+    public void Write(ImmutableArray<SmallestFailures> failures, TextWriter output) =>
+        JsonText.Write(output, new JsonObject { ["datacenters"] = JsonText.List(failures.Select(Describe)) });
+
+    private static JsonObject Describe(FailureOutcome outcome) =>
+        new()
         {
-            foreach (var outcome in outcomes)
-            {
-                json.WriteStartObject();
-                json.WriteString("name", outcome.Datacenter);
-                json.WriteBoolean("gone", outcome.IsGone);
-                json.WriteBoolean("has_quorum", outcome.Servers.HasQuorum);
-                json.WriteNumber("servers", outcome.Servers.Voters);
-                json.WriteNumber("running_servers", outcome.Servers.RunningVoters);
-                json.WriteNumber("quorum", outcome.Servers.Quorum);
-                json.WriteNumber("lost_clients", outcome.LostClients);
-                WriteStrings(json, "lost_servers", outcome.LostServers);
-                json.WriteStartArray("services");
-                foreach (var service in outcome.Services)
-                {
-                    json.WriteStartObject();
-                    json.WriteString("name", service.Name);
-                    json.WriteNumber("instances", service.All);
-                    json.WriteNumber("left", service.Left);
-                    json.WriteEndObject();
-                }
+            ["name"] = outcome.Datacenter,
+            ["gone"] = outcome.IsGone,
+            ["has_quorum"] = outcome.Servers.HasQuorum,
+            ["servers"] = outcome.Servers.Voters,
+            ["running_servers"] = outcome.Servers.RunningVoters,
+            ["quorum"] = outcome.Servers.Quorum,
+            ["lost_clients"] = outcome.LostClients,
+            ["lost_servers"] = JsonText.List(outcome.LostServers),
+            ["services"] = JsonText.List(outcome.Services.Select(Describe)),
+            ["lost_listeners"] = JsonText.List(outcome.LostListeners),
+        };
 
-                json.WriteEndArray();
-                WriteStrings(json, "lost_listeners", outcome.LostListeners);
-                json.WriteEndObject();
-            }
-        });
-
-    public void Write(ImmutableArray<SmallestFailures> failures, TextWriter output) => Write(output, json =>
+    private static JsonObject Describe(ServiceOutcome service) =>
+        new()
         {
-            foreach (var failure in failures)
-            {
-                json.WriteStartObject();
-                json.WriteString("name", failure.Datacenter);
-                json.WriteNumber("servers_that_stop_it", failure.Servers);
-                WriteStrings(json, "zones_that_stop_it", failure.Zones);
-                WriteStrings(json, "machines_that_stop_it", failure.Machines);
-                WriteStrings(json, "services_with_one_instance", failure.SingleInstances);
-                json.WriteEndObject();
-            }
-        });
+            ["name"] = service.Name,
+            ["instances"] = service.All,
+            ["left"] = service.Left,
+        };
 
-    private static void Write(TextWriter output, Action<Utf8JsonWriter> datacenters) => JsonText.Write(output, json =>
+    private static JsonObject Describe(SmallestFailures failure) =>
+        new()
         {
-            json.WriteStartObject();
-            json.WriteStartArray("datacenters");
-            datacenters(json);
-            json.WriteEndArray();
-            json.WriteEndObject();
-        });
-
-    private static void WriteStrings(Utf8JsonWriter json, string name, ImmutableArray<string> texts)
-    {
-        json.WriteStartArray(name);
-        foreach (var text in texts)
-            json.WriteStringValue(text);
-        json.WriteEndArray();
-    }
+            ["name"] = failure.Datacenter,
+            ["servers_that_stop_it"] = failure.Servers,
+            ["zones_that_stop_it"] = JsonText.List(failure.Zones),
+            ["machines_that_stop_it"] = JsonText.List(failure.Machines),
+            ["services_with_one_instance"] = JsonText.List(failure.SingleInstances),
+        };
 }

@@ -20,6 +20,7 @@ internal sealed class SystemdModel(Agent agent)
 {
     private const string Run = "/run/";
     private const string TmpDir = "TMPDIR=";
+    private const long StandardFileLimit = 65536;
 
     private static readonly string[] Temporary = ["/tmp", "/var/tmp"];
     private static readonly string[] Homes = ["/home", "/root", "/run/user"];
@@ -45,7 +46,9 @@ internal sealed class SystemdModel(Agent agent)
 
     public string StopSeconds { get; } = ServiceTimes.Stop;
 
-    public string FileLimit => Core.FileLimit.Derived(agent);
+    /// <summary>The limit of open files, which is at least what the agent's settings need.</summary>
+    public string FileLimit =>
+        Math.Max(StandardFileLimit, RequiredFileLimit.ForAgent(agent)).ToString(CultureInfo.InvariantCulture);
 
     /// <summary>
     /// systemd doesn't start the agent if one of these is missing. The agent creates those below /tmp, which is empty

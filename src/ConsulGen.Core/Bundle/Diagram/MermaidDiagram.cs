@@ -64,7 +64,7 @@ public static class MermaidDiagram
         chart.Node(node.Id, shape, kind, node.Lines.Prepend(node.Title));
     }
 
-    private static (MermaidShape Shape, string Class) NodeStyle(NodeKind kind) =>
+    internal static (MermaidShape Shape, string Class) NodeStyle(NodeKind kind) =>
         kind switch
         {
             NodeKind.Server => (MermaidShape.Rectangle, "server"),

@@ -3,8 +3,8 @@ namespace ConsulGen.Core;
 /// <summary>Comments with <c>#</c>, which all formats except JSON use.</summary>
 internal static class Comments
 {
-    /// <summary>Writes each line of the text as a comment. No text can end a comment early.</summary>
-    public static void Write(StringBuilder text, string? comment, int indent = 0)
+    /// <summary>Starts a file with a comment and an empty line. No text can end the comment early.</summary>
+    public static void WriteHeader(StringBuilder text, string? comment)
     {
         if (string.IsNullOrEmpty(comment))
             return;
@@ -14,15 +14,7 @@ internal static class Comments
                 nameof(comment)
             );
         foreach (var line in comment.TrimEnd('\n').Split('\n'))
-            text.Append(' ', indent).Line(line.Length == 0 ? "#" : $"# {line}");
-    }
-
-    /// <summary>Writes a comment at the start of a file, followed by an empty line.</summary>
-    public static void WriteHeader(StringBuilder text, string? comment)
-    {
-        if (string.IsNullOrEmpty(comment))
-            return;
-        Write(text, comment);
+            text.Line(line.Length == 0 ? "#" : $"# {line}");
         text.Line();
     }
 }

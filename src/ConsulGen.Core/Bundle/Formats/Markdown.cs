@@ -8,12 +8,9 @@ public static class Markdown
     public static string Code(string text)
     {
         // Markdown has no empty code spans.
-        var code = text.Length == 0 ? " " : string.Create(text.Length, text, static (to, from) =>
-                {
-                    for (var i = 0; i < to.Length; i++)
-                        to[i] = char.IsControl(from[i]) ? ' ' : from[i];
-                });
-        var fence = new string('`', LongestRun(code) + 1);
+        var code = text.Length == 0 ? " " : string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c));
+        var longestRun = Regex.Matches(code, "`+").Select(run => run.Length).DefaultIfEmpty().Max();
+        var fence = new string('`', longestRun + 1);
 
         // Markdown removes a space from both ends if both have one and there is other text.
         var losesBlanks = code[0] == ' ' && code[^1] == ' ' && code.AsSpan().ContainsAnyExcept(' ');
@@ -44,17 +41,4 @@ public static class Markdown
 
     /// <summary>A code span in a table cell, where a pipe must be escaped even in code.</summary>
     public static string TableCell(string text) => Code(text).Replace("|", "\\|", StringComparison.Ordinal);
-
-    private static int LongestRun(string code)
-    {
-        int longest = 0,
-            run = 0;
-        foreach (var c in code)
-        {
-            run = c == '`' ? run + 1 : 0;
-            longest = Math.Max(longest, run);
-        }
-
-        return longest;
-    }
 }

@@ -50,28 +50,8 @@ public static class Slug
         // Windows removes a dot at the end, and treats device names with any extension as the device.
         if (name.EndsWith('.'))
             name = name.TrimEnd('.') + "-";
-        return IsDevice(name) ? name.Replace('.', '-') + "-" : name;
+        return NamePatterns.IsWindowsDevice(name) ? name.Replace('.', '-') + "-" : name;
     }
-
-    private static bool IsDevice(string name)
-    {
-        var stem = name.AsSpan();
-        if (stem.IndexOf('.') is >= 0 and var dot)
-            stem = stem[..dot];
-        return stem.Length switch
-        {
-            3 => EqualsIgnoreCase(stem, "con")
-                || EqualsIgnoreCase(stem, "prn")
-                || EqualsIgnoreCase(stem, "aux")
-                || EqualsIgnoreCase(stem, "nul"),
-            4 => char.IsAsciiDigit(stem[3])
-                && (EqualsIgnoreCase(stem[..3], "com") || EqualsIgnoreCase(stem[..3], "lpt")),
-            _ => false,
-        };
-    }
-
-    private static bool EqualsIgnoreCase(ReadOnlySpan<char> text, string name) =>
-        text.Equals(name, StringComparison.OrdinalIgnoreCase);
 
     private static bool HasHashSuffix(string name)
     {

@@ -116,6 +116,10 @@ public readonly struct AclSettings(Agent agent)
     public static ImmutableArray<string> OldTokensToCreate { get; } =
     ["acl_agent_token", "acl_replication_token", "acl_token"];
 
+    /// <summary>The keys of <see cref="FirstToken"/>, newest first.</summary>
+    public static ImmutableArray<string> FirstTokenKeys { get; } =
+    ["acl.tokens.initial_management", "acl.tokens.master", "acl_master_token"];
+
     private bool IsSwitchedOn(bool? enabled, bool byOlderKey) =>
         (enabled ?? byOlderKey) || (byOlderKey && agent.Version.Has(Feature.OldAclKeysSwitchOn));
 

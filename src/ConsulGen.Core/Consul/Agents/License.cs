@@ -17,10 +17,8 @@ internal static class License
         );
 
     private static bool IsIn(Value? environment) =>
-        environment switch
-        {
-            ScalarValue words => words.Text.Contains("CONSUL_LICENSE", StringComparison.Ordinal),
-            ListValue list => list.Items.Any(IsIn),
-            _ => environment is not null,
-        };
+        environment is not null
+        && environment.Leaves().Any(value =>
+            value is not ScalarValue words || words.Text.Contains("CONSUL_LICENSE", StringComparison.Ordinal)
+        );
 }

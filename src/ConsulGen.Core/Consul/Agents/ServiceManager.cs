@@ -47,10 +47,5 @@ public readonly record struct StopBehavior(bool Leaves, string Setting, Value? V
     }
 
     private static bool IsLeave(Value command) =>
-        command switch
-        {
-            ScalarValue text => text.Text.Contains("consul leave", StringComparison.Ordinal),
-            ListValue list => list.Items.Any(IsLeave),
-            _ => false,
-        };
+        command.Texts().Any(text => text.Contains("consul leave", StringComparison.Ordinal));
 }

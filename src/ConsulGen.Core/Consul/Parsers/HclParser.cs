@@ -47,14 +47,15 @@ internal sealed class HclParser
         return map.Build(span);
     }
 
-    private Entry Entry(HclTokenKind end)
+    /// <param name="isLabel">Whether the key follows another one, so that it can't have a value after <c>=</c>.</param>
+    private Entry Entry(HclTokenKind end, bool isLabel = false)
     {
         if (++_count > ReadLimits.Values)
             throw SyntaxError("It has too many keys.", "Split it into several files.");
         var (key, span) = Key(end);
         switch (_token.Kind)
         {
-            case HclTokenKind.Assign:
+            case HclTokenKind.Assign when !isLabel:
                 Take();
                 return new Entry(key, span, Value());
             case HclTokenKind.OpenBrace:
@@ -62,30 +63,17 @@ internal sealed class HclParser
             case HclTokenKind.Identifier or HclTokenKind.Text:
                 // A label becomes a map around the block.
                 EnterNesting();
-                var inner = Labelled(end);
+                var inner = Entry(end, isLabel: true);
                 _depth--;
                 return new Entry(key, span, MapValue.Sorted([inner], new Origin(inner.KeySpan, "")));
+            case var _ when isLabel:
+                throw SyntaxError("Expected a block after the label.", "Add `{` here.");
             default:
                 throw SyntaxError(
                     $"The key `{TruncatedText.Truncate(key)}` has no value.",
                     "Add `=` and a value, or a block."
                 );
         }
-    }
-
-    private Entry Labelled(HclTokenKind end)
-    {
-        if (++_count > ReadLimits.Values)
-            throw SyntaxError("It has too many keys.", "Split it into several files.");
-        var (key, span) = Key(end);
-        if (_token.Kind == HclTokenKind.OpenBrace)
-            return new Entry(key, span, Map());
-        if (_token.Kind is not (HclTokenKind.Identifier or HclTokenKind.Text))
-            throw SyntaxError("Expected a block after the label.", "Add `{` here.");
-        EnterNesting();
-        var inner = Labelled(end);
-        _depth--;
-        return new Entry(key, span, MapValue.Sorted([inner], new Origin(inner.KeySpan, "")));
     }
 
     private (string Key, SourceSpan Span) Key(HclTokenKind end)

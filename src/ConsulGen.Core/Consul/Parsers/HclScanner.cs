@@ -304,18 +304,14 @@ internal static class HclLiterals
     private static int Escape(ReadOnlySpan<char> text, int at, StringBuilder result)
     {
         var c = text.Length > 1 ? text[1] : '\0';
-        if (
-            c is 'x' or 'u' or 'U'
-            && Code(
-                text,
-                2,
-                c == 'x' ? 2
-                    : c == 'u' ? 4
-                    : 8,
-                NumberStyles.AllowHexSpecifier
-            )
-                is { } code
-        )
+        var digits = c switch
+        {
+            'x' => 2,
+            'u' => 4,
+            'U' => 8,
+            _ => 0,
+        };
+        if (ReadHex(text, digits) is { } code)
         {
             // A single surrogate is invalid, but two in a row are a character.
             if (code <= char.MaxValue)
@@ -324,9 +320,7 @@ internal static class HclLiterals
                 result.Append(new Rune(code).ToString());
             else
                 throw Wrong();
-            return c == 'x' ? 4
-                : c == 'u' ? 6
-                : 10;
+            return 2 + digits;
         }
 
         if (
@@ -358,10 +352,11 @@ internal static class HclLiterals
         SyntaxException Wrong() => new(at, 2, "This escape sequence is unknown.", "Write a backslash as `\\\\`.");
     }
 
-    private static int? Code(ReadOnlySpan<char> text, int from, int length, NumberStyles style) =>
-        text.Length >= from + length
-        && int.TryParse(text.Slice(from, length), style, CultureInfo.InvariantCulture, out var code)
-        && code >= 0
-            ? code
+    /// <summary>The code after the first two characters of an escape sequence. Null for 0 digits.</summary>
+    private static int? ReadHex(ReadOnlySpan<char> text, int digits) =>
+        text.Length >= 2 + digits
+        && int.TryParse(text.Slice(2, digits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var n)
+        && n >= 0
+            ? n
             : null;
 }

@@ -21,6 +21,18 @@ public abstract class Value
 
     /// <summary>Whether it contains null, at any depth.</summary>
     public virtual bool HoldsNull => false;
+
+    /// <summary>The scalars and secret references at any depth, or the value itself if it is one.</summary>
+    public IEnumerable<Value> Leaves() =>
+        this switch
+        {
+            MapValue map => map.Entries.SelectMany(e => e.Value.Leaves()),
+            ListValue list => list.Items.SelectMany(item => item.Leaves()),
+            _ => [this],
+        };
+
+    /// <summary>The texts of the scalars among <see cref="Leaves"/>.</summary>
+    public IEnumerable<string> Texts() => Leaves().OfType<ScalarValue>().Select(scalar => scalar.Text);
 }
 
 public enum ScalarKind

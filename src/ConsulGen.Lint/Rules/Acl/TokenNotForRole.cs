@@ -21,7 +21,7 @@ internal sealed class TokenNotForRole()
                     "Move this key to `servers.agent`."
                 );
             // default-token-manages reports the default token.
-            var others = client.Services.Select(s => s.Definition).Append(client.Config).SelectMany(Scalars);
+            var others = client.Services.Select(s => s.Definition).Append(client.Config).SelectMany(v => v.Leaves());
             foreach (var value in tokens.Count == 0 ? [] : others.Except([.. ofServers, client.Acl.DefaultToken]))
                 if (tokens.Exists(token => topology.IsSameSecret(value!, token)))
                     report(
@@ -41,12 +41,4 @@ internal sealed class TokenNotForRole()
                     "Give it a policy that allows only what it needs."
                 );
     }
-
-    private static IEnumerable<Value> Scalars(Value value) =>
-        value switch
-        {
-            MapValue map => map.Entries.SelectMany(e => Scalars(e.Value)),
-            ListValue list => list.Items.SelectMany(Scalars),
-            _ => [value],
-        };
 }

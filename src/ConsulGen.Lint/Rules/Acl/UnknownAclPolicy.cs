@@ -25,19 +25,10 @@ internal sealed class UnknownAclPolicy()
     {
         // An empty value means the default.
         if (
-            value is ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } word
-            && !known.Contains(word.Text, StringComparer.Ordinal)
+            value is not ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } word
+            || known.Contains(word.Text, StringComparer.Ordinal)
         )
-            ReportUnknown(agent, key, word, known, report);
-    }
-
-    private static void ReportUnknown(
-        Agent agent,
-        string key,
-        ScalarValue word,
-        IEnumerable<string> known,
-        Report report
-    ) =>
+            return;
         report(
             agent.SpanOf(word),
             key == IntentionPolicy
@@ -49,4 +40,5 @@ internal sealed class UnknownAclPolicy()
                 ? Fix.Word(word.Span, word.Text, meant)
                 : null
         );
+    }
 }

@@ -5,13 +5,8 @@ internal sealed class BackupInterval()
 {
     public override void Check(Topology topology, Report report)
     {
-        var reported = new HashSet<SourceSpan>();
         foreach (var server in topology.Agents.Where(a => a is { IsServer: true, Install.Supervisor: true }))
-            if (
-                server.Backup is { } backup
-                && CronTime.FromMinutes(backup.EveryMinutes) is null
-                && reported.Add(backup.SpanOf("every"))
-            )
+            if (server.Backup is { } backup && CronTime.FromMinutes(backup.EveryMinutes) is null)
                 report(
                     backup.SpanOf("every"),
                     $"Without systemd, cron runs the backups, and cron can't run a job every {backup.EveryMinutes} "

@@ -6,23 +6,9 @@ internal sealed class InvalidGossipKey()
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.Agents)
-            if (FindPlaintextKey(agent, topology) is var (text, span) && Problem(text) is { } problem)
+            if (PlaintextSecret.Find(agent.GossipKey, agent, topology) is var (text, span) && Problem(text) is { } problem)
                 report(span, problem, "Remove the key, and set `gossip: true`. `consulgen secrets` then creates one.");
     }
-
-    /// <summary>The key, if the inventory contains its value.</summary>
-    private static (string Text, SourceSpan Span)? FindPlaintextKey(Agent agent, Topology topology) =>
-        agent.GossipKey switch
-        {
-            // An empty value means no key.
-            ScalarValue { Text.Length: > 0, HasPlaceholders: false } key => (key.Text, agent.SpanOf(key)),
-            SecretValue reference
-                when topology.Secrets.GetValueOrDefault(reference.Name) is { Source: SecretSource.Literal } secret => (
-                secret.Text,
-                secret.Span
-            ),
-            _ => null,
-        };
 
     /// <summary>Shows only the length of the key.</summary>
     private static string? Problem(string text)

@@ -90,15 +90,7 @@ internal sealed class InvalidOverride()
     /// <summary>The schema reports such names, and another rule reports forbidden characters.</summary>
     private static bool IsReportedElsewhere(Entry entry) =>
         !entry.Key.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-')
-        || Texts(entry.Value).Any(text => ForbiddenCharacters.IndexIn(text, allowLineFeed: false) >= 0);
-
-    private static IEnumerable<string> Texts(Value value) =>
-        value switch
-        {
-            ScalarValue scalar => [scalar.Text],
-            ListValue list => list.Items.SelectMany(Texts),
-            _ => [],
-        };
+        || entry.Value.Texts().Any(text => ForbiddenCharacters.IndexIn(text, allowLineFeed: false) >= 0);
 
     private static MapValue ToMap(Entry entry) => MapValue.Sorted([entry]);
 }

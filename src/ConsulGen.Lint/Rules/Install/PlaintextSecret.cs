@@ -49,6 +49,20 @@ internal sealed class PlaintextSecret()
                 CheckFreeForm(map, named: false, name, report);
     }
 
+    /// <summary>A secret, if the inventory contains its value. Messages must never show it.</summary>
+    public static (string Text, SourceSpan Span)? Find(Value? value, Agent agent, Topology topology) =>
+        value switch
+        {
+            // An empty value means none.
+            ScalarValue { Text.Length: > 0, HasPlaceholders: false } scalar => (scalar.Text, agent.SpanOf(scalar)),
+            SecretValue reference
+                when topology.Secrets.GetValueOrDefault(reference.Name) is { Source: SecretSource.Literal } secret => (
+                secret.Text,
+                secret.Span
+            ),
+            _ => null,
+        };
+
     /// <summary>
     /// Consul's table marks the value of every header as a secret, but the header's name shows whether it is one.
     /// </summary>

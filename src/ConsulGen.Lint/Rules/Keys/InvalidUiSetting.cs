@@ -19,39 +19,30 @@ internal sealed class InvalidUiSetting()
             // Consul 1.6.5 ignores a path in a file.
             if (agent.Version.Has(Feature.UiContentPathInFile))
                 CheckEach(
-                    agent,
                     "content_path",
                     ui["content_path"] ?? agent.Config["ui_content_path"],
                     PathProblem,
-                    "Use a path such as /consul/.",
-                    report
+                    "Use a path such as /consul/."
                 );
             CheckEach(
-                agent,
                 "metrics_provider",
                 ui["metrics_provider"],
                 NameProblem,
-                "Use only lower-case letters, digits, `_` and `-` in the name.",
-                report
+                "Use only lower-case letters, digits, `_` and `-` in the name."
             );
             CheckEach(
-                agent,
                 "metrics_provider_options_json",
                 ui["metrics_provider_options_json"],
                 JsonProblem,
-                "Use a value such as `{ \"key\": \"value\" }`.",
-                report
+                "Use a value such as `{ \"key\": \"value\" }`."
             );
             CheckEach(
-                agent,
                 "metrics_proxy.base_url",
                 ui.At("metrics_proxy", "base_url"),
                 UrlProblem,
-                "Start it with http:// or https://.",
-                report
+                "Start it with http:// or https://."
             );
             CheckEach(
-                agent,
                 "metrics_proxy.path_allowlist",
                 ui.At("metrics_proxy", "path_allowlist"),
                 text =>
@@ -60,8 +51,7 @@ internal sealed class InvalidUiSetting()
                     && text.AsSpan().IndexOfAny("?#%") < 0
                         ? null
                         : "must contain only absolute paths without a query",
-                "Write a path such as `/api/v1/query`, without a host and without `?`.",
-                report
+                "Write a path such as `/api/v1/query`, without a host and without `?`."
             );
             foreach (var template in ui.Map("dashboard_url_templates").Entries)
             {
@@ -73,38 +63,29 @@ internal sealed class InvalidUiSetting()
                         "Use only lower-case letters, digits, `_` and `-` in the name."
                     );
                 CheckEach(
-                    agent,
                     "dashboard_url_templates." + template.Key,
                     template.Value,
                     UrlProblem,
-                    "Start it with http:// or https://.",
-                    report
+                    "Start it with http:// or https://."
                 );
             }
-        }
-    }
 
-    private static void CheckEach(
-        Agent agent,
-        string key,
-        Value? setting,
-        Func<string, string?> findProblem,
-        string help,
-        Report report
-    )
-    {
-        var prefix = AgentKeys.Instance.Find("ui_config")?.IsKnownTo(agent.Version) == true ? "ui_config." : "ui_";
-        foreach (
-            var value in (setting as ListValue)?.Items.OfType<ScalarValue>()
-                ?? (setting is ScalarValue one ? [one] : [])
-        )
-            if (
-                value is { Kind: ScalarKind.String, HasPlaceholders: false }
-                // An empty text in a list is a path too. Tried with 1.10.11.
-                && (value.Text.Length > 0 || setting is ListValue)
-                && findProblem(value.Text) is { } problem
-            )
-                report(agent.SpanOf(value), $"Consul refuses to start, because `{prefix}{key}` {problem}.", help);
+            void CheckEach(string key, Value? setting, Func<string, string?> findProblem, string help)
+            {
+                var prefix = AgentKeys.Instance.Find("ui_config")?.IsKnownTo(agent.Version) == true ? "ui_config." : "ui_";
+                foreach (
+                    var value in (setting as ListValue)?.Items.OfType<ScalarValue>()
+                        ?? (setting is ScalarValue one ? [one] : [])
+                )
+                    if (
+                        value is { Kind: ScalarKind.String, HasPlaceholders: false }
+                        // An empty text in a list is a path too. Tried with 1.10.11.
+                        && (value.Text.Length > 0 || setting is ListValue)
+                        && findProblem(value.Text) is { } problem
+                    )
+                        report(agent.SpanOf(value), $"Consul refuses to start, because `{prefix}{key}` {problem}.", help);
+            }
+        }
     }
 
     /// <summary>

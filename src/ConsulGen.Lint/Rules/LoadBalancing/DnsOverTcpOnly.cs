@@ -5,10 +5,8 @@ internal sealed class DnsOverTcpOnly()
 {
     public override void Check(Topology topology, Report report)
     {
-        // Load balancers of a group share the list.
-        var reported = new HashSet<SourceSpan>();
         foreach (var balancer in topology.LoadBalancers.Where(b => b.IsHaproxy))
-            foreach (var listener in balancer.Listeners.Where(l => l.Name.Name == "dns" && reported.Add(l.Span)))
+            foreach (var listener in balancer.Listeners.Where(l => l.Name.Name == "dns"))
                 report(
                     listener.Span,
                     "Most DNS queries to this load balancer fail, because they use UDP, which haproxy doesn't forward.",

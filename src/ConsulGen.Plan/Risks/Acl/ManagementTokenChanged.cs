@@ -11,12 +11,7 @@ internal sealed class ManagementTokenChanged()
         "The initial management token changes, but the old one stays valid"
     )
 {
-    private static readonly ImmutableArray<string> Keys =
-    [
-        "acl.tokens.initial_management",
-        "acl.tokens.master",
-        "acl_master_token",
-    ];
+    private static readonly ImmutableArray<string> Keys = AclSettings.FirstTokenKeys;
 
     public override Timing? ManualTask => Timing.After;
 

@@ -38,7 +38,7 @@ internal sealed class WanLinkChanged()
             var first = datacenter.Agents.First(a => datacenter.NewServer(a) is not null);
             report(
                 Severity.Warning,
-                first.SpanOf("retry_join_wan", "start_join_wan") is { Exists: true } place ? place : first.Agent.Span,
+                first.SpanOf("retry_join_wan", "start_join_wan"),
                 $"{datacenter.Name} and the other datacenters will have no remaining servers in each other's "
                     + $"`retry_join_wan`. After a complete restart, {datacenter.Name} stays disconnected.",
                 "Remove `retry_join_wan`, so that ConsulGen lists all servers. Or list two remaining servers of "

@@ -15,7 +15,7 @@ internal sealed class EnvoyRestartNeeded()
             from key in MeshSettings.EnvoyBootstrapKeys
             let old = proxy.Old[key] ?? oldDefaults[key]
             let next = proxy.New[key] ?? newDefaults[key]
-            where !ListTexts(old).SequenceEqual(ListTexts(next))
+            where !(old?.Texts() ?? []).SequenceEqual(next?.Texts() ?? [])
             group (agent.Name, (next ?? old).Span) by key;
         foreach (var setting in settings)
             report(
@@ -42,12 +42,4 @@ internal sealed class EnvoyRestartNeeded()
         topology.ConfigEntries.FirstOrDefault(e => e.Kind == "proxy-defaults") is { } entry
             ? new EntryFields(entry.Body).In("config").Map
             : MapValue.Empty;
-
-    private static IEnumerable<string> ListTexts(Value? value) =>
-        value switch
-        {
-            ScalarValue scalar => [scalar.Text],
-            ListValue list => list.Items.SelectMany(ListTexts),
-            _ => [],
-        };
 }

@@ -248,12 +248,8 @@ internal sealed record UpgradeNote(
     }
 
     private static bool HasXdsVersionTwo(Value value) =>
-        value switch
-        {
-            MapValue map => map.Entries.Any(e => HasXdsVersionTwo(e.Value)),
-            ListValue list => list.Items.Any(HasXdsVersionTwo),
-            ScalarValue { Text: var text } => text.Contains("type.googleapis.com/envoy.", StringComparison.Ordinal)
-                && text.Contains(".v2.", StringComparison.Ordinal),
-            _ => false,
-        };
+        value.Texts().Any(text =>
+            text.Contains("type.googleapis.com/envoy.", StringComparison.Ordinal)
+            && text.Contains(".v2.", StringComparison.Ordinal)
+        );
 }

@@ -289,23 +289,13 @@ internal sealed class NodeBox
     public void Draw(SvgDocument svg, int x, int y, int height)
     {
         var rounded = _node.Kind is NodeKind.Client or NodeKind.Prometheus;
-        svg.Rectangle("node " + Class(_node.Kind), x, y, Width, height, rounded ? 12 : 3);
+        svg.Rectangle("node " + MermaidDiagram.NodeStyle(_node.Kind).Class, x, y, Width, height, rounded ? 12 : 3);
         var title = TextWidth.Fit(_node.Title, InnerWidth, TitleSize, bold: true);
         var baseline = y + Padding + TitleSize - 1;
         svg.Text("name", x + Padding, baseline, title, title == _node.Title ? null : _node.Title);
         foreach (var (text, full) in _lines)
             svg.Text("line", x + Padding, baseline += LineHeight, text, full);
     }
-
-    private static string Class(NodeKind kind) =>
-        kind switch
-        {
-            NodeKind.Server => "server",
-            NodeKind.Client => "client",
-            NodeKind.LoadBalancer => "balancer",
-            NodeKind.Prometheus => "prometheus",
-            _ => "elsewhere",
-        };
 }
 
 internal readonly record struct Area(int X, int Y, int Width, int Height)
