@@ -53,9 +53,7 @@ public sealed record ImportNote(Finding Finding, int Others)
             text.Line("- " + SafeText.Sanitize(note.Text));
         if (open.Count > MaxInComment)
             text.Line(
-                FormattableString.Invariant(
-                    $"- and {open.Count - MaxInComment} more. Run consulgen import again to see them."
-                )
+                $"- and {open.Count - MaxInComment} more. Run consulgen import again to see them."
             );
         return text.ToString();
     }
@@ -68,7 +66,7 @@ public sealed record ImportNote(Finding Finding, int Others)
             var span = Finding.Span;
             if (!span.Exists)
                 return "";
-            var place = string.Create(CultureInfo.InvariantCulture, $"{span.Path}:{span.Line}:{span.Column}");
+            var place = $"{span.Path}:{span.Line}:{span.Column}";
             return Others == 0 ? place + ": " : $"{place} and {Quantity.Format(Others, "other place")}: ";
         }
     }

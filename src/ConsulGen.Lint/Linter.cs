@@ -118,11 +118,8 @@ public static class Linter
         if (findings.Count <= MaxPerSpan || RuleCatalog.All[place.Key.Rule].ReportsList)
             return findings;
         var last = findings[MaxPerSpan - 1];
-        var more = string.Create(
-            CultureInfo.InvariantCulture,
-            $"{last.Message} {Quantity.Format(findings.Count - MaxPerSpan, "more finding")} like this "
-                + $"{(findings.Count - MaxPerSpan == 1 ? "is" : "are")} not shown."
-        );
+        var more = $"{last.Message} {Quantity.Format(findings.Count - MaxPerSpan, "more finding")} like this "
+            + $"{(findings.Count - MaxPerSpan == 1 ? "is" : "are")} not shown.";
         return [.. findings.Take(MaxPerSpan - 1), last with { Message = more }];
     }
 }

@@ -96,7 +96,7 @@ public static class OriginText
     }
 
     private static string DescribeOrigin(Origin origin) =>
-        FormattableString.Invariant($"{origin.Span.Path}:{origin.Span.Line}:{origin.Span.Column}")
+        $"{origin.Span.Path}:{origin.Span.Line}:{origin.Span.Column}"
         + (origin.Level.Length > 0 ? $" ({origin.Level})" : "");
 }
 

@@ -98,7 +98,7 @@ internal static class BuildCommand
         var counts = changes
             .Changes.GroupBy(c => c.Kind)
             .OrderBy(g => g.Key)
-            .Select(g => FormattableString.Invariant($"{g.Count()} {Word(g.Key)}"))
+            .Select(g => $"{g.Count()} {Word(g.Key)}")
             .DefaultIfEmpty("nothing changed");
         return $"{Quantity.Format(changes.Files, "file")}, " + string.Join(", ", counts);
     }

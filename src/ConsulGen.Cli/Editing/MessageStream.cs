@@ -47,7 +47,7 @@ internal sealed class MessageStream(Stream input, Stream output)
 
         output.Write(
             Encoding.ASCII.GetBytes(
-                string.Create(CultureInfo.InvariantCulture, $"Content-Length: {buffer.WrittenCount}\r\n\r\n")
+                $"Content-Length: {buffer.WrittenCount}\r\n\r\n"
             )
         );
         output.Write(buffer.WrittenSpan);

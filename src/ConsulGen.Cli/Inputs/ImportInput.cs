@@ -61,7 +61,7 @@ internal sealed class ImportInput
     {
         if (depth > Deepest)
             throw new InputException(
-                FormattableString.Invariant($"{directory} is {depth} levels deep. Name the directories of the agents.")
+                $"{directory} is {depth} levels deep. Name the directories of the agents."
             );
         FileSystemInfo[] entries;
         try
@@ -120,11 +120,8 @@ internal sealed class ImportInput
 
         if (_files.Count > MaxFiles || _characters > MaxCharacters)
             throw new InputException(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"More than {MaxFiles} files or {MaxCharacters / 1024 / 1024} MB. Name only the directories of "
-                        + $"agents."
-                )
+                $"More than {MaxFiles} files or {MaxCharacters / 1024 / 1024} MB. Name only the directories of "
+                    + $"agents."
             );
     }
 

@@ -48,7 +48,7 @@ internal static class InputFile
             var before = new SourceText(path, Encoding.UTF8.GetString(bytes, 0, Math.Clamp(e.Index, 0, bytes.Length)));
             var (line, column) = before.PositionOf(before.Text.Length);
             throw new InputException(
-                FormattableString.Invariant($"{path}:{line}:{column}: This byte isn't UTF-8. Save the file as UTF-8.")
+                $"{path}:{line}:{column}: This byte isn't UTF-8. Save the file as UTF-8."
             );
         }
     }
@@ -58,11 +58,8 @@ internal static class InputFile
 
     public static InputException TooLarge(string path, int maxBytes) =>
         new(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{path} is larger than {maxBytes / 1024 / 1024} MB. Use ranges, or split it into files in a "
-                    + $"directory."
-            )
+            $"{path} is larger than {maxBytes / 1024 / 1024} MB. Use ranges, or split it into files in a "
+                + $"directory."
         );
 
     private static void CheckIsFile(string path, bool isLinkChecked)

@@ -34,9 +34,7 @@ internal sealed class GitHubFormat : IFindingsFormat
         if (!finding.Span.Exists)
             return "";
         var region = Region.FromSpan(finding.Span);
-        var place = FormattableString.Invariant(
-            $"line={region.Line},col={region.Column},endLine={region.Line},endColumn={region.EndColumn}"
-        );
+        var place = $"line={region.Line},col={region.Column},endLine={region.Line},endColumn={region.EndColumn}";
         return $"file={Property(SafeText.Sanitize(ReportPath.Plain(finding.Span.Path)))},{place},";
     }
 

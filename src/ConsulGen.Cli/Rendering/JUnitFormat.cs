@@ -70,7 +70,7 @@ internal sealed class JUnitFormat : IFindingsFormat
 
     private static string Name(Finding finding) =>
         finding.Span.Exists
-            ? FormattableString.Invariant($"{finding.Rule} at {finding.Span.Line}:{finding.Span.Column}")
+            ? $"{finding.Rule} at {finding.Span.Line}:{finding.Span.Column}"
             : finding.Rule;
 
     /// <summary>XML can't represent most control characters, so they are replaced.</summary>

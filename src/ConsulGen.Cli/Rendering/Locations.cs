@@ -21,7 +21,7 @@ internal sealed class LocationText(bool color)
     )
     {
         var place = span.Exists
-            ? FormattableString.Invariant($"{SafeText.Sanitize(span.Path)}:{span.Line}:{span.Column}: ")
+            ? $"{SafeText.Sanitize(span.Path)}:{span.Line}:{span.Column}: "
             : "";
         output.WriteLine($"{Paint(place, "1")}{Paint(word, tone)} {Paint(rule, "1")}: {SafeText.Sanitize(message)}");
         if (source?.Line(span) is { } line)
@@ -137,7 +137,7 @@ internal static class Fingerprints
                 if (!hashes.TryGetValue(place, out var hash))
                     hashes[place] = hash = Hash($"{path}\n{finding.Rule}\n{source.Line(finding.Span)?.Trim()}");
                 var number = seen[hash] = seen.GetValueOrDefault(hash) + 1;
-                yield return new TrackedFinding(finding, path, FormattableString.Invariant($"{hash}:{number}"));
+                yield return new TrackedFinding(finding, path, $"{hash}:{number}");
             }
         }
     }

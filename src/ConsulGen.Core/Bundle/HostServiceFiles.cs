@@ -55,10 +55,7 @@ public static class HostServiceFiles
     private static string? Describe(Core.Backup? backup) =>
         backup is null
             ? null
-            : string.Create(
-                CultureInfo.InvariantCulture,
-                $"every {backup.EveryMinutes} min, {backup.Keep} kept in {backup.Dir}"
-            );
+            : $"every {backup.EveryMinutes} min, {backup.Keep} kept in {backup.Dir}";
 
     private static string? DescribeCommand(Agent agent) =>
         agent.ActiveBackup is { After: [_, ..] words } ? Shell.Line(words) : null;

@@ -12,7 +12,7 @@ public static class HostNames
             return string.Join(", ", pieces.Select(p => p.Text));
         var left = all.Count - pieces.Take(maxNames - 1).Sum(p => p.Count);
         return string.Join(", ", pieces.Take(maxNames - 1).Select(p => p.Text))
-            + string.Create(CultureInfo.InvariantCulture, $" and {left} more");
+            + $" and {left} more";
     }
 
     private static IEnumerable<(string Text, int Count)> GroupIntoRanges(List<string> names)

@@ -5,7 +5,7 @@ public static class Quantity
 {
     /// <param name="many">The plural, if it isn't the noun with an "s".</param>
     public static string Format(long count, string noun, string? many = null) =>
-        string.Create(CultureInfo.InvariantCulture, $"{count} {(count == 1 ? noun : many ?? noun + "s")}");
+        $"{count} {(count == 1 ? noun : many ?? noun + "s")}";
 }
 
 public static class TruncatedText

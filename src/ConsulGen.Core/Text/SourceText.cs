@@ -97,8 +97,8 @@ public readonly record struct SourceSpan(SourceText? Source, int Line, int Colum
     /// </summary>
     public string Describe(SourceSpan from) =>
         ReferenceEquals(from.Source, Source)
-            ? string.Create(CultureInfo.InvariantCulture, $"line {Line}")
-            : string.Create(CultureInfo.InvariantCulture, $"{Path}:{Line}:{Column}");
+            ? $"line {Line}"
+            : $"{Path}:{Line}:{Column}";
 
     /// <summary>Sorts by file, line and column.</summary>
     public static int Compare(SourceSpan a, SourceSpan b)

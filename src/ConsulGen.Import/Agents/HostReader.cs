@@ -301,7 +301,7 @@ internal sealed class HostReader(FindingBag findings)
         var key = (datacenter, name.ToLowerInvariant());
         var (unique, count) = (name, _names.GetValueOrDefault(key) + 1);
         for (; count > 1 && _names.ContainsKey((datacenter, unique.ToLowerInvariant())); count++)
-            unique = string.Create(CultureInfo.InvariantCulture, $"{name}-{count}");
+            unique = $"{name}-{count}";
         _names[key] = Math.Max(1, count - 1);
         _names.TryAdd((datacenter, unique.ToLowerInvariant()), 1);
         if (unique != name)

@@ -55,7 +55,7 @@ internal sealed class SecretReferences(FindingBag findings)
                 name = MainTokens.FirstOrDefault(main => HasValue(main, secret.Text), name);
             var isOwn = name == AgentToken && _texts[name].Count > 1;
             var number = isOwn ? 1 : _texts[name][secret.Text];
-            var full = number == 1 ? name : string.Create(CultureInfo.InvariantCulture, $"{name}_{number}");
+            var full = number == 1 ? name : $"{name}_{number}";
             var reference = new SecretValue(full) { Origin = secret.Origin };
             // A script can have written the file with the value of a variable.
             var isEncrypted = secret.Text.StartsWith("$ANSIBLE_VAULT", StringComparison.Ordinal);

@@ -35,10 +35,7 @@ internal readonly record struct NumberedText(string Before, string Behind, long 
         if (Step == 0)
             return first;
         var (from, to) = (first[Before.Length..^Behind.Length], last[Before.Length..^Behind.Length]);
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{Before}[{from}:{to}{(Step == 1 ? "" : $":{Step}")}]{Behind}"
-        );
+        return $"{Before}[{from}:{to}{(Step == 1 ? "" : $":{Step}")}]{Behind}";
     }
 
     private static string Digits(string text, int from)

@@ -96,7 +96,7 @@ internal sealed class InventoryTree
         var name = NamePatterns.IsNode(joined) && joined.Length <= 60 ? joined : "group";
         var unique = name;
         for (var i = 2; !taken.Add(unique); i++)
-            unique = string.Create(CultureInfo.InvariantCulture, $"{name}-{i}");
+            unique = $"{name}-{i}";
         return unique;
     }
 

@@ -8,6 +8,6 @@ internal static class HostList
         {
             1 => hosts[0].Name,
             2 => $"{hosts[0].Name} and {hosts[1].Name}",
-            var count => string.Create(CultureInfo.InvariantCulture, $"{hosts[0].Name} and {count - 1} other hosts"),
+            var count => $"{hosts[0].Name} and {count - 1} other hosts",
         };
 }

@@ -211,7 +211,7 @@ public static class KeyEffects
         before.Ports.GrpcTls is { IsOpen: true, Number: var port }
         && after.Ports.GrpcTls.IsOff
         && PortName.Find("grpc_tls")?.ExistsIn(before.Version) is true
-            ? FormattableString.Invariant($", which closes the grpc_tls port {port}")
+            ? $", which closes the grpc_tls port {port}"
             : "";
 
     /// <summary>What servers and clients need for any change of the key. Null if the table of keys is enough.</summary>

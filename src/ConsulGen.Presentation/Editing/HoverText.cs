@@ -36,7 +36,7 @@ public static class HoverText
     private static IEnumerable<string> LimitLines(List<string> lines) =>
         lines.Count <= MaxLines
             ? lines
-            : lines.Take(MaxLines - 1).Append(FormattableString.Invariant($"- and {lines.Count - MaxLines + 1} more"));
+            : lines.Take(MaxLines - 1).Append($"- and {lines.Count - MaxLines + 1} more");
 
     private static IEnumerable<string> Hosts(InventoryView view, ImmutableArray<string> path) =>
         view.HostsAt(path)

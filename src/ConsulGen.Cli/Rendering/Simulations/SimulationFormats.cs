@@ -18,7 +18,7 @@ internal sealed class SimulationTextFormat : ISimulationFormat
             if (!outcome.LostServers.IsEmpty)
                 output.WriteLine($"  failed servers: {HostNames.Short(outcome.LostServers)}");
             if (outcome.LostClients > 0)
-                output.WriteLine(FormattableString.Invariant($"  failed clients: {outcome.LostClients}"));
+                output.WriteLine($"  failed clients: {outcome.LostClients}");
             foreach (var service in outcome.Services)
                 output.WriteLine(
                     $"  service {service.Name}: {(service.IsLost ? "unavailable, " : "")}{service.Left} of "
@@ -65,7 +65,7 @@ internal sealed class SimulationTextFormat : ISimulationFormat
     private static string Fail(SmallestFailures failure) =>
         failure.Servers == 1
             ? failure.Noun + " fails"
-            : FormattableString.Invariant($"{failure.Servers} {failure.Noun}s fail");
+            : $"{failure.Servers} {failure.Noun}s fail";
 
     private static string Quorum(FailureOutcome outcome)
     {
@@ -74,12 +74,10 @@ internal sealed class SimulationTextFormat : ISimulationFormat
         var servers = outcome.Servers;
         if (servers.Voters == 0)
             return $"has no {servers.Noun}s";
-        var running = FormattableString.Invariant($"{servers.RunningVoters} of {servers.Voters} {servers.Noun}s run");
+        var running = $"{servers.RunningVoters} of {servers.Voters} {servers.Noun}s run";
         return servers.HasQuorum
-            ? FormattableString.Invariant(
-                $"available, {running}, {(servers.Tolerance == 0 ? "no other server" : servers.Tolerance)} can fail"
-            )
-            : FormattableString.Invariant($"unavailable, {running}, but {servers.Quorum} are needed to elect a leader");
+            ? $"available, {running}, {(servers.Tolerance == 0 ? "no other server" : servers.Tolerance)} can fail"
+            : $"unavailable, {running}, but {servers.Quorum} are needed to elect a leader";
     }
 }
 

@@ -103,10 +103,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
     private static string FileOf(ConfigEntry entry)
     {
         var name = entry.Name.Length == 0 ? entry.Kind : $"{entry.Kind}-{entry.Name}";
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{entry.Order}-{Slug.CreateCaseSafe(name + string.Concat(Tenancy.Options(entry.Body)))}"
-        );
+        return $"{entry.Order}-{Slug.CreateCaseSafe(name + string.Concat(Tenancy.Options(entry.Body)))}";
     }
 
     /// <summary>The playbook needs <c>Kind</c> and <c>Name</c> in one spelling.</summary>

@@ -215,6 +215,6 @@ internal sealed class DiagramIds(string prefix = "")
     public string Next(char letter)
     {
         var number = _last[letter] = _last.GetValueOrDefault(letter) + 1;
-        return string.Create(CultureInfo.InvariantCulture, $"{prefix}{letter}{number}");
+        return $"{prefix}{letter}{number}";
     }
 }

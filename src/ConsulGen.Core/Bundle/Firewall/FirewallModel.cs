@@ -36,7 +36,7 @@ internal sealed class FirewallModel(string hosts, string name, ImmutableArray<Op
 
         string Unique(string id) =>
             (names[id] = names.GetValueOrDefault(id) + 1) is var count and > 1
-                ? string.Create(CultureInfo.InvariantCulture, $"{id}_{count}")
+                ? $"{id}_{count}"
                 : id;
     }
 
@@ -81,7 +81,7 @@ internal sealed class CallersModel(string id, Callers callers, List<OpenPort> po
             .. Network
                 .Ranges(callers.Networks)
                 .GroupBy(range => range.Contains(':', StringComparison.Ordinal) ? 6 : 4)
-                .Select(set => new AddressSetModel(FormattableString.Invariant($"{id}_{set.Key}"), set.Key, Wrap(set))),
+                .Select(set => new AddressSetModel($"{id}_{set.Key}", set.Key, Wrap(set))),
         ];
 
     private static List<List<string>> Wrap(IEnumerable<string> ranges)

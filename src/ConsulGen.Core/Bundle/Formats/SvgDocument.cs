@@ -24,7 +24,7 @@ internal sealed class SvgDocument : IDisposable
         Attribute("role", "img");
         Attribute("width", width);
         Attribute("height", height);
-        Attribute("viewBox", string.Create(CultureInfo.InvariantCulture, $"0 0 {width} {height}"));
+        Attribute("viewBox", $"0 0 {width} {height}");
         _xml.WriteElementString("title", SafeText.Sanitize(title));
         _xml.WriteElementString("style", "\n" + style);
     }

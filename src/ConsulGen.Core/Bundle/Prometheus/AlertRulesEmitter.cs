@@ -34,7 +34,7 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
         if (findings.Findings is [var first, ..])
             templates.Reject(
                 Template,
-                FormattableString.Invariant($"Line {first.Span.Line} of the result isn't valid YAML. {first.Message}")
+                $"Line {first.Span.Line} of the result isn't valid YAML. {first.Message}"
             );
         return
         [

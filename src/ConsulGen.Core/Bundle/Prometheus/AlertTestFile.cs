@@ -63,7 +63,7 @@ internal static class AlertTestFile
         (string, string) LastBackup(BackupAgeModel backup) =>
             (
                 $"consul_backup_last_success_timestamp_seconds{{datacenter=\"{backup.Datacenter}\", node=\"n1\"}}",
-                backup.Datacenter == dc ? FormattableString.Invariant($"-{backup.MaxSeconds}x60") : "0+15x60"
+                backup.Datacenter == dc ? $"-{backup.MaxSeconds}x60" : "0+15x60"
             );
     }
 

@@ -61,7 +61,7 @@ public static class UpgradePath
             var stop = StopAfter(from, to);
             var name =
                 stop.Patch == NewestPatch
-                    ? string.Create(CultureInfo.InvariantCulture, $"the newest {stop.Major}.{stop.Minor}")
+                    ? $"the newest {stop.Major}.{stop.Minor}"
                     : stop.ToString();
             hops.Add(new UpgradeHop(from, stop, name));
             from = stop;

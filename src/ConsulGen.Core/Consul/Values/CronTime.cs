@@ -7,14 +7,11 @@ public static class CronTime
         minutes switch
         {
             1 => "* * * * *",
-            < 60 when 60 % minutes == 0 => string.Create(CultureInfo.InvariantCulture, $"*/{minutes} * * * *"),
+            < 60 when 60 % minutes == 0 => $"*/{minutes} * * * *",
             60 => "0 * * * *",
             1440 => "0 2 * * *",
             10080 => "0 2 * * 0",
-            > 60 and < 1440 when minutes % 60 == 0 && 1440 % minutes == 0 => string.Create(
-                CultureInfo.InvariantCulture,
-                $"0 */{minutes / 60} * * *"
-            ),
+            > 60 and < 1440 when minutes % 60 == 0 && 1440 % minutes == 0 => $"0 */{minutes / 60} * * *",
             _ => null,
         };
 }

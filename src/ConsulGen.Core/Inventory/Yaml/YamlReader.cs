@@ -164,10 +164,7 @@ public sealed partial class YamlReader
             throw Stop(
                 "nesting-too-deep",
                 Span(start),
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"Lists and mappings are nested more than {MaxDepth} levels deep."
-                ),
+                $"Lists and mappings are nested more than {MaxDepth} levels deep.",
                 "Remove some levels. A typical inventory has about 10."
             );
         switch (start)

@@ -25,10 +25,7 @@ internal sealed class BootstrapExpectCount()
                             + $"A new cluster never elects a leader.",
                         awaited == count
                             ? "Remove `bootstrap_expect`. ConsulGen then sets it to the number of servers."
-                            : string.Create(
-                                CultureInfo.InvariantCulture,
-                                $"Set `bootstrap_expect: {awaited}` on the servers."
-                            )
+                            : $"Set `bootstrap_expect: {awaited}` on the servers."
                     );
         }
     }

@@ -17,10 +17,7 @@ internal sealed class EvenServerCount()
             var change =
                 fewer == 1
                     ? $"Use 3 {voter}s to tolerate 1 failure."
-                    : string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"Use {fewer} {voter}s, or {count + 1} to tolerate {new Quorum(count + 1).Tolerance} failures."
-                    );
+                    : $"Use {fewer} {voter}s, or {count + 1} to tolerate {new Quorum(count + 1).Tolerance} failures.";
             report(
                 datacenter.ServersSpan,
                 $"{datacenter.Name} has {count} {(hasZones ? "voters (one in each redundancy zone)" : voter + "s")}, "

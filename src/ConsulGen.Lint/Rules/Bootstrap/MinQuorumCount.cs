@@ -29,7 +29,7 @@ internal sealed class MinQuorumCount()
                             : $"Autopilot removes a failed server only if {least} are left, so failed servers stay in "
                                 + $"Raft even after you replace them."
                     ),
-                string.Create(CultureInfo.InvariantCulture, $"Set `min_quorum: {quorum.Size}`, the quorum of {voters}.")
+                $"Set `min_quorum: {quorum.Size}`, the quorum of {voters}."
             );
         }
     }

@@ -22,10 +22,7 @@ internal sealed class InvalidGossipKey()
         var bytes = (key.Length / 4 * 3) - padding;
         return bytes is 16 or 24 or 32
             ? null
-            : string.Create(
-                CultureInfo.InvariantCulture,
-                $"`encrypt` has {bytes} bytes, but must have 16, 24 or 32. Consul refuses to start."
-            );
+            : $"`encrypt` has {bytes} bytes, but must have 16, 24 or 32. Consul refuses to start.";
     }
 
     private static readonly System.Buffers.SearchValues<char> Base64 = System.Buffers.SearchValues.Create(

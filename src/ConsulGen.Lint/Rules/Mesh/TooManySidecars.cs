@@ -15,12 +15,9 @@ internal sealed class TooManySidecars()
             var first = sidecars[available].Definition;
             report(
                 first.Span.SpanOr(agent),
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"The agent on {agent.Name} doesn't start, because it has "
-                        + $"{Quantity.Format(sidecars.Count, "sidecar")}, but the port range for sidecars "
-                        + $"{(available == 0 ? "is empty" : "has only " + Quantity.Format(available, "port"))}."
-                ),
+                $"The agent on {agent.Name} doesn't start, because it has "
+                    + $"{Quantity.Format(sidecars.Count, "sidecar")}, but the port range for sidecars "
+                    + $"{(available == 0 ? "is empty" : "has only " + Quantity.Format(available, "port"))}.",
                 "Increase `ports.sidecar_max_port`, or set `port` in each `sidecar_service`."
             );
         }

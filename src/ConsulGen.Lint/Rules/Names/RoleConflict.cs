@@ -58,10 +58,7 @@ internal sealed class RoleConflict()
         var derived = agent.Config["bootstrap_expect"] is { Span.Exists: true } ? "" : ", the number of servers";
         report(
             agent.SpanOf(agent.Config["bootstrap"]),
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"The agent doesn't start, because both `bootstrap` and `bootstrap_expect` ({expect}{derived}) are set."
-            ),
+            $"The agent doesn't start, because both `bootstrap` and `bootstrap_expect` ({expect}{derived}) are set.",
             "Remove `bootstrap`. The servers then elect a leader together."
         );
     }
@@ -83,11 +80,8 @@ internal sealed class RoleConflict()
             var key = BootstrapExpect.SelfElectionKey(server) ?? "";
             report(
                 server.SpanOf(server.Config[key]),
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{alone.Count} servers in {datacenter.Name} start separate clusters, because each one has "
-                        + $"`{key}: {server.Config[key]}`."
-                ),
+                $"{alone.Count} servers in {datacenter.Name} start separate clusters, because each one has "
+                    + $"`{key}: {server.Config[key]}`.",
                 $"Remove `{key}`. The servers then elect a leader together."
             );
         }

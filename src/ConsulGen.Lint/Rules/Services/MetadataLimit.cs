@@ -32,11 +32,8 @@ internal sealed class MetadataLimit()
         if (meta.Entries.Length > MaxPairs)
             report(
                 place.KeySpan.SpanOr(agent),
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"The agent doesn't start, because `{name}` has {meta.Entries.Length} keys. The limit is "
-                        + $"{MaxPairs}."
-                ),
+                $"The agent doesn't start, because `{name}` has {meta.Entries.Length} keys. The limit is "
+                    + $"{MaxPairs}.",
                 "Remove some keys."
             );
         foreach (var pair in meta.Entries)
@@ -59,11 +56,8 @@ internal sealed class MetadataLimit()
             )
                 report(
                     value.Span.SpanOr(agent),
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"The agent doesn't start, because `{name}.{pair.Key}` has {length} bytes. The limit is "
-                            + $"{LongestValue}."
-                    ),
+                    $"The agent doesn't start, because `{name}.{pair.Key}` has {length} bytes. The limit is "
+                        + $"{LongestValue}.",
                     "Shorten the value, or store it in Consul's key-value store."
                 );
         }

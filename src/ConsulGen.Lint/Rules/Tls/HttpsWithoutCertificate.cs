@@ -20,10 +20,7 @@ internal sealed class HttpsWithoutCertificate()
                 continue;
             report(
                 agent.Ports.SpanOf("https").SpanOr(agent),
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"All HTTPS connections to port {agent.Ports.Https} fail, because the agent has no certificate."
-                ),
+                $"All HTTPS connections to port {agent.Ports.Https} fail, because the agent has no certificate.",
                 "Set `cert_file` and `key_file`, or turn off HTTPS with `ports.https: -1`."
             );
         }

@@ -124,11 +124,8 @@ internal sealed class TlsSettingsConflict()
                 issuerPorts.Count == 0
                     ? $"Clients with `auto_encrypt.tls` don't start, because no server in {client.Agent.Datacenter} "
                         + "issues certificates."
-                    : string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"Clients with `auto_encrypt.tls` don't start. They connect to port {port} (`ports.server`), "
-                            + $"but servers in {client.Agent.Datacenter} use another port."
-                    ),
+                    : $"Clients with `auto_encrypt.tls` don't start. They connect to port {port} (`ports.server`), "
+                        + $"but servers in {client.Agent.Datacenter} use another port.",
                 issuerPorts.Count == 0
                     ? "Set `auto_encrypt.allow_tls: true` on the servers."
                     : "Set `ports.server` of the clients to the port of the servers."

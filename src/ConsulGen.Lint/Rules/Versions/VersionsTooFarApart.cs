@@ -52,12 +52,9 @@ internal sealed class VersionsTooFarApart()
         var other = PinnedVersion.SpanOf(oldest);
         report(
             place,
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{newest.Name} runs Consul {newest.Version}, but {oldest.Name} runs "
-                    + $"{oldest.Version}{(other == place ? "" : $" (at {other.Describe(place)})")}. They may not work "
-                    + $"together, because they are {spread.MinorsAhead} minor releases apart."
-            ),
+            $"{newest.Name} runs Consul {newest.Version}, but {oldest.Name} runs "
+                + $"{oldest.Version}{(other == place ? "" : $" (at {other.Describe(place)})")}. They may not work "
+                + $"together, because they are {spread.MinorsAhead} minor releases apart.",
             "Upgrade the older agents in steps of at most 2 minor releases, until all agents run the same release."
         );
         return true;

@@ -22,15 +22,9 @@ internal sealed class MachineHoldsQuorum()
                     continue;
                 report(
                     lost[^1].Span,
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"{datacenter.Name} loses its quorum if the machine {lost[0].Address} fails, because this "
-                            + $"machine runs {lost.Count} of the {voters.Length} voting servers."
-                    ),
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"Put at most {Math.Max(1, quorum.Tolerance)} of the {voters.Length} servers on one machine."
-                    )
+                    $"{datacenter.Name} loses its quorum if the machine {lost[0].Address} fails, because this "
+                        + $"machine runs {lost.Count} of the {voters.Length} voting servers.",
+                    $"Put at most {Math.Max(1, quorum.Tolerance)} of the {voters.Length} servers on one machine."
                 );
             }
         }

@@ -28,11 +28,8 @@ internal sealed class ZoneHoldsQuorum()
                 $"Zone `{TruncatedText.Truncate(largest.Name)}` has {largest.Count} of the {count} "
                     + $"{quorum.VoterNoun(datacenter.Servers.Length)}s in {datacenter.Name}. If this zone fails, the "
                     + $"remaining servers can't elect a leader.",
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"Spread the servers over {(count + most - 1) / most} zones, with at most "
-                        + $"{Quantity.Format(most, "server")} in each."
-                )
+                $"Spread the servers over {(count + most - 1) / most} zones, with at most "
+                    + $"{Quantity.Format(most, "server")} in each."
             );
         }
     }

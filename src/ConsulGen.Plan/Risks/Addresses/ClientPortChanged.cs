@@ -30,12 +30,9 @@ internal sealed class ClientPortChanged()
                 report(
                     Severity.Warning,
                     first.SpanOf("ports." + port),
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"The {port} port of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} "
-                            + $"{Describe(first.Old?.Ports[port], to)}. "
-                            + $"Programs that use the old port will fail."
-                    ),
+                    $"The {port} port of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} "
+                        + $"{Describe(first.Old?.Ports[port], to)}. "
+                        + $"Programs that use the old port will fail.",
                     to.IsOpen
                         ? $"Point these programs to port {to} when their agent restarts. To avoid an outage, first "
                             + "switch them to another port that stays open"

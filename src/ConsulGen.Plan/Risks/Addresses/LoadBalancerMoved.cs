@@ -27,7 +27,7 @@ internal sealed class LoadBalancerMoved()
                 moved.Balancer.Span,
                 $"{old.Name} in {old.Datacenter} will no longer answer at "
                     + string.Join(", ", gone.Take(3).Select(d => d.Words))
-                    + (gone.Count > 3 ? string.Create(CultureInfo.InvariantCulture, $" and {gone.Count - 3} more") : "")
+                    + (gone.Count > 3 ? $" and {gone.Count - 3} more" : "")
                     + ". Programs that connect there will fail.",
                 "Before you deploy, point these programs to a load balancer address that stays. To keep one address "
                     + "when hosts change, give the load balancers a virtual IP with `vip`.",

@@ -22,10 +22,7 @@ internal sealed class ServerPortChanged()
                 ", ",
                 Moved(first)
                     .Select(p =>
-                        string.Create(
-                            CultureInfo.InvariantCulture,
-                            $"`ports.{p}` from {first.Old?.Ports[p]} to {first.New?.Ports[p]}"
-                        )
+                        $"`ports.{p}` from {first.Old?.Ports[p]} to {first.New?.Ports[p]}"
                     )
             );
             report(

@@ -44,15 +44,9 @@ internal sealed class FailureToleranceLowered()
         report(
             Severity.Error,
             datacenter.ServersSpan,
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)} instead of {old.Voters}. "
-                    + $"The number of server failures that it survives drops from {old.Tolerance} to {next.Tolerance}."
-            ),
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"Keep at least {(2 * old.Tolerance) + 1} {datacenter.Noun}s."
-            ),
+            $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)} instead of {old.Voters}. "
+                + $"The number of server failures that it survives drops from {old.Tolerance} to {next.Tolerance}.",
+            $"Keep at least {(2 * old.Tolerance) + 1} {datacenter.Noun}s.",
             gone.Count > 0 ? gone : [datacenter.Name]
         );
     }
@@ -81,11 +75,8 @@ internal sealed class FailureToleranceLowered()
             report(
                 Severity.Error,
                 datacenter.ServersSpan,
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{datacenter.Name} will be unavailable if {kind} {group.Key} fails, because {group.Count()} of "
-                        + $"its {Quantity.Format(after.Length, datacenter.Noun)} will run there."
-                ),
+                $"{datacenter.Name} will be unavailable if {kind} {group.Key} fails, because {group.Count()} of "
+                    + $"its {Quantity.Format(after.Length, datacenter.Noun)} will run there.",
                 $"Spread the {datacenter.Noun}s over more {kind}s.",
                 group.Select(a => a.Name)
             );

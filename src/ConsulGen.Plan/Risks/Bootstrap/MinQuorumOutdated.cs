@@ -29,15 +29,12 @@ internal sealed class MinQuorumOutdated()
             report(
                 Severity.Warning,
                 place.Exists ? place : server.Span,
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)}, but `min_quorum` is "
-                        + $"{least}. "
-                        + $"{(least < quorum
-                            ? $"Autopilot could remove failed servers until fewer than {quorum} (the quorum) remain."
-                            : $"Autopilot won't remove failed servers below {least}, although {quorum} are enough.")}"
-                ),
-                string.Create(CultureInfo.InvariantCulture, $"Set `min_quorum` to {quorum}."),
+                $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)}, but `min_quorum` is "
+                    + $"{least}. "
+                    + $"{(least < quorum
+                        ? $"Autopilot could remove failed servers until fewer than {quorum} (the quorum) remain."
+                        : $"Autopilot won't remove failed servers below {least}, although {quorum} are enough.")}",
+                $"Set `min_quorum` to {quorum}.",
                 servers.Select(s => s.Name)
             );
         }

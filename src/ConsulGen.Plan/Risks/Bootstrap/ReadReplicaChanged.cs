@@ -27,11 +27,8 @@ internal sealed class ReadReplicaChanged()
                 losing.Count > quorum.Tolerance ? Severity.Error : Severity.Warning,
                 first.SpanOf("read_replica", "non_voting_server", "node_meta"),
                 losing.Count > quorum.Tolerance
-                    ? string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"{losing.Count} of {Quantity.Format(quorum.Voters, "voter")} in {datacenter.Name} will become "
-                            + $"read replicas, but the cluster tolerates the loss of only {quorum.Tolerance} at a time."
-                    )
+                    ? $"{losing.Count} of {Quantity.Format(quorum.Voters, "voter")} in {datacenter.Name} will become "
+                        + $"read replicas, but the cluster tolerates the loss of only {quorum.Tolerance} at a time."
                     : $"{AgentCount.Servers(servers.Count, datacenter)} will gain or lose a vote. This can change the "
                         + "quorum.",
                 "Change one server per deployment, and check its new state with `consul operator raft list-peers`.",

@@ -22,15 +22,10 @@ internal sealed class ServerCountWithoutGain()
             {
                 1 => "If it fails, the datacenter is unavailable.",
                 2 => "If one of them fails, the datacenter is unavailable.",
-                > MaxVoters => string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"That slows down writes, because each write waits for {next.Size} of them."
-                ),
-                _ when next.Voters % 2 == 0 => string.Create(
-                    CultureInfo.InvariantCulture,
+                > MaxVoters => $"That slows down writes, because each write waits for {next.Size} of them.",
+                _ when next.Voters % 2 == 0 =>
                     $"It tolerates only {Quantity.Format(next.Tolerance, "failure")}, like {next.Voters - 1} "
-                        + $"{datacenter.Noun}s."
-                ),
+                        + $"{datacenter.Noun}s.",
                 _ => null,
             };
             if (problem is null)

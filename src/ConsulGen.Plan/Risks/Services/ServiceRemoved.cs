@@ -22,11 +22,8 @@ internal sealed class ServiceRemoved()
                 report(
                     Severity.Warning,
                     instances.First().Agent.SpanOf("services." + instances.First().Service.Id),
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"The service {instances.Key} will go from {Quantity.Format(instances.Count(), "instance")} to "
-                            + $"none in {datacenter.Name}. Programs that look it up find nothing."
-                    ),
+                    $"The service {instances.Key} will go from {Quantity.Format(instances.Count(), "instance")} to "
+                        + $"none in {datacenter.Name}. Programs that look it up find nothing.",
                     "Check that nothing uses it. To rename a service, register both names until all its users have "
                         + "moved.",
                     instances.Select(i => i.Agent.Name)

@@ -14,19 +14,13 @@ internal sealed class GrpcTlsChanged()
             report(
                 Severity.Error,
                 first.SpanOf("consul.version", "ports.grpc_tls", "ports.grpc", "ports.https", "tls", "cert_file"),
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"gRPC port {port} of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch "
-                        + $"from {(isEncrypted ? "plaintext to TLS" : "TLS to plaintext")}. Running Envoy proxies lose "
-                        + $"their connection to the agent."
-                ),
+                $"gRPC port {port} of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch "
+                    + $"from {(isEncrypted ? "plaintext to TLS" : "TLS to plaintext")}. Running Envoy proxies lose "
+                    + $"their connection to the agent.",
                 isEncrypted
                     ? TlsHelp(first.Agent)
-                    : string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"To keep TLS on this port, set `ports.grpc_tls: {port}`. Set `ports.grpc` to another port, or "
-                            + $"to -1."
-                    ),
+                    : $"To keep TLS on this port, set `ports.grpc_tls: {port}`. Set `ports.grpc` to another port, or "
+                        + $"to -1.",
                 agents.Select(a => a.Name)
             );
         }
