@@ -23,6 +23,19 @@ public abstract class LintRule(
     public delegate void Report(SourceSpan span, RuleMessage message, string help, Fix? fix = null);
 }
 
+/// <summary>A rule that checks each datacenter on its own.</summary>
+internal abstract class LocalRule(string name, Severity severity, string title, bool isForProduction = false)
+    : LintRule(name, severity, title, isForProduction: isForProduction)
+{
+    public sealed override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+            Check(datacenter, report);
+    }
+
+    protected abstract void Check(Datacenter datacenter, Report report);
+}
+
 /// <summary>A rule's name, severity and title. Its page, which is beside the class, has the rest.</summary>
 /// <param name="Name">In kebab-case. It names the problem, and is never reused.</param>
 /// <param name="Title">One line for <c>consulgen explain</c>.</param>

@@ -37,6 +37,25 @@ public abstract class RiskRule(string name, Severity severity, string title)
     );
 }
 
+/// <summary>A risk that depends only on the change of one datacenter.</summary>
+internal abstract class LocalRisk(string name, Severity severity, string title) : RiskRule(name, severity, title)
+{
+    public sealed override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+            Check(datacenter, report);
+    }
+
+    protected abstract void Check(DatacenterChange datacenter, Report report);
+}
+
+internal static class AgentChangeExtensions
+{
+    /// <summary>The agents that exist before and after the change, if their old and new state match.</summary>
+    public static List<AgentChange> FindKept(this IEnumerable<AgentChange> agents, Func<Agent, Agent, bool> match) =>
+        [.. agents.Where(a => a is { Old: { } old, New: { } next } && match(old, next))];
+}
+
 /// <summary>An effect of the change on the running cluster. The message has full sentences.</summary>
 /// <param name="Span">In the new inventory, or in the old one if the cause is removed.</param>
 /// <param name="Help">What to do, as a command with a period.</param>

@@ -5,30 +5,27 @@ namespace ConsulGen.Lint;
 /// cref="AgentWithoutAcl"/> reports agents that have neither ACLs nor a token.
 /// </remarks>
 internal sealed class AgentTokenMissing()
-    : LintRule("agent-token-missing", Severity.Info, "Agents have no ACL token to update their node")
+    : LocalRule("agent-token-missing", Severity.Info, "Agents have no ACL token to update their node")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
-                continue;
-            var bare = datacenter
-                .Servers.Concat(datacenter.Clients)
-                .Where(a =>
-                    a.Acl is { IsOn: true, HasToken: false, PersistsTokens: false }
-                    && !a.Automatic.RequestsConfiguration
-                )
-                .ToList();
-            if (bare is not [var first, ..])
-                continue;
-            report(
-                first.Config.At("acl", "enabled")?.Span.SpanOr(first) ?? first.Span,
-                $"No agent token is set for {HostList.Summarize(bare)}. Servers in {datacenter.Name} reject node "
-                    + $"updates without it, so addresses and health checks are missing in the catalog.",
-                $"Create a token with `node:write`. Set `{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}`, and "
-                    + $"add `agent_token: {{ env: AGENT_TOKEN }}` to `secrets`."
-            );
-        }
+        if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
+            return;
+        var bare = datacenter
+            .Servers.Concat(datacenter.Clients)
+            .Where(a =>
+                a.Acl is { IsOn: true, HasToken: false, PersistsTokens: false }
+                && !a.Automatic.RequestsConfiguration
+            )
+            .ToList();
+        if (bare is not [var first, ..])
+            return;
+        report(
+            first.Config.At("acl", "enabled")?.Span.SpanOr(first) ?? first.Span,
+            $"No agent token is set for {HostList.Summarize(bare)}. Servers in {datacenter.Name} reject node "
+                + $"updates without it, so addresses and health checks are missing in the catalog.",
+            $"Create a token with `node:write`. Set `{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}`, and "
+                + $"add `agent_token: {{ env: AGENT_TOKEN }}` to `secrets`."
+        );
     }
 }

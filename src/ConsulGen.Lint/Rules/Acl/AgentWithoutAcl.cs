@@ -2,33 +2,30 @@ namespace ConsulGen.Lint;
 
 /// <remarks>Servers check registrations even if ACLs are off on the agent (all versions).</remarks>
 internal sealed class AgentWithoutAcl()
-    : LintRule("agent-without-acl", Severity.Warning, "Agents have no ACL settings, but the servers require a token")
+    : LocalRule("agent-without-acl", Severity.Warning, "Agents have no ACL settings, but the servers require a token")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
+        if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
         {
-            if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
-            {
-                CheckAllowing(datacenter, report);
-                continue;
-            }
-
-            var bare = datacenter
-                .Servers.Concat(datacenter.Clients)
-                .Where(a => !a.Acl.IsOn && !a.Acl.HasToken && !a.Automatic.RequestsConfiguration)
-                .ToList();
-            if (bare is not [var first, ..])
-                continue;
-            report(
-                first.Span,
-                $"Servers in {datacenter.Name} reject registrations from {HostList.Summarize(bare)}, because ACLs "
-                    + $"are not configured on {(bare.Count == 1 ? "this host" : "these hosts")}.",
-                $"Set `{EnablingSetting(first, datacenter)}` and "
-                    + $"`{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}` in the datacenter's `agent` section. "
-                    + $"Define `agent_token` in `secrets`."
-            );
+            CheckAllowing(datacenter, report);
+            return;
         }
+
+        var bare = datacenter
+            .Servers.Concat(datacenter.Clients)
+            .Where(a => !a.Acl.IsOn && !a.Acl.HasToken && !a.Automatic.RequestsConfiguration)
+            .ToList();
+        if (bare is not [var first, ..])
+            return;
+        report(
+            first.Span,
+            $"Servers in {datacenter.Name} reject registrations from {HostList.Summarize(bare)}, because ACLs "
+                + $"are not configured on {(bare.Count == 1 ? "this host" : "these hosts")}.",
+            $"Set `{EnablingSetting(first, datacenter)}` and "
+                + $"`{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}` in the datacenter's `agent` section. "
+                + $"Define `agent_token` in `secrets`."
+        );
     }
 
     private static string EnablingSetting(Agent agent, Datacenter datacenter) =>

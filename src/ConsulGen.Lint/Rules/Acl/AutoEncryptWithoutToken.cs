@@ -6,27 +6,28 @@ namespace ConsulGen.Lint;
 /// agent/agent.go, Start.
 /// </remarks>
 internal sealed class AutoEncryptWithoutToken()
-    : LintRule("auto-encrypt-without-token", Severity.Warning, "Clients have no ACL token to request their certificate")
+    : LocalRule(
+        "auto-encrypt-without-token",
+        Severity.Warning,
+        "Clients have no ACL token to request their certificate"
+    )
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
-                continue;
-            var bare = datacenter.Clients.Where(c => c.Automatic.RequestsCertificate && !c.Acl.HasToken).ToList();
-            if (bare is not [var client, ..])
-                continue;
-            report(
-                client.SpanOf(client.Config.Map("auto_encrypt")["tls"]!),
-                $"No ACL token is set for {HostList.Summarize(bare)}, so servers in {datacenter.Name} don't issue "
-                    + $"`auto_encrypt` certificates. A new client hangs at its first start.",
-                client.Acl.IsOn
-                    ? "Set `acl.tokens.agent: { secret: agent_token }`, and define `agent_token` in `secrets`. Or "
-                        + "let ConsulGen create a token for each agent: remove `acl.tokens: null`."
-                    : "Set `acl.enabled: true` and `acl.tokens.agent: { secret: agent_token }`. Define "
-                        + "`agent_token` in `secrets`."
-            );
-        }
+        if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
+            return;
+        var bare = datacenter.Clients.Where(c => c.Automatic.RequestsCertificate && !c.Acl.HasToken).ToList();
+        if (bare is not [var client, ..])
+            return;
+        report(
+            client.SpanOf(client.Config.Map("auto_encrypt")["tls"]!),
+            $"No ACL token is set for {HostList.Summarize(bare)}, so servers in {datacenter.Name} don't issue "
+                + $"`auto_encrypt` certificates. A new client hangs at its first start.",
+            client.Acl.IsOn
+                ? "Set `acl.tokens.agent: { secret: agent_token }`, and define `agent_token` in `secrets`. Or "
+                    + "let ConsulGen create a token for each agent: remove `acl.tokens: null`."
+                : "Set `acl.enabled: true` and `acl.tokens.agent: { secret: agent_token }`. Define "
+                    + "`agent_token` in `secrets`."
+        );
     }
 }

@@ -4,31 +4,28 @@ namespace ConsulGen.Lint;
 /// DNS uses acl.tokens.dns (since 1.17.0) or else the default token; github.com/hashicorp/consul issue 10723.
 /// </remarks>
 internal sealed class DnsTokenMissing()
-    : LintRule("dns-token-missing", Severity.Info, "Agents have no ACL token for DNS queries")
+    : LocalRule("dns-token-missing", Severity.Info, "Agents have no ACL token for DNS queries")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            if (datacenter.Servers.FirstOrDefault(s => s.Acl.DeniesByDefault) is not { } server)
-                continue;
-            var agents = datacenter.Servers.Concat(datacenter.Clients).ToList();
-            if (
-                !agents.Exists(a => a.Ports.Dns.IsOpen && (server.Acl.DnsTokenKey is not null || IsDnsUsed(a)))
-                || agents.Exists(a => a.Acl.HasDnsToken || a.Acl.GetsTokensFromApi)
-            )
-                continue;
-            report(
-                server.Acl.DefaultPolicy?.Span.SpanOr(server) ?? server.Span,
-                $"Agents in {datacenter.Name} have no ACL token for DNS. All DNS lookups return NXDOMAIN, unless the "
-                    + $"anonymous token can read nodes and services.",
-                server.Acl.DnsTokenKey is { } key
-                    ? $"Create a token that can read all nodes and services. Set `{key}: {{ secret: dns_token }}`, and "
-                        + $"add `dns_token: {{ env: DNS_TOKEN }}` to `secrets`."
-                    : $"Let the anonymous token read all nodes and services. Or set `{server.Acl.KeyOf("default")}` "
-                        + $"to a token with only these rights."
-            );
-        }
+        if (datacenter.Servers.FirstOrDefault(s => s.Acl.DeniesByDefault) is not { } server)
+            return;
+        var agents = datacenter.Servers.Concat(datacenter.Clients).ToList();
+        if (
+            !agents.Exists(a => a.Ports.Dns.IsOpen && (server.Acl.DnsTokenKey is not null || IsDnsUsed(a)))
+            || agents.Exists(a => a.Acl.HasDnsToken || a.Acl.GetsTokensFromApi)
+        )
+            return;
+        report(
+            server.Acl.DefaultPolicy?.Span.SpanOr(server) ?? server.Span,
+            $"Agents in {datacenter.Name} have no ACL token for DNS. All DNS lookups return NXDOMAIN, unless the "
+                + $"anonymous token can read nodes and services.",
+            server.Acl.DnsTokenKey is { } key
+                ? $"Create a token that can read all nodes and services. Set `{key}: {{ secret: dns_token }}`, and "
+                    + $"add `dns_token: {{ env: DNS_TOKEN }}` to `secrets`."
+                : $"Let the anonymous token read all nodes and services. Or set `{server.Acl.KeyOf("default")}` "
+                    + $"to a token with only these rights."
+        );
     }
 
     /// <summary>

@@ -5,41 +5,38 @@ namespace ConsulGen.Lint;
 /// and later. It is required with every default_policy: acl/static_authorizer.go.
 /// </remarks>
 internal sealed class ReplicationTokenMissing()
-    : LintRule(
+    : LocalRule(
         "replication-token-missing",
         Severity.Warning,
         "Servers have no token to copy ACLs from the primary datacenter"
     )
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            var bare = datacenter
-                .Servers.Where(s =>
-                    s.Acl is { IsOn: true, IsInPrimary: false, PersistsTokens: false, HasReplicationToken: false }
+        var bare = datacenter
+            .Servers.Where(s =>
+                s.Acl is { IsOn: true, IsInPrimary: false, PersistsTokens: false, HasReplicationToken: false }
+            )
+            .ToList();
+        if (bare is not [var first, ..])
+            return;
+        report(
+            (
+                first.Config.At("acl", "enable_token_replication")
+                ?? first.Config["enable_acl_replication"]
+                ?? first.Config.At("acl", "enabled")
+            )?.Span.SpanOr(first) ?? first.Span,
+            $"{HostList.Summarize(bare)} {(bare.Count == 1 ? "has" : "have")} no token to copy ACLs from "
+                + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check "
+                + $"tokens.",
+            $"Create a token with `acl:write` and `operator:write` that can read all services and intentions. "
+                + $"Set `{first.Acl.KeyOf("replication")}: {{ secret: replication_token }}`, and add "
+                + $"`replication_token: {{ env: REPLICATION_TOKEN }}` to `secrets`."
+                + (
+                    first.Acl.ReplicatesTokens || !first.Version.Has(Feature.AclStanza)
+                        ? ""
+                        : " Also set `acl.enable_token_replication: true`."
                 )
-                .ToList();
-            if (bare is not [var first, ..])
-                continue;
-            report(
-                (
-                    first.Config.At("acl", "enable_token_replication")
-                    ?? first.Config["enable_acl_replication"]
-                    ?? first.Config.At("acl", "enabled")
-                )?.Span.SpanOr(first) ?? first.Span,
-                $"{HostList.Summarize(bare)} {(bare.Count == 1 ? "has" : "have")} no token to copy ACLs from "
-                    + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check "
-                    + $"tokens.",
-                $"Create a token with `acl:write` and `operator:write` that can read all services and intentions. "
-                    + $"Set `{first.Acl.KeyOf("replication")}: {{ secret: replication_token }}`, and add "
-                    + $"`replication_token: {{ env: REPLICATION_TOKEN }}` to `secrets`."
-                    + (
-                        first.Acl.ReplicatesTokens || !first.Version.Has(Feature.AclStanza)
-                            ? ""
-                            : " Also set `acl.enable_token_replication: true`."
-                    )
-            );
-        }
+        );
     }
 }

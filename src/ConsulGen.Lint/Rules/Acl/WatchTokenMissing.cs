@@ -4,25 +4,22 @@ namespace ConsulGen.Lint;
 /// A watch uses its own token or else the default token: agent/agent.go, reloadWatches, in all releases.
 /// </remarks>
 internal sealed class WatchTokenMissing()
-    : LintRule("watch-token-missing", Severity.Warning, "Watches have no ACL token")
+    : LocalRule("watch-token-missing", Severity.Warning, "Watches have no ACL token")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
-                continue;
-            foreach (var agent in datacenter.Servers.Concat(datacenter.Clients))
-                if (agent.Acl is { DefaultToken: null, GetsTokensFromApi: false })
-                    foreach (var watch in agent.Watches)
-                        if (!watch.HasToken)
-                            report(
-                                watch.Definition.Span.SpanOr(agent),
-                                $"This `{TruncatedText.Truncate(watch.Type ?? "")}` watch has no ACL token. "
-                                    + $"Its handler never runs, unless the anonymous token can read the data.",
-                                "Create a token that can read the watched data. Add `token: { secret: watch_token }` "
-                                    + "to the watch, and `watch_token: { env: WATCH_TOKEN }` to `secrets`."
-                            );
-        }
+        if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
+            return;
+        foreach (var agent in datacenter.Servers.Concat(datacenter.Clients))
+            if (agent.Acl is { DefaultToken: null, GetsTokensFromApi: false })
+                foreach (var watch in agent.Watches)
+                    if (!watch.HasToken)
+                        report(
+                            watch.Definition.Span.SpanOr(agent),
+                            $"This `{TruncatedText.Truncate(watch.Type ?? "")}` watch has no ACL token. "
+                                + $"Its handler never runs, unless the anonymous token can read the data.",
+                            "Create a token that can read the watched data. Add `token: { secret: watch_token }` "
+                                + "to the watch, and `watch_token: { env: WATCH_TOKEN }` to `secrets`."
+                        );
     }
 }

@@ -1,36 +1,33 @@
 namespace ConsulGen.Lint;
 
 internal sealed class MinQuorumCount()
-    : LintRule("min-quorum-count", Severity.Warning, "Autopilot's `min_quorum` doesn't match the number of servers")
+    : LocalRule("min-quorum-count", Severity.Warning, "Autopilot's `min_quorum` doesn't match the number of servers")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            // With redundancy zones, autopilot counts servers differently.
-            if (datacenter.Servers.Any(s => Autopilot.ZoneOf(s) is not null))
-                continue;
-            var quorum = Voters.QuorumOf(datacenter);
-            if (
-                quorum.Voters == 0
-                || datacenter.Servers.FirstOrDefault(s => !Autopilot.IsSuitable(s, quorum)) is not { } server
-                || Autopilot.MinQuorumOf(server) is not { } least
-            )
-                continue;
-            var voters = Quantity.Format(quorum.Voters, quorum.VoterNoun(datacenter.Servers.Length));
-            report(
-                server.SpanOf(Autopilot.MinQuorumSetting(server)),
-                $"`min_quorum: {least}` is too {(least < quorum.Size ? "low" : "high")} for the {voters} in "
-                    + $"{datacenter.Name}. "
-                    + (
-                        least < quorum.Size
-                            ? $"Autopilot can remove failed servers until fewer than the quorum of {quorum.Size} are "
-                                + $"left."
-                            : $"Autopilot removes a failed server only if {least} are left, so failed servers stay in "
-                                + $"Raft even after you replace them."
-                    ),
-                $"Set `min_quorum: {quorum.Size}`, the quorum of {voters}."
-            );
-        }
+        // With redundancy zones, autopilot counts servers differently.
+        if (datacenter.Servers.Any(s => Autopilot.ZoneOf(s) is not null))
+            return;
+        var quorum = Voters.QuorumOf(datacenter);
+        if (
+            quorum.Voters == 0
+            || datacenter.Servers.FirstOrDefault(s => !Autopilot.IsSuitable(s, quorum)) is not { } server
+            || Autopilot.MinQuorumOf(server) is not { } least
+        )
+            return;
+        var voters = Quantity.Format(quorum.Voters, quorum.VoterNoun(datacenter.Servers.Length));
+        report(
+            server.SpanOf(Autopilot.MinQuorumSetting(server)),
+            $"`min_quorum: {least}` is too {(least < quorum.Size ? "low" : "high")} for the {voters} in "
+                + $"{datacenter.Name}. "
+                + (
+                    least < quorum.Size
+                        ? $"Autopilot can remove failed servers until fewer than the quorum of {quorum.Size} are "
+                            + $"left."
+                        : $"Autopilot removes a failed server only if {least} are left, so failed servers stay in "
+                            + $"Raft even after you replace them."
+                ),
+            $"Set `min_quorum: {quorum.Size}`, the quorum of {voters}."
+        );
     }
 }

@@ -1,18 +1,15 @@
 namespace ConsulGen.Lint;
 
-internal sealed class NoServers() : LintRule("no-servers", Severity.Error, "A datacenter has clients but no servers")
+internal sealed class NoServers() : LocalRule("no-servers", Severity.Error, "A datacenter has clients but no servers")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            if (!datacenter.Servers.IsEmpty || datacenter.Clients.All(LanJoins.HasJoinList))
-                continue;
-            report(
-                datacenter.Span,
-                $"{datacenter.Name} has clients but no servers, so the clients can't answer any request.",
-                "Add servers, or set `retry_join` to the addresses of servers outside this inventory."
-            );
-        }
+        if (!datacenter.Servers.IsEmpty || datacenter.Clients.All(LanJoins.HasJoinList))
+            return;
+        report(
+            datacenter.Span,
+            $"{datacenter.Name} has clients but no servers, so the clients can't answer any request.",
+            "Add servers, or set `retry_join` to the addresses of servers outside this inventory."
+        );
     }
 }

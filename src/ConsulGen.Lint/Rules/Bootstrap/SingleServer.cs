@@ -1,31 +1,28 @@
 namespace ConsulGen.Lint;
 
 internal sealed class SingleServer()
-    : LintRule("single-server", Severity.Warning, "A datacenter with one server tolerates no failure")
+    : LocalRule("single-server", Severity.Warning, "A datacenter with one server tolerates no failure")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            if (Voters.QuorumOf(datacenter) is not { Voters: 1 } quorum)
-                continue;
-            var noun = quorum.VoterNoun(datacenter.Servers.Length);
-            report(
-                datacenter.ServersSpan,
-                $"{datacenter.Name} has only 1 {noun}. "
-                    + (
-                        datacenter.Servers.Length == 1
-                            ? "If its disk fails, the catalog, the KV store and the ACLs are lost."
-                            : "The other servers don't vote, so all writes fail while it is down."
-                    ),
-                $"Use 3 {noun}s to tolerate 1 failure."
-                    + (
-                        datacenter.Servers.Length == 1 ? ""
-                        : datacenter.Servers.All(Voters.MayVote) ? " Only one server in each redundancy zone votes."
-                        : " Read replicas (`read_replica` or `non_voting_server`) don't count."
-                    )
-                    + $" For a test cluster, add `single-server: \"your reason\"` to `lint.ignore`."
-            );
-        }
+        if (Voters.QuorumOf(datacenter) is not { Voters: 1 } quorum)
+            return;
+        var noun = quorum.VoterNoun(datacenter.Servers.Length);
+        report(
+            datacenter.ServersSpan,
+            $"{datacenter.Name} has only 1 {noun}. "
+                + (
+                    datacenter.Servers.Length == 1
+                        ? "If its disk fails, the catalog, the KV store and the ACLs are lost."
+                        : "The other servers don't vote, so all writes fail while it is down."
+                ),
+            $"Use 3 {noun}s to tolerate 1 failure."
+                + (
+                    datacenter.Servers.Length == 1 ? ""
+                    : datacenter.Servers.All(Voters.MayVote) ? " Only one server in each redundancy zone votes."
+                    : " Read replicas (`read_replica` or `non_voting_server`) don't count."
+                )
+                + $" For a test cluster, add `single-server: \"your reason\"` to `lint.ignore`."
+        );
     }
 }

@@ -1,23 +1,20 @@
 namespace ConsulGen.Lint;
 
 internal sealed class TooManyServers()
-    : LintRule("too-many-servers", Severity.Warning, "More than 7 servers make each write slower")
+    : LocalRule("too-many-servers", Severity.Warning, "More than 7 servers make each write slower")
 {
     private const int MaxVoters = 7;
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            if (Voters.QuorumOf(datacenter) is not { Voters: > MaxVoters } quorum)
-                continue;
-            var noun = quorum.VoterNoun(datacenter.Servers.Length);
-            report(
-                datacenter.ServersSpan,
-                $"{datacenter.Name} has {quorum.Voters} {noun}s, which slows down writes. Each write waits for "
-                    + $"{quorum.Size} of them.",
-                $"Use 5 or 7 {noun}s, and make the other hosts clients."
-            );
-        }
+        if (Voters.QuorumOf(datacenter) is not { Voters: > MaxVoters } quorum)
+            return;
+        var noun = quorum.VoterNoun(datacenter.Servers.Length);
+        report(
+            datacenter.ServersSpan,
+            $"{datacenter.Name} has {quorum.Voters} {noun}s, which slows down writes. Each write waits for "
+                + $"{quorum.Size} of them.",
+            $"Use 5 or 7 {noun}s, and make the other hosts clients."
+        );
     }
 }

@@ -1,27 +1,24 @@
 namespace ConsulGen.Lint;
 
 internal sealed class RoleConflict()
-    : LintRule("role-conflict", Severity.Error, "A setting of an agent contradicts its role")
+    : LocalRule("role-conflict", Severity.Error, "A setting of an agent contradicts its role")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
+        foreach (var agent in datacenter.Agents)
         {
-            foreach (var agent in datacenter.Agents)
-            {
-                // Another rule reports a wrong type.
-                if (agent.Config["server"] is not null && agent.Config.Flag("server") is null)
-                    continue;
-                if ((agent.Config.Flag("server") ?? false) != agent.IsServer)
-                    ReportServer(agent, report);
-                else if (!agent.IsServer)
-                    CheckClient(agent, report);
-                else
-                    CheckServer(agent, report);
-            }
-
-            CheckElection(datacenter, report);
+            // Another rule reports a wrong type.
+            if (agent.Config["server"] is not null && agent.Config.Flag("server") is null)
+                continue;
+            if ((agent.Config.Flag("server") ?? false) != agent.IsServer)
+                ReportServer(agent, report);
+            else if (!agent.IsServer)
+                CheckClient(agent, report);
+            else
+                CheckServer(agent, report);
         }
+
+        CheckElection(datacenter, report);
     }
 
     private static void ReportServer(Agent agent, Report report) =>

@@ -1,28 +1,25 @@
 namespace ConsulGen.Lint;
 
 internal sealed class AclOff()
-    : LintRule("acl-off", Severity.Error, "Anyone who can reach the API has full access", isForProduction: true)
+    : LocalRule("acl-off", Severity.Error, "Anyone who can reach the API has full access", isForProduction: true)
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            var open = datacenter.Agents.Where(a => !a.Acl.IsOn && !a.Automatic.RequestsConfiguration).ToList();
-            if (open.Count > 0)
-                report(
-                    open.Count == 1 ? open[0].Span : datacenter.Span,
-                    $"{AgentNames.Describe(open, datacenter)} {(open.Count == 1 ? "runs" : "run")} without ACLs. "
-                        + $"Anyone who can reach the API can read and change everything.",
-                    "Set `acl: true` at the top of the inventory. For a running cluster, "
-                        + "`consulgen plan` shows the steps."
-                );
-            foreach (var agent in datacenter.Agents.Where(a => a.Acl is { IsOn: true, DeniesByDefault: false }))
-                report(
-                    agent.SpanOf(agent.Acl.DefaultPolicy),
-                    "`default_policy` allows requests without a token. Anyone who can reach the API can read and "
-                        + "change nearly everything.",
-                    "Set `acl: { default_policy: deny }` when all clients have tokens."
-                );
-        }
+        var open = datacenter.Agents.Where(a => !a.Acl.IsOn && !a.Automatic.RequestsConfiguration).ToList();
+        if (open.Count > 0)
+            report(
+                open.Count == 1 ? open[0].Span : datacenter.Span,
+                $"{AgentNames.Describe(open, datacenter)} {(open.Count == 1 ? "runs" : "run")} without ACLs. "
+                    + $"Anyone who can reach the API can read and change everything.",
+                "Set `acl: true` at the top of the inventory. For a running cluster, "
+                    + "`consulgen plan` shows the steps."
+            );
+        foreach (var agent in datacenter.Agents.Where(a => a.Acl is { IsOn: true, DeniesByDefault: false }))
+            report(
+                agent.SpanOf(agent.Acl.DefaultPolicy),
+                "`default_policy` allows requests without a token. Anyone who can reach the API can read and "
+                    + "change nearly everything.",
+                "Set `acl: { default_policy: deny }` when all clients have tokens."
+            );
     }
 }

@@ -1,41 +1,38 @@
 namespace ConsulGen.Lint;
 
 internal sealed class RpcUnencrypted()
-    : LintRule(
+    : LocalRule(
         "rpc-unencrypted",
         Severity.Error,
         "Agents and servers communicate without verified TLS",
         isForProduction: true
     )
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            var plain = datacenter
-                .Agents.Where(a => a.Tls.VerifyOutgoing(TlsSettings.Rpc) is null && !a.Automatic.RequestsConfiguration)
-                .ToList();
-            if (plain.Count > 0)
-                report(
-                    SpanOf(plain, datacenter, "verify_outgoing"),
-                    $"{AgentNames.Describe(plain, datacenter)} {(plain.Count == 1 ? "connects" : "connect")} to "
-                        + $"servers without verified TLS. Attackers on the network can read and change tokens and "
-                        + $"data.",
-                    "Set `tls: { verify: full }` at the top of the inventory. For a running cluster, `consulgen plan` "
-                        + "shows the steps."
-                );
-            var open = datacenter
-                .Servers.Where(s => s.Tls.VerifyIncoming(TlsSettings.Rpc) is null && !plain.Contains(s))
-                .ToList();
-            if (open.Count > 0)
-                report(
-                    SpanOf(open, datacenter, "verify_incoming"),
-                    $"{(open.Count == 1 ? $"{open[0].Name} accepts" : $"The servers in {datacenter.Name} accept")} "
-                        + $"connections without a certificate. Anyone who can reach port {open[0].Ports.Server} can "
-                        + $"send requests.",
-                    "Set `tls: { verify: full }` when all agents have certificates."
-                );
-        }
+        var plain = datacenter
+            .Agents.Where(a => a.Tls.VerifyOutgoing(TlsSettings.Rpc) is null && !a.Automatic.RequestsConfiguration)
+            .ToList();
+        if (plain.Count > 0)
+            report(
+                SpanOf(plain, datacenter, "verify_outgoing"),
+                $"{AgentNames.Describe(plain, datacenter)} {(plain.Count == 1 ? "connects" : "connect")} to "
+                    + $"servers without verified TLS. Attackers on the network can read and change tokens and "
+                    + $"data.",
+                "Set `tls: { verify: full }` at the top of the inventory. For a running cluster, `consulgen plan` "
+                    + "shows the steps."
+            );
+        var open = datacenter
+            .Servers.Where(s => s.Tls.VerifyIncoming(TlsSettings.Rpc) is null && !plain.Contains(s))
+            .ToList();
+        if (open.Count > 0)
+            report(
+                SpanOf(open, datacenter, "verify_incoming"),
+                $"{(open.Count == 1 ? $"{open[0].Name} accepts" : $"The servers in {datacenter.Name} accept")} "
+                    + $"connections without a certificate. Anyone who can reach port {open[0].Ports.Server} can "
+                    + $"send requests.",
+                "Set `tls: { verify: full }` when all agents have certificates."
+            );
     }
 
     /// <summary>The position of the setting, or of the agent or datacenter if it is missing.</summary>

@@ -1,33 +1,30 @@
 namespace ConsulGen.Lint;
 
 internal sealed class ClientNewerThanServers()
-    : LintRule("client-newer-than-servers", Severity.Warning, "A client runs a newer Consul release than a server")
+    : LocalRule("client-newer-than-servers", Severity.Warning, "A client runs a newer Consul release than a server")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
+        if (VersionRange.FromAgents(datacenter.Servers.Where(PinnedVersion.IsPinned)) is not { Oldest: var server })
+            return;
+        var reported = new HashSet<SourceSpan>();
+        foreach (var client in datacenter.Clients.Where(PinnedVersion.IsPinned))
         {
-            if (VersionRange.FromAgents(datacenter.Servers.Where(PinnedVersion.IsPinned)) is not { Oldest: var server })
+            // Patch releases don't matter, and versions-too-far-apart reports larger differences.
+            if (
+                UpgradePath.MinorsAhead(client.Version, server.Version) <= 0
+                || UpgradePath.AreTooFarApart(server.Version, client.Version)
+            )
                 continue;
-            var reported = new HashSet<SourceSpan>();
-            foreach (var client in datacenter.Clients.Where(PinnedVersion.IsPinned))
-            {
-                // Patch releases don't matter, and versions-too-far-apart reports larger differences.
-                if (
-                    UpgradePath.MinorsAhead(client.Version, server.Version) <= 0
-                    || UpgradePath.AreTooFarApart(server.Version, client.Version)
-                )
-                    continue;
-                var place = PinnedVersion.SpanOf(client);
-                if (!reported.Add(place))
-                    continue;
-                report(
-                    place,
-                    $"{client.Name} runs Consul {client.Version}, but the server {server.Name} runs the older release "
-                        + $"{server.Version}{At(server, place)}. {Consequence(client, server)}",
-                    "Upgrade the servers first, one at a time. Then upgrade the clients."
-                );
-            }
+            var place = PinnedVersion.SpanOf(client);
+            if (!reported.Add(place))
+                continue;
+            report(
+                place,
+                $"{client.Name} runs Consul {client.Version}, but the server {server.Name} runs the older release "
+                    + $"{server.Version}{At(server, place)}. {Consequence(client, server)}",
+                "Upgrade the servers first, one at a time. Then upgrade the clients."
+            );
         }
     }
 

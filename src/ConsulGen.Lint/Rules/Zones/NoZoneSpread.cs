@@ -1,25 +1,22 @@
 namespace ConsulGen.Lint;
 
 internal sealed class NoZoneSpread()
-    : LintRule("no-zone-spread", Severity.Warning, "All servers of a datacenter are in one zone")
+    : LocalRule("no-zone-spread", Severity.Warning, "All servers of a datacenter are in one zone")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            var voters = Voters.Select(datacenter);
-            // single-server and even-server-count report datacenters with one or two servers.
-            if (
-                voters.Length >= 3
-                && voters.Select(s => s.Zone).Distinct(StringComparer.Ordinal).ToList() is [{ } zone]
-            )
-                report(
-                    datacenter.ServersSpan,
-                    $"All {voters.Length} {new Quorum(voters.Length).VoterNoun(datacenter.Servers.Length)}s in "
-                        + $"{datacenter.Name} are in zone `{TruncatedText.Truncate(zone)}`. If this zone fails, "
-                        + $"{datacenter.Name} has no leader.",
-                    "Use at least three zones, so that a majority of the servers is left if one fails."
-                );
-        }
+        var voters = Voters.Select(datacenter);
+        // single-server and even-server-count report datacenters with one or two servers.
+        if (
+            voters.Length >= 3
+            && voters.Select(s => s.Zone).Distinct(StringComparer.Ordinal).ToList() is [{ } zone]
+        )
+            report(
+                datacenter.ServersSpan,
+                $"All {voters.Length} {new Quorum(voters.Length).VoterNoun(datacenter.Servers.Length)}s in "
+                    + $"{datacenter.Name} are in zone `{TruncatedText.Truncate(zone)}`. If this zone fails, "
+                    + $"{datacenter.Name} has no leader.",
+                "Use at least three zones, so that a majority of the servers is left if one fails."
+            );
     }
 }

@@ -1,36 +1,33 @@
 namespace ConsulGen.Lint;
 
 internal sealed class ZoneHoldsQuorum()
-    : LintRule("zone-holds-quorum", Severity.Warning, "A datacenter stops if one zone fails")
+    : LocalRule("zone-holds-quorum", Severity.Warning, "A datacenter stops if one zone fails")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
-        {
-            var voters = Voters.Select(datacenter);
-            var (count, quorum) = (voters.Length, new Quorum(voters.Length));
-            if (count < 3)
-                continue;
-            // Assumes that servers without a zone survive, so that each finding is certain.
-            var largest = voters
-                .Where(s => s.Zone is not null)
-                .GroupBy(s => s.Zone ?? "", StringComparer.Ordinal)
-                .Select(z => (Name: z.Key, Count: z.Count()))
-                .OrderByDescending(z => z.Count)
-                .ThenBy(z => z.Name, StringComparer.Ordinal)
-                .FirstOrDefault();
-            // no-zone-spread reports datacenters with all servers in one zone.
-            if (largest.Count == count || largest.Count < quorum.FailuresToStop)
-                continue;
-            var most = quorum.Tolerance;
-            report(
-                datacenter.ServersSpan,
-                $"Zone `{TruncatedText.Truncate(largest.Name)}` has {largest.Count} of the {count} "
-                    + $"{quorum.VoterNoun(datacenter.Servers.Length)}s in {datacenter.Name}. If this zone fails, the "
-                    + $"remaining servers can't elect a leader.",
-                $"Spread the servers over {(count + most - 1) / most} zones, with at most "
-                    + $"{Quantity.Format(most, "server")} in each."
-            );
-        }
+        var voters = Voters.Select(datacenter);
+        var (count, quorum) = (voters.Length, new Quorum(voters.Length));
+        if (count < 3)
+            return;
+        // Assumes that servers without a zone survive, so that each finding is certain.
+        var largest = voters
+            .Where(s => s.Zone is not null)
+            .GroupBy(s => s.Zone ?? "", StringComparer.Ordinal)
+            .Select(z => (Name: z.Key, Count: z.Count()))
+            .OrderByDescending(z => z.Count)
+            .ThenBy(z => z.Name, StringComparer.Ordinal)
+            .FirstOrDefault();
+        // no-zone-spread reports datacenters with all servers in one zone.
+        if (largest.Count == count || largest.Count < quorum.FailuresToStop)
+            return;
+        var most = quorum.Tolerance;
+        report(
+            datacenter.ServersSpan,
+            $"Zone `{TruncatedText.Truncate(largest.Name)}` has {largest.Count} of the {count} "
+                + $"{quorum.VoterNoun(datacenter.Servers.Length)}s in {datacenter.Name}. If this zone fails, the "
+                + $"remaining servers can't elect a leader.",
+            $"Spread the servers over {(count + most - 1) / most} zones, with at most "
+                + $"{Quantity.Format(most, "server")} in each."
+        );
     }
 }

@@ -23,14 +23,10 @@ internal sealed class AclEnforced()
     {
         foreach (var datacenter in change.Datacenters)
         {
-            var enabled = datacenter
-                .KeptServers.Where(a => a is { Old: { } old, New: { } next } && !old.Acl.IsOn && next.Acl.IsOn)
-                .ToList();
-            var denying = datacenter
-                .KeptServers.Where(a =>
-                    a is { Old: { } old, New: { } next } && !old.Acl.DeniesByDefault && next.Acl.DeniesByDefault
-                )
-                .ToList();
+            var enabled = datacenter.KeptServers.FindKept((old, next) => !old.Acl.IsOn && next.Acl.IsOn);
+            var denying = datacenter.KeptServers.FindKept((old, next) =>
+                !old.Acl.DeniesByDefault && next.Acl.DeniesByDefault
+            );
             if (denying.Find(enabled.Contains) is { } atOnce)
                 report(
                     Severity.Error,

@@ -6,7 +6,7 @@ namespace ConsulGen.Plan;
 /// 1.10.11).
 /// </summary>
 internal sealed class AclLoosened()
-    : RiskRule("acl-loosened", Severity.Error, "ACLs are disabled, or requests without a token are allowed")
+    : LocalRisk("acl-loosened", Severity.Error, "ACLs are disabled, or requests without a token are allowed")
 {
     private static readonly ImmutableArray<string> Keys =
     [
@@ -20,52 +20,44 @@ internal sealed class AclLoosened()
 
     public override bool CanBeAccepted => false;
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
+        var off = datacenter.KeptServers.FindKept((old, next) => old.Acl.IsOn && !next.Acl.IsOn);
+        if (off is [{ Old: { } old } first, ..])
         {
-            var off = ServersWhere(datacenter, (old, next) => old.IsOn && !next.IsOn);
-            if (off is [{ Old: { } old } first, ..])
-            {
-                var implied = old.Config.Map("acl").Flag("enabled") is null;
-                report(
-                    // From deny to disabled skips a phase.
-                    implied || old.Acl.DeniesByDefault
-                        ? Severity.Error
-                        : Severity.Warning,
-                    first.SpanOf([.. Keys]),
-                    $"{AgentCount.Describe(off, "servers")} in {datacenter.Name} will disable ACLs. Anyone who can "
-                        + "reach the API will have full access."
-                        + (
-                            implied
-                                ? " The cause is the switch from `acl_datacenter`, which also turns on ACLs, to "
-                                    + "`primary_datacenter`, which doesn't."
-                                : ""
-                        ),
-                    implied
-                        ? "Set `acl.enabled: true` next to `primary_datacenter`."
-                        : "Keep `acl.enabled: true`. To turn ACLs off, first deploy `default_policy: allow`.",
-                    off.Select(a => a.Name)
-                );
-            }
-
-            var allowing = ServersWhere(datacenter, (old, next) =>
-                old.DeniesByDefault && next is { IsOn: true, DeniesByDefault: false }
+            var implied = old.Config.Map("acl").Flag("enabled") is null;
+            report(
+                // From deny to disabled skips a phase.
+                implied || old.Acl.DeniesByDefault
+                    ? Severity.Error
+                    : Severity.Warning,
+                first.SpanOf([.. Keys]),
+                $"{AgentCount.Describe(off, "servers")} in {datacenter.Name} will disable ACLs. Anyone who can "
+                    + "reach the API will have full access."
+                    + (
+                        implied
+                            ? " The cause is the switch from `acl_datacenter`, which also turns on ACLs, to "
+                                + "`primary_datacenter`, which doesn't."
+                            : ""
+                    ),
+                implied
+                    ? "Set `acl.enabled: true` next to `primary_datacenter`."
+                    : "Keep `acl.enabled: true`. To turn ACLs off, first deploy `default_policy: allow`.",
+                off.Select(a => a.Name)
             );
-            if (allowing is [var server, ..])
-                report(
-                    Severity.Warning,
-                    server.SpanOf([.. Keys]),
-                    $"{datacenter.Name} will allow every request that no ACL rule denies, even without a token.",
-                    "Keep `default_policy: deny`. Give the anonymous token, or the client that is denied, a policy "
-                        + "with the rights that it needs.",
-                    allowing.Select(a => a.Name)
-                );
         }
-    }
 
-    private static List<AgentChange> ServersWhere(
-        DatacenterChange datacenter,
-        Func<AclSettings, AclSettings, bool> are
-    ) => [.. datacenter.KeptServers.Where(a => a is { Old: { } old, New: { } next } && are(old.Acl, next.Acl))];
+        var allowing = datacenter.KeptServers.FindKept((old, next) =>
+            old.Acl.DeniesByDefault && next.Acl is { IsOn: true, DeniesByDefault: false }
+        );
+        if (allowing is [var server, ..])
+            report(
+                Severity.Warning,
+                server.SpanOf([.. Keys]),
+                $"{datacenter.Name} will allow every request that no ACL rule denies, even without a token.",
+                "Keep `default_policy: deny`. Give the anonymous token, or the client that is denied, a policy "
+                    + "with the rights that it needs.",
+                allowing.Select(a => a.Name)
+            );
+    }
 }

@@ -5,7 +5,7 @@ namespace ConsulGen.Plan;
 /// one stays valid (<c>initializeACLs</c> of <c>agent/consul/leader.go</c>); github.com/hashicorp/consul issue 5109.
 /// </summary>
 internal sealed class ManagementTokenChanged()
-    : RiskRule(
+    : LocalRisk(
         "management-token-changed",
         Severity.Warning,
         "The initial management token changes, but the old one stays valid"
@@ -15,29 +15,26 @@ internal sealed class ManagementTokenChanged()
 
     public override Timing? ManualTask => Timing.After;
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var servers = datacenter.KeptServers.Where(s => Keys.Any(k => s.Key(k) is { Old: not null })).ToList();
-            if (servers is not [var first, ..])
-                continue;
-            var isRemoved = Keys.All(k => first.New?.Config.At(k.Split('.')) is null);
-            report(
-                Severity.Warning,
-                first.SpanOf([.. Keys]),
-                isRemoved
-                    ? $"The initial management token of {datacenter.Name} is removed from the configuration, but stays "
-                        + "valid with all its rights."
-                    : $"The initial management token of {datacenter.Name} changes. The next leader creates the new "
-                        + "token, but the old one also stays valid.",
-                isRemoved
-                    ? "Delete it when nobody needs it: `consul acl token delete -accessor-id ID`. `consul acl token "
-                        + "list` shows the ID."
-                    : "When all users have the new token, delete the old one: `consul acl token delete -accessor-id "
-                        + "ID`. `consul acl token list` shows the ID.",
-                servers.Select(s => s.Name)
-            );
-        }
+        var servers = datacenter.KeptServers.Where(s => Keys.Any(k => s.Key(k) is { Old: not null })).ToList();
+        if (servers is not [var first, ..])
+            return;
+        var isRemoved = Keys.All(k => first.New?.Config.At(k.Split('.')) is null);
+        report(
+            Severity.Warning,
+            first.SpanOf([.. Keys]),
+            isRemoved
+                ? $"The initial management token of {datacenter.Name} is removed from the configuration, but stays "
+                    + "valid with all its rights."
+                : $"The initial management token of {datacenter.Name} changes. The next leader creates the new "
+                    + "token, but the old one also stays valid.",
+            isRemoved
+                ? "Delete it when nobody needs it: `consul acl token delete -accessor-id ID`. `consul acl token "
+                    + "list` shows the ID."
+                : "When all users have the new token, delete the old one: `consul acl token delete -accessor-id "
+                    + "ID`. `consul acl token list` shows the ID.",
+            servers.Select(s => s.Name)
+        );
     }
 }

@@ -5,35 +5,29 @@ namespace ConsulGen.Plan;
 /// what the primary does not have is deleted.
 /// </summary>
 internal sealed class TokenReplicationEnabled()
-    : RiskRule("token-replication-enabled", Severity.Error, "A secondary datacenter starts to replicate ACL tokens")
+    : LocalRisk("token-replication-enabled", Severity.Error, "A secondary datacenter starts to replicate ACL tokens")
 {
     private static readonly ImmutableArray<string> Keys = ["acl.enable_token_replication", "enable_acl_replication"];
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var servers = datacenter
-                .KeptServers.Where(a =>
-                    a is { Old: { } old, New: { } next }
-                    && old.Acl is { IsOn: true, ReplicatesTokens: false }
-                    && next.Acl is { IsOn: true, ReplicatesTokens: true }
-                    && IsSecondary(next)
-                )
-                .ToList();
-            if (servers is not [var first, ..])
-                continue;
-            report(
-                Severity.Error,
-                first.SpanOf([.. Keys]),
-                $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will replicate ACL tokens from the "
-                    + $"primary datacenter. Replication deletes every global token that exists only in "
-                    + $"{datacenter.Name}.",
-                $"Run `consul acl token list` in {datacenter.Name}. Create the tokens that you still need in the "
-                    + "primary datacenter first.",
-                servers.Select(a => a.Name)
-            );
-        }
+        var servers = datacenter.KeptServers.FindKept((old, next) =>
+            old.Acl is { IsOn: true, ReplicatesTokens: false }
+            && next.Acl is { IsOn: true, ReplicatesTokens: true }
+            && IsSecondary(next)
+        );
+        if (servers is not [var first, ..])
+            return;
+        report(
+            Severity.Error,
+            first.SpanOf([.. Keys]),
+            $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will replicate ACL tokens from the "
+                + $"primary datacenter. Replication deletes every global token that exists only in "
+                + $"{datacenter.Name}.",
+            $"Run `consul acl token list` in {datacenter.Name}. Create the tokens that you still need in the "
+                + "primary datacenter first.",
+            servers.Select(a => a.Name)
+        );
     }
 
     private static bool IsSecondary(Agent server) =>

@@ -5,7 +5,7 @@ namespace ConsulGen.Plan;
 /// tokens that were set over the API only in memory.
 /// </summary>
 internal sealed class TokensLostAtRestart()
-    : RiskRule(
+    : LocalRisk(
         "tokens-lost-at-restart",
         Severity.Warning,
         "Agents that keep ACL tokens only in memory lose them when they restart"
@@ -13,31 +13,28 @@ internal sealed class TokensLostAtRestart()
 {
     public override bool InterruptsServices => true;
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            if (!datacenter.KeptServers.Any(s => s.Old is { } old && old.Acl.DeniesByDefault))
-                continue;
-            var agents = datacenter
-                .Agents.Where(a =>
-                    a is { Old: { } old, New: { } next, Class: >= ChangeClass.Restart }
-                    && old.Acl is { IsOn: true, HasToken: false, PersistsTokens: false }
-                    && !next.Acl.HasToken
-                )
-                .ToList();
-            if (agents is not [var first, ..])
-                continue;
-            report(
-                Severity.Warning,
-                first.Agent.Span,
-                $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will restart, and lose the ACL tokens "
-                    + $"that were set over the API. The configuration files contain no token, so servers will then "
-                    + $"deny the agents' requests.",
-                $"Add the token to the inventory, such as `{first.Agent.Acl.KeyOf("agent")}: "
-                    + "{ secret: agent_token }`. Or run `consul acl set-agent-token` again after each restart.",
-                agents.Select(a => a.Name)
-            );
-        }
+        if (!datacenter.KeptServers.Any(s => s.Old is { } old && old.Acl.DeniesByDefault))
+            return;
+        var agents = datacenter
+            .Agents.Where(a =>
+                a is { Old: { } old, New: { } next, Class: >= ChangeClass.Restart }
+                && old.Acl is { IsOn: true, HasToken: false, PersistsTokens: false }
+                && !next.Acl.HasToken
+            )
+            .ToList();
+        if (agents is not [var first, ..])
+            return;
+        report(
+            Severity.Warning,
+            first.Agent.Span,
+            $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will restart, and lose the ACL tokens "
+                + $"that were set over the API. The configuration files contain no token, so servers will then "
+                + $"deny the agents' requests.",
+            $"Add the token to the inventory, such as `{first.Agent.Acl.KeyOf("agent")}: "
+                + "{ secret: agent_token }`. Or run `consul acl set-agent-token` again after each restart.",
+            agents.Select(a => a.Name)
+        );
     }
 }

@@ -5,7 +5,7 @@ namespace ConsulGen.Plan;
 /// over the API survive, with <c>enable_token_persistence</c>.
 /// </summary>
 internal sealed class TokensRemoved()
-    : RiskRule("tokens-removed", Severity.Error, "Agents lose their ACL token, but servers require one")
+    : LocalRisk("tokens-removed", Severity.Error, "Agents lose their ACL token, but servers require one")
 {
     private static readonly ImmutableArray<string> Keys =
     [
@@ -16,40 +16,35 @@ internal sealed class TokensRemoved()
         "acl",
     ];
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            if (!datacenter.KeptServers.Any(s => s is { Old.Acl.DeniesByDefault: true, New.Acl.DeniesByDefault: true }))
-                continue;
-            ReportLost((old, next) => old.Acl.HasToken && !next.Acl.HasToken, "the node and its services");
-            ReportLost(
-                (old, next) =>
-                    next.Acl.HasToken
-                    && next.Acl.ServicesWithoutToken.Except(old.Acl.ServicesWithoutToken, StringComparer.Ordinal)
-                        .Any(id => old.Services.Any(s => s.Id == id)),
-                "services from files"
-            );
+        if (!datacenter.KeptServers.Any(s => s is { Old.Acl.DeniesByDefault: true, New.Acl.DeniesByDefault: true }))
+            return;
+        ReportLost((old, next) => old.Acl.HasToken && !next.Acl.HasToken, "the node and its services");
+        ReportLost(
+            (old, next) =>
+                next.Acl.HasToken
+                && next.Acl.ServicesWithoutToken.Except(old.Acl.ServicesWithoutToken, StringComparer.Ordinal)
+                    .Any(id => old.Services.Any(s => s.Id == id)),
+            "services from files"
+        );
 
-            void ReportLost(Func<Agent, Agent, bool> loses, string registered)
-            {
-                var agents = datacenter
-                    .Agents.Where(a => a is { Old: { } old, New: { } next } && loses(old, next))
-                    .ToList();
-                if (agents is not [{ New: { } first }, ..])
-                    return;
-                var mayHaveOne = agents.TrueForAll(a => a.New?.Acl.PersistsTokens is true);
-                report(
-                    mayHaveOne ? Severity.Warning : Severity.Error,
-                    agents[0].SpanOf([.. Keys]) is { Exists: true } place ? place : first.Span,
-                    $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will lose the ACL token that "
-                        + $"registers {registered}. Servers will reject these registrations"
-                        + (mayHaveOne ? ", unless a token was set over the API." : "."),
-                    "Keep the token in the new inventory. To set it over the API instead, first deploy "
-                        + "`acl.enable_token_persistence: true`, then run `consul acl set-agent-token`.",
-                    agents.Select(a => a.Name)
-                );
-            }
+        void ReportLost(Func<Agent, Agent, bool> loses, string registered)
+        {
+            var agents = datacenter.Agents.FindKept((old, next) => loses(old, next));
+            if (agents is not [{ New: { } first }, ..])
+                return;
+            var mayHaveOne = agents.TrueForAll(a => a.New?.Acl.PersistsTokens is true);
+            report(
+                mayHaveOne ? Severity.Warning : Severity.Error,
+                agents[0].SpanOf([.. Keys]) is { Exists: true } place ? place : first.Span,
+                $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will lose the ACL token that "
+                    + $"registers {registered}. Servers will reject these registrations"
+                    + (mayHaveOne ? ", unless a token was set over the API." : "."),
+                "Keep the token in the new inventory. To set it over the API instead, first deploy "
+                    + "`acl.enable_token_persistence: true`, then run `consul acl set-agent-token`.",
+                agents.Select(a => a.Name)
+            );
         }
     }
 }

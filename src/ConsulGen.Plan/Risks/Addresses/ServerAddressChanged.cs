@@ -5,28 +5,21 @@ namespace ConsulGen.Plan;
 /// that moves finds no leader: github.com/hashicorp/consul issues 1580, 457, 2066 and 2368.
 /// </summary>
 internal sealed class ServerAddressChanged()
-    : RiskRule("server-address-changed", Severity.Error, "Too many servers change their addresses at once")
+    : LocalRisk("server-address-changed", Severity.Error, "Too many servers change their addresses at once")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var servers = datacenter
-                .KeptServers.Where(s =>
-                    s is { Old: { } old, New: { } next } && old.AdvertisedAddress != next.AdvertisedAddress
-                )
-                .ToList();
-            if (servers is [var first, ..] && datacenter.StopsWithout(servers))
-                report(
-                    Severity.Error,
-                    first.Agent.AddressSpan.Exists ? first.Agent.AddressSpan : first.Agent.Span,
-                    $"{AgentCount.Voters(datacenter.VotersOf(servers).Count, datacenter)} will change their "
-                        + $"addresses, but the cluster tolerates the loss of only {datacenter.Tolerance} at a time. If "
-                        + "the machines change together, they can't find each other or elect a leader.",
-                    "Move one server per change, or add new servers and then remove the old ones. `consulgen "
-                        + "transition address old.yml new.yml -o phases` writes an inventory for each change.",
-                    servers.Select(s => s.Name)
-                );
-        }
+        var servers = datacenter.KeptServers.FindKept((old, next) => old.AdvertisedAddress != next.AdvertisedAddress);
+        if (servers is [var first, ..] && datacenter.StopsWithout(servers))
+            report(
+                Severity.Error,
+                first.Agent.AddressSpan.Exists ? first.Agent.AddressSpan : first.Agent.Span,
+                $"{AgentCount.Voters(datacenter.VotersOf(servers).Count, datacenter)} will change their "
+                    + $"addresses, but the cluster tolerates the loss of only {datacenter.Tolerance} at a time. If "
+                    + "the machines change together, they can't find each other or elect a leader.",
+                "Move one server per change, or add new servers and then remove the old ones. `consulgen "
+                    + "transition address old.yml new.yml -o phases` writes an inventory for each change.",
+                servers.Select(s => s.Name)
+            );
     }
 }

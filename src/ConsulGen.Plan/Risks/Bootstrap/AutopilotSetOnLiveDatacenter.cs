@@ -5,7 +5,7 @@ namespace ConsulGen.Plan;
 /// a restart with another <c>min_quorum</c> the old one holds.
 /// </summary>
 internal sealed class AutopilotSetOnLiveDatacenter()
-    : RiskRule(
+    : LocalRisk(
         "autopilot-set-on-live-datacenter",
         Severity.Info,
         "A deployment can't write these autopilot settings to Raft"
@@ -15,23 +15,20 @@ internal sealed class AutopilotSetOnLiveDatacenter()
 
     public override Timing? ManualTask => Timing.After;
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var servers = datacenter.KeptServers.Where(s => Settings(s).Any()).ToList();
-            if (servers is not [var first, ..])
-                continue;
-            var keys = Settings(first).ToList();
-            report(
-                Severity.Info,
-                first.SpanOf("autopilot"),
-                $"{string.Join(". ", keys.Select(k => k.Describe()))}. New files alone have no effect in "
-                    + $"{datacenter.Name}, because running servers read autopilot settings from Raft.",
-                $"Run `{Shell.Line(["consul", "operator", "autopilot", "set-config", .. keys.Select(ToOption)])}`.",
-                servers.Select(s => s.Name)
-            );
-        }
+        var servers = datacenter.KeptServers.Where(s => Settings(s).Any()).ToList();
+        if (servers is not [var first, ..])
+            return;
+        var keys = Settings(first).ToList();
+        report(
+            Severity.Info,
+            first.SpanOf("autopilot"),
+            $"{string.Join(". ", keys.Select(k => k.Describe()))}. New files alone have no effect in "
+                + $"{datacenter.Name}, because running servers read autopilot settings from Raft.",
+            $"Run `{Shell.Line(["consul", "operator", "autopilot", "set-config", .. keys.Select(ToOption)])}`.",
+            servers.Select(s => s.Name)
+        );
     }
 
     private static string ToOption(KeyChange key) =>

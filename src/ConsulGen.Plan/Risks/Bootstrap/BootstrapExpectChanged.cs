@@ -5,26 +5,23 @@ namespace ConsulGen.Plan;
 /// bootstraps again.
 /// </summary>
 internal sealed class BootstrapExpectChanged()
-    : RiskRule("bootstrap-expect-changed", Severity.Info, "A running datacenter ignores the new `bootstrap_expect`")
+    : LocalRisk("bootstrap-expect-changed", Severity.Info, "A running datacenter ignores the new `bootstrap_expect`")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            // A derived value follows the number of servers, and needs no warning.
-            var servers = datacenter
-                .KeptServers.Where(s => s.Key("bootstrap_expect") is { Span.Exists: true })
-                .ToList();
-            if (servers is not [var first, ..])
-                continue;
-            report(
-                Severity.Info,
-                first.SpanOf("bootstrap_expect"),
-                $"{first.Key("bootstrap_expect")?.Describe()}. {datacenter.Name} ignores this, because only a new "
-                    + "cluster uses `bootstrap_expect`.",
-                "Remove `bootstrap_expect`. ConsulGen derives it from the number of servers.",
-                servers.Select(s => s.Name)
-            );
-        }
+        // A derived value follows the number of servers, and needs no warning.
+        var servers = datacenter
+            .KeptServers.Where(s => s.Key("bootstrap_expect") is { Span.Exists: true })
+            .ToList();
+        if (servers is not [var first, ..])
+            return;
+        report(
+            Severity.Info,
+            first.SpanOf("bootstrap_expect"),
+            $"{first.Key("bootstrap_expect")?.Describe()}. {datacenter.Name} ignores this, because only a new "
+                + "cluster uses `bootstrap_expect`.",
+            "Remove `bootstrap_expect`. ConsulGen derives it from the number of servers.",
+            servers.Select(s => s.Name)
+        );
     }
 }

@@ -5,23 +5,20 @@ namespace ConsulGen.Plan;
 /// </summary>
 /// <remarks>Consul's documentation "Consensus protocol, deployment table".</remarks>
 internal sealed class FailureToleranceLowered()
-    : RiskRule("failure-tolerance-lowered", Severity.Error, "A datacenter will tolerate fewer failures")
+    : LocalRisk("failure-tolerance-lowered", Severity.Error, "A datacenter will tolerate fewer failures")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var old = Voters.QuorumOf(datacenter.Old);
-            var next = Voters.QuorumOf(datacenter.New);
-            if (old.Voters == 0 || datacenter.New is not { Agents.IsEmpty: false })
-                continue;
-            if (next.Voters == 0)
-                ReportNoServers(datacenter, report);
-            else if (next.Tolerance < old.Tolerance)
-                ReportCount(datacenter, old, next, report);
-            else if (next.Voters <= old.Voters)
-                ReportShared(datacenter, report);
-        }
+        var old = Voters.QuorumOf(datacenter.Old);
+        var next = Voters.QuorumOf(datacenter.New);
+        if (old.Voters == 0 || datacenter.New is not { Agents.IsEmpty: false })
+            return;
+        if (next.Voters == 0)
+            ReportNoServers(datacenter, report);
+        else if (next.Tolerance < old.Tolerance)
+            ReportCount(datacenter, old, next, report);
+        else if (next.Voters <= old.Voters)
+            ReportShared(datacenter, report);
     }
 
     /// <summary>Reports clients without servers. A datacenter that is removed completely needs none.</summary>

@@ -5,38 +5,35 @@ namespace ConsulGen.Plan;
 /// 15940.
 /// </summary>
 internal sealed class MinQuorumOutdated()
-    : RiskRule(
+    : LocalRisk(
         "min-quorum-outdated",
         Severity.Warning,
         "`autopilot.min_quorum` doesn't match the new number of servers"
     )
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            if (datacenter is not { Old.Servers: { IsEmpty: false }, New.Servers: { IsEmpty: false } servers })
-                continue;
-            var (old, next) = (Voters.QuorumOf(datacenter.Old), Voters.QuorumOf(datacenter.New));
-            var quorum = next.Size;
-            if (
-                old == next
-                || servers.FirstOrDefault(s => !Autopilot.IsSuitable(s, next)) is not { } server
-                || Autopilot.MinQuorumOf(server) is not { } least
-            )
-                continue;
-            var place = Autopilot.MinQuorumSetting(server)?.Span ?? server.Span;
-            report(
-                Severity.Warning,
-                place.Exists ? place : server.Span,
-                $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)}, but `min_quorum` is "
-                    + $"{least}. "
-                    + $"{(least < quorum
-                        ? $"Autopilot could remove failed servers until fewer than {quorum} (the quorum) remain."
-                        : $"Autopilot won't remove failed servers below {least}, although {quorum} are enough.")}",
-                $"Set `min_quorum` to {quorum}.",
-                servers.Select(s => s.Name)
-            );
-        }
+        if (datacenter is not { Old.Servers: { IsEmpty: false }, New.Servers: { IsEmpty: false } servers })
+            return;
+        var (old, next) = (Voters.QuorumOf(datacenter.Old), Voters.QuorumOf(datacenter.New));
+        var quorum = next.Size;
+        if (
+            old == next
+            || servers.FirstOrDefault(s => !Autopilot.IsSuitable(s, next)) is not { } server
+            || Autopilot.MinQuorumOf(server) is not { } least
+        )
+            return;
+        var place = Autopilot.MinQuorumSetting(server)?.Span ?? server.Span;
+        report(
+            Severity.Warning,
+            place.Exists ? place : server.Span,
+            $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)}, but `min_quorum` is "
+                + $"{least}. "
+                + $"{(least < quorum
+                    ? $"Autopilot could remove failed servers until fewer than {quorum} (the quorum) remain."
+                    : $"Autopilot won't remove failed servers below {least}, although {quorum} are enough.")}",
+            $"Set `min_quorum` to {quorum}.",
+            servers.Select(s => s.Name)
+        );
     }
 }

@@ -4,34 +4,28 @@ namespace ConsulGen.Plan;
 /// Run with 1.8.4: with protocol 2 a server calls itself by its address, and Raft's list has ids since protocol 3.
 /// </summary>
 internal sealed class RaftProtocolLowered()
-    : RiskRule(
+    : LocalRisk(
         "raft-protocol-lowered",
         Severity.Error,
         "Servers return to a Raft protocol with which they can't become leader"
     )
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var lowered = datacenter
-                .KeptServers.Where(s =>
-                    s is { Old: { } old, New: { } next }
-                    && old.RaftProtocol >= RaftProtocol.WithIds
-                    && next.RaftProtocol < RaftProtocol.WithIds
-                )
-                .ToList();
-            if (lowered is not [var first, ..])
-                continue;
-            report(
-                Severity.Error,
-                first.SpanOf("raft_protocol"),
-                $"{AgentCount.Describe(lowered, "servers")} in {datacenter.Name} will go back to `raft_protocol: "
-                    + $"{first.New?.RaftProtocol}`. The cluster already uses protocol 3, so a server with the older "
-                    + $"protocol can't become leader.",
-                "Keep `raft_protocol` at 3, the default.",
-                lowered.Select(s => s.Name)
-            );
-        }
+        var lowered = datacenter.KeptServers.FindKept((old, next) =>
+            old.RaftProtocol >= RaftProtocol.WithIds
+            && next.RaftProtocol < RaftProtocol.WithIds
+        );
+        if (lowered is not [var first, ..])
+            return;
+        report(
+            Severity.Error,
+            first.SpanOf("raft_protocol"),
+            $"{AgentCount.Describe(lowered, "servers")} in {datacenter.Name} will go back to `raft_protocol: "
+                + $"{first.New?.RaftProtocol}`. The cluster already uses protocol 3, so a server with the older "
+                + $"protocol can't become leader.",
+            "Keep `raft_protocol` at 3, the default.",
+            lowered.Select(s => s.Name)
+        );
     }
 }

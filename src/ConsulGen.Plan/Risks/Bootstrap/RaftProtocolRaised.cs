@@ -5,56 +5,54 @@ namespace ConsulGen.Plan;
 /// defaults to 3".
 /// </summary>
 internal sealed class RaftProtocolRaised()
-    : RiskRule("raft-protocol-raised", Severity.Error, "Servers switch to Raft protocol 3, which identifies them by ID")
+    : LocalRisk(
+        "raft-protocol-raised",
+        Severity.Error,
+        "Servers switch to Raft protocol 3, which identifies them by ID"
+    )
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
+        if (FindSkipping(datacenter) is [var skipping, ..] all)
         {
-            if (FindSkipping(datacenter) is [var skipping, ..] all)
-            {
-                report(
-                    Severity.Error,
-                    skipping.SpanOf("raft_protocol"),
-                    $"{datacenter.Name} would lose its leader, because servers with `raft_protocol: 3` reject servers "
-                        + $"that still use `raft_protocol: 1`.",
-                    "First deploy `raft_protocol: 2` to all servers. Switch to 3 in a second change.",
-                    all.Select(s => s.Name)
-                );
-                continue;
-            }
-
-            var raised = datacenter
-                .KeptServers.Where(s =>
-                    s is { Old: { } old, New: { } next }
-                    && old.RaftProtocol < RaftProtocol.WithIds
-                    && next.RaftProtocol >= RaftProtocol.WithIds
-                )
-                .ToList();
-            if (raised is not [var first, ..])
-                continue;
-            if (Voters.QuorumOf(datacenter.Old).Voters == 1)
-                report(
-                    Severity.Error,
-                    first.SpanOf("raft_protocol"),
-                    $"The only server in {datacenter.Name} will restart with `raft_protocol: 3`. It would not become "
-                        + $"leader again, because this protocol needs server IDs, which its old Raft data doesn't "
-                        + $"contain.",
-                    "First add a second server with `raft_protocol: 3`. When it is a voter, restart the old server. "
-                        + "`consulgen explain raft-protocol-raised` shows a way without a second server.",
-                    raised.Select(s => s.Name)
-                );
-            else
-                report(
-                    Severity.Warning,
-                    first.SpanOf("raft_protocol"),
-                    $"{AgentCount.Describe(raised, "servers")} in {datacenter.Name} will switch to `raft_protocol: 3`. "
-                        + "Each one joins Raft again with its ID, and autopilot reports no health until all have "
-                        + "switched.",
-                    "Afterwards, check that `consul operator raft list-peers` shows protocol 3 for every server.",
-                    raised.Select(s => s.Name)
-                );
+            report(
+                Severity.Error,
+                skipping.SpanOf("raft_protocol"),
+                $"{datacenter.Name} would lose its leader, because servers with `raft_protocol: 3` reject servers "
+                    + $"that still use `raft_protocol: 1`.",
+                "First deploy `raft_protocol: 2` to all servers. Switch to 3 in a second change.",
+                all.Select(s => s.Name)
+            );
+            return;
         }
+
+        var raised = datacenter.KeptServers.FindKept((old, next) =>
+            old.RaftProtocol < RaftProtocol.WithIds
+            && next.RaftProtocol >= RaftProtocol.WithIds
+        );
+        if (raised is not [var first, ..])
+            return;
+        if (Voters.QuorumOf(datacenter.Old).Voters == 1)
+            report(
+                Severity.Error,
+                first.SpanOf("raft_protocol"),
+                $"The only server in {datacenter.Name} will restart with `raft_protocol: 3`. It would not become "
+                    + $"leader again, because this protocol needs server IDs, which its old Raft data doesn't "
+                    + $"contain.",
+                "First add a second server with `raft_protocol: 3`. When it is a voter, restart the old server. "
+                    + "`consulgen explain raft-protocol-raised` shows a way without a second server.",
+                raised.Select(s => s.Name)
+            );
+        else
+            report(
+                Severity.Warning,
+                first.SpanOf("raft_protocol"),
+                $"{AgentCount.Describe(raised, "servers")} in {datacenter.Name} will switch to `raft_protocol: 3`. "
+                    + "Each one joins Raft again with its ID, and autopilot reports no health until all have "
+                    + "switched.",
+                "Afterwards, check that `consul operator raft list-peers` shows protocol 3 for every server.",
+                raised.Select(s => s.Name)
+            );
     }
 
     /// <summary>Staying and new servers whose new protocol rejects the oldest one that runs.</summary>

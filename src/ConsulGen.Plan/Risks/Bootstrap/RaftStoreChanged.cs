@@ -6,36 +6,31 @@ namespace ConsulGen.Plan;
 /// documentation "WAL LogStore backend".
 /// </summary>
 internal sealed class RaftStoreChanged()
-    : RiskRule("raft-store-changed", Severity.Warning, "Servers change how they store Raft's log")
+    : LocalRisk("raft-store-changed", Severity.Warning, "Servers change how they store Raft's log")
 {
     public override Timing? ManualTask => Timing.After;
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var servers = datacenter
-                .KeptServers.Where(s =>
-                    s is { Old: { } old, New: { } next } && RaftStore.AfterChange(old, next) != RaftStore.UsedBy(old)
-                )
-                .ToList();
-            if (servers is not [var first, ..] || first is not { Old: { } before, New: { } after })
-                continue;
-            var store = RaftStore.AfterChange(before, after);
-            var isWal = store == "wal";
-            report(
-                Severity.Warning,
-                first.SpanOf("raft_logstore.backend"),
-                isWal
-                    ? $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} won't switch to "
-                        + "`raft_logstore.backend: wal`. A server that has a `raft.db` keeps using it."
-                    : $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will switch to "
-                        + $"`raft_logstore.backend: {store}`. Each starts with an empty Raft log, and must copy the "
-                        + "data from the leader.",
-                "One server at a time: stop it, move the `raft` directory out of `data_dir`, start it, and wait until "
-                    + $"it is {AgentCount.DescribeTargetState(servers)}.",
-                servers.Select(s => s.Name)
-            );
-        }
+        var servers = datacenter.KeptServers.FindKept((old, next) =>
+            RaftStore.AfterChange(old, next) != RaftStore.UsedBy(old)
+        );
+        if (servers is not [var first, ..] || first is not { Old: { } before, New: { } after })
+            return;
+        var store = RaftStore.AfterChange(before, after);
+        var isWal = store == "wal";
+        report(
+            Severity.Warning,
+            first.SpanOf("raft_logstore.backend"),
+            isWal
+                ? $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} won't switch to "
+                    + "`raft_logstore.backend: wal`. A server that has a `raft.db` keeps using it."
+                : $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will switch to "
+                    + $"`raft_logstore.backend: {store}`. Each starts with an empty Raft log, and must copy the "
+                    + "data from the leader.",
+            "One server at a time: stop it, move the `raft` directory out of `data_dir`, start it, and wait until "
+                + $"it is {AgentCount.DescribeTargetState(servers)}.",
+            servers.Select(s => s.Name)
+        );
     }
 }

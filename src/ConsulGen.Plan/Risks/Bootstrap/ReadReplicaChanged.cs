@@ -5,35 +5,30 @@ namespace ConsulGen.Plan;
 /// (run with 1.10.11).
 /// </summary>
 internal sealed class ReadReplicaChanged()
-    : RiskRule("read-replica-changed", Severity.Error, "Servers gain or lose their Raft vote")
+    : LocalRisk("read-replica-changed", Severity.Error, "Servers gain or lose their Raft vote")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var servers = datacenter
-                .KeptServers.Where(s =>
-                    s is { Old: { } old, New: { Version.IsEnterprise: true } next }
-                    && (Voters.MayVote(old) != Voters.MayVote(next) || Autopilot.ZoneOf(old) != Autopilot.ZoneOf(next))
-                )
-                .ToList();
-            if (servers is not [var first, ..])
-                continue;
-            var losing = servers
-                .Where(s => s is { Old: { } old, New: { } next } && Voters.MayVote(old) && !Voters.MayVote(next))
-                .ToList();
-            var quorum = Voters.QuorumOf(datacenter.Old);
-            report(
-                losing.Count > quorum.Tolerance ? Severity.Error : Severity.Warning,
-                first.SpanOf("read_replica", "non_voting_server", "node_meta"),
-                losing.Count > quorum.Tolerance
-                    ? $"{losing.Count} of {Quantity.Format(quorum.Voters, "voter")} in {datacenter.Name} will become "
-                        + $"read replicas, but the cluster tolerates the loss of only {quorum.Tolerance} at a time."
-                    : $"{AgentCount.Servers(servers.Count, datacenter)} will gain or lose a vote. This can change the "
-                        + "quorum.",
-                "Change one server per deployment, and check its new state with `consul operator raft list-peers`.",
-                servers.Select(s => s.Name)
-            );
-        }
+        var servers = datacenter
+            .KeptServers.Where(s =>
+                s is { Old: { } old, New: { Version.IsEnterprise: true } next }
+                && (Voters.MayVote(old) != Voters.MayVote(next) || Autopilot.ZoneOf(old) != Autopilot.ZoneOf(next))
+            )
+            .ToList();
+        if (servers is not [var first, ..])
+            return;
+        var losing = servers.FindKept((old, next) => Voters.MayVote(old) && !Voters.MayVote(next));
+        var quorum = Voters.QuorumOf(datacenter.Old);
+        report(
+            losing.Count > quorum.Tolerance ? Severity.Error : Severity.Warning,
+            first.SpanOf("read_replica", "non_voting_server", "node_meta"),
+            losing.Count > quorum.Tolerance
+                ? $"{losing.Count} of {Quantity.Format(quorum.Voters, "voter")} in {datacenter.Name} will become "
+                    + $"read replicas, but the cluster tolerates the loss of only {quorum.Tolerance} at a time."
+                : $"{AgentCount.Servers(servers.Count, datacenter)} will gain or lose a vote. This can change the "
+                    + "quorum.",
+            "Change one server per deployment, and check its new state with `consul operator raft list-peers`.",
+            servers.Select(s => s.Name)
+        );
     }
 }

@@ -2,7 +2,7 @@ namespace ConsulGen.Plan;
 
 /// <summary>Consul's documentation "Consensus protocol, deployment table".</summary>
 internal sealed class ServerCountWithoutGain()
-    : RiskRule(
+    : LocalRisk(
         "server-count-without-gain",
         Severity.Warning,
         "The new number of servers doesn't raise the failure tolerance, or slows down writes"
@@ -10,33 +10,30 @@ internal sealed class ServerCountWithoutGain()
 {
     private const int MaxVoters = 7;
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
+        var (old, next) = (Voters.QuorumOf(datacenter.Old), Voters.QuorumOf(datacenter.New));
+        // A lower tolerance is reported by failure-tolerance-lowered.
+        if (old.Voters == 0 || next.Voters == 0 || old == next || next.Tolerance < old.Tolerance)
+            return;
+        var problem = next.Voters switch
         {
-            var (old, next) = (Voters.QuorumOf(datacenter.Old), Voters.QuorumOf(datacenter.New));
-            // A lower tolerance is reported by failure-tolerance-lowered.
-            if (old.Voters == 0 || next.Voters == 0 || old == next || next.Tolerance < old.Tolerance)
-                continue;
-            var problem = next.Voters switch
-            {
-                1 => "If it fails, the datacenter is unavailable.",
-                2 => "If one of them fails, the datacenter is unavailable.",
-                > MaxVoters => $"That slows down writes, because each write waits for {next.Size} of them.",
-                _ when next.Voters % 2 == 0 =>
-                    $"It tolerates only {Quantity.Format(next.Tolerance, "failure")}, like {next.Voters - 1} "
-                        + $"{datacenter.Noun}s.",
-                _ => null,
-            };
-            if (problem is null)
-                continue;
-            report(
-                Severity.Warning,
-                datacenter.ServersSpan,
-                $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)}. {problem}",
-                "Use 3 or 5 servers. Another number is fine for a short time, while you replace servers.",
-                datacenter.New?.Servers.Select(s => s.Name) ?? []
-            );
-        }
+            1 => "If it fails, the datacenter is unavailable.",
+            2 => "If one of them fails, the datacenter is unavailable.",
+            > MaxVoters => $"That slows down writes, because each write waits for {next.Size} of them.",
+            _ when next.Voters % 2 == 0 =>
+                $"It tolerates only {Quantity.Format(next.Tolerance, "failure")}, like {next.Voters - 1} "
+                    + $"{datacenter.Noun}s.",
+            _ => null,
+        };
+        if (problem is null)
+            return;
+        report(
+            Severity.Warning,
+            datacenter.ServersSpan,
+            $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)}. {problem}",
+            "Use 3 or 5 servers. Another number is fine for a short time, while you replace servers.",
+            datacenter.New?.Servers.Select(s => s.Name) ?? []
+        );
     }
 }

@@ -5,34 +5,29 @@ namespace ConsulGen.Plan;
 /// servers of 1.8.4 and of 1.10.11 that left together did come back (run), but until then fewer and fewer decide.
 /// </summary>
 internal sealed class ServersLeaveWhenStopped()
-    : RiskRule("servers-leave-when-stopped", Severity.Warning, "Servers will leave the cluster each time they stop")
+    : LocalRisk("servers-leave-when-stopped", Severity.Warning, "Servers will leave the cluster each time they stop")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var servers = datacenter
-                .KeptServers.Where(s => s is { Old: { } old, New: { } next } && next.Stop.Leaves && !old.Stop.Leaves)
-                .ToList();
-            if (servers is not [var first, ..] || first.New is not { } changed)
-                continue;
-            report(
-                Severity.Warning,
-                first.SpanOf(
-                    "leave_on_terminate",
-                    "skip_leave_on_interrupt",
-                    "systemd.Service.ExecStop",
-                    "systemd.Service.KillSignal",
-                    "supervisor.stopsignal"
-                ),
-                $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will leave the cluster each time "
-                    + $"{(servers.Count == 1 ? "it stops" : "they stop")}. Each restart then removes a voter from Raft "
-                    + $"until the server joins again.",
-                changed.Stop.Setting == "ExecStop"
-                    ? "Remove `consul leave` from `ExecStop`. Run it only on servers that you remove."
-                    : $"Remove `{changed.Stop.Setting}`. Run `consul leave` only on servers that you remove.",
-                servers.Select(s => s.Name)
-            );
-        }
+        var servers = datacenter.KeptServers.FindKept((old, next) => next.Stop.Leaves && !old.Stop.Leaves);
+        if (servers is not [var first, ..] || first.New is not { } changed)
+            return;
+        report(
+            Severity.Warning,
+            first.SpanOf(
+                "leave_on_terminate",
+                "skip_leave_on_interrupt",
+                "systemd.Service.ExecStop",
+                "systemd.Service.KillSignal",
+                "supervisor.stopsignal"
+            ),
+            $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will leave the cluster each time "
+                + $"{(servers.Count == 1 ? "it stops" : "they stop")}. Each restart then removes a voter from Raft "
+                + $"until the server joins again.",
+            changed.Stop.Setting == "ExecStop"
+                ? "Remove `consul leave` from `ExecStop`. Run it only on servers that you remove."
+                : $"Remove `{changed.Stop.Setting}`. Run `consul leave` only on servers that you remove.",
+            servers.Select(s => s.Name)
+        );
     }
 }

@@ -5,30 +5,27 @@ namespace ConsulGen.Plan;
 /// not come back.
 /// </summary>
 internal sealed class TooManyServersRemoved()
-    : RiskRule("too-many-servers-removed", Severity.Error, "The change removes more servers than the quorum allows")
+    : LocalRisk("too-many-servers-removed", Severity.Error, "The change removes more servers than the quorum allows")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            // A datacenter that is removed completely needs no quorum.
-            if (
-                Voters.QuorumOf(datacenter.Old) is not { Voters: > 1 } quorum
-                || datacenter.New is not { Servers.IsEmpty: false }
-            )
-                continue;
-            var gone = datacenter.VotersOf(datacenter.RemovedServers);
-            if (gone.Count > quorum.Tolerance && !LeaveOneByOne(datacenter))
-                report(
-                    Severity.Error,
-                    datacenter.ServersSpan,
-                    $"{AgentCount.Voters(gone.Count, datacenter)} will be removed, but the cluster tolerates the loss "
-                        + $"of only {quorum.Tolerance} at a time. If they stop before the playbook has removed them, "
-                        + "writes fail until you run `consulgen recover`.",
-                    $"Use {Quantity.Format(gone.Count, "separate change")} that remove one server each.",
-                    gone.Select(g => g.Name)
-                );
-        }
+        // A datacenter that is removed completely needs no quorum.
+        if (
+            Voters.QuorumOf(datacenter.Old) is not { Voters: > 1 } quorum
+            || datacenter.New is not { Servers.IsEmpty: false }
+        )
+            return;
+        var gone = datacenter.VotersOf(datacenter.RemovedServers);
+        if (gone.Count > quorum.Tolerance && !LeaveOneByOne(datacenter))
+            report(
+                Severity.Error,
+                datacenter.ServersSpan,
+                $"{AgentCount.Voters(gone.Count, datacenter)} will be removed, but the cluster tolerates the loss "
+                    + $"of only {quorum.Tolerance} at a time. If they stop before the playbook has removed them, "
+                    + "writes fail until you run `consulgen recover`.",
+                $"Use {Quantity.Format(gone.Count, "separate change")} that remove one server each.",
+                gone.Select(g => g.Name)
+            );
     }
 
     /// <summary>

@@ -19,9 +19,7 @@ internal sealed class PrimaryDatacenterChanged()
             .Any();
         foreach (var datacenter in change.Datacenters)
         {
-            var servers = datacenter
-                .KeptServers.Where(a => a is { Old: { } old, New: { } next } && old.Acl.Primary != next.Acl.Primary)
-                .ToList();
+            var servers = datacenter.KeptServers.FindKept((old, next) => old.Acl.Primary != next.Acl.Primary);
             if (servers is not [{ Old: { } before, New: { } after } first, ..])
                 continue;
             var derived = after.Acl.PrimaryValue is { Span.Exists: false };

@@ -32,7 +32,7 @@ internal sealed class GossipEncryptionChanged()
     /// <returns>True when the pool splits.</returns>
     private static bool CheckPool(ImmutableArray<AgentChange> agents, string which, Report report, bool isWan = false)
     {
-        var changed = agents.Where(a => a is { Old: { } old, New: { } next } && old.Gossip != next.Gossip).ToList();
+        var changed = agents.FindKept((old, next) => old.Gossip != next.Gossip);
         if (changed is not [{ Old: { } before, New: { } after } first, ..])
             return false;
         var was = agents.Select(a => a.Old).OfType<Agent>().Select(GossipPhase.FromAgent).Distinct().ToList();

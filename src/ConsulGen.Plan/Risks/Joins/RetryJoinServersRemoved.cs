@@ -5,76 +5,73 @@ namespace ConsulGen.Plan;
 /// (run with 1.6.5 and 1.10.11).
 /// </summary>
 internal sealed class RetryJoinServersRemoved()
-    : RiskRule("retry-join-servers-removed", Severity.Error, "`retry_join` lists too few of the servers that stay")
+    : LocalRisk("retry-join-servers-removed", Severity.Error, "`retry_join` lists too few of the servers that stay")
 {
     private const string Key = "retry_join";
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
+        if (datacenter is not { Old: { } old, New: { } next })
+            return;
+        var kept = new HashSet<Agent>(
+            datacenter.KeptServers.Select(s => s.New).OfType<Agent>(),
+            ReferenceEqualityComparer.Instance
+        );
+        if (kept.Count == 0)
+            return;
+        var servers = new HashSet<Agent>(old.Servers, ReferenceEqualityComparer.Instance);
+        var before = new JoinTargets(old.Addresses, "serf_lan");
+        var after = new JoinTargets(WithRemovedAgents(next.Addresses, old.Addresses), "serf_lan");
+        var lost = new List<AgentChange>();
+        var single = new List<AgentChange>();
+        foreach (var agent in datacenter.Agents)
         {
-            if (datacenter is not { Old: { } old, New: { } next })
+            if (
+                agent.New is not { } joiner
+                || joiner.Datacenter != datacenter.Name
+                || Reach(joiner, after, kept) is not { } reached
+            )
                 continue;
-            var kept = new HashSet<Agent>(
-                datacenter.KeptServers.Select(s => s.New).OfType<Agent>(),
-                ReferenceEqualityComparer.Instance
-            );
-            if (kept.Count == 0)
+            var others = kept.Contains(joiner) ? kept.Count - 1 : kept.Count;
+            // For a new agent, the length of its list is the most that it can have.
+            var formerly =
+                agent.Old is { } was && was.Datacenter == datacenter.Name
+                    ? Reach(was, before, servers)
+                    : ((ListValue?)joiner.Config[Key])?.Items.Length;
+            if (reached >= Math.Min(2, others) || formerly is not { } count || reached >= count)
                 continue;
-            var servers = new HashSet<Agent>(old.Servers, ReferenceEqualityComparer.Instance);
-            var before = new JoinTargets(old.Addresses, "serf_lan");
-            var after = new JoinTargets(WithRemovedAgents(next.Addresses, old.Addresses), "serf_lan");
-            var lost = new List<AgentChange>();
-            var single = new List<AgentChange>();
-            foreach (var agent in datacenter.Agents)
-            {
-                if (
-                    agent.New is not { } joiner
-                    || joiner.Datacenter != datacenter.Name
-                    || Reach(joiner, after, kept) is not { } reached
-                )
-                    continue;
-                var others = kept.Contains(joiner) ? kept.Count - 1 : kept.Count;
-                // For a new agent, the length of its list is the most that it can have.
-                var formerly =
-                    agent.Old is { } was && was.Datacenter == datacenter.Name
-                        ? Reach(was, before, servers)
-                        : ((ListValue?)joiner.Config[Key])?.Items.Length;
-                if (reached >= Math.Min(2, others) || formerly is not { } count || reached >= count)
-                    continue;
-                (reached == 0 ? lost : single).Add(agent);
-            }
+            (reached == 0 ? lost : single).Add(agent);
+        }
 
-            var fresh = lost.Where(StartsFresh).ToList();
-            lost.AddRange(
-                datacenter.Agents.Where(a =>
-                    a.Key(Key) is not null && NamesNobody(a.Agent, next) && !NamesNobody(a.Old!, old)
-                )
-            );
-            ReportList(Severity.Error, fresh, "none", "With an empty `data_dir`, such an agent can't join.");
-            ReportList(
-                Severity.Warning,
-                [.. lost.Except(fresh)],
-                "none",
-                "If such an agent is reinstalled or leaves the cluster, it can't join again."
-            );
-            ReportList(Severity.Warning, single, "only one", "While that server is down, an agent can't join.");
+        var fresh = lost.Where(StartsFresh).ToList();
+        lost.AddRange(
+            datacenter.Agents.Where(a =>
+                a.Key(Key) is not null && NamesNobody(a.Agent, next) && !NamesNobody(a.Old!, old)
+            )
+        );
+        ReportList(Severity.Error, fresh, "none", "With an empty `data_dir`, such an agent can't join.");
+        ReportList(
+            Severity.Warning,
+            [.. lost.Except(fresh)],
+            "none",
+            "If such an agent is reinstalled or leaves the cluster, it can't join again."
+        );
+        ReportList(Severity.Warning, single, "only one", "While that server is down, an agent can't join.");
 
-            void ReportList(Severity level, List<AgentChange> agents, string listed, string consequence)
-            {
-                if (agents is not [var first, ..])
-                    return;
-                report(
-                    level,
-                    first.Agent.Config[Key] is { Span.Exists: true } list ? list.Span : first.Agent.Span,
-                    $"`retry_join` of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} lists {listed} of "
-                        + $"the servers that remain after the change. {consequence}",
-                    "Remove `retry_join`, so that ConsulGen lists all servers. Or list the servers that remain: "
-                        + $"{string.Join(", ", kept.Select(s => s.Name).Take(3))}"
-                        + $"{(kept.Count > 3 ? " and others" : "")}.",
-                    agents.Select(a => a.Name)
-                );
-            }
+        void ReportList(Severity level, List<AgentChange> agents, string listed, string consequence)
+        {
+            if (agents is not [var first, ..])
+                return;
+            report(
+                level,
+                first.Agent.Config[Key] is { Span.Exists: true } list ? list.Span : first.Agent.Span,
+                $"`retry_join` of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} lists {listed} of "
+                    + $"the servers that remain after the change. {consequence}",
+                "Remove `retry_join`, so that ConsulGen lists all servers. Or list the servers that remain: "
+                    + $"{string.Join(", ", kept.Select(s => s.Name).Take(3))}"
+                    + $"{(kept.Count > 3 ? " and others" : "")}.",
+                agents.Select(a => a.Name)
+            );
         }
     }
 

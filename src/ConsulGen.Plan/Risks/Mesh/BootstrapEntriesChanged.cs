@@ -5,7 +5,7 @@ namespace ConsulGen.Plan;
 /// <c>agent/consul/leader.go</c>; run with 1.10.11.
 /// </summary>
 internal sealed class BootstrapEntriesChanged()
-    : RiskRule(
+    : LocalRisk(
         "bootstrap-entries-changed",
         Severity.Info,
         "Changed `config_entries.bootstrap` entries don't reach a running datacenter"
@@ -13,24 +13,21 @@ internal sealed class BootstrapEntriesChanged()
 {
     public override Timing? ManualTask => Timing.After;
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var servers = datacenter
-                .KeptServers.Where(s => s.Key("config_entries.bootstrap") is { Old: not null })
-                .ToList();
-            if (servers is not [var first, ..])
-                continue;
-            report(
-                Severity.Info,
-                first.SpanOf("config_entries.bootstrap"),
-                $"`config_entries.bootstrap` changes in {datacenter.Name}. The leader creates new entries, but doesn't "
-                    + "update or delete existing ones.",
-                "New entries need no extra command. If you changed an entry, also run `consul config write`. If you "
-                    + "removed one, run `consul config delete`.",
-                servers.Select(s => s.Name)
-            );
-        }
+        var servers = datacenter
+            .KeptServers.Where(s => s.Key("config_entries.bootstrap") is { Old: not null })
+            .ToList();
+        if (servers is not [var first, ..])
+            return;
+        report(
+            Severity.Info,
+            first.SpanOf("config_entries.bootstrap"),
+            $"`config_entries.bootstrap` changes in {datacenter.Name}. The leader creates new entries, but doesn't "
+                + "update or delete existing ones.",
+            "New entries need no extra command. If you changed an entry, also run `consul config write`. If you "
+                + "removed one, run `consul config delete`.",
+            servers.Select(s => s.Name)
+        );
     }
 }

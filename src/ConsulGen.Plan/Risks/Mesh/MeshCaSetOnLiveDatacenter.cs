@@ -5,7 +5,7 @@ namespace ConsulGen.Plan;
 /// 1.2.0; run with 1.18.2.
 /// </summary>
 internal sealed class MeshCaSetOnLiveDatacenter()
-    : RiskRule(
+    : LocalRisk(
         "mesh-ca-set-on-live-datacenter",
         Severity.Info,
         "A running service mesh ignores changed CA settings in files"
@@ -22,29 +22,26 @@ internal sealed class MeshCaSetOnLiveDatacenter()
 
     public override Timing? ManualTask => Timing.After;
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var servers = datacenter
-                .KeptServers.Where(s => s is { Old.Mesh.IsOn: true, New.Mesh.IsOn: true } && Settings(s).Any())
-                .ToList();
-            if (servers is not [var first, ..])
-                continue;
-            var keys = Settings(first).ToList();
-            report(
-                Severity.Info,
-                keys.Select(k => k.Span).FirstOrDefault(s => s.Exists) is { Exists: true } place
-                    ? place
-                    : first.Agent.Span,
-                $"{datacenter.Name} ignores the new {string.Join(", ", keys.Select(k => $"`{k.Path}`"))}. A running "
-                    + "service mesh reads its CA settings from Raft, not from the configuration files.",
-                "Run `consul connect ca get-config >ca.json`, edit the file, and run `consul connect ca set-config "
-                    + "-config-file ca.json`."
-                    + (ReplacesVaultRoot(first, keys) ? CrossSigning : AdviseRestart(first, datacenter)),
-                servers.Select(s => s.Name)
-            );
-        }
+        var servers = datacenter
+            .KeptServers.Where(s => s is { Old.Mesh.IsOn: true, New.Mesh.IsOn: true } && Settings(s).Any())
+            .ToList();
+        if (servers is not [var first, ..])
+            return;
+        var keys = Settings(first).ToList();
+        report(
+            Severity.Info,
+            keys.Select(k => k.Span).FirstOrDefault(s => s.Exists) is { Exists: true } place
+                ? place
+                : first.Agent.Span,
+            $"{datacenter.Name} ignores the new {string.Join(", ", keys.Select(k => $"`{k.Path}`"))}. A running "
+                + "service mesh reads its CA settings from Raft, not from the configuration files.",
+            "Run `consul connect ca get-config >ca.json`, edit the file, and run `consul connect ca set-config "
+                + "-config-file ca.json`."
+                + (ReplacesVaultRoot(first, keys) ? CrossSigning : AdviseRestart(first, datacenter)),
+            servers.Select(s => s.Name)
+        );
     }
 
     private static string AdviseRestart(AgentChange server, DatacenterChange datacenter) =>

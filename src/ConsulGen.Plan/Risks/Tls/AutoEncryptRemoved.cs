@@ -5,34 +5,31 @@ namespace ConsulGen.Plan;
 /// <c>allow_tls</c> (agent/consul/server.go, since 1.5.2). Otherwise: "remote error: tls: bad certificate".
 /// </summary>
 internal sealed class AutoEncryptRemoved()
-    : RiskRule(
+    : LocalRisk(
         "auto-encrypt-removed",
         Severity.Error,
         "Servers stop accepting `auto_encrypt` certificates that clients still use"
     )
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var servers = datacenter
-                .KeptServers.Where(a =>
-                    a is { Old.Automatic.IssuesCertificates: true, New: { Automatic.TrustsMesh: false } next }
-                    && next.Tls.VerifyIncoming(TlsSettings.Rpc) is not null
-                )
-                .ToList();
-            var clients = datacenter.Clients.Where(a => a.Old is { Automatic.RequestsCertificate: true }).ToList();
-            if (servers.Count > 0 && clients.Count > 0)
-                report(
-                    Severity.Error,
-                    servers[0].SpanOf("auto_encrypt.allow_tls", "auto_encrypt"),
-                    $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will stop accepting the "
-                        + $"`auto_encrypt` certificates of {AgentCount.Describe(clients, "clients")}. Servers change "
-                        + "first, so these clients would lose their connection.",
-                    "First give the clients their own certificates, but keep `auto_encrypt.allow_tls: true` on the "
-                        + "servers. Remove this key in the next change.",
-                    clients.Select(a => a.Name)
-                );
-        }
+        var servers = datacenter
+            .KeptServers.Where(a =>
+                a is { Old.Automatic.IssuesCertificates: true, New: { Automatic.TrustsMesh: false } next }
+                && next.Tls.VerifyIncoming(TlsSettings.Rpc) is not null
+            )
+            .ToList();
+        var clients = datacenter.Clients.Where(a => a.Old is { Automatic.RequestsCertificate: true }).ToList();
+        if (servers.Count > 0 && clients.Count > 0)
+            report(
+                Severity.Error,
+                servers[0].SpanOf("auto_encrypt.allow_tls", "auto_encrypt"),
+                $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will stop accepting the "
+                    + $"`auto_encrypt` certificates of {AgentCount.Describe(clients, "clients")}. Servers change "
+                    + "first, so these clients would lose their connection.",
+                "First give the clients their own certificates, but keep `auto_encrypt.allow_tls: true` on the "
+                    + "servers. Remove this key in the next change.",
+                clients.Select(a => a.Name)
+            );
     }
 }

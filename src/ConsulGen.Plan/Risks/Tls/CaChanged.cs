@@ -4,7 +4,7 @@ namespace ConsulGen.Plan;
 /// Compares only file names, because the files aren't in the inventory: github.com/hashicorp/consul issue 4818.
 /// </summary>
 internal sealed class CaChanged()
-    : RiskRule("ca-changed", Severity.Error, "Agents get another CA for connections between them")
+    : LocalRisk("ca-changed", Severity.Error, "Agents get another CA for connections between them")
 {
     private static readonly ImmutableArray<string> Keys =
     [
@@ -16,49 +16,40 @@ internal sealed class CaChanged()
         "tls.defaults.ca_path",
     ];
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var changed = datacenter
-                .Agents.Where(a =>
-                    a is { Old: { } old, New: { } next }
-                    && Ca(old) is { } before
-                    && Ca(next) is { } after
-                    && SourceOf(old, before) != SourceOf(next, after)
-                )
-                .ToList();
-            if (changed is not [{ Old: { } was, New: { } becomes } first, ..])
-                continue;
-            var atOnce = changed
-                .Where(a =>
-                    a is { Old: { } old, New: { } next }
-                    && Verifies(old)
-                    && Verifies(next)
-                    && SourceOf(old, Certificate(old)) != SourceOf(next, Certificate(next))
-                )
-                .ToList();
-            if (atOnce.Count > 0)
-                report(
-                    Severity.Error,
-                    first.SpanOf([.. Keys]),
-                    $"The CA and the certificate of {AgentCount.Describe(atOnce, "agents")} in {datacenter.Name} "
-                        + $"change at the same time. Agents with the old CA and agents with the new CA would reject "
-                        + $"each other.",
-                    "Use three changes. First add the new CA to the CA file. Then replace the certificates. Then "
-                        + "remove the old CA.",
-                    atOnce.Select(a => a.Name)
-                );
-            else
-                report(
-                    Severity.Warning,
-                    first.SpanOf([.. Keys]),
-                    $"The CA file of {AgentCount.Describe(changed, "agents")} in {datacenter.Name} changes from "
-                        + $"{Ca(was)} to {Ca(becomes)}. Agents reject certificates of a CA that isn't in their file.",
-                    "Keep both CAs in the file until no agent uses an old certificate.",
-                    changed.Select(a => a.Name)
-                );
-        }
+        var changed = datacenter.Agents.FindKept((old, next) =>
+            Ca(old) is { } before
+            && Ca(next) is { } after
+            && SourceOf(old, before) != SourceOf(next, after)
+        );
+        if (changed is not [{ Old: { } was, New: { } becomes } first, ..])
+            return;
+        var atOnce = changed.FindKept((old, next) =>
+            Verifies(old)
+            && Verifies(next)
+            && SourceOf(old, Certificate(old)) != SourceOf(next, Certificate(next))
+        );
+        if (atOnce.Count > 0)
+            report(
+                Severity.Error,
+                first.SpanOf([.. Keys]),
+                $"The CA and the certificate of {AgentCount.Describe(atOnce, "agents")} in {datacenter.Name} "
+                    + $"change at the same time. Agents with the old CA and agents with the new CA would reject "
+                    + $"each other.",
+                "Use three changes. First add the new CA to the CA file. Then replace the certificates. Then "
+                    + "remove the old CA.",
+                atOnce.Select(a => a.Name)
+            );
+        else
+            report(
+                Severity.Warning,
+                first.SpanOf([.. Keys]),
+                $"The CA file of {AgentCount.Describe(changed, "agents")} in {datacenter.Name} changes from "
+                    + $"{Ca(was)} to {Ca(becomes)}. Agents reject certificates of a CA that isn't in their file.",
+                "Keep both CAs in the file until no agent uses an old certificate.",
+                changed.Select(a => a.Name)
+            );
     }
 
     /// <summary>Relative to the configuration directory, so that moving the directory changes nothing.</summary>

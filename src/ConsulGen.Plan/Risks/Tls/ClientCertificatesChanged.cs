@@ -6,7 +6,7 @@ namespace ConsulGen.Plan;
 /// documentation "agent configuration, tls". <c>consul connect envoy</c> starts Envoy without a client certificate.
 /// </summary>
 internal sealed class ClientCertificatesChanged()
-    : RiskRule(
+    : LocalRisk(
         "client-certificates-changed",
         Severity.Error,
         "HTTPS or gRPC starts or stops requiring client certificates"
@@ -22,13 +22,10 @@ internal sealed class ClientCertificatesChanged()
         "tls",
     ];
 
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            Check(datacenter, TlsSettings.Grpc, report);
-            Check(datacenter, TlsSettings.Https, report);
-        }
+        Check(datacenter, TlsSettings.Grpc, report);
+        Check(datacenter, TlsSettings.Https, report);
     }
 
     private static void Check(DatacenterChange datacenter, string side, Report report)

@@ -2,28 +2,25 @@ namespace ConsulGen.Plan;
 
 /// <inheritdoc cref="GrpcPorts"/>
 internal sealed class GrpcTlsChanged()
-    : RiskRule("grpc-tls-changed", Severity.Error, "A gRPC port switches between TLS and plaintext")
+    : LocalRisk("grpc-tls-changed", Severity.Error, "A gRPC port switches between TLS and plaintext")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var agents = datacenter.Agents.Where(a => Crossed(a) is not null).ToList();
-            if (agents is not [var first, ..] || Crossed(first) is not var (port, isEncrypted))
-                continue;
-            report(
-                Severity.Error,
-                first.SpanOf("consul.version", "ports.grpc_tls", "ports.grpc", "ports.https", "tls", "cert_file"),
-                $"gRPC port {port} of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch "
-                    + $"from {(isEncrypted ? "plaintext to TLS" : "TLS to plaintext")}. Running Envoy proxies lose "
-                    + $"their connection to the agent.",
-                isEncrypted
-                    ? TlsHelp(first.Agent)
-                    : $"To keep TLS on this port, set `ports.grpc_tls: {port}`. Set `ports.grpc` to another port, or "
-                        + $"to -1.",
-                agents.Select(a => a.Name)
-            );
-        }
+        var agents = datacenter.Agents.Where(a => Crossed(a) is not null).ToList();
+        if (agents is not [var first, ..] || Crossed(first) is not var (port, isEncrypted))
+            return;
+        report(
+            Severity.Error,
+            first.SpanOf("consul.version", "ports.grpc_tls", "ports.grpc", "ports.https", "tls", "cert_file"),
+            $"gRPC port {port} of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch "
+                + $"from {(isEncrypted ? "plaintext to TLS" : "TLS to plaintext")}. Running Envoy proxies lose "
+                + $"their connection to the agent.",
+            isEncrypted
+                ? TlsHelp(first.Agent)
+                : $"To keep TLS on this port, set `ports.grpc_tls: {port}`. Set `ports.grpc` to another port, or "
+                    + $"to -1.",
+            agents.Select(a => a.Name)
+        );
     }
 
     private static string TlsHelp(Agent agent) =>

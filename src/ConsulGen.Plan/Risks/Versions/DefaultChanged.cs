@@ -2,36 +2,31 @@ namespace ConsulGen.Plan;
 
 /// <summary>Compares the effective values of keys that neither inventory sets.</summary>
 internal sealed class DefaultChanged()
-    : RiskRule("default-changed", Severity.Warning, "The new release changes a default that affects this cluster")
+    : LocalRisk("default-changed", Severity.Warning, "The new release changes a default that affects this cluster")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
+        var upgraded = datacenter.Agents.Where(a => a.VersionChange() is not null).ToList();
+        if (upgraded.Count == 0)
+            return;
+        // Streaming is only a risk while servers don't support it.
+        var serversStream = datacenter.KeptServers.All(s => s.Old!.Version.Has(Feature.StreamingByDefault));
+        foreach (var row in DefaultChanges.All.Where(r => !serversStream || r.Key != "use_streaming_backend"))
         {
-            var upgraded = datacenter.Agents.Where(a => a.VersionChange() is not null).ToList();
-            if (upgraded.Count == 0)
+            var agents = upgraded.FindKept((old, next) => row.Affects(old, next));
+            if (agents is not [{ Old: { } before, New: { } after } first, ..])
                 continue;
-            // Streaming is only a risk while servers don't support it.
-            var serversStream = datacenter.KeptServers.All(s => s.Old!.Version.Has(Feature.StreamingByDefault));
-            foreach (var row in DefaultChanges.All.Where(r => !serversStream || r.Key != "use_streaming_backend"))
-            {
-                var agents = upgraded
-                    .Where(a => a is { Old: { } old, New: { } next } && row.Affects(old, next))
-                    .ToList();
-                if (agents is not [{ Old: { } before, New: { } after } first, ..])
-                    continue;
-                // A downgrade can restore the first default, and then the change has no new effect.
-                var isRestored = row.In(after.Version) == row.First;
-                report(
-                    Severity.Warning,
-                    first.SpanOf("consul.version"),
-                    $"The default of `{row.Key}` changes from {row.In(before.Version)} to {row.In(after.Version)} for "
-                        + $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name}."
-                        + (isRestored ? "" : " " + row.Effect),
-                    isRestored ? KeepValue(row, before, after) : row.Help,
-                    agents.Select(a => a.Name)
-                );
-            }
+            // A downgrade can restore the first default, and then the change has no new effect.
+            var isRestored = row.In(after.Version) == row.First;
+            report(
+                Severity.Warning,
+                first.SpanOf("consul.version"),
+                $"The default of `{row.Key}` changes from {row.In(before.Version)} to {row.In(after.Version)} for "
+                    + $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name}."
+                    + (isRestored ? "" : " " + row.Effect),
+                isRestored ? KeepValue(row, before, after) : row.Help,
+                agents.Select(a => a.Name)
+            );
         }
     }
 

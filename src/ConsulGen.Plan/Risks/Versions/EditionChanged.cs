@@ -5,16 +5,13 @@ namespace ConsulGen.Plan;
 /// and "FIPS 140-2", which doesn't support a migration in place.
 /// </summary>
 internal sealed class EditionChanged()
-    : RiskRule("edition-changed", Severity.Error, "Agents switch to another edition of Consul")
+    : LocalRisk("edition-changed", Severity.Error, "Agents switch to another edition of Consul")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            Check(datacenter, toEnterprise: true, report);
-            Check(datacenter, toEnterprise: false, report);
-            CheckFips(datacenter, report);
-        }
+        Check(datacenter, toEnterprise: true, report);
+        Check(datacenter, toEnterprise: false, report);
+        CheckFips(datacenter, report);
     }
 
     private static void CheckFips(DatacenterChange datacenter, Report report)

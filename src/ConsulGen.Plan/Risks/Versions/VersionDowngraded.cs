@@ -6,47 +6,44 @@ namespace ConsulGen.Plan;
 /// 11430 and 5190.
 /// </summary>
 internal sealed class VersionDowngraded()
-    : RiskRule("version-downgraded", Severity.Error, "Agents return to an older Consul release")
+    : LocalRisk("version-downgraded", Severity.Error, "Agents return to an older Consul release")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
+        var agents = datacenter.Agents.Where(a => a.VersionChange() is var (old, next) && next < old).ToList();
+        var servers = agents.Where(a => datacenter.OldServer(a) is not null).ToList();
+        if (servers is [var first, ..] && first.VersionChange() is var (before, after))
         {
-            var agents = datacenter.Agents.Where(a => a.VersionChange() is var (old, next) && next < old).ToList();
-            var servers = agents.Where(a => datacenter.OldServer(a) is not null).ToList();
-            if (servers is [var first, ..] && first.VersionChange() is var (before, after))
-            {
-                var isPatch = servers.TrueForAll(s =>
-                    s.VersionChange() is var (old, next) && UpgradePath.MinorsAhead(next, old) == 0
-                );
-                report(
-                    Severity.Error,
-                    first.SpanOf("consul.version"),
-                    $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will be downgraded from Consul "
-                        + $"{before} to {after}. "
-                        + (
-                            isPatch
-                                ? "Consul isn't tested with data of a later patch release."
-                                : "Servers don't start with data of a newer release."
-                        ),
-                    isPatch
-                        ? "If a later patch release exists, upgrade to it instead."
-                        : "Avoid the downgrade. If you need it, start with empty data directories, and restore a "
-                            + "snapshot from the older release. Changes after that snapshot are lost.",
-                    servers.Select(s => s.Name)
-                );
-            }
-
-            var clients = agents.Where(a => datacenter.OldServer(a) is null).ToList();
-            if (clients is [var client, ..] && client.VersionChange() is var (from, to))
-                report(
-                    Severity.Warning,
-                    client.SpanOf("consul.version"),
-                    $"{AgentCount.Describe(clients, "clients")} in {datacenter.Name} will be downgraded from Consul "
-                        + $"{from} to {to}. Services that were registered over the API may be lost.",
-                    "Try it with one client first, and check its services in the catalog.",
-                    clients.Select(c => c.Name)
-                );
+            var isPatch = servers.TrueForAll(s =>
+                s.VersionChange() is var (old, next) && UpgradePath.MinorsAhead(next, old) == 0
+            );
+            report(
+                Severity.Error,
+                first.SpanOf("consul.version"),
+                $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will be downgraded from Consul "
+                    + $"{before} to {after}. "
+                    + (
+                        isPatch
+                            ? "Consul isn't tested with data of a later patch release."
+                            : "Servers don't start with data of a newer release."
+                    ),
+                isPatch
+                    ? "If a later patch release exists, upgrade to it instead."
+                    : "Avoid the downgrade. If you need it, start with empty data directories, and restore a "
+                        + "snapshot from the older release. Changes after that snapshot are lost.",
+                servers.Select(s => s.Name)
+            );
         }
+
+        var clients = agents.Where(a => datacenter.OldServer(a) is null).ToList();
+        if (clients is [var client, ..] && client.VersionChange() is var (from, to))
+            report(
+                Severity.Warning,
+                client.SpanOf("consul.version"),
+                $"{AgentCount.Describe(clients, "clients")} in {datacenter.Name} will be downgraded from Consul "
+                    + $"{from} to {to}. Services that were registered over the API may be lost.",
+                "Try it with one client first, and check its services in the catalog.",
+                clients.Select(c => c.Name)
+            );
     }
 }
