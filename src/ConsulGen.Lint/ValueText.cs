@@ -9,54 +9,24 @@ public sealed class ValueText(params ImmutableArray<Compilation> compilations)
     public string Format(string text) => SafeText.Sanitize(Hide(text));
 
     /// <summary>A secret reference is <c>{ "secret": name }</c>.</summary>
-    public void Write(Utf8JsonWriter json, Value value)
-    {
-        switch (value)
+    public JsonNode? ToJson(Value value) =>
+        value switch
         {
-            case var _ when IsHidden(value):
-                json.WriteStringValue(Hidden);
-                break;
-            case ScalarValue { Kind: ScalarKind.Boolean } scalar:
-                json.WriteBooleanValue(scalar.Text == "true");
-                break;
-            case ScalarValue { Kind: ScalarKind.Integer } scalar
-                when long.TryParse(Hide(scalar.Text), CultureInfo.InvariantCulture, out var whole):
-                json.WriteNumberValue(whole);
-                break;
-            case ScalarValue { Kind: ScalarKind.Float } scalar
+            _ when IsHidden(value) => Hidden,
+            ScalarValue { Kind: ScalarKind.Boolean } scalar => scalar.Text == "true",
+            ScalarValue { Kind: ScalarKind.Integer } scalar
+                when long.TryParse(Hide(scalar.Text), CultureInfo.InvariantCulture, out var whole) => whole,
+            ScalarValue { Kind: ScalarKind.Float } scalar
                 when double.TryParse(Hide(scalar.Text), CultureInfo.InvariantCulture, out var number)
-                    && double.IsFinite(number):
-                json.WriteNumberValue(number);
-                break;
-            case ScalarValue { Kind: ScalarKind.Null }:
-                json.WriteNullValue();
-                break;
-            case ScalarValue scalar:
-                json.WriteStringValue(Hide(scalar.Text));
-                break;
-            case SecretValue secret:
-                json.WriteStartObject();
-                json.WriteString("secret", secret.Name);
-                json.WriteEndObject();
-                break;
-            case ListValue list:
-                json.WriteStartArray();
-                foreach (var item in list.Items)
-                    Write(json, item);
-                json.WriteEndArray();
-                break;
-            case MapValue map:
-                json.WriteStartObject();
-                foreach (var entry in map.Entries)
-                {
-                    json.WritePropertyName(Hide(entry.Key));
-                    Write(json, entry.Value);
-                }
-
-                json.WriteEndObject();
-                break;
-        }
-    }
+                    && double.IsFinite(number) => number,
+            ScalarValue { Kind: not ScalarKind.Null } scalar => Hide(scalar.Text),
+            SecretValue secret => new JsonObject { ["secret"] = secret.Name },
+            ListValue list => new JsonArray([.. list.Items.Select(ToJson)]),
+            MapValue map => new JsonObject(
+                map.Entries.Select(e => KeyValuePair.Create(Hide(e.Key), ToJson(e.Value))).DistinctBy(e => e.Key)
+            ),
+            _ => null,
+        };
 
     private const string Hidden = "(hidden)";
 

@@ -55,25 +55,20 @@ internal static partial class Program
     internal static string Complete(string text, int line, int column)
     {
         var place = CursorPosition.At(new SourceText("", text), line, column);
-        return Write(json =>
-        {
-            json.WriteStartArray("completions");
-            foreach (var completion in place is null ? [] : Completions.At(_view, place))
+        var completions =
+            from completion in place is null ? [] : Completions.At(_view, place)
+            select new JsonObject
             {
-                json.WriteStartObject();
-                json.WriteString("label", completion.Label);
-                json.WriteString("type", completion.Type);
-                json.WriteString("description", completion.Description);
-                json.WriteBoolean("key", completion.IsKey);
-                json.WriteBoolean("deprecated", completion.IsDeprecated);
-                json.WriteNumber("column", completion.Replaced.Column);
-                json.WriteNumber("length", completion.Replaced.Length);
-                json.WriteString("text", completion.Text);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-        });
+                ["label"] = completion.Label,
+                ["type"] = completion.Type,
+                ["description"] = completion.Description,
+                ["key"] = completion.IsKey,
+                ["deprecated"] = completion.IsDeprecated,
+                ["column"] = completion.Replaced.Column,
+                ["length"] = completion.Replaced.Length,
+                ["text"] = completion.Text,
+            };
+        return new JsonObject { ["completions"] = JsonText.List(completions) }.ToJsonString();
     }
 
     /// <returns>Markdown with the place of its word, or an empty object.</returns>
@@ -82,15 +77,10 @@ internal static partial class Program
     {
         var source = Inventory.Sources[0];
         var place = CursorPosition.At(source, line, column);
-        var text = place is null ? null : HoverText.Create(_view, source.Path, Inventory.Findings, place);
-        return Write(json =>
-        {
-            if (text is null || place is null)
-                return;
-            json.WriteString("text", text);
-            json.WriteNumber("column", place.Word.Column);
-            json.WriteNumber("length", place.Word.Length);
-        });
+        if (place is null || HoverText.Create(_view, source.Path, Inventory.Findings, place) is not { } text)
+            return "{}";
+        var hover = new JsonObject { ["text"] = text, ["column"] = place.Word.Column, ["length"] = place.Word.Length };
+        return hover.ToJsonString();
     }
 
     /// <returns>SVG. Empty if the inventory isn't valid YAML.</returns>
@@ -106,24 +96,13 @@ internal static partial class Program
     internal static string Build()
     {
         _bundle = Inventory.Build();
-        return Write(json =>
+        var files = _bundle?.Index().Files.Select(f => new JsonObject { ["path"] = f.Path, ["part"] = f.Part });
+        return new JsonObject
         {
-            json.WriteString("name", _bundle?.Name);
-            json.WriteStartArray("files");
-            foreach (var file in _bundle?.Index().Files ?? [])
-            {
-                json.WriteStartObject();
-                json.WriteString("path", file.Path);
-                json.WriteNumber("part", file.Part);
-                json.WriteEndObject();
-            }
-
-            json.WriteEndArray();
-            json.WriteStartArray("templates");
-            foreach (var template in MissingTemplates())
-                json.WriteStringValue(template);
-            json.WriteEndArray();
-        });
+            ["name"] = _bundle?.Name,
+            ["files"] = JsonText.List(files ?? []),
+            ["templates"] = JsonText.List(MissingTemplates()),
+        }.ToJsonString();
     }
 
     /// <summary>The template files that the inventory names. A browser can't read them.</summary>
@@ -162,16 +141,4 @@ internal static partial class Program
 
     private static Compilation Compile(string name, string text) =>
         Compilation.Run([new SourceText(name + ".yml", text)], name);
-
-    private static string Write(Action<Utf8JsonWriter> properties)
-    {
-        using var output = new StringWriter();
-        JsonText.Write(output, json =>
-        {
-            json.WriteStartObject();
-            properties(json);
-            json.WriteEndObject();
-        });
-        return output.ToString();
-    }
 }

@@ -84,16 +84,8 @@ internal sealed partial class Baseline
         {
             LinkPolicy.CheckToWrite(_path);
             using var file = new StreamWriter(_path);
-            JsonText.Write(file, json =>
-            {
-                json.WriteStartObject();
-                json.WriteNumber("format", FormatVersion);
-                json.WriteStartObject("findings");
-                foreach (var (key, count) in _counts)
-                    json.WriteNumber(key, count);
-                json.WriteEndObject();
-                json.WriteEndObject();
-            });
+            var findings = new JsonObject(_counts.Select(c => KeyValuePair.Create(c.Key, (JsonNode?)c.Value)));
+            JsonText.Write(file, new JsonObject { ["format"] = FormatVersion, ["findings"] = findings });
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -21,38 +21,25 @@ internal static class SchemaCommand
             return ExitCode.Ok;
         }
 
-        using var schema = JsonDocument.Parse(InventorySchema.FileText);
-        JsonText.Write(context.Out, json => WriteStandard(schema.RootElement, json));
+        JsonText.Write(context.Out, ToStandard(JsonNode.Parse(InventorySchema.FileText))!);
         return ExitCode.Ok;
     }
 
-    private static void WriteStandard(JsonElement value, Utf8JsonWriter json)
-    {
-        if (value.ValueKind == JsonValueKind.Object)
+    private static JsonNode? ToStandard(JsonNode? value) =>
+        value switch
         {
-            json.WriteStartObject();
-            foreach (var member in value.EnumerateObject().Where(m => !InventorySchema.IsOwn(m.Name)))
-            {
-                // Some properties are written as patterns, so that editors don't suggest them.
-                var isProperty =
-                    member.Name == "patternProperties"
-                    && member.Value.EnumerateObject().All(p => InventorySchema.WordOf(p.Name) is not null);
-                json.WritePropertyName(isProperty ? "properties" : InventorySchema.WordOf(member.Name) ?? member.Name);
-                WriteStandard(member.Value, json);
-            }
+            JsonObject members => new JsonObject(
+                from member in members
+                where !InventorySchema.IsOwn(member.Key)
+                select KeyValuePair.Create(StandardName(member.Key, member.Value), ToStandard(member.Value))
+            ),
+            JsonArray items => new JsonArray([.. items.Select(ToStandard)]),
+            _ => value?.DeepClone(),
+        };
 
-            json.WriteEndObject();
-        }
-        else if (value.ValueKind == JsonValueKind.Array)
-        {
-            json.WriteStartArray();
-            foreach (var item in value.EnumerateArray())
-                WriteStandard(item, json);
-            json.WriteEndArray();
-        }
-        else
-        {
-            value.WriteTo(json);
-        }
-    }
+    /// <summary>Some properties are written as patterns, so that editors don't suggest them.</summary>
+    private static string StandardName(string name, JsonNode? value) =>
+        name == "patternProperties" && value!.AsObject().All(p => InventorySchema.WordOf(p.Key) is not null)
+            ? "properties"
+            : InventorySchema.WordOf(name) ?? name;
 }

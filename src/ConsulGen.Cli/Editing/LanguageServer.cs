@@ -178,47 +178,21 @@ internal sealed class LanguageServer(Stream input, Stream output, CliContext con
         }
     }
 
-    private void Publish(string uri, IReadOnlyList<Diagnostic> diagnostics) =>
-        _messages.Write(json =>
-        {
-            json.WriteString("method", "textDocument/publishDiagnostics");
-            json.WritePropertyName("params");
-            JsonSerializer.Serialize(
-                json,
-                new FileDiagnostics(uri, diagnostics),
-                ProtocolContext.Default.FileDiagnostics
-            );
-        });
+    private void Publish(string uri, IReadOnlyList<Diagnostic> diagnostics)
+    {
+        var file = new FileDiagnostics(uri, diagnostics);
+        var parameters = JsonSerializer.SerializeToNode(file, ProtocolContext.Default.FileDiagnostics);
+        _messages.Write(new() { ["method"] = "textDocument/publishDiagnostics", ["params"] = parameters });
+    }
 
     private void Answer<T>(JsonElement? id, T? result, JsonTypeInfo<T> type) =>
-        _messages.Write(json =>
-        {
-            WriteId(json, id);
-            json.WritePropertyName("result");
-            if (result is null)
-                json.WriteNullValue();
-            else
-                JsonSerializer.Serialize(json, result, type);
-        });
+        Respond(id, "result", result is null ? null : JsonSerializer.SerializeToNode(result, type));
 
     private void Fail(JsonElement? id, int code, string message) =>
-        _messages.Write(json =>
-        {
-            WriteId(json, id);
-            json.WriteStartObject("error");
-            json.WriteNumber("code", code);
-            json.WriteString("message", message);
-            json.WriteEndObject();
-        });
+        Respond(id, "error", new JsonObject { ["code"] = code, ["message"] = message });
 
-    private static void WriteId(Utf8JsonWriter json, JsonElement? id)
-    {
-        json.WritePropertyName("id");
-        if (id is { } given)
-            given.WriteTo(json);
-        else
-            json.WriteNullValue();
-    }
+    private void Respond(JsonElement? id, string key, JsonNode? content) =>
+        _messages.Write(new() { ["id"] = JsonNode.Parse(id?.GetRawText() ?? "null"), [key] = content });
 
     /// <summary>Editors log the server's standard error.</summary>
     private void Report(Exception e) =>

@@ -1,5 +1,3 @@
-using System.Buffers;
-
 namespace ConsulGen.Cli;
 
 /// <summary>Reads and writes JSON-RPC messages, each with a header that contains its length.</summary>
@@ -34,23 +32,12 @@ internal sealed class MessageStream(Stream input, Stream output)
         return message;
     }
 
-    public void Write(Action<Utf8JsonWriter> body)
+    public void Write(JsonObject message)
     {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer))
-        {
-            json.WriteStartObject();
-            json.WriteString("jsonrpc", "2.0");
-            body(json);
-            json.WriteEndObject();
-        }
-
-        output.Write(
-            Encoding.ASCII.GetBytes(
-                $"Content-Length: {buffer.WrittenCount}\r\n\r\n"
-            )
-        );
-        output.Write(buffer.WrittenSpan);
+        message.Insert(0, "jsonrpc", "2.0");
+        var body = Encoding.UTF8.GetBytes(message.ToJsonString());
+        output.Write(Encoding.ASCII.GetBytes($"Content-Length: {body.Length}\r\n\r\n"));
+        output.Write(body);
         output.Flush();
     }
 

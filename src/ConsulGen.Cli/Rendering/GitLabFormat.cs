@@ -5,7 +5,8 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal sealed class GitLabFormat : IFindingsFormat
 {
-    public void Write(IReadOnlyList<Compilation> compilations, TextWriter output) => JsonText.Write(output, JsonText.List(Fingerprints.Track(compilations).Select(Describe)));
+    public void Write(IReadOnlyList<Compilation> compilations, TextWriter output) =>
+        JsonText.Write(output, JsonText.List(Fingerprints.Track(compilations).Select(Describe)));
 
     private static JsonObject Describe(TrackedFinding tracked) =>
         new()

@@ -220,20 +220,7 @@ internal static class RangedValue
 
     /// <param name="parsed">The results of <see cref="HostRange.Parse"/> for each text, which all hosts share.</param>
     public static Value At(Value value, int index, HostRange key, Dictionary<string, HostRange?> parsed) =>
-        value switch
-        {
-            ScalarValue { Kind: ScalarKind.String } scalar
-                when Parse(scalar.Text, parsed) is { } range && range.CanPairWith(key) => new ScalarValue(
-                ScalarKind.String,
-                range[index]
-            )
-                {
-                    Origin = scalar.Origin,
-                },
-            ListValue list => list.With([.. list.Items.Select(item => At(item, index, key, parsed))]),
-            MapValue map => map.Select(entry => At(entry.Value, index, key, parsed)),
-            _ => value,
-        };
+        value.ReplaceStrings(text => Parse(text, parsed) is { } range && range.CanPairWith(key) ? range[index] : text);
 
     private static HostRange? Parse(string text, Dictionary<string, HostRange?> parsed) =>
         parsed.TryGetValue(text, out var known) ? known : parsed[text] = HostRange.Parse(text);

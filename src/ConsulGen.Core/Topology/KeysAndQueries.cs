@@ -31,12 +31,5 @@ public sealed record PreparedQuery(string Datacenter, string Name, MapValue Defi
         );
 
     /// <summary>A placeholder can stand for a number, which Consul would reject.</summary>
-    private static Value ToStrings(Value value) =>
-        value switch
-        {
-            ScalarValue scalar => ScalarValue.From(scalar.Spelling),
-            ListValue list => list.With([.. list.Items.Select(ToStrings)]),
-            MapValue map => map.Select(entry => ToStrings(entry.Value)),
-            _ => value,
-        };
+    private static Value ToStrings(Value value) => value.ReplaceScalars(scalar => ScalarValue.From(scalar.Spelling));
 }

@@ -99,35 +99,13 @@ internal sealed class ValueEquality : IEqualityComparer<Value>
 
     public bool Equals(Value? x, Value? y) => ValueComparison.AreEqual(x, y);
 
-    public int GetHashCode(Value value)
-    {
-        var hash = default(HashCode);
-        Add(value, ref hash);
-        return hash.ToHashCode();
-    }
-
-    private static void Add(Value value, ref HashCode hash)
-    {
-        switch (value)
+    public int GetHashCode(Value value) =>
+        value switch
         {
-            case ScalarValue scalar:
-                hash.Add(scalar.Text, StringComparer.Ordinal);
-                break;
-            case SecretValue secret:
-                hash.Add(secret.Name, StringComparer.Ordinal);
-                break;
-            case ListValue list:
-                foreach (var item in list.Items)
-                    Add(item, ref hash);
-                break;
-            case MapValue map:
-                foreach (var entry in map.Entries)
-                {
-                    hash.Add(entry.Key, StringComparer.Ordinal);
-                    Add(entry.Value, ref hash);
-                }
-
-                break;
-        }
-    }
+            ScalarValue scalar => scalar.Text.GetHashCode(StringComparison.Ordinal),
+            SecretValue secret => secret.Name.GetHashCode(StringComparison.Ordinal),
+            ListValue list => list.Items.Select(GetHashCode).Aggregate(0, HashCode.Combine),
+            MapValue map => map.Entries.Aggregate(0, (hash, e) => HashCode.Combine(hash, e.Key, GetHashCode(e.Value))),
+            _ => 0,
+        };
 }

@@ -26,9 +26,9 @@ internal static class HostPlaceholders
             var written = Array.ConvertAll(values, v => v.Value);
             // A host's address in a value certainly means the host, even with a single host. Its name can also be an
             // ordinary word.
-            var addressed = Array.ConvertAll(values, v => Generalized(v.Value, text => WithAddress(text, v.Host)));
+            var addressed = Array.ConvertAll(values, v => v.Value.ReplaceStrings(text => WithAddress(text, v.Host)));
             var general = Array.ConvertAll(values, v =>
-                Generalized(v.Value, text => WithNames(WithAddress(text, v.Host), v.Host))
+                v.Value.ReplaceStrings(text => WithNames(WithAddress(text, v.Host), v.Host))
             );
             if (Kinds(addressed) > Kinds(written))
                 addressed = written;
@@ -49,19 +49,6 @@ internal static class HostPlaceholders
     }
 
     private static int Kinds(Value[] values) => values.Distinct(ValueEquality.Instance).Count();
-
-    private static Value Generalized(Value value, Func<string, string> change) =>
-        value switch
-        {
-            ScalarValue { Kind: ScalarKind.String } scalar
-                when change(scalar.Text) is var text && text != scalar.Text => new ScalarValue(scalar.Kind, text)
-                {
-                    Origin = scalar.Origin,
-                },
-            ListValue list => list.With([.. list.Items.Select(i => Generalized(i, change))]),
-            MapValue map => map.Select(e => Generalized(e.Value, change)),
-            _ => value,
-        };
 
     private static string WithAddress(string text, ImportedHost host) =>
         Address.IsIP(host.Address) ? Replaced(text, host.Address, "${address}") : text;
@@ -103,18 +90,7 @@ internal static class HostPlaceholders
 internal static class EscapedPlaceholders
 {
     public static Value Escape(Value value) =>
-        value switch
-        {
-            { HasPlaceholders: false } => value,
-            ScalarValue scalar => new ScalarValue(
-                scalar.Kind,
-                scalar.Text.Replace("${", "$${", StringComparison.Ordinal)
-            )
-            {
-                Origin = scalar.Origin,
-            },
-            ListValue list => list.With([.. list.Items.Select(Escape)]),
-            MapValue map => map.Select(e => Escape(e.Value)),
-            _ => value,
-        };
+        value.HasPlaceholders
+            ? value.ReplaceStrings(text => text.Replace("${", "$${", StringComparison.Ordinal))
+            : value;
 }

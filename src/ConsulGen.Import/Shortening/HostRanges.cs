@@ -106,12 +106,5 @@ internal static class HostRanges
     }
 
     /// <summary>Within a host range, the text would be read as a range too.</summary>
-    private static bool HasRange(Value value) =>
-        value switch
-        {
-            ScalarValue scalar => HostRange.Parse(scalar.Text) is not null,
-            ListValue list => list.Items.Any(HasRange),
-            MapValue map => map.Entries.Any(e => HasRange(e.Value)),
-            _ => false,
-        };
+    private static bool HasRange(Value value) => value.Texts().Any(text => HostRange.Parse(text) is not null);
 }

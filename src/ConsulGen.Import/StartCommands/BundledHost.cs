@@ -49,14 +49,7 @@ public sealed record BundledHost(
     }
 
     private static Value Named(Value value) =>
-        value switch
-        {
-            ScalarValue { Text: ['@', .., '@'] } scalar => new SecretValue(scalar.Text[1..^1])
-            {
-                Origin = scalar.Origin,
-            },
-            ListValue list => list.With([.. list.Items.Select(Named)]),
-            MapValue map => map.Select(e => Named(e.Value)),
-            _ => value,
-        };
+        value.ReplaceScalars(scalar =>
+            scalar.Text is ['@', .. var name, '@'] ? new SecretValue(name) { Origin = scalar.Origin } : scalar
+        );
 }

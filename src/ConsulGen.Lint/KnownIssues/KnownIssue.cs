@@ -1,7 +1,18 @@
 namespace ConsulGen.Lint;
 
 /// <summary>A bug of some Consul releases, if an inventory can show that it is affected.</summary>
-public sealed class KnownIssue
+/// <param name="since">The first releases with the bug, or the oldest known release.</param>
+/// <param name="fixedIn">The first releases without it. Null if none is known.</param>
+/// <param name="condition">What an affected inventory has, in Markdown.</param>
+/// <param name="effect">What happens, as sentences.</param>
+public sealed class KnownIssue(
+    string since,
+    string? fixedIn,
+    string condition,
+    Func<Agent, Datacenter, bool> affectsAgent,
+    string effect,
+    string source
+)
 {
     private static readonly Lazy<ImmutableArray<KnownIssue>> Table = new(() =>
         [
@@ -20,40 +31,21 @@ public sealed class KnownIssue
         ]
     );
 
-    private readonly Func<Agent, Datacenter, bool> _affects;
-
-    /// <param name="since">The first releases with the bug, or the oldest known release.</param>
-    /// <param name="fixedIn">The first releases without it. Null if none is known.</param>
-    /// <param name="condition">What an affected inventory has, in Markdown.</param>
-    /// <param name="effect">What happens, as sentences.</param>
-    public KnownIssue(
-        string since,
-        string? fixedIn,
-        string condition,
-        Func<Agent, Datacenter, bool> affects,
-        string effect,
-        string source
-    )
-    {
-        (Since, FixedIn) = (FirstReleases.Parse(since), fixedIn is null ? null : FirstReleases.Parse(fixedIn));
-        (Condition, _affects, Effect, Source) = (condition, affects, effect, source);
-    }
-
     /// <summary>By subject, and in each the oldest first.</summary>
     public static ImmutableArray<KnownIssue> All => Table.Value;
 
-    public FirstReleases Since { get; }
+    public FirstReleases Since { get; } = FirstReleases.Parse(since);
 
-    public FirstReleases? FixedIn { get; }
+    public FirstReleases? FixedIn { get; } = fixedIn is null ? null : FirstReleases.Parse(fixedIn);
 
-    public string Condition { get; }
+    public string Condition { get; } = condition;
 
     /// <summary>What else the cluster needs to be affected.</summary>
     public Func<Topology, bool> AffectsCluster { get; init; } = _ => true;
 
-    public string Effect { get; }
+    public string Effect { get; } = effect;
 
-    public string Source { get; }
+    public string Source { get; } = source;
 
     /// <summary>What to do without another release, as a sentence; null if nothing helps.</summary>
     public string? Workaround { get; init; }
@@ -70,7 +62,7 @@ public sealed class KnownIssue
         AffectsAgent(agent, datacenter) && AffectsCluster(topology);
 
     /// <summary>Without <see cref="AffectsCluster"/>, which is the same for all agents.</summary>
-    public bool AffectsAgent(Agent agent, Datacenter datacenter) => _affects(agent, datacenter);
+    public bool AffectsAgent(Agent agent, Datacenter datacenter) => affectsAgent(agent, datacenter);
 
     /// <summary>
     /// All known bugs of a release. Those that need no attacker come first, and among them those that a patch of the

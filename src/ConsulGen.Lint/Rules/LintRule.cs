@@ -36,6 +36,28 @@ internal abstract class LocalRule(string name, Severity severity, string title, 
     protected abstract void Check(Datacenter datacenter, Report report);
 }
 
+/// <summary>A rule that checks each agent on its own.</summary>
+internal abstract class AgentRule(string name, Severity severity, string title, bool isForProduction = false)
+    : LintRule(name, severity, title, isForProduction: isForProduction)
+{
+    public sealed override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in SelectAgents(topology))
+            Check(agent, report);
+    }
+
+    protected virtual IEnumerable<Agent> SelectAgents(Topology topology) => topology.Agents;
+
+    protected abstract void Check(Agent agent, Report report);
+}
+
+/// <summary>A rule that checks only the agents in <see cref="Topology.DistinctConfigs"/>.</summary>
+internal abstract class ConfigRule(string name, Severity severity, string title, bool isForProduction = false)
+    : AgentRule(name, severity, title, isForProduction)
+{
+    protected sealed override IEnumerable<Agent> SelectAgents(Topology topology) => topology.DistinctConfigs;
+}
+
 /// <summary>A rule's name, severity and title. Its page, which is beside the class, has the rest.</summary>
 /// <param name="Name">In kebab-case. It names the problem, and is never reused.</param>
 /// <param name="Title">One line for <c>consulgen explain</c>.</param>
@@ -100,6 +122,10 @@ public static class AgentSpans
 {
     /// <summary>The position of a value, or of the host if the value is derived or missing.</summary>
     public static SourceSpan SpanOf(this Agent agent, Value? value) => (value?.Span ?? SourceSpan.None).SpanOr(agent);
+
+    /// <summary>The position of a service or check. Without one, that of its first key, or of the host.</summary>
+    public static SourceSpan SpanOfDefinition(this Agent agent, MapValue definition) =>
+        definition.Entries.Select(e => e.KeySpan).Prepend(definition.Span).FirstOrDefault(s => s.Exists).SpanOr(agent);
 
     /// <summary>The position, or that of the host if there is none.</summary>
     public static SourceSpan SpanOr(this SourceSpan span, Agent agent) => span.Exists ? span : agent.Span;

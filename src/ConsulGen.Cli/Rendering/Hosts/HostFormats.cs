@@ -35,14 +35,7 @@ internal sealed class HostJsonFormat(ValueText text)
             json.WriteStartArray("hosts");
             foreach (var host in hosts)
             {
-                json.WriteStartObject();
-                json.WriteString("datacenter", host.Datacenter);
-                json.WriteString("name", host.Name);
-                json.WriteStartArray("values");
-                foreach (var value in HostValues.Read(host))
-                    WriteValue(json, value);
-                json.WriteEndArray();
-                json.WriteEndObject();
+                Describe(host).WriteTo(json);
                 json.WriteFinishedPiece();
             }
 
@@ -50,34 +43,33 @@ internal sealed class HostJsonFormat(ValueText text)
             json.WriteEndObject();
         });
 
-    private void WriteValue(Utf8JsonWriter json, HostValue value)
-    {
-        json.WriteStartObject();
-        json.WriteString("key", text.Format(value.Key));
-        json.WritePropertyName("value");
-        text.Write(json, value.Value);
-        json.WriteString(
-            "from",
-            value.IsDefault ? "default"
-                : value.Origins.IsEmpty ? "derived"
-                : "inventory"
-        );
-        json.WriteStartArray("places");
-        foreach (var place in value.Origins)
-            WritePosition(json, place);
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    private JsonObject Describe(Host host) =>
+        new()
+        {
+            ["datacenter"] = host.Datacenter,
+            ["name"] = host.Name,
+            ["values"] = JsonText.List(HostValues.Read(host).Select(Describe)),
+        };
 
-    private void WritePosition(Utf8JsonWriter json, Origin origin)
+    private JsonObject Describe(HostValue value) =>
+        new()
+        {
+            ["key"] = text.Format(value.Key),
+            ["value"] = text.ToJson(value.Value),
+            ["from"] =
+                value.IsDefault ? "default"
+                : value.Origins.IsEmpty ? "derived"
+                : "inventory",
+            ["places"] = JsonText.List(value.Origins.Select(Describe)),
+        };
+
+    private JsonObject Describe(Origin origin)
     {
-        json.WriteStartObject();
-        json.WriteString("path", origin.Span.Path);
-        json.WriteNumber("line", origin.Span.Line);
-        json.WriteNumber("column", origin.Span.Column);
+        var span = origin.Span;
+        var place = new JsonObject { ["path"] = span.Path, ["line"] = span.Line, ["column"] = span.Column };
         if (origin.Level.Length > 0)
-            json.WriteString("level", text.Format(origin.Level));
-        json.WriteEndObject();
+            place["level"] = text.Format(origin.Level);
+        return place;
     }
 }
 

@@ -137,17 +137,13 @@ public sealed class AllowedValues
 
     private readonly ImmutableArray<(string Word, FirstReleases Since, FirstReleases? Until)> _words;
 
-    private AllowedValues(params ReadOnlySpan<(string Word, string Since, string? Until)> words)
-    {
-        var read = new (string, FirstReleases, FirstReleases?)[words.Length];
-        for (var i = 0; i < words.Length; i++)
-            read[i] = (
-                words[i].Word,
-                FirstReleases.Parse(words[i].Since),
-                words[i].Until is { } until ? FirstReleases.Parse(until) : null
-            );
-        _words = [.. read];
-    }
+    private AllowedValues(params IEnumerable<(string Word, string Since, string? Until)> words) =>
+        _words =
+        [
+            .. from word in words
+            let until = word.Until is null ? null : FirstReleases.Parse(word.Until)
+            select (word.Word, FirstReleases.Parse(word.Since), until),
+        ];
 
     /// <summary>
     /// The words that a release accepts, in the order of the table. Unsupported releases get those of the oldest one.

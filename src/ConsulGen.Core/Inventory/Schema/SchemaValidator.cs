@@ -435,13 +435,11 @@ public static class SchemaValidator
             && IPAddress.TryParse(scalar.Text, out _);
 
         /// <summary>`a`, `b` or `c`.</summary>
-        private static string Choices(IEnumerable<string> values, string last)
-        {
-            var quoted = values.Order(StringComparer.Ordinal).Select(v => $"`{v}`").ToList();
-            return quoted.Count < 2
-                ? string.Concat(quoted)
-                : $"{string.Join(", ", quoted.SkipLast(1))} {last} {quoted[^1]}";
-        }
+        private static string Choices(IEnumerable<string> values, string last) =>
+            Enumerate([.. values.Order(StringComparer.Ordinal).Select(v => $"`{v}`")], last);
+
+        private static string Enumerate(List<string> items, string last) =>
+            items.Count < 2 ? string.Concat(items) : $"{string.Join(", ", items.SkipLast(1))} {last} {items[^1]}";
 
         private static bool IsDuration(JsonSchema schema) =>
             InventorySchema.Expected(schema, "x-words")?.StartsWith("a duration", StringComparison.Ordinal) is true;
@@ -467,22 +465,16 @@ public static class SchemaValidator
 
         private static string Words(JsonObjectType type)
         {
-            var words = new List<string>();
-            if (type.HasFlag(JsonObjectType.String))
-                words.Add("a string");
-            if (type.HasFlag(JsonObjectType.Integer))
-                words.Add("a whole number");
-            if (type.HasFlag(JsonObjectType.Number))
-                words.Add("a number");
-            if (type.HasFlag(JsonObjectType.Boolean))
-                words.Add("true or false");
-            if (type.HasFlag(JsonObjectType.Array))
-                words.Add("a list");
-            if (type.HasFlag(JsonObjectType.Object))
-                words.Add("a mapping");
-            return words.Count <= 2
-                ? string.Join(" or ", words)
-                : $"{string.Join(", ", words.SkipLast(1))} or {words[^1]}";
+            (JsonObjectType Type, string Words)[] all =
+            [
+                (JsonObjectType.String, "a string"),
+                (JsonObjectType.Integer, "a whole number"),
+                (JsonObjectType.Number, "a number"),
+                (JsonObjectType.Boolean, "true or false"),
+                (JsonObjectType.Array, "a list"),
+                (JsonObjectType.Object, "a mapping"),
+            ];
+            return Enumerate([.. all.Where(one => type.HasFlag(one.Type)).Select(one => one.Words)], "or");
         }
 
         private static string Abbreviate(string text) => TruncatedText.Truncate(text.ReplaceLineEndings(" "), 60);

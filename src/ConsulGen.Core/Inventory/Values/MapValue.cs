@@ -14,6 +14,10 @@ public sealed class MapValue : Value
     /// </summary>
     private const int MaxLinearSearch = 32;
 
+    private static readonly Comparer<Entry> ByKey = Comparer<Entry>.Create((a, b) =>
+        string.CompareOrdinal(a.Key, b.Key)
+    );
+
     private readonly bool _isSorted;
 
     /// <summary>
@@ -57,13 +61,7 @@ public sealed class MapValue : Value
     {
         // Most entries come from maps that are sorted already.
         var given = entries as ImmutableArray<Entry>? ?? [.. entries];
-        return new(
-            AreSorted(given) ? given : given.Sort(static (a, b) => string.CompareOrdinal(a.Key, b.Key)),
-            isSorted: true
-        )
-        {
-            Origin = origin,
-        };
+        return new(AreSorted(given) ? given : given.Sort(ByKey), isSorted: true) { Origin = origin };
     }
 
     public static MapValue InOrder(params IEnumerable<(string Key, Value Value)> entries) =>
@@ -146,27 +144,10 @@ public sealed class MapValue : Value
             return -1;
         var entries = Entries.AsSpan();
         if (_isSorted && entries.Length > MaxLinearSearch)
-            return BinarySearch(entries, key);
+            return Entries.BinarySearch(new Entry(key, SourceSpan.None, this), ByKey);
         for (var i = 0; i < entries.Length; i++)
             if (entries[i].Key == key)
                 return i;
-        return -1;
-    }
-
-    private static int BinarySearch(ReadOnlySpan<Entry> entries, string key)
-    {
-        for (int low = 0, high = entries.Length - 1; low <= high;)
-        {
-            var middle = (low + high) / 2;
-            var order = string.CompareOrdinal(entries[middle].Key, key);
-            if (order == 0)
-                return middle;
-            if (order < 0)
-                low = middle + 1;
-            else
-                high = middle - 1;
-        }
-
         return -1;
     }
 

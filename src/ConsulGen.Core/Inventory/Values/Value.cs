@@ -33,6 +33,24 @@ public abstract class Value
 
     /// <summary>The texts of the scalars among <see cref="Leaves"/>.</summary>
     public IEnumerable<string> Texts() => Leaves().OfType<ScalarValue>().Select(scalar => scalar.Text);
+
+    /// <summary>Replaces the scalars at any depth.</summary>
+    public Value ReplaceScalars(Func<ScalarValue, Value> change) =>
+        this switch
+        {
+            ScalarValue scalar => change(scalar),
+            ListValue list => list.With([.. list.Items.Select(item => item.ReplaceScalars(change))]),
+            MapValue map => map.Select(change, static (entry, change) => entry.Value.ReplaceScalars(change)),
+            _ => this,
+        };
+
+    /// <summary>Replaces the texts of strings at any depth. They keep their origins.</summary>
+    public Value ReplaceStrings(Func<string, string> change) =>
+        ReplaceScalars(scalar =>
+            scalar.Kind == ScalarKind.String && change(scalar.Text) is var text && text != scalar.Text
+                ? new ScalarValue(ScalarKind.String, text) { Origin = scalar.Origin }
+                : scalar
+        );
 }
 
 public enum ScalarKind
@@ -128,14 +146,7 @@ public sealed class SecretValue(string name) : Value
 
     /// <summary>The names of secrets in a value, in ordinal order.</summary>
     public static ImmutableSortedSet<string> NamesIn(Value value) =>
-        value switch
-        {
-            { HoldsSecret: false } => [],
-            SecretValue secret => [secret.Name],
-            ListValue list => [.. list.Items.Where(i => i.HoldsSecret).SelectMany(NamesIn)],
-            MapValue map => [.. map.Entries.Where(e => e.Value.HoldsSecret).SelectMany(e => NamesIn(e.Value))],
-            _ => [],
-        };
+        value.HoldsSecret ? [.. value.Leaves().OfType<SecretValue>().Select(secret => secret.Name)] : [];
 }
 
 /// <summary>A key of a map. It is a class, so that many hosts share the entries that they inherit.</summary>

@@ -45,16 +45,7 @@ public sealed class YamlMapping(SourceSpan span, ImmutableArray<YamlEntry> entri
         new(Span, [.. others]) { Duplicates = Duplicates, Excluded = Excluded };
 
     /// <summary>The entries and the duplicates.</summary>
-    public IEnumerable<YamlEntry> Written
-    {
-        get
-        {
-            foreach (var entry in Entries)
-                yield return entry;
-            foreach (var entry in Duplicates)
-                yield return entry;
-        }
-    }
+    public IEnumerable<YamlEntry> Written => Duplicates.IsEmpty ? Entries : Entries.AddRange(Duplicates);
 
     public YamlNode? this[string key]
     {
@@ -113,20 +104,10 @@ public static class CoreSchema
             : null;
     }
 
-    private static long? Octal(ReadOnlySpan<char> digits)
-    {
-        if (digits.Length is 0 or > 20)
-            return null;
-        long value = 0;
-        foreach (var c in digits)
-        {
-            if (c is < '0' or > '7')
-                return null;
-            value = (value * 8) + (c - '0');
-        }
-
-        return value;
-    }
+    private static long? Octal(ReadOnlySpan<char> digits) =>
+        digits.Length is 0 or > 20 || digits.ContainsAnyExceptInRange('0', '7')
+            ? null
+            : Convert.ToInt64(digits.ToString(), 8);
 
     private static string? Float(string text)
     {

@@ -154,12 +154,5 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
         return MapValue.Empty;
     }
 
-    private static SourceSpan SecretIn(Value value) =>
-        value switch
-        {
-            SecretValue => value.Span,
-            ListValue list => SecretIn(list.Items.First(i => i.HoldsSecret)),
-            MapValue map => SecretIn(map.Entries.Select(e => e.Value).First(v => v.HoldsSecret)),
-            _ => SourceSpan.None,
-        };
+    private static SourceSpan SecretIn(Value value) => value.Leaves().OfType<SecretValue>().First().Span;
 }

@@ -1,24 +1,21 @@
 namespace ConsulGen.Lint;
 
 internal sealed class UnknownAclPolicy()
-    : LintRule("unknown-acl-policy", Severity.Error, "This Consul release doesn't support the ACL policy")
+    : AgentRule("unknown-acl-policy", Severity.Error, "This Consul release doesn't support the ACL policy")
 {
     private const string IntentionPolicy = "default_intention_policy";
 
     private static readonly ImmutableArray<string> Policies = ["allow", "deny"];
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
-        {
-            var acl = agent.Config.Map("acl");
-            Check(agent, "acl.default_policy", acl["default_policy"], Policies, report);
-            Check(agent, "acl_default_policy", agent.Config["acl_default_policy"], Policies, report);
-            Check(agent, IntentionPolicy, agent.Config[IntentionPolicy], Policies, report);
-            var down = AllowedValues.DownPolicies.KnownTo(agent.Version);
-            Check(agent, "acl.down_policy", acl["down_policy"], down, report);
-            Check(agent, "acl_down_policy", agent.Config["acl_down_policy"], down, report);
-        }
+        var acl = agent.Config.Map("acl");
+        Check(agent, "acl.default_policy", acl["default_policy"], Policies, report);
+        Check(agent, "acl_default_policy", agent.Config["acl_default_policy"], Policies, report);
+        Check(agent, IntentionPolicy, agent.Config[IntentionPolicy], Policies, report);
+        var down = AllowedValues.DownPolicies.KnownTo(agent.Version);
+        Check(agent, "acl.down_policy", acl["down_policy"], down, report);
+        Check(agent, "acl_down_policy", agent.Config["acl_down_policy"], down, report);
     }
 
     private static void Check(Agent agent, string key, Value? value, IEnumerable<string> known, Report report)

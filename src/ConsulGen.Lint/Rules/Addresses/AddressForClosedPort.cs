@@ -1,29 +1,32 @@
 namespace ConsulGen.Lint;
 
 internal sealed class AddressForClosedPort()
-    : LintRule("address-for-closed-port", Severity.Warning, "An address limits the closed port instead of its TLS port")
+    : ConfigRule(
+        "address-for-closed-port",
+        Severity.Warning,
+        "An address limits the closed port instead of its TLS port"
+    )
 {
     private static readonly (string Plain, string Tls)[] Listeners = [("http", "https"), ("grpc", "grpc_tls")];
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-            foreach (var (plain, tls) in Listeners)
-                if (
-                    agent.Config.At("addresses", plain) is ScalarValue address
-                    // `tls.https` derives such an address, which the author didn't write.
-                    && address.Span.Text.Contains(address.Text, StringComparison.Ordinal)
-                    && agent.Config.At("addresses", tls) is null
-                    && agent.Ports[plain].IsOff
-                    && agent.Ports[tls].IsOpen
-                    && agent.Config.Text("client_addr") is { } actual and not "127.0.0.1"
-                    && actual != address.Text
-                )
-                    report(
-                        address.Span,
-                        $"`addresses.{plain}` is for a port that is off. The port `{tls}` still listens on "
-                            + $"`client_addr`.",
-                        $"Set `addresses.{tls}` to this address."
-                    );
+        foreach (var (plain, tls) in Listeners)
+            if (
+                agent.Config.At("addresses", plain) is ScalarValue address
+                // `tls.https` derives such an address, which the author didn't write.
+                && address.Span.Text.Contains(address.Text, StringComparison.Ordinal)
+                && agent.Config.At("addresses", tls) is null
+                && agent.Ports[plain].IsOff
+                && agent.Ports[tls].IsOpen
+                && agent.Config.Text("client_addr") is { } actual and not "127.0.0.1"
+                && actual != address.Text
+            )
+                report(
+                    address.Span,
+                    $"`addresses.{plain}` is for a port that is off. The port `{tls}` still listens on "
+                        + $"`client_addr`.",
+                    $"Set `addresses.{tls}` to this address."
+                );
     }
 }

@@ -2,23 +2,20 @@ namespace ConsulGen.Lint;
 
 /// <remarks>agent/denylist.go compares the beginning of API paths. Tried with 1.21.4.</remarks>
 internal sealed class EndpointNotBlocked()
-    : LintRule("endpoint-not-blocked", Severity.Warning, "An entry of `block_endpoints` blocks nothing")
+    : ConfigRule("endpoint-not-blocked", Severity.Warning, "An entry of `block_endpoints` blocks nothing")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-        {
-            if (agent.Config.At("http_config", "block_endpoints") is not ListValue prefixes)
-                continue;
-            foreach (var prefix in prefixes.Items.OfType<ScalarValue>())
-                if (prefix.Text is not (['/', 'v', .., not '*'] or "/v" or "/" or ""))
-                    report(
-                        agent.SpanOf(prefix),
-                        $"`{TruncatedText.Truncate(prefix.Text)}` blocks nothing, because no path of the API begins "
-                            + $"with it.",
-                        "Write the beginning of a path without `*`, such as `/v1/kv`. To turn off the web UI, set "
-                            + "`ui_config.enabled: false`."
-                    );
-        }
+        if (agent.Config.At("http_config", "block_endpoints") is not ListValue prefixes)
+            return;
+        foreach (var prefix in prefixes.Items.OfType<ScalarValue>())
+            if (prefix.Text is not (['/', 'v', .., not '*'] or "/v" or "/" or ""))
+                report(
+                    agent.SpanOf(prefix),
+                    $"`{TruncatedText.Truncate(prefix.Text)}` blocks nothing, because no path of the API begins "
+                        + $"with it.",
+                    "Write the beginning of a path without `*`, such as `/v1/kv`. To turn off the web UI, set "
+                        + "`ui_config.enabled: false`."
+                );
     }
 }

@@ -1,21 +1,18 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidCidr() : LintRule("invalid-cidr", Severity.Error, "A network is not in CIDR notation")
+internal sealed class InvalidCidr() : ConfigRule("invalid-cidr", Severity.Error, "A network is not in CIDR notation")
 {
     private static readonly ImmutableArray<string> Lists = ["serf_lan_allowed_cidrs", "serf_wan_allowed_cidrs"];
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-        {
-            if (agent.Config.At("http_config", "allow_write_http_from") is ListValue writers)
-                Check(agent, "http_config.allow_write_http_from", writers, report);
-            CheckVirtual(agent, "virtual_ip_cidr_v4", isIPv4: true, report);
-            CheckVirtual(agent, "virtual_ip_cidr_v6", isIPv4: false, report);
-            foreach (var key in Lists)
-                if (agent.Config[key] is ListValue list)
-                    Check(agent, key, list, report);
-        }
+        if (agent.Config.At("http_config", "allow_write_http_from") is ListValue writers)
+            Check(agent, "http_config.allow_write_http_from", writers, report);
+        CheckVirtual(agent, "virtual_ip_cidr_v4", isIPv4: true, report);
+        CheckVirtual(agent, "virtual_ip_cidr_v6", isIPv4: false, report);
+        foreach (var key in Lists)
+            if (agent.Config[key] is ListValue list)
+                Check(agent, key, list, report);
     }
 
     /// <summary>Consul needs a network of the right family with four addresses or more (run with 2.1).</summary>

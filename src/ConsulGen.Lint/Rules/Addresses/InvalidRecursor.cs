@@ -1,28 +1,27 @@
 namespace ConsulGen.Lint;
 
 internal sealed class InvalidRecursor()
-    : LintRule("invalid-recursor", Severity.Error, "A recursor is not the address of a DNS server")
+    : ConfigRule("invalid-recursor", Severity.Error, "A recursor is not the address of a DNS server")
 {
     private static readonly char[] Blanks = [' ', '\t', '\n'];
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-            if (agent.Recursors is { } list)
-                foreach (
-                    var item in list
-                        .Items.OfType<ScalarValue>()
-                        .Where(i => !i.HasPlaceholders && !i.Text.Contains("{{", StringComparison.Ordinal))
-                )
-                    // An entry can contain several addresses.
-                    foreach (var part in item.Text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries))
-                        if (Problem(part) is { } problem)
-                            report(
-                                agent.SpanOf(item),
-                                $"`recursors` contains {TruncatedText.Truncate(part)}, which is {problem}. Consul "
-                                    + $"refuses to start.",
-                                "Write one DNS server per entry, such as `10.0.0.53` or `10.0.0.53:5353`."
-                            );
+        if (agent.Recursors is { } list)
+            foreach (
+                var item in list
+                    .Items.OfType<ScalarValue>()
+                    .Where(i => !i.HasPlaceholders && !i.Text.Contains("{{", StringComparison.Ordinal))
+            )
+                // An entry can contain several addresses.
+                foreach (var part in item.Text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries))
+                    if (Problem(part) is { } problem)
+                        report(
+                            agent.SpanOf(item),
+                            $"`recursors` contains {TruncatedText.Truncate(part)}, which is {problem}. Consul "
+                                + $"refuses to start.",
+                            "Write one DNS server per entry, such as `10.0.0.53` or `10.0.0.53:5353`."
+                        );
     }
 
     /// <summary>Consul accepts everything else, even names (tried with 1.1.0 to 1.10.11).</summary>

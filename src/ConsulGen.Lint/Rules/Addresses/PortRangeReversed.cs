@@ -1,33 +1,30 @@
 namespace ConsulGen.Lint;
 
 internal sealed class PortRangeReversed()
-    : LintRule("port-range-reversed", Severity.Error, "A port range ends before it starts")
+    : AgentRule("port-range-reversed", Severity.Error, "A port range ends before it starts")
 {
     /// <summary>port-out-of-range reports higher ports.</summary>
     private const int Highest = 65535;
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
+        var ports = agent.Config.Map("ports");
+        foreach (var range in PortRange.All)
         {
-            var ports = agent.Config.Map("ports");
-            foreach (var range in PortRange.All)
-            {
-                var ((from, to), first, last) = (range.Find(agent), range.FirstKey, range.LastKey);
-                if (
-                    from <= to
-                    || from > Highest
-                    || AgentKeys.Instance.Find("ports.", first)?.IsKnownTo(agent.Version) is not true
-                )
-                    continue;
-                report(
-                    agent.SpanOf(ports[first] ?? ports[last]),
-                    $"`ports.{first}` is {from}{Default(ports[first])}, but `ports.{last}` is "
-                        + $"{to}{Default(ports[last])}. Consul refuses to start, because the minimum is above the "
-                        + $"maximum.",
-                    $"Set `ports.{last}` to a port above `ports.{first}`. To disable the range, set both keys to 0."
-                );
-            }
+            var ((from, to), first, last) = (range.Find(agent), range.FirstKey, range.LastKey);
+            if (
+                from <= to
+                || from > Highest
+                || AgentKeys.Instance.Find("ports.", first)?.IsKnownTo(agent.Version) is not true
+            )
+                continue;
+            report(
+                agent.SpanOf(ports[first] ?? ports[last]),
+                $"`ports.{first}` is {from}{Default(ports[first])}, but `ports.{last}` is "
+                    + $"{to}{Default(ports[last])}. Consul refuses to start, because the minimum is above the "
+                    + $"maximum.",
+                $"Set `ports.{last}` to a port above `ports.{first}`. To disable the range, set both keys to 0."
+            );
         }
     }
 

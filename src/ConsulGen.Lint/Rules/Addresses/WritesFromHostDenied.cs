@@ -2,24 +2,21 @@ namespace ConsulGen.Lint;
 
 /// <remarks>Source: checkWriteAccess in agent/http.go.</remarks>
 internal sealed class WritesFromHostDenied()
-    : LintRule("writes-from-host-denied", Severity.Warning, "An agent denies writes from its own host")
+    : ConfigRule("writes-from-host-denied", Severity.Warning, "An agent denies writes from its own host")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-        {
-            if (agent.Config.At("http_config", "allow_write_http_from") is not ListValue { Items: [_, ..] } list)
-                continue;
-            var networks = list.Items.OfType<ScalarValue>().Select(i => i.Text.Trim()).ToList();
-            var address = Listening.LocalAddressOf(agent, agent.Ports.Http.IsOpen ? "http" : "https");
-            // invalid-cidr reports other items.
-            if (address is not null && networks.TrueForAll(n => Network.IsCidr(n) && !Network.Contains(n, address)))
-                report(
-                    agent.SpanOf(list),
-                    "The agent denies API writes from its own host. Local programs can't register services, and "
-                        + "`consul leave` and deployments fail.",
-                    $"Add {address}/{(Address.IsIPv4(address) ? 32 : 128)} to `allow_write_http_from`."
-                );
-        }
+        if (agent.Config.At("http_config", "allow_write_http_from") is not ListValue { Items: [_, ..] } list)
+            return;
+        var networks = list.Items.OfType<ScalarValue>().Select(i => i.Text.Trim()).ToList();
+        var address = Listening.LocalAddressOf(agent, agent.Ports.Http.IsOpen ? "http" : "https");
+        // invalid-cidr reports other items.
+        if (address is not null && networks.TrueForAll(n => Network.IsCidr(n) && !Network.Contains(n, address)))
+            report(
+                agent.SpanOf(list),
+                "The agent denies API writes from its own host. Local programs can't register services, and "
+                    + "`consul leave` and deployments fail.",
+                $"Add {address}/{(Address.IsIPv4(address) ? 32 : 128)} to `allow_write_http_from`."
+            );
     }
 }

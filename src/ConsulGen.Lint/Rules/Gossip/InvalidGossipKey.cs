@@ -6,7 +6,10 @@ internal sealed class InvalidGossipKey()
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.Agents)
-            if (PlaintextSecret.Find(agent.GossipKey, agent, topology) is var (text, span) && Problem(text) is { } problem)
+            if (
+                PlaintextSecret.Find(agent.GossipKey, agent, topology) is var (text, span)
+                && Problem(text) is { } problem
+            )
                 report(span, problem, "Remove the key, and set `gossip: true`. `consulgen secrets` then creates one.");
     }
 

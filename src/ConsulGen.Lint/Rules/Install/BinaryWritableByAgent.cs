@@ -1,26 +1,25 @@
 namespace ConsulGen.Lint;
 
 internal sealed class BinaryWritableByAgent()
-    : LintRule("binary-writable-by-agent", Severity.Warning, "The agent's user can replace the Consul program")
+    : ConfigRule("binary-writable-by-agent", Severity.Warning, "The agent's user can replace the Consul program")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-            if (
-                agent.Install is { User: not "root" } install
-                && WritableDirectory
-                    .UsedBy(agent)
-                    .Select(w => w.Path)
-                    .FirstOrDefault(p => p.Length > 0 && StandardDirectories.IsBelow(install.Binary, p))
-                    is { } data
-                && StandardDirectories.OwnerOf(data) == DirectoryOwner.Program
-            )
-                report(
-                    (install.Source["binary"]?.Span ?? SourceSpan.None).SpanOr(agent),
-                    $"The user `{install.User}` can replace {install.Binary}, which root also runs. Anyone who takes "
-                        + $"over the agent can become root.",
-                    "Move the program to a directory that only root can change, and set its new path, such as "
-                        + "`consul.binary: /usr/local/bin/consul`."
-                );
+        if (
+            agent.Install is { User: not "root" } install
+            && WritableDirectory
+                .UsedBy(agent)
+                .Select(w => w.Path)
+                .FirstOrDefault(p => p.Length > 0 && StandardDirectories.IsBelow(install.Binary, p))
+                is { } data
+            && StandardDirectories.OwnerOf(data) == DirectoryOwner.Program
+        )
+            report(
+                (install.Source["binary"]?.Span ?? SourceSpan.None).SpanOr(agent),
+                $"The user `{install.User}` can replace {install.Binary}, which root also runs. Anyone who takes "
+                    + $"over the agent can become root.",
+                "Move the program to a directory that only root can change, and set its new path, such as "
+                    + "`consul.binary: /usr/local/bin/consul`."
+            );
     }
 }

@@ -2,22 +2,21 @@ namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issue 5556.</remarks>
 internal sealed class LogFilesKept()
-    : LintRule("log-files-kept", Severity.Info, "Consul never deletes its old log files")
+    : ConfigRule("log-files-kept", Severity.Info, "Consul never deletes its old log files")
 {
     private const string Key = "log_rotate_max_files";
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-            if (
-                agent.Config.Text("log_file") is { Length: > 0 } file
-                && AgentKeys.Instance.Find(Key)?.IsKnownTo(agent.Version) is true
-                && agent.Config.Number(Key) is null or 0
-            )
-                report(
-                    agent.SpanOf(agent.Config["log_file"]),
-                    "Consul starts a new log file every day, and never deletes old ones. They can fill the disk.",
-                    $"Set `{Key}`, for example to 7."
-                );
+        if (
+            agent.Config.Text("log_file") is { Length: > 0 } file
+            && AgentKeys.Instance.Find(Key)?.IsKnownTo(agent.Version) is true
+            && agent.Config.Number(Key) is null or 0
+        )
+            report(
+                agent.SpanOf(agent.Config["log_file"]),
+                "Consul starts a new log file every day, and never deletes old ones. They can fill the disk.",
+                $"Set `{Key}`, for example to 7."
+            );
     }
 }

@@ -2,31 +2,28 @@ namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issue 8717.</remarks>
 internal sealed class UnitCommandRejected()
-    : LintRule("unit-command-rejected", Severity.Warning, "A systemd unit runs a command that the agent rejects")
+    : AgentRule("unit-command-rejected", Severity.Warning, "A systemd unit runs a command that the agent rejects")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
-        {
-            var service = agent.Systemd.Map("Service");
-            if (
-                service.IsEmpty
-                || !agent.Install.Systemd
-                || !(agent.Acl.DeniesByDefault || agent.Ports.Http.IsOff)
-                // They can contain the token and the address.
-                || service["Environment"] is not null
-                || service["EnvironmentFile"] is not null
-                || service["ExecReload"] is not ScalarValue { Text: var command } reload
-                || !command.Contains("consul reload", StringComparison.Ordinal)
-                || command.Contains("-token", StringComparison.Ordinal)
-            )
-                continue;
-            report(
-                agent.SpanOf(reload),
-                $"`systemctl reload` fails, because `consul reload` has no "
-                    + $"{(agent.Acl.DeniesByDefault ? "ACL token" : "plain HTTP API to connect to")}.",
-                "Remove `ExecReload`. By default, systemd reloads the agent with a signal."
-            );
-        }
+        var service = agent.Systemd.Map("Service");
+        if (
+            service.IsEmpty
+            || !agent.Install.Systemd
+            || !(agent.Acl.DeniesByDefault || agent.Ports.Http.IsOff)
+            // They can contain the token and the address.
+            || service["Environment"] is not null
+            || service["EnvironmentFile"] is not null
+            || service["ExecReload"] is not ScalarValue { Text: var command } reload
+            || !command.Contains("consul reload", StringComparison.Ordinal)
+            || command.Contains("-token", StringComparison.Ordinal)
+        )
+            return;
+        report(
+            agent.SpanOf(reload),
+            $"`systemctl reload` fails, because `consul reload` has no "
+                + $"{(agent.Acl.DeniesByDefault ? "ACL token" : "plain HTTP API to connect to")}.",
+            "Remove `ExecReload`. By default, systemd reloads the agent with a signal."
+        );
     }
 }

@@ -1,90 +1,87 @@
 namespace ConsulGen.Lint;
 
 internal sealed class InvalidUiSetting()
-    : LintRule("invalid-ui-setting", Severity.Error, "Consul rejects a setting of the web UI")
+    : AgentRule("invalid-ui-setting", Severity.Error, "Consul rejects a setting of the web UI")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
+        var ui = agent.Config.Map("ui_config");
+        var directory = ui["dir"] ?? agent.Config["ui_dir"];
+        if (agent.UiSetting is not null && directory is ScalarValue { Text.Length: > 0 })
+            report(
+                agent.SpanOf(directory),
+                "Consul refuses to start, because the built-in UI is enabled, and a directory with a custom UI is "
+                    + "also set.",
+                "Remove the setting for the directory (`ui_config.dir` or `ui_dir`), or disable the built-in UI."
+            );
+        // Consul 1.6.5 ignores a path in a file.
+        if (agent.Version.Has(Feature.UiContentPathInFile))
+            CheckEach(
+                "content_path",
+                ui["content_path"] ?? agent.Config["ui_content_path"],
+                PathProblem,
+                "Use a path such as /consul/."
+            );
+        CheckEach(
+            "metrics_provider",
+            ui["metrics_provider"],
+            NameProblem,
+            "Use only lower-case letters, digits, `_` and `-` in the name."
+        );
+        CheckEach(
+            "metrics_provider_options_json",
+            ui["metrics_provider_options_json"],
+            JsonProblem,
+            "Use a value such as `{ \"key\": \"value\" }`."
+        );
+        CheckEach(
+            "metrics_proxy.base_url",
+            ui.At("metrics_proxy", "base_url"),
+            UrlProblem,
+            "Start it with http:// or https://."
+        );
+        CheckEach(
+            "metrics_proxy.path_allowlist",
+            ui.At("metrics_proxy", "path_allowlist"),
+            text =>
+                text.StartsWith('/')
+                && !text.StartsWith("//", StringComparison.Ordinal)
+                && text.AsSpan().IndexOfAny("?#%") < 0
+                    ? null
+                    : "must contain only absolute paths without a query",
+            "Write a path such as `/api/v1/query`, without a host and without `?`."
+        );
+        foreach (var template in ui.Map("dashboard_url_templates").Entries)
         {
-            var ui = agent.Config.Map("ui_config");
-            var directory = ui["dir"] ?? agent.Config["ui_dir"];
-            if (agent.UiSetting is not null && directory is ScalarValue { Text.Length: > 0 })
+            if (NameProblem(template.Key) is { } problem)
                 report(
-                    agent.SpanOf(directory),
-                    "Consul refuses to start, because the built-in UI is enabled, and a directory with a custom UI is "
-                        + "also set.",
-                    "Remove the setting for the directory (`ui_config.dir` or `ui_dir`), or disable the built-in UI."
-                );
-            // Consul 1.6.5 ignores a path in a file.
-            if (agent.Version.Has(Feature.UiContentPathInFile))
-                CheckEach(
-                    "content_path",
-                    ui["content_path"] ?? agent.Config["ui_content_path"],
-                    PathProblem,
-                    "Use a path such as /consul/."
+                    template.KeySpan.SpanOr(agent),
+                    $"Consul refuses to start, because the name `{TruncatedText.Truncate(template.Key)}` in "
+                        + $"`ui_config.dashboard_url_templates` {problem}.",
+                    "Use only lower-case letters, digits, `_` and `-` in the name."
                 );
             CheckEach(
-                "metrics_provider",
-                ui["metrics_provider"],
-                NameProblem,
-                "Use only lower-case letters, digits, `_` and `-` in the name."
-            );
-            CheckEach(
-                "metrics_provider_options_json",
-                ui["metrics_provider_options_json"],
-                JsonProblem,
-                "Use a value such as `{ \"key\": \"value\" }`."
-            );
-            CheckEach(
-                "metrics_proxy.base_url",
-                ui.At("metrics_proxy", "base_url"),
+                "dashboard_url_templates." + template.Key,
+                template.Value,
                 UrlProblem,
                 "Start it with http:// or https://."
             );
-            CheckEach(
-                "metrics_proxy.path_allowlist",
-                ui.At("metrics_proxy", "path_allowlist"),
-                text =>
-                    text.StartsWith('/')
-                    && !text.StartsWith("//", StringComparison.Ordinal)
-                    && text.AsSpan().IndexOfAny("?#%") < 0
-                        ? null
-                        : "must contain only absolute paths without a query",
-                "Write a path such as `/api/v1/query`, without a host and without `?`."
-            );
-            foreach (var template in ui.Map("dashboard_url_templates").Entries)
-            {
-                if (NameProblem(template.Key) is { } problem)
-                    report(
-                        template.KeySpan.SpanOr(agent),
-                        $"Consul refuses to start, because the name `{TruncatedText.Truncate(template.Key)}` in "
-                            + $"`ui_config.dashboard_url_templates` {problem}.",
-                        "Use only lower-case letters, digits, `_` and `-` in the name."
-                    );
-                CheckEach(
-                    "dashboard_url_templates." + template.Key,
-                    template.Value,
-                    UrlProblem,
-                    "Start it with http:// or https://."
-                );
-            }
+        }
 
-            void CheckEach(string key, Value? setting, Func<string, string?> findProblem, string help)
-            {
-                var prefix = AgentKeys.Instance.Find("ui_config")?.IsKnownTo(agent.Version) == true ? "ui_config." : "ui_";
-                foreach (
-                    var value in (setting as ListValue)?.Items.OfType<ScalarValue>()
-                        ?? (setting is ScalarValue one ? [one] : [])
+        void CheckEach(string key, Value? setting, Func<string, string?> findProblem, string help)
+        {
+            var prefix = AgentKeys.Instance.Find("ui_config")?.IsKnownTo(agent.Version) == true ? "ui_config." : "ui_";
+            foreach (
+                var value in (setting as ListValue)?.Items.OfType<ScalarValue>()
+                    ?? (setting is ScalarValue one ? [one] : [])
+            )
+                if (
+                    value is { Kind: ScalarKind.String, HasPlaceholders: false }
+                    // An empty text in a list is a path too. Tried with 1.10.11.
+                    && (value.Text.Length > 0 || setting is ListValue)
+                    && findProblem(value.Text) is { } problem
                 )
-                    if (
-                        value is { Kind: ScalarKind.String, HasPlaceholders: false }
-                        // An empty text in a list is a path too. Tried with 1.10.11.
-                        && (value.Text.Length > 0 || setting is ListValue)
-                        && findProblem(value.Text) is { } problem
-                    )
-                        report(agent.SpanOf(value), $"Consul refuses to start, because `{prefix}{key}` {problem}.", help);
-            }
+                    report(agent.SpanOf(value), $"Consul refuses to start, because `{prefix}{key}` {problem}.", help);
         }
     }
 

@@ -1,17 +1,16 @@
 namespace ConsulGen.Lint;
 
 internal sealed class LimitTooLow()
-    : LintRule("limit-too-low", Severity.Warning, "A limit or timeout is too low for Consul to work")
+    : ConfigRule("limit-too-low", Severity.Warning, "A limit or timeout is too low for Consul to work")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-            foreach (var (key, effect) in FindProblems(agent))
-                report(
-                    agent.SpanOf(agent.Config.At(key.Split('.'))),
-                    $"`{key}` is too low. {effect}",
-                    "Increase it, or remove it to use the default."
-                );
+        foreach (var (key, effect) in FindProblems(agent))
+            report(
+                agent.SpanOf(agent.Config.At(key.Split('.'))),
+                $"`{key}` is too low. {effect}",
+                "Increase it, or remove it to use the default."
+            );
     }
 
     /// <remarks>The limits of servers were tried with 1.21.4. Clients: agent/consul/client.go.</remarks>

@@ -2,7 +2,7 @@ namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/go-syslog, <c>facilityPriority</c>. Tried with 1.7.3.</remarks>
 internal sealed class UnknownSyslogFacility()
-    : LintRule("unknown-syslog-facility", Severity.Error, "Consul doesn't know the syslog facility")
+    : ConfigRule("unknown-syslog-facility", Severity.Error, "Consul doesn't know the syslog facility")
 {
     private static readonly ImmutableArray<string> Facilities =
     [
@@ -10,19 +10,18 @@ internal sealed class UnknownSyslogFacility()
         .. "LOCAL0 LOCAL1 LOCAL2 LOCAL3 LOCAL4 LOCAL5 LOCAL6 LOCAL7".Split(' '),
     ];
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-            if (
-                agent.Config.Flag("enable_syslog") is true
-                && agent.Config["syslog_facility"] is ScalarValue { HasPlaceholders: false } facility
-                && !Facilities.Contains(facility.Text, StringComparer.OrdinalIgnoreCase)
-            )
-                report(
-                    agent.SpanOf(facility),
-                    $"The agent doesn't start, because `{TruncatedText.Truncate(facility.Text)}` is not a syslog "
-                        + $"facility.",
-                    "Use `DAEMON`, or one of `LOCAL0` to `LOCAL7`."
-                );
+        if (
+            agent.Config.Flag("enable_syslog") is true
+            && agent.Config["syslog_facility"] is ScalarValue { HasPlaceholders: false } facility
+            && !Facilities.Contains(facility.Text, StringComparer.OrdinalIgnoreCase)
+        )
+            report(
+                agent.SpanOf(facility),
+                $"The agent doesn't start, because `{TruncatedText.Truncate(facility.Text)}` is not a syslog "
+                    + $"facility.",
+                "Use `DAEMON`, or one of `LOCAL0` to `LOCAL7`."
+            );
     }
 }

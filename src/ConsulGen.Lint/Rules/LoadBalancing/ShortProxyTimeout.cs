@@ -20,11 +20,8 @@ internal sealed class ShortProxyTimeout()
                     continue;
                 report(
                     value.Span.Exists ? value.Span : listener.Span,
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"nginx interrupts blocking queries after {seconds} seconds, but they can take up to "
-                            + $"{Math.Ceiling(longest)} seconds (Consul's query time plus a random delay)."
-                    ),
+                    $"nginx interrupts blocking queries after {seconds} seconds, but they can take up to "
+                        + $"{Math.Ceiling(longest)} seconds (Consul's query time plus a random delay).",
                     $"Set `proxy_timeout` to more than {(int)Math.Ceiling(longest)} seconds. Or remove the key, and "
                         + $"ConsulGen sets {listener.TimeoutMinutes}m."
                 );

@@ -60,24 +60,16 @@ internal sealed class ConfigEntryKey()
 
     private static void CheckInside(WrittenEntry written, Value value, EntryKey key, string inside, Report report)
     {
-        switch (value)
+        IEnumerable<Value> items = value switch
         {
-            case MapValue map when key.Type == "map<string,object>":
-                foreach (var entry in map.Entries)
-                    if (entry.Value is MapValue item)
-                        Check(written, item, inside, report);
-                break;
-
+            MapValue map when key.Type == "map<string,object>" => map.Entries.Select(e => e.Value),
             // Consul accepts a single item instead of a list with one item, and the reverse
             // (decode.HookWeakDecodeFromSlice).
-            case MapValue map:
-                Check(written, map, inside, report);
-                break;
-            case ListValue list:
-                foreach (var item in list.Items.OfType<MapValue>())
-                    Check(written, item, inside, report);
-                break;
-        }
+            ListValue list => list.Items,
+            _ => [value],
+        };
+        foreach (var item in items.OfType<MapValue>())
+            Check(written, item, inside, report);
     }
 
     /// <summary>

@@ -45,15 +45,7 @@ internal sealed class ProxyDefinition()
         }
 
         void Tell(Value? value, string message, string help) =>
-            report(
-                (
-                    value is { Span.Exists: true } ? value.Span
-                    : service.Span.Exists ? service.Span
-                    : service.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists)
-                ).SpanOr(agent),
-                message,
-                help
-            );
+            report(value is { Span.Exists: true } ? value.Span : agent.SpanOfDefinition(service), message, help);
     }
 
     /// <summary>The default check of a sidecar ignores <c>bind_address</c> (agent/sidecar_service.go).</summary>
@@ -237,10 +229,7 @@ internal sealed class ProxyDefinition()
             else if (exposure.Number("listener_port") is > 0 and var listener && !listeners.Add(listener))
                 reportProblem(
                     exposure["listener_port"],
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"{result}, because two items of `proxy.expose.paths` use port {listener}."
-                    ),
+                    $"{result}, because two items of `proxy.expose.paths` use port {listener}.",
                     "Use another `listener_port` for one of them."
                 );
         }

@@ -2,7 +2,7 @@ namespace ConsulGen.Lint;
 
 /// <remarks>Tested with 1.8.4 and 1.18.2.</remarks>
 internal sealed class InvalidMetricsAddress()
-    : LintRule("invalid-metrics-address", Severity.Error, "Consul can't send metrics to this address")
+    : AgentRule("invalid-metrics-address", Severity.Error, "Consul can't send metrics to this address")
 {
     private static readonly ImmutableArray<(string Key, string Effect)> Sinks =
     [
@@ -11,21 +11,20 @@ internal sealed class InvalidMetricsAddress()
         ("statsite_address", "The agent sends no metrics"),
     ];
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
-            foreach (var (key, effect) in Sinks)
-                if (
-                    agent.Config.At("telemetry", key)
-                        is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } address } value
-                    && !IsSocket(key, address)
-                    && DialAddress.FindProblem(address) is var (problem, _)
-                )
-                    report(
-                        agent.SpanOf(value),
-                        $"{effect}, because `{TruncatedText.Truncate(address)}` in `{key}` {problem}.",
-                        "Write `HOST:PORT`, such as `127.0.0.1:8125` or `[::1]:8125`."
-                    );
+        foreach (var (key, effect) in Sinks)
+            if (
+                agent.Config.At("telemetry", key)
+                    is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } address } value
+                && !IsSocket(key, address)
+                && DialAddress.FindProblem(address) is var (problem, _)
+            )
+                report(
+                    agent.SpanOf(value),
+                    $"{effect}, because `{TruncatedText.Truncate(address)}` in `{key}` {problem}.",
+                    "Write `HOST:PORT`, such as `127.0.0.1:8125` or `[::1]:8125`."
+                );
     }
 
     private static bool IsSocket(string key, string address) =>

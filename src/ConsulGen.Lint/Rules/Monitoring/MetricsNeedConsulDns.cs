@@ -2,25 +2,24 @@ namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issue 3419; fixed by telemetry.retry_failed_connection.</remarks>
 internal sealed class MetricsNeedConsulDns()
-    : LintRule("metrics-need-consul-dns", Severity.Error, "The agent needs its own DNS to start")
+    : ConfigRule("metrics-need-consul-dns", Severity.Error, "The agent needs its own DNS to start")
 {
     private static readonly ImmutableArray<string> Keys = ["dogstatsd_addr", "statsd_address", "statsite_address"];
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-            foreach (var key in Keys)
-                if (
-                    agent.Config.At("telemetry", key) is ScalarValue { Text: { Length: > 0 } address } value
-                    && DnsService.IsConsulName(agent, address.Split(':')[0])
-                    && !Retries(agent)
-                )
-                    report(
-                        agent.SpanOf(value),
-                        $"The agent doesn't start, because it must resolve {TruncatedText.Truncate(address)} before "
-                            + $"its own DNS server runs.",
-                        "Use an IP address, or a name outside Consul."
-                    );
+        foreach (var key in Keys)
+            if (
+                agent.Config.At("telemetry", key) is ScalarValue { Text: { Length: > 0 } address } value
+                && DnsService.IsConsulName(agent, address.Split(':')[0])
+                && !Retries(agent)
+            )
+                report(
+                    agent.SpanOf(value),
+                    $"The agent doesn't start, because it must resolve {TruncatedText.Truncate(address)} before "
+                        + $"its own DNS server runs.",
+                    "Use an IP address, or a name outside Consul."
+                );
     }
 
     /// <summary>Consul 1.12.1 and later retry by default.</summary>

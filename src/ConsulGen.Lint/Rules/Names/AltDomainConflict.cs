@@ -1,26 +1,25 @@
 namespace ConsulGen.Lint;
 
 internal sealed class AltDomainConflict()
-    : LintRule("alt-domain-conflict", Severity.Error, "The second DNS domain conflicts with Consul's DNS names")
+    : AgentRule("alt-domain-conflict", Severity.Error, "The second DNS domain conflicts with Consul's DNS names")
 {
     /// <summary>Reserved only in lower case and before a dot. Tested with 1.6.5 to 1.10.11.</summary>
     private static readonly ImmutableArray<string> Words = ["addr", "connect", "node", "query", "service"];
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
-            if (
-                agent.Config.Text("alt_domain") is { } domain
-                && Words
-                    .Append(agent.Datacenter)
-                    .FirstOrDefault(w => domain.StartsWith(w + ".", StringComparison.Ordinal))
-                    is { } word
-            )
-                report(
-                    agent.SpanOf(agent.Config["alt_domain"]),
-                    $"The agent doesn't start, because `alt_domain` begins with `{word}.`, which is reserved for "
-                        + $"Consul's own DNS names.",
-                    $"Use a domain that doesn't begin with `{word}.`."
-                );
+        if (
+            agent.Config.Text("alt_domain") is { } domain
+            && Words
+                .Append(agent.Datacenter)
+                .FirstOrDefault(w => domain.StartsWith(w + ".", StringComparison.Ordinal))
+                is { } word
+        )
+            report(
+                agent.SpanOf(agent.Config["alt_domain"]),
+                $"The agent doesn't start, because `alt_domain` begins with `{word}.`, which is reserved for "
+                    + $"Consul's own DNS names.",
+                $"Use a domain that doesn't begin with `{word}.`."
+            );
     }
 }

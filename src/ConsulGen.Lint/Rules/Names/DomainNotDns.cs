@@ -2,24 +2,23 @@ namespace ConsulGen.Lint;
 
 /// <remarks>Consul accepts any text: agent/config/builder.go, all versions.</remarks>
 internal sealed class DomainNotDns()
-    : LintRule("domain-not-dns", Severity.Error, "The `domain` of agents isn't a valid DNS name")
+    : AgentRule("domain-not-dns", Severity.Error, "The `domain` of agents isn't a valid DNS name")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
-            foreach (var key in new[] { "domain", "alt_domain" })
-                if (
-                    agent.Config.Text(key) is { } domain
-                    && domain.TrimEnd('.') is { Length: > 0 } name
-                    && !Address.IsName(name)
-                )
-                    report(
-                        agent.SpanOf(agent.Config[key]),
-                        $"`{key}` is `{TruncatedText.Truncate(domain)}`, which is not valid in DNS names and "
-                            + $"certificates.",
-                        name[0] == '.'
-                            ? "Remove the dot at its beginning."
-                            : "Use letters, digits, hyphens and dots, such as `consul.example.com`."
-                    );
+        foreach (var key in new[] { "domain", "alt_domain" })
+            if (
+                agent.Config.Text(key) is { } domain
+                && domain.TrimEnd('.') is { Length: > 0 } name
+                && !Address.IsName(name)
+            )
+                report(
+                    agent.SpanOf(agent.Config[key]),
+                    $"`{key}` is `{TruncatedText.Truncate(domain)}`, which is not valid in DNS names and "
+                        + $"certificates.",
+                    name[0] == '.'
+                        ? "Remove the dot at its beginning."
+                        : "Use letters, digits, hyphens and dots, such as `consul.example.com`."
+                );
     }
 }

@@ -1,41 +1,44 @@
 namespace ConsulGen.Lint;
 
 internal sealed class DuplicateNodeName()
-    : LocalRule(
+    : LintRule(
         "duplicate-node-name",
         Severity.Error,
         "Two hosts of a datacenter have the same name",
         isConfigurable: false
     )
 {
-    protected override void Check(Datacenter datacenter, Report report)
+    public override void Check(Topology topology, Report report)
     {
-        if (AreUnique(datacenter))
-            return;
-        // Consul ignores case in node names, and so do file systems of Windows and macOS.
-        var directories = new Dictionary<string, Host>(StringComparer.OrdinalIgnoreCase);
-        var nodes = new Dictionary<string, SourceSpan>(StringComparer.OrdinalIgnoreCase);
-        foreach (
-            var host in datacenter
-                .Agents.Concat<Host>(datacenter.LoadBalancers)
-                .OrderBy(h => h.Span, SourceOrder.Instance)
-        )
+        foreach (var datacenter in topology.Datacenters)
         {
-            if (!directories.TryAdd(host.Name, host))
+            if (AreUnique(datacenter))
+                continue;
+            // Consul ignores case in node names, and so do file systems of Windows and macOS.
+            var directories = new Dictionary<string, Host>(StringComparer.OrdinalIgnoreCase);
+            var nodes = new Dictionary<string, SourceSpan>(StringComparer.OrdinalIgnoreCase);
+            foreach (
+                var host in datacenter
+                    .Agents.Concat<Host>(datacenter.LoadBalancers)
+                    .OrderBy(h => h.Span, SourceOrder.Instance)
+            )
             {
-                var first = directories[host.Name];
-                if (host.Address.Length == 0 || host.Address == first.Address)
-                    InSeveralGroups(host, first.Span, datacenter, report);
-                else
-                    Duplicate(host.Name, host.Span, first.Span, datacenter, report);
-                continue;
-            }
+                if (!directories.TryAdd(host.Name, host))
+                {
+                    var first = directories[host.Name];
+                    if (host.Address.Length == 0 || host.Address == first.Address)
+                        InSeveralGroups(host, first.Span, datacenter, report);
+                    else
+                        Duplicate(host.Name, host.Span, first.Span, datacenter, report);
+                    continue;
+                }
 
-            if (host is not Agent agent)
-                continue;
-            var span = agent.Config["node_name"] is { Span.Exists: true } name ? name.Span : host.Span;
-            if (!nodes.TryAdd(agent.NodeName, span))
-                Duplicate(agent.NodeName, span, nodes[agent.NodeName], datacenter, report);
+                if (host is not Agent agent)
+                    continue;
+                var span = agent.Config["node_name"] is { Span.Exists: true } name ? name.Span : host.Span;
+                if (!nodes.TryAdd(agent.NodeName, span))
+                    Duplicate(agent.NodeName, span, nodes[agent.NodeName], datacenter, report);
+            }
         }
     }
 

@@ -1,21 +1,20 @@
 namespace ConsulGen.Lint;
 
 internal sealed class NodeNameNotDns()
-    : LintRule("node-name-not-dns", Severity.Warning, "A node's name may not work in DNS")
+    : AgentRule("node-name-not-dns", Severity.Warning, "A node's name may not work in DNS")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
-            // Without the name, so that all hosts of a range have one finding. Consul answers for names with dots.
-            if (
-                agent.Config["node_name"] is not { HasPlaceholders: true }
-                && agent.NodeName.Split('.').Select(FindProblem).FirstOrDefault(p => p is not null) is { } problem
-            )
-                report(
-                    agent.SpanOf(agent.Config["node_name"]),
-                    problem,
-                    "Unless the node already runs, rename it. Use up to 63 letters, digits and hyphens between dots."
-                );
+        // Without the name, so that all hosts of a range have one finding. Consul answers for names with dots.
+        if (
+            agent.Config["node_name"] is not { HasPlaceholders: true }
+            && agent.NodeName.Split('.').Select(FindProblem).FirstOrDefault(p => p is not null) is { } problem
+        )
+            report(
+                agent.SpanOf(agent.Config["node_name"]),
+                problem,
+                "Unless the node already runs, rename it. Use up to 63 letters, digits and hyphens between dots."
+            );
     }
 
     private static string? FindProblem(string label) => DnsLabel.DescribeProblem(label, "this node");

@@ -12,7 +12,9 @@ internal sealed class CheckWithoutInterval()
                     && DefinitionKeys.IsKnown(check, "check.", defined.Agent.Version)
                 )
                     report(
-                        SpanOf(key, check).SpanOr(defined.Agent),
+                        key is null
+                            ? defined.Agent.SpanOfDefinition(check)
+                            : (check.Find(key)?.KeySpan ?? SourceSpan.None).SpanOr(defined.Agent),
                         $"The agent doesn't start, because {problem}.",
                         help
                     );
@@ -50,11 +52,6 @@ internal sealed class CheckWithoutInterval()
             );
         return null;
     }
-
-    private static SourceSpan SpanOf(string? key, MapValue check) =>
-        key is not null ? check.Find(key)?.KeySpan ?? SourceSpan.None
-        : check.Span.Exists ? check.Span
-        : check.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists);
 
     private static string KnownTypes(Agent agent) =>
         string.Join(

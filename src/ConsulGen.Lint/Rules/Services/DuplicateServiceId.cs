@@ -64,14 +64,6 @@ internal sealed class DuplicateServiceId()
         }
     }
 
-    /// <summary>The position of the ID, or of the name that replaces it.</summary>
-    private static SourceSpan FindSpan(MapValue service, Agent agent)
-    {
-        var id = DefinitionKeys.IdOf(service)?.Span ?? SourceSpan.None;
-        if (id.Exists)
-            return id;
-        if (service.Span.Exists)
-            return service.Span;
-        return service.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists).SpanOr(agent);
-    }
+    private static SourceSpan FindSpan(MapValue service, Agent agent) =>
+        DefinitionKeys.IdOf(service) is { Span.Exists: true } id ? id.Span : agent.SpanOfDefinition(service);
 }

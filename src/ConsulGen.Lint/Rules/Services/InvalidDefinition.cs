@@ -12,7 +12,7 @@ internal sealed class InvalidDefinition()
             foreach (var check in defined.OwnChecks)
                 if (!DefinitionKeys.IsSet(check, "id") && !DefinitionKeys.IsSet(check, "name"))
                     report(
-                        SpanOf(check, defined.Agent),
+                        defined.Agent.SpanOfDefinition(check),
                         "The agent doesn't start, because this check has no name.",
                         "Set `name`."
                     );
@@ -29,7 +29,7 @@ internal sealed class InvalidDefinition()
         // Consul also reads `Name`. unknown-agent-key reports the spelling.
         if (!DefinitionKeys.IsSet(service, "name") && !DefinitionKeys.IsSet(service, "Name"))
             report(
-                SpanOf(service, agent),
+                agent.SpanOfDefinition(service),
                 "The agent doesn't start, because this service has no name.",
                 "Set `name`."
             );
@@ -87,12 +87,9 @@ internal sealed class InvalidDefinition()
         if (warning > critical)
             report(
                 agent.SpanOf(check["failures_before_warning"]),
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"The agent doesn't start, because `failures_before_warning` ({warning}) is higher than "
-                        + $"`failures_before_critical` "
-                        + $"({critical}{(check["failures_before_critical"] is null ? " by default" : "")})."
-                ),
+                $"The agent doesn't start, because `failures_before_warning` ({warning}) is higher than "
+                    + $"`failures_before_critical` "
+                    + $"({critical}{(check["failures_before_critical"] is null ? " by default" : "")}).",
                 $"Set `failures_before_critical` to at least {warning}."
             );
     }
@@ -107,11 +104,4 @@ internal sealed class InvalidDefinition()
 
     private static bool IsKnown(string path, Agent agent) =>
         AgentKeys.Instance.Find(path)?.IsKnownTo(agent.Version.ClampedToNewest) == true;
-
-    private static SourceSpan SpanOf(MapValue definition, Agent agent) =>
-        (
-            definition.Span.Exists
-                ? definition.Span
-                : definition.Entries.Select(e => e.KeySpan).FirstOrDefault(s => s.Exists)
-        ).SpanOr(agent);
 }

@@ -2,7 +2,7 @@ namespace ConsulGen.Lint;
 
 /// <remarks>Without a token, requests can do everything that no rule forbids. Tested with 1.10.11 and 1.18.2.</remarks>
 internal sealed class RemoteScriptChecks()
-    : LintRule(
+    : AgentRule(
         "remote-script-checks",
         Severity.Warning,
         "Anyone who can reach the HTTP API can run commands on the host"
@@ -10,32 +10,29 @@ internal sealed class RemoteScriptChecks()
 {
     private const string Local = "enable_local_script_checks";
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
-        {
-            if (
-                agent.Config["enable_script_checks"]
-                is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } setting
-            )
-                continue;
-            if (agent.Acl.DeniesByDefault || agent.Config.At("http_config", "allow_write_http_from") is not null)
-                continue;
-            if (
-                ((ImmutableArray<string>)["http", "https"]).FirstOrDefault(p => Listening.IsOpen(agent, p))
-                is not { } port
-            )
-                continue;
-            report(
-                setting.Span.SpanOr(agent),
-                $"Anyone who can reach the agent's {port.ToUpperInvariant()} port can run commands on the host, "
-                    + $"because `enable_script_checks` is on and "
-                    + $"{(agent.Acl.IsOn ? "ACLs allow everything by default" : "ACLs are off")}.",
-                AgentKeys.Instance.Find(Local) is { } local && local.IsKnownTo(agent.Version)
-                    ? $"Replace `enable_script_checks` with `{Local}: true`. The agent then runs only commands from "
-                        + $"its own configuration files."
-                    : "Set `client_addr: 127.0.0.1`, or turn on ACLs with `default_policy: deny`."
-            );
-        }
+        if (
+            agent.Config["enable_script_checks"]
+            is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } setting
+        )
+            return;
+        if (agent.Acl.DeniesByDefault || agent.Config.At("http_config", "allow_write_http_from") is not null)
+            return;
+        if (
+            ((ImmutableArray<string>)["http", "https"]).FirstOrDefault(p => Listening.IsOpen(agent, p))
+            is not { } port
+        )
+            return;
+        report(
+            setting.Span.SpanOr(agent),
+            $"Anyone who can reach the agent's {port.ToUpperInvariant()} port can run commands on the host, "
+                + $"because `enable_script_checks` is on and "
+                + $"{(agent.Acl.IsOn ? "ACLs allow everything by default" : "ACLs are off")}.",
+            AgentKeys.Instance.Find(Local) is { } local && local.IsKnownTo(agent.Version)
+                ? $"Replace `enable_script_checks` with `{Local}: true`. The agent then runs only commands from "
+                    + $"its own configuration files."
+                : "Set `client_addr: 127.0.0.1`, or turn on ACLs with `default_policy: deny`."
+        );
     }
 }

@@ -2,29 +2,26 @@ namespace ConsulGen.Lint;
 
 /// <remarks>agent/config/builder.go of 1.5.2 to 1.6.2; github.com/hashicorp/consul issue 6297.</remarks>
 internal sealed class AutoEncryptRefused()
-    : LintRule("auto-encrypt-refused", Severity.Error, "Servers with `auto_encrypt` need `verify_incoming` to start")
+    : ConfigRule("auto-encrypt-refused", Severity.Error, "Servers with `auto_encrypt` need `verify_incoming` to start")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-        {
-            if (
-                !agent.IsServer
-                || !agent.Automatic.IssuesCertificates
-                || !agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming)
-                || agent.Config.Flag("verify_incoming") is true
-            )
-                continue;
-            var checksRpc = agent.Tls.VerifyIncoming(TlsSettings.Rpc) is not null;
-            if (checksRpc && agent.Version.Has(Feature.VerifyIncomingOfRpcIsEnough))
-                continue;
-            var key = agent.Automatic.VerifyIncomingKey;
-            report(
-                agent.SpanOf(agent.Config.At("auto_encrypt", "allow_tls")),
-                $"Consul {agent.Version} doesn't start, because `auto_encrypt.allow_tls` needs `{key}`"
-                    + $"{(checksRpc ? ", not only `verify_incoming_rpc`" : "")}.",
-                $"Set `{key}: true`."
-            );
-        }
+        if (
+            !agent.IsServer
+            || !agent.Automatic.IssuesCertificates
+            || !agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming)
+            || agent.Config.Flag("verify_incoming") is true
+        )
+            return;
+        var checksRpc = agent.Tls.VerifyIncoming(TlsSettings.Rpc) is not null;
+        if (checksRpc && agent.Version.Has(Feature.VerifyIncomingOfRpcIsEnough))
+            return;
+        var key = agent.Automatic.VerifyIncomingKey;
+        report(
+            agent.SpanOf(agent.Config.At("auto_encrypt", "allow_tls")),
+            $"Consul {agent.Version} doesn't start, because `auto_encrypt.allow_tls` needs `{key}`"
+                + $"{(checksRpc ? ", not only `verify_incoming_rpc`" : "")}.",
+            $"Set `{key}: true`."
+        );
     }
 }

@@ -4,7 +4,7 @@ namespace ConsulGen.Lint;
 /// <c>CommonCAProviderConfig.Validate</c> in <c>agent/structs/connect_ca.go</c>. Tested with 1.6.5, 1.8.4 and 1.10.11.
 /// </remarks>
 internal sealed class CaConfigRange()
-    : LintRule("ca-config-range", Severity.Error, "Consul rejects the key or lifetime of mesh certificates")
+    : ConfigRule("ca-config-range", Severity.Error, "Consul rejects the key or lifetime of mesh certificates")
 {
     private const double Hour = 60 * 60;
 
@@ -12,17 +12,14 @@ internal sealed class CaConfigRange()
 
     private const double DefaultLeaf = 72 * Hour;
 
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-        {
-            var connect = agent.Config.Map("connect");
-            // Consul checks these settings only if ca_provider is set.
-            if (!DefinitionKeys.IsSet(connect, "ca_provider"))
-                continue;
-            CheckKey(agent, connect.Map("ca_config"), report);
-            CheckTimes(agent, connect.Map("ca_config"), report);
-        }
+        var connect = agent.Config.Map("connect");
+        // Consul checks these settings only if ca_provider is set.
+        if (!DefinitionKeys.IsSet(connect, "ca_provider"))
+            return;
+        CheckKey(agent, connect.Map("ca_config"), report);
+        CheckTimes(agent, connect.Map("ca_config"), report);
     }
 
     private static void CheckKey(Agent agent, MapValue config, Report report)

@@ -1,34 +1,26 @@
 namespace ConsulGen.Lint;
 
 internal sealed class CertificateWithoutKey()
-    : LintRule("certificate-without-key", Severity.Warning, "A certificate has no key, or a key has no certificate")
+    : AgentRule("certificate-without-key", Severity.Warning, "A certificate has no key, or a key has no certificate")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
-        {
-            var settings = agent.Tls;
-            if (settings.IsEmpty)
-                continue;
-            foreach (var side in TlsSettings.Interfaces)
-                if (Alone(settings, side) is { } alone && !IsReported(settings, alone))
-                    report(
-                        agent.SpanOf(alone.Is.Value),
-                        $"The agent starts without a certificate, because `{alone.Is.Key}` is set, but not "
-                            + $"`{alone.Lacks}`.",
-                        $"Set `{alone.Lacks}` too, or remove `{alone.Is.Key}`."
-                    );
-        }
+        var settings = agent.Tls;
+        if (settings.IsEmpty)
+            return;
+        foreach (var side in TlsSettings.Interfaces)
+            if (Alone(settings, side) is { } alone && !IsReported(settings, alone))
+                report(
+                    agent.SpanOf(alone.Is.Value),
+                    $"The agent starts without a certificate, because `{alone.Is.Key}` is set, but not "
+                        + $"`{alone.Lacks}`.",
+                    $"Set `{alone.Lacks}` too, or remove `{alone.Is.Key}`."
+                );
     }
 
     /// <summary>With verify_incoming, the agent doesn't start, and the rule tls-material-missing reports it.</summary>
-    private static bool IsReported(TlsSettings settings, (TlsSetting, string) alone)
-    {
-        foreach (var side in TlsSettings.Interfaces)
-            if (settings.VerifyIncoming(side) is not null && Alone(settings, side) == alone)
-                return true;
-        return false;
-    }
+    private static bool IsReported(TlsSettings settings, (TlsSetting, string) alone) =>
+        TlsSettings.Interfaces.Any(side => settings.VerifyIncoming(side) is not null && Alone(settings, side) == alone);
 
     /// <summary>The setting without its counterpart.</summary>
     private static (TlsSetting Is, string Lacks)? Alone(TlsSettings settings, string side)

@@ -1,7 +1,7 @@
 namespace ConsulGen.Lint;
 
 internal sealed class CipherSuiteUnusable()
-    : LintRule("cipher-suite-unusable", Severity.Error, "Consul doesn't support a TLS cipher suite")
+    : ConfigRule("cipher-suite-unusable", Severity.Error, "Consul doesn't support a TLS cipher suite")
 {
     private const string Key = "tls_cipher_suites";
 
@@ -11,23 +11,7 @@ internal sealed class CipherSuiteUnusable()
         "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
     ];
 
-    public override void Check(Topology topology, Report report)
-    {
-        foreach (var agent in topology.DistinctConfigs)
-            if (HasSuites(agent))
-                Check(agent, report);
-    }
-
-    private static bool HasSuites(Agent agent)
-    {
-        var settings = agent.Tls;
-        foreach (var side in TlsSettings.Interfaces)
-            if (settings.Find(side, Key) is not null)
-                return true;
-        return false;
-    }
-
-    private static void Check(Agent agent, Report report)
+    protected override void Check(Agent agent, Report report)
     {
         var settings = agent.Tls;
         var lists = TlsSettings

@@ -1,20 +1,13 @@
 namespace ConsulGen.Lint;
 
 internal sealed class TlsMaterialMissing()
-    : LintRule("tls-material-missing", Severity.Error, "TLS is on, but a CA or certificate is missing")
+    : AgentRule("tls-material-missing", Severity.Error, "TLS is on, but a CA or certificate is missing")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.Agents)
-        {
-            var settings = agent.Tls;
-            if (!settings.IsEmpty)
-                Check(agent, settings, report);
-        }
-    }
-
-    private static void Check(Agent agent, TlsSettings settings, Report report)
-    {
+        var settings = agent.Tls;
+        if (settings.IsEmpty)
+            return;
         HashSet<string>? reported = null;
         foreach (var side in TlsSettings.Interfaces)
         {

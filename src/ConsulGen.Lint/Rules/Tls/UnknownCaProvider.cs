@@ -1,30 +1,27 @@
 namespace ConsulGen.Lint;
 
 internal sealed class UnknownCaProvider()
-    : LintRule("unknown-ca-provider", Severity.Error, "The mesh CA provider is unknown or incomplete")
+    : ConfigRule("unknown-ca-provider", Severity.Error, "The mesh CA provider is unknown or incomplete")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
-        foreach (var agent in topology.DistinctConfigs)
-        {
-            var connect = agent.Config.Map("connect");
-            if (connect["ca_provider"] is not ScalarValue { Text.Length: > 0, HasPlaceholders: false } provider)
-                continue;
-            var known = AllowedValues.CaProviders.KnownTo(agent.Version);
-            if (!known.Contains(provider.Text, StringComparer.Ordinal))
-                report(
-                    agent.SpanOf(provider),
-                    $"The agent doesn't start, because Consul {agent.Version} has no CA provider "
-                        + $"`{TruncatedText.Truncate(provider.Text)}`.",
-                    $"Use one of {string.Join(", ", known)}."
-                );
-            else if (FindProblem(agent, provider.Text, new(connect.Map("ca_config"))) is var (reason, help))
-                report(
-                    agent.SpanOf(provider),
-                    $"The agent doesn't start, because the CA provider `{provider.Text}` {reason}.",
-                    help
-                );
-        }
+        var connect = agent.Config.Map("connect");
+        if (connect["ca_provider"] is not ScalarValue { Text.Length: > 0, HasPlaceholders: false } provider)
+            return;
+        var known = AllowedValues.CaProviders.KnownTo(agent.Version);
+        if (!known.Contains(provider.Text, StringComparer.Ordinal))
+            report(
+                agent.SpanOf(provider),
+                $"The agent doesn't start, because Consul {agent.Version} has no CA provider "
+                    + $"`{TruncatedText.Truncate(provider.Text)}`.",
+                $"Use one of {string.Join(", ", known)}."
+            );
+        else if (FindProblem(agent, provider.Text, new(connect.Map("ca_config"))) is var (reason, help))
+            report(
+                agent.SpanOf(provider),
+                $"The agent doesn't start, because the CA provider `{provider.Text}` {reason}.",
+                help
+            );
     }
 
     /// <remarks>agent/connect/ca/provider_vault.go, provider_consul_config.go. Tested with 1.8.4 to 1.21.</remarks>

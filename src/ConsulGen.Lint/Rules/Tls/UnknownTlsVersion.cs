@@ -1,23 +1,22 @@
 namespace ConsulGen.Lint;
 
 internal sealed class UnknownTlsVersion()
-    : LintRule("unknown-tls-version", Severity.Error, "Consul doesn't know the TLS version")
+    : ConfigRule("unknown-tls-version", Severity.Error, "Consul doesn't know the TLS version")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Agent agent, Report report)
     {
         // The schema check reports unknown versions below tls.
-        foreach (var agent in topology.DistinctConfigs)
-            // An empty value means the default. Tested with 1.1.0 to 1.10.11.
-            if (
-                agent.Config["tls_min_version"]
-                    is ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } word
-                && !AllowedValues.TlsVersions.KnownTo(agent.Version).Contains(word.Text, StringComparer.Ordinal)
-            )
-                report(
-                    agent.SpanOf(word),
-                    $"The agent doesn't start, because Consul {agent.Version} doesn't support `tls_min_version: "
-                        + $"{TruncatedText.Truncate(word.Text)}`.",
-                    $"Use one of {string.Join(", ", AllowedValues.TlsVersions.KnownTo(agent.Version))}."
-                );
+        // An empty value means the default. Tested with 1.1.0 to 1.10.11.
+        if (
+            agent.Config["tls_min_version"]
+                is ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } word
+            && !AllowedValues.TlsVersions.KnownTo(agent.Version).Contains(word.Text, StringComparer.Ordinal)
+        )
+            report(
+                agent.SpanOf(word),
+                $"The agent doesn't start, because Consul {agent.Version} doesn't support `tls_min_version: "
+                    + $"{TruncatedText.Truncate(word.Text)}`.",
+                $"Use one of {string.Join(", ", AllowedValues.TlsVersions.KnownTo(agent.Version))}."
+            );
     }
 }

@@ -31,7 +31,7 @@ internal sealed class TokensRemoved()
 
         void ReportLost(Func<Agent, Agent, bool> loses, string registered)
         {
-            var agents = datacenter.Agents.FindKept((old, next) => loses(old, next));
+            var agents = datacenter.Agents.FindKept(loses);
             if (agents is not [{ New: { } first }, ..])
                 return;
             var mayHaveOne = agents.TrueForAll(a => a.New?.Acl.PersistsTokens is true);

@@ -19,23 +19,23 @@ internal static class EntryBody
                 RouterBody.Check(entry, version, reportProblem);
                 break;
             case "service-resolver":
-                ResolverBody.Check(entry, version, reportProblem);
+                new ResolverBody(version, reportProblem).Check(entry);
                 break;
             case "proxy-defaults":
-                ProxyBody.Check(entry, reportProblem);
+                new ProxyBody(reportProblem).Check(entry);
                 break;
             case "service-defaults":
-                ProxyBody.Check(entry, reportProblem);
+                new ProxyBody(reportProblem).Check(entry);
                 DefaultsBody.Check(entry, version, reportProblem);
                 break;
             case "service-intentions":
-                IntentionsBody.Check(entry, version, reportProblem);
+                new IntentionsBody(version, reportProblem).Check(entry);
                 break;
             case "ingress-gateway":
-                GatewayBody.CheckIngress(entry, version, reportProblem);
+                new GatewayBody(version, reportProblem).CheckIngress(entry);
                 break;
             case "api-gateway":
-                GatewayBody.CheckApi(entry, version, reportProblem);
+                new GatewayBody(version, reportProblem).CheckApi(entry);
                 break;
             case "mesh":
                 TlsBody.Check(entry.In("tls").In("incoming"), reportProblem);
@@ -48,13 +48,13 @@ internal static class EntryBody
                 CheckExports(entry, reportProblem);
                 break;
             case "http-route" or "tcp-route":
-                RouteBody.Check(entry, reportProblem);
+                new RouteBody(reportProblem).Check(entry);
                 break;
             case "inline-certificate":
                 CheckCertificate(entry, reportProblem);
                 break;
             case "terminating-gateway":
-                GatewayBody.CheckTerminating(entry, reportProblem);
+                new GatewayBody(version, reportProblem).CheckTerminating(entry);
                 break;
         }
     }

@@ -1,18 +1,18 @@
 namespace ConsulGen.Lint;
 
-internal static partial class GatewayBody
+internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.ReportProblem reportProblem)
 {
     private static readonly ImmutableArray<string> Protocols = ["tcp", "http", "http2", "grpc"];
 
-    public static void CheckIngress(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    public void CheckIngress(EntryFields entry)
     {
         TlsBody.Check(entry.In("tls"), reportProblem);
-        var hasSdsCluster = CheckSds(entry, false, reportProblem);
+        var hasSdsCluster = CheckSds(entry, false);
         var ports = new HashSet<string>(StringComparer.Ordinal);
         foreach (var listener in entry.Items("listeners"))
         {
             TlsBody.Check(listener.In("tls"), reportProblem);
-            CheckSds(listener, hasSdsCluster, reportProblem);
+            CheckSds(listener, hasSdsCluster);
             if (!ports.Add(listener.Text("port")))
                 reportProblem(
                     listener["port"] ?? listener.Map,
@@ -28,13 +28,13 @@ internal static partial class GatewayBody
                     $"has a listener with the unknown protocol `{TruncatedText.Truncate(protocol)}`",
                     $"Use one of {string.Join(", ", Protocols)}."
                 );
-            CheckServices(listener, protocol, version, reportProblem);
+            CheckServices(listener, protocol);
             foreach (var service in listener.Items("services"))
-                CheckRequests(service, protocol, entry.In("tls").Has("enabled"), reportProblem);
+                CheckRequests(service, protocol, entry.In("tls").Has("enabled"));
         }
     }
 
-    public static void CheckApi(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    public void CheckApi(EntryFields entry)
     {
         if (version.Has(Feature.ApiGatewaysNeedListener) && !entry.Has("listeners"))
             reportProblem(entry.Map, "has no listeners", "Add `listeners` with `name`, `port` and `protocol`.");
@@ -81,12 +81,7 @@ internal static partial class GatewayBody
         }
     }
 
-    private static void CheckRequests(
-        EntryFields service,
-        string protocol,
-        bool usesTls,
-        EntryBody.ReportProblem reportProblem
-    )
+    private void CheckRequests(EntryFields service, string protocol, bool usesTls)
     {
         foreach (var host in service.Scalars("hosts"))
             if (host.Text == "*" && usesTls)
@@ -104,12 +99,12 @@ internal static partial class GatewayBody
             reportProblem(service["tls"], "has a service with its own certificate, but no `hosts`", "Set `hosts`.");
     }
 
-    public static void CheckTerminating(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    public void CheckTerminating(EntryFields entry)
     {
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var service in entry.Items("services"))
         {
-            CheckName(service, seen, reportProblem);
+            CheckName(service, seen);
             if (service.Count("cert_file", "key_file") > 0 && service.Count("ca_file", "cert_file", "key_file") < 3)
                 reportProblem(
                     service.Map,
@@ -119,12 +114,7 @@ internal static partial class GatewayBody
         }
     }
 
-    private static void CheckServices(
-        EntryFields listener,
-        string protocol,
-        ConsulVersion version,
-        EntryBody.ReportProblem reportProblem
-    )
+    private void CheckServices(EntryFields listener, string protocol)
     {
         var services = listener.Items("services").ToList();
         if (services.Count == 0 && listener["services"] is null or ListValue { Items.IsEmpty: true })
@@ -146,7 +136,7 @@ internal static partial class GatewayBody
         var hosts = new HashSet<string>(StringComparer.Ordinal);
         foreach (var service in services)
         {
-            CheckName(service, version.Has(Feature.IngressServiceOnce) ? seen : [], reportProblem);
+            CheckName(service, version.Has(Feature.IngressServiceOnce) ? seen : []);
             if (protocol == "tcp" && service.Text("name") == "*")
                 reportProblem(
                     service["name"],
@@ -178,7 +168,7 @@ internal static partial class GatewayBody
         }
     }
 
-    private static void CheckName(EntryFields service, HashSet<string> seen, EntryBody.ReportProblem reportProblem)
+    private void CheckName(EntryFields service, HashSet<string> seen)
     {
         if (service["name"] is SecretValue)
             return;
@@ -196,7 +186,7 @@ internal static partial class GatewayBody
     private static partial Regex ListenerName();
 
     /// <summary>Returns whether the certificates have a cluster. Listeners use the gateway's by default.</summary>
-    private static bool CheckSds(EntryFields parent, bool isInherited, EntryBody.ReportProblem reportProblem)
+    private bool CheckSds(EntryFields parent, bool isInherited)
     {
         var sds = parent.In("tls").In("sds");
         var hasCluster = isInherited || sds.Has("cluster_name");

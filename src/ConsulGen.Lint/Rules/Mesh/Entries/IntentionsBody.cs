@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal static class IntentionsBody
+internal sealed class IntentionsBody(ConsulVersion version, EntryBody.ReportProblem reportProblem)
 {
     private static readonly ImmutableArray<string> Identity =
     [
@@ -11,9 +11,9 @@ internal static class IntentionsBody
         "sameness_group",
     ];
 
-    public static void Check(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    public void Check(EntryFields entry)
     {
-        CheckWildcard(entry, reportProblem);
+        CheckWildcard(entry);
         var sources = entry.Items("sources").ToList();
         // Since 1.16.0, an intention can have only a JWT requirement.
         if (
@@ -37,17 +37,12 @@ internal static class IntentionsBody
                     $"lists the source `{TruncatedText.Truncate(source.Text("name"))}` twice",
                     "Remove one of them."
                 );
-            CheckWildcard(source, reportProblem);
-            CheckAction(entry, source, version, reportProblem);
+            CheckWildcard(source);
+            CheckAction(entry, source);
         }
     }
 
-    private static void CheckAction(
-        EntryFields entry,
-        EntryFields source,
-        ConsulVersion version,
-        EntryBody.ReportProblem reportProblem
-    )
+    private void CheckAction(EntryFields entry, EntryFields source)
     {
         if (source.Text("type") is { Length: > 0 } type && type != "consul")
             reportProblem(
@@ -100,7 +95,7 @@ internal static class IntentionsBody
         }
     }
 
-    private static void CheckWildcard(EntryFields fields, EntryBody.ReportProblem reportProblem)
+    private void CheckWildcard(EntryFields fields)
     {
         if (fields.Text("name") is { Length: > 1 } name && name.Contains('*', StringComparison.Ordinal))
             reportProblem(

@@ -1,7 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <summary>Proxy settings in proxy-defaults and service-defaults. Tested with 1.21.4 and 2.1.</summary>
-internal static class ProxyBody
+internal sealed class ProxyBody(EntryBody.ReportProblem reportProblem)
 {
     private static readonly ImmutableArray<(string Map, string Key, ImmutableArray<string> Values)> Words =
     [
@@ -11,13 +11,13 @@ internal static class ProxyBody
         ("", "mutual_tls_mode", ["strict", "permissive"]),
     ];
 
-    public static void Check(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    public void Check(EntryFields entry)
     {
         foreach (var (map, key, values) in Words)
-            CheckWord(map.Length == 0 ? entry : entry.In(map), key, values, reportProblem);
+            CheckWord(map.Length == 0 ? entry : entry.In(map), key, values);
         var upstreams = entry.In("upstream_config");
         foreach (var upstream in upstreams.Items("overrides").Append(upstreams.In("defaults")))
-            CheckWord(upstream, "balance_outbound_connections", ["exact_balance"], reportProblem);
+            CheckWord(upstream, "balance_outbound_connections", ["exact_balance"]);
 
         var logs = entry.In("access_logs");
         if (logs.Has("path") && logs.Text("type") != "file")
@@ -58,12 +58,7 @@ internal static class ProxyBody
                 );
     }
 
-    private static void CheckWord(
-        EntryFields fields,
-        string key,
-        ImmutableArray<string> values,
-        EntryBody.ReportProblem reportProblem
-    )
+    private void CheckWord(EntryFields fields, string key, ImmutableArray<string> values)
     {
         if (fields.Text(key) is { Length: > 0 } word && !values.Contains(word))
             reportProblem(

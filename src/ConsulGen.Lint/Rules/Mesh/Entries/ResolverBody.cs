@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal static class ResolverBody
+internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProblem reportProblem)
 {
     private static readonly ImmutableArray<string> Policies =
     [
@@ -12,20 +12,21 @@ internal static class ResolverBody
         "maglev",
     ];
 
-    public static void Check(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    public void Check(EntryFields entry)
     {
         if (version.Has(Feature.SubsetFiltersChecked))
-            CheckFilters(entry, reportProblem);
+            CheckFilters(entry);
         foreach (var subset in entry.In("subsets").Map.Entries.Where(s => !IsSubsetName(s.Key)))
             reportProblem(
                 subset.Value,
                 $"has a subset `{TruncatedText.Truncate(subset.Key)}`, whose name isn't a DNS label in lower case",
                 "Use lower-case letters, digits and hyphens, such as `v1-2`."
             );
-        CheckDefault(entry, reportProblem);
-        CheckRedirect(entry, version, reportProblem);
-        CheckFailover(entry, reportProblem);
-        CheckBalancer(entry.In("load_balancer"), reportProblem);
+        if (entry.Text("default_subset") is { Length: > 0 } usual)
+            CheckSubset(entry, usual, entry["default_subset"]);
+        CheckRedirect(entry);
+        CheckFailover(entry);
+        CheckBalancer(entry.In("load_balancer"));
     }
 
     private static bool IsSubsetName(string name) =>
@@ -35,14 +36,14 @@ internal static class ResolverBody
             && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-')
         );
 
-    private static void CheckPeer(EntryFields target, EntryBody.ReportProblem reportProblem)
+    private void CheckPeer(EntryFields target)
     {
         foreach (var key in (ReadOnlySpan<string>)["datacenter", "service_subset"])
             if (target.Has("peer") && target.Has(key))
                 reportProblem(target[key], $"has a target with both `peer` and `{key}`", $"Remove `{key}`.");
     }
 
-    private static void CheckHashPolicy(EntryFields policy, EntryBody.ReportProblem reportProblem)
+    private void CheckHashPolicy(EntryFields policy)
     {
         if (policy.Text("field") is not ("" or "header" or "cookie" or "query_parameter"))
             reportProblem(
@@ -59,7 +60,7 @@ internal static class ResolverBody
             reportProblem(cookie["ttl"], "has a session cookie with a `ttl`", "Remove `session` or `ttl`.");
     }
 
-    private static void CheckFilters(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    private void CheckFilters(EntryFields entry)
     {
         foreach (var subset in entry.In("subsets").Map.Entries)
             if (
@@ -75,18 +76,12 @@ internal static class ResolverBody
                 );
     }
 
-    private static void CheckDefault(EntryFields entry, EntryBody.ReportProblem reportProblem)
-    {
-        if (entry.Text("default_subset") is { Length: > 0 } subset)
-            CheckSubset(entry, subset, entry["default_subset"], reportProblem);
-    }
-
-    private static void CheckRedirect(EntryFields entry, ConsulVersion version, EntryBody.ReportProblem reportProblem)
+    private void CheckRedirect(EntryFields entry)
     {
         if (entry["redirect"] is not MapValue)
             return;
         var redirect = entry.In("redirect");
-        CheckPeer(redirect, reportProblem);
+        CheckPeer(redirect);
         if (entry.Has("failover"))
             reportProblem(entry["redirect"], "has both a redirect and a failover", "Remove one of them.");
         if (version.Has(Feature.ResolverTenancyChecked) && !version.IsEnterprise)
@@ -122,20 +117,20 @@ internal static class ResolverBody
             redirect.Text("service") == entry.Text("name")
             && redirect.Text("service_subset") is { Length: > 0 } subset
         )
-            CheckSubset(entry, subset, redirect["service_subset"], reportProblem);
+            CheckSubset(entry, subset, redirect["service_subset"]);
     }
 
-    private static void CheckFailover(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    private void CheckFailover(EntryFields entry)
     {
         foreach (var failover in entry.In("failover").Map.Entries)
         {
             if (failover.Key != "*")
-                CheckSubset(entry, failover.Key, failover.Value, reportProblem);
+                CheckSubset(entry, failover.Key, failover.Value);
             if (failover.Value is not MapValue map)
                 continue;
             var fields = new EntryFields(map);
             foreach (var target in fields.Items("targets"))
-                CheckPeer(target, reportProblem);
+                CheckPeer(target);
             if (fields.Count("service", "service_subset", "namespace", "datacenters", "targets", "SamenessGroup") == 0)
                 reportProblem(
                     map,
@@ -152,11 +147,11 @@ internal static class ResolverBody
                 fields.Text("service_subset") is { Length: > 0 } subset
                 && (!fields.Has("service") || fields.Text("service") == entry.Text("name"))
             )
-                CheckSubset(entry, subset, fields["service_subset"], reportProblem);
+                CheckSubset(entry, subset, fields["service_subset"]);
         }
     }
 
-    private static void CheckBalancer(EntryFields balancer, EntryBody.ReportProblem reportProblem)
+    private void CheckBalancer(EntryFields balancer)
     {
         var policy = balancer.Text("policy");
         if (!Policies.Contains(policy))
@@ -170,7 +165,7 @@ internal static class ResolverBody
         }
 
         foreach (var hash in balancer.Items("hash_policies"))
-            CheckHashPolicy(hash, reportProblem);
+            CheckHashPolicy(hash);
         if (balancer["ring_hash_config"] is MapValue ring && policy != "ring_hash")
             reportProblem(
                 ring,
@@ -191,12 +186,7 @@ internal static class ResolverBody
             );
     }
 
-    private static void CheckSubset(
-        EntryFields entry,
-        string subset,
-        Value? place,
-        EntryBody.ReportProblem reportProblem
-    )
+    private void CheckSubset(EntryFields entry, string subset, Value? place)
     {
         var subsets = entry.In("subsets").Map.Entries;
         if (subsets.Any(s => s.Key == subset))

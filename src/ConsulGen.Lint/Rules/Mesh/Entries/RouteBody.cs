@@ -1,7 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <summary>An http-route or tcp-route: <c>Validate</c> in agent/structs/config_entry_routes.go.</summary>
-internal static class RouteBody
+internal sealed class RouteBody(EntryBody.ReportProblem reportProblem)
 {
     private static readonly ImmutableArray<(string Key, ImmutableArray<string> Kinds)> References =
     [
@@ -11,7 +11,7 @@ internal static class RouteBody
 
     private static readonly ImmutableArray<string> PathKinds = ["exact", "prefix", "regex"];
 
-    public static void Check(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    public void Check(EntryFields entry)
     {
         foreach (var host in entry.Scalars("hostnames").Where(h => h.Text.Contains('*', StringComparison.Ordinal)))
             reportProblem(
@@ -29,7 +29,7 @@ internal static class RouteBody
                     $"matches the unknown method `{TruncatedText.Truncate(method)}`",
                     "Use a method such as GET."
                 );
-            CheckKind(match.In("path"), "path", PathKinds, reportProblem);
+            CheckKind(match.In("path"), "path", PathKinds);
             if (match.In("path") is var path && path.Text("match") != "regex" && path.Text("value") is [not '/', ..])
                 reportProblem(path["value"], "matches a path that doesn't begin with `/`", "Add the slash.");
             foreach (var (place, kinds) in References)
@@ -37,17 +37,12 @@ internal static class RouteBody
                 {
                     if (!item.Has("name"))
                         reportProblem(item.Map, $"has a match in `{place}` without a name", "Set `name`.");
-                    CheckKind(item, place, kinds, reportProblem);
+                    CheckKind(item, place, kinds);
                 }
         }
     }
 
-    private static void CheckKind(
-        EntryFields match,
-        string place,
-        ImmutableArray<string> kinds,
-        EntryBody.ReportProblem reportProblem
-    )
+    private void CheckKind(EntryFields match, string place, ImmutableArray<string> kinds)
     {
         if (match.Text("match") is { Length: > 0 } kind && !kinds.Contains(kind))
             reportProblem(
