@@ -39,7 +39,7 @@ change 'first start'
 eventually has_received web1 web '^cluster db'
 eventually has_received web1 web '^listener db 9191'
 eventually has_received web1 web '^endpoint db 10.0.2.1:21[0-9]+ HEALTHY'
-has_received server1 edge '^listener default 443'
+has_received server1 edge '^listener default 444'
 db_allows traefik,web
 [[ $(on web1 "stat -c %u /proc/$(proxy_of web1 web)") != @(0|"$(on web1 id -u consul)") ]]
 proxies=$(proxy_of web1 web && proxy_of db1 db)
