@@ -28,7 +28,7 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
     /// <summary>Otherwise, <c>--changed</c> saves little, and doesn't look for drift.</summary>
     private static bool LeavesMostHostsAlone(TopologyChange change)
     {
-        var hosts = change.Hosts.Where(h => h.Host.IsManaged).ToList();
+        var hosts = change.Hosts.Where(h => h.Host.IsDeployed).ToList();
         return hosts.Count(h => h.Update == HostUpdate.None) > hosts.Count / 2;
     }
 
@@ -50,7 +50,7 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
             .Concat(
                 change.LoadBalancers.Where(b => b.Update is HostUpdate.Remove or HostUpdate.Replace).Select(b => b.Old!)
             )
-            .Where(h => h.IsManaged)
+            .Where(h => h.IsDeployed)
             .ToList();
         var paths = hosts.Select(h => h.BundlePath).ToHashSet(StringComparer.Ordinal);
         var namesakes = change.Old.Hosts.ToLookup(h => h.Name, StringComparer.Ordinal);

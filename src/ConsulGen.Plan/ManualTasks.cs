@@ -25,6 +25,7 @@ internal static class ManualTasks
             .. ForGossipKey(change).Select(text => (Timing.Before, text)),
             .. ForExternalBinaries(change).Select(text => (Timing.Before, text)),
             .. ForUnmanagedHosts(change),
+            .. ForPools(change),
             .. ForAgentsWithoutService(change),
             .. ForDatacenters(change).Select(text => (Timing.After, text)),
             .. (canBuild ? ForApps(change) : []).Select(text => (Timing.After, text)),
@@ -52,7 +53,7 @@ internal static class ManualTasks
     /// <summary>With <c>install: external</c>, the playbook restarts agents, but doesn't replace the binary.</summary>
     private static IEnumerable<string> ForExternalBinaries(TopologyChange change) =>
         from agent in change.Agents
-        where agent is { Old: { } old, New: { IsManaged: true, Install.Method: ConsulInstall.External } next }
+        where agent is { Old: { } old, New: { IsDeployed: true, Install.Method: ConsulInstall.External } next }
             && old.Version != next.Version
         group agent.Name by agent.Agent.Version into hosts
         select $"Install the package of Consul {hosts.Key} on {HostNames.Short(hosts)} (`install: external`). "
@@ -77,6 +78,28 @@ internal static class ManualTasks
                 + (hosts.Key.IsServer && hosts.Count() > 1 ? ", one at a time" : "")
                 + ". ConsulGen doesn't manage "
                 + (hosts.Count() > 1 ? "them." : "it.")
+        );
+
+    /// <summary>
+    /// Machines need the tokens that the deployment writes, and servers go first. But the deployment needs running
+    /// servers, and must not upgrade hosts before them.
+    /// </summary>
+    private static IEnumerable<(Timing, string)> ForPools(TopologyChange change) =>
+        from host in change.Hosts
+        where host is { Host.Pool: not null, Update: not HostUpdate.None }
+        let pool = host.Host
+        let upgradesHosts = change.New.DeployedHosts.Any() && host.Keys.Any(k => k.Path == "consul.version")
+        let goesFirst = pool.Role == Role.Server && (host.Update == HostUpdate.Add || upgradesHosts)
+        let name = $"the {host.Role} `{pool.BundlePath}`"
+        select (
+            goesFirst || host.Update == HostUpdate.Remove ? Timing.Before : Timing.After,
+            host.Update switch
+            {
+                HostUpdate.Add => $"Build an image for {name}, put its secrets into your store, and start it.",
+                HostUpdate.Remove => $"Delete the machines of {name}. Without its token, they no longer report health.",
+                _ => $"Build a new image for {name}, and replace its machines. Wait for `consul-ready` on each new "
+                    + "one, and run `consul-retire` on each old one.",
+            }
         );
 
     /// <summary>With <c>service_manager: none</c>, the playbook only installs and removes files.</summary>
@@ -117,7 +140,7 @@ internal static class ManualTasks
     /// <summary>The playbook never restarts an app. A restart also does what a reload would.</summary>
     private static IEnumerable<string> ForApps(TopologyChange change) =>
         from agent in change.Agents
-        where agent is { Old: not null, New: { IsManaged: true, Apps.IsEmpty: false } }
+        where agent is { Old: not null, New: { IsDeployed: true, Apps.IsEmpty: false } }
         from files in AppFile.FindChanged(agent.Old!, change.Old, agent.Agent, change.New).GroupBy(f => f.App.Name)
         let action = files.Any(f => f.Action == "restart") ? "Restart" : "Reload"
         group agent.Name by (action, App: files.Key, Directory: files.First().App.DirectoryOn(agent.Agent)) into hosts

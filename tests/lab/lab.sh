@@ -26,7 +26,7 @@
 #   stop HOST, start HOST   shuts a host down, and starts it again from its disk
 #   crash HOST              cuts the power
 #   unplug HOST, plug HOST  cuts the network, and connects it again
-#   add_host NAME ADDRESS   starts another machine
+#   add_host NAME ADDRESS   starts another machine, with a copy of the disk LAB_DISK if that is set
 #   leader HOST             prints the server that leads, as the agent of a host knows it. Waits for an election
 #   ask NAME COMMAND        repeats a command all the time, and notes when it succeeds
 #   keep_closed HOST/PORT   makes `during` fail if it leaves this TCP port open to this machine
@@ -78,6 +78,7 @@ api() { # HOST PATH [OPTIONS OF curl]
 copy_programs() { # faster than through SSH
     local conf version binary machine
     for conf in hosts/*/*/install.conf; do
+        [[ -e $conf ]] || continue
         version=$(sed -n 's/^version=//p' "$conf") binary=$(sed -n 's/^binary=//p' "$conf")-$version
         machine=$(grep -lFx "$(sed -n 's/^address=//p' "$conf")" "$LAB"/run/*.address) machine=${machine##*/}
         [[ ! $version || ! -e $LAB/run/${machine%.address}.pid || ! -e $HOME/consul/$version ]] ||
@@ -233,7 +234,7 @@ add_machine() { # NAME ADDRESS [FILES]
     ln -s "${3:-/nothing}" "$LAB/run/$1.files"
     system=$(root_of "$1")
     [[ -d $LAB/run/system-${system##*/} ]] || make_system "$system"
-    cp -a --reflink=auto "$LAB/run/system-${system##*/}/." "$root"
+    cp -a --reflink=auto "${LAB_DISK:-$LAB/run/system-${system##*/}}/." "$root"
     echo "$1" >"$root/etc/hostname"
     # Something that answers the health checks of its services.
     ports=$(grep -rhoPs '^ *"?port"? *[=:] *\K[0-9]+' "${3:-/nothing}"/etc/*/service* | sort -u | sed 's/.*/listen &;/')
@@ -253,6 +254,7 @@ add_machine() { # NAME ADDRESS [FILES]
 start_hosts() { # that the bundle has, and that have no machine yet
     local conf name address new=()
     for conf in hosts/*/*/install.conf; do
+        [[ -e $conf ]] || continue
         name=${conf%/install.conf} name=${name##*/}
         address=$(sed -n 's/^address=//p' "$conf")
         # Two agents can share a machine.

@@ -86,7 +86,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         // They are saved only if the preview shows that the cluster has none, and the user confirms it.
         bool MayCreateSecrets(Topology topology) =>
             options.NewCluster
-            || (options.PreviewsAll && !topology.IsImported && topology.Managed.Agents.Any(a => a.IsServer));
+            || (options.PreviewsAll && !topology.IsImported && topology.Agents.Any(a => a.IsServer && a.IsDeployed));
     }
 
     private int Run()

@@ -20,7 +20,9 @@ internal static class DestroyCommand
     {
         using var workspace = Workspace.Open(options, context);
         var launcher = new Launcher(workspace, options, context) { StartsQuietly = false };
-        var (name, hosts) = (workspace.Topology.Name, workspace.Topology.Managed.Hosts.Select(h => h.Name));
+        var (name, hosts) = (workspace.Topology.Name, workspace.Topology.DeployedHosts.Select(h => h.Name));
+        if (workspace.Topology.Pools.Any() && !hosts.Any())
+            throw new InputException($"{name} has only pools. Delete their machines with the tool that started them.");
         var question =
             $"This stops Consul on {HostNames.Short(hosts)}, removes its files, and moves its data aside.\n"
             + $"Snapshots, backups and secrets stay. To go on, type {name}:";

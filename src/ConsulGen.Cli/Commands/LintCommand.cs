@@ -132,8 +132,8 @@ internal static class LintCommand
     {
         if (compilations.Any(c => c.Topology is null || !c.Findings.IsEmpty))
             return;
-        var hosts = compilations.Sum(c => c.Topology?.Datacenters.Sum(d => d.Agents.Length + d.LoadBalancers.Length));
-        context.Note($"OK: {Quantity.Format(hosts ?? 0, "host")}, no {problems}.");
+        var hosts = compilations.SelectMany(c => c.Topology!.Hosts);
+        context.Note($"OK: {Topology.DescribeCount(hosts)}, no {problems}.");
     }
 
     private static int Write(

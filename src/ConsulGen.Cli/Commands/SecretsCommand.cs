@@ -27,7 +27,7 @@ internal sealed class SecretsOptions : CommandOptions
     [Option("check", HelpText = "Write nothing. Exit with 1 if a secret is missing, damaged or expires soon.")]
     public bool Check { get; set; }
 
-    [Option("show", MetaValue = "NAME", HelpText = "Print one secret, such as management.token or a token's name.")]
+    [Option("show", MetaValue = "NAME", HelpText = "Print one secret, such as management.token, or those of a pool.")]
     public string? Show { get; set; }
 
     [Option("rotate", MetaValue = "NAME", HelpText = "Replace one secret: gossip.key, ca, a token or a host's key.")]
@@ -185,6 +185,8 @@ internal static class SecretsCommand
         var forgotten = run.Clusters.SelectMany(c => c.Dropped).Count(reference => !IsKeptInCluster(reference));
         if (run.Changes.Count > forgotten)
             context.Note($"Next, deploy them: {run.ApplyCommand}");
+        if (run.Changes.Count > 0 && run.Pools.FirstOrDefault() is { } pool)
+            context.Note($"Each pool needs its secrets in your store: {run.Command("--show", pool.BundlePath)}");
         foreach (var cluster in run.Clusters)
         {
             var entries = cluster.Store.Entries;

@@ -36,6 +36,8 @@ internal static class SimulateCommand
             (inventory, asked) = (last, asked[..^1]);
         if (FindingReport.LoadTopology(inventory, context) is not var (_, topology))
             return ExitCode.Usage;
+        if (topology.Pools.FirstOrDefault(p => p.IsServer) is { } pool)
+            throw new InputException($"The servers of {pool.Datacenter} are a pool, so their machines aren't known.");
 
         var failures = asked.Select(f => (Text: f, Failure: Failure.Parse(f))).ToList();
         if (

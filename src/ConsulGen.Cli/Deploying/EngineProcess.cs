@@ -48,7 +48,7 @@ internal sealed class EngineProcess : IDisposable
             ("api", topology.Deploy.Api),
             ("launcher", PathOf("socket")),
         ]);
-        var start = topology.Managed.Hosts.Any()
+        var start = topology.DeployedHosts.Any()
             ? CreateAnsibleCommand(topology, bundle, [.. arguments, .. options.AnsibleArguments])
             : new ProcessStartInfo("python3", [PathOf("engine/deploy/run.py"), PathOf("variables.json")]);
         Start(AnsibleVault.WithPassword(start, options.VaultPasswordFile));

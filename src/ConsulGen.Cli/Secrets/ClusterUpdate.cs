@@ -180,7 +180,8 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
         foreach (var reference in store.Entries.Keys.Except(needed, StringComparer.Ordinal).ToList())
         {
             var isToken = SecretStore.FileOf(reference) == Tokens;
-            var isCertificate = reference.Split('/') is ["hosts", _, _] or ["prometheus.pem" or "prometheus-key.pem"];
+            var isCertificate =
+                reference.Split('/') is ["hosts" or "pools", _, _] or ["prometheus.pem" or "prometheus-key.pem"];
             if (!isToken && !isCertificate && store.Get(reference) is not null)
                 continue;
             if (isToken)

@@ -74,6 +74,10 @@ internal sealed class SecretStore
         return _changed.TryGetValue(reference, out var value) ? value : Original(reference);
     }
 
+    /// <summary>Like <see cref="Get"/>, but a value that is missing or differs from the index is an error.</summary>
+    public string GetChecked(string reference) =>
+        Get(reference) is { } value && Matches(reference, value) ? value : throw Damaged(reference);
+
     /// <summary>Whether the index has the reference with this value.</summary>
     public bool Matches(string reference, string value) =>
         Entries.GetValueOrDefault(reference) is { } entry && (entry.Sha256 ?? entry.Salted) == Hash(reference, value);
@@ -132,7 +136,9 @@ internal sealed class SecretStore
             return;
         var previous = $"{SecretFiles.Previous}#{reference}";
         // Without a deployment since the rotation, the cluster accepts only this token.
-        if (reference == SecretFiles.ManagementToken && Get(previous) is { } token)
+        // The servers of a pool create their own again, as long as they run with it.
+        var isOfPool = reference.Split('#') is [SecretFiles.Tokens, var name] && Pool.IsManagementToken(name);
+        if ((reference == SecretFiles.ManagementToken || isOfPool) && Get(previous) is { } token)
             Retire(token);
         Put(previous, null);
         Entries[reference] = entry with { Previous = null };

@@ -29,6 +29,8 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     public bool IsImported => topology.IsImported;
 
+    public IEnumerable<Agent> Pools => topology.Pools;
+
     public ProgressLine Progress => context.Progress;
 
     public TimeSpan RenewBefore => renewBefore;
@@ -80,12 +82,14 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
             Try(cluster.Check);
     }
 
-    /// <summary>The value of one secret.</summary>
+    /// <summary>The value of one secret, or the document of a pool, such as <c>pools/dc1/workers</c>.</summary>
     /// <exception cref="InputException">No secret has this name, or several.</exception>
     public string Show(string name)
     {
         Vault = FindVault();
         Open();
+        if (topology.Pools.FirstOrDefault(p => p.BundlePath == name) is { } pool)
+            return ShowPool(pool);
         var secrets =
             from cluster in Clusters
             from reference in cluster.Store.Entries.Keys
@@ -96,12 +100,28 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
                 found.Count > 1
                     ? $"Several secrets have the name \"{name}\": {HostNames.Short(found.Select(f => f.Names[0]))}"
                     : $"{DirectoryPath} has no secret \"{name}\". "
-                        + Suggestion.DescribeChoices(name, [.. secrets.Select(secret => secret.Names[1])])
+                        + Suggestion.DescribeChoices(
+                            name,
+                            [.. secrets.Select(secret => secret.Names[1]), .. topology.Pools.Select(p => p.BundlePath)]
+                        )
             );
-        return store.Get(wanted) is { } value && store.Matches(wanted, value) ? value : throw store.Damaged(wanted);
+        return store.GetChecked(wanted);
 
         static string[] ListNames(ClusterUpdate cluster, string reference) =>
             [cluster.Qualify(reference), cluster.Qualify(reference.Split('#')[^1]), reference.Split('#')[^1]];
+    }
+
+    private string ShowPool(Agent pool)
+    {
+        var store = Open(DirectoryPath, topology.RequiredSecrets.ClusterOf(pool));
+        store.CheckPrevious();
+        var oldGossipKey = store.Get($"{SecretFiles.Previous}#{SecretFiles.GossipKey}");
+        return new PoolSecrets(pool, topology).WriteDocument(store.GetChecked, GetHash, oldGossipKey);
+
+        string GetHash(string reference) =>
+            store.Entries.GetValueOrDefault(reference) is { } entry
+                ? entry.Sha256 ?? entry.Salted ?? ""
+                : throw new SecretsException($"{store.Describe(reference)} is missing. Run `{Command()}`.");
     }
 
     /// <summary>Decides what changes, and keeps the directory locked. It creates no directory.</summary>

@@ -12,10 +12,11 @@ public static class BundleBuilder
     /// <param name="source">Null for a bundle that is never deployed.</param>
     public static Bundle Build(Topology topology, InventorySource? source = null)
     {
-        var hosts = topology.Managed.Hosts.OrderBy(h => h.BundlePath + "/", StringComparer.Ordinal).ToList();
+        var hosts = topology.DeployedHosts.OrderBy(h => h.BundlePath + "/", StringComparer.Ordinal).ToList();
         CheckDistinct(hosts.Select(h => h.BundlePath));
+        var pools = topology.Pools.SelectMany(pool => FilesOf(pool, topology));
         // Creating these few files takes as long as those of all hosts, so do it only once.
-        var shared = new Lazy<List<BundleFile>>(() => InOrder([.. SharedFiles(topology), .. SourceFile()]));
+        var shared = new Lazy<List<BundleFile>>(() => InOrder([.. SharedFiles(topology), .. pools, .. SourceFile()]));
         return new Bundle(topology.Name, hosts.Count + 2, part => part == 0
                 ? shared.Value.FindAll(f => string.CompareOrdinal(f.Path, Hosts) < 0)
             : part <= hosts.Count ? FilesOf(hosts[part - 1], topology)
@@ -30,6 +31,8 @@ public static class BundleBuilder
     {
         if (!host.IsManaged)
             return [];
+        if (host is Agent { Pool: not null } pool)
+            return new PoolImage(pool, topology).ListBundleFiles();
         host = InlinePlaintextSecrets(host, topology);
         var placed = PlacedFiles(host, topology);
         var secrets = host is Agent secretive ? SecretsTemplate.For(secretive, topology) : null;
@@ -98,7 +101,11 @@ public static class BundleBuilder
     public static IEnumerable<BundleFile> SharedFiles(Topology topology) =>
         EmitterCatalog
             .Topology.SelectMany(e => e.Emit(topology))
-            .Concat(topology.Deploy.Vendor ? EngineFiles(topology) : []);
+            .Concat(
+                topology.Deploy.Vendor ? EngineFiles(topology)
+                : topology.Pools.Any() ? new InstallEmitter().Emit(topology)
+                : []
+            );
 
     /// <summary>The playbook and <c>install.sh</c>, also if the bundle leaves them out.</summary>
     public static IEnumerable<BundleFile> EngineFiles(Topology topology) =>

@@ -11,6 +11,7 @@ internal static class EmitterCatalog
         new SupervisorEmitter(),
         new BackupEmitter(),
         new DnsForwardEmitter(),
+        new PoolEmitter(),
     ];
 
     public static readonly ImmutableArray<IHostEmitter> Hosts =

@@ -91,6 +91,8 @@ public static class MachineFiles
         // install.sh writes these.
         if (host is Agent agent)
             taken.UnionWith([agent.Install.Binary, agent.Install.ConfigDir + "/secrets.json"]);
+        if (host is Agent { Pool: not null } pool)
+            taken.UnionWith([Pool.Directory, PoolImage.PathOfMachineConfig(pool)]);
         foreach (var file in custom.Select(f => f.File))
         {
             if (taken.FirstOrDefault(p => PathsConflict(p, file.Path)) is { } other)

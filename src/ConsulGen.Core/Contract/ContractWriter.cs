@@ -29,6 +29,7 @@ internal static class ContractWriter
                 )
             ),
             ("ui", JsonLines.Format(WebUi.ListUrls(topology).Select(url => (JsonNode)url))),
+            ("pools", JsonLines.Format(topology.Pools.Select(pool => DescribePool(pool, topology)))),
             ("hosts", JsonLines.Format(PrimaryDatacenter.First(topology).SelectMany(DescribeHosts)))
         );
     }
@@ -81,10 +82,24 @@ internal static class ContractWriter
         return keys.Count == 0 ? null : JsonLines.List(keys.Distinct().Order(StringComparer.Ordinal));
     }
 
+    private static JsonObject DescribePool(Agent pool, Topology topology)
+    {
+        var secrets = new PoolSecrets(pool, topology);
+        return JsonLines.Map(
+            ("datacenter", pool.Datacenter),
+            ("name", pool.Name),
+            ("version", pool.Version.ToString()),
+            ("size", pool.IsServer ? pool.Size : null),
+            ("files", new PoolImage(pool, topology).Hash),
+            ("secrets", JsonLines.List(secrets.Versioned)),
+            ("management_token", secrets.ManagementToken is { } token ? JsonLines.Map(("secret", token)) : null)
+        );
+    }
+
     private static IEnumerable<JsonObject> DescribeHosts(Datacenter datacenter)
     {
         var batches = RestartBatches.Assign(datacenter);
-        foreach (var host in datacenter.Hosts)
+        foreach (var host in datacenter.Hosts.Where(h => h.Pool is null))
             yield return Describe(host, host is Agent && batches.TryGetValue(host.Name, out var batch) ? batch : null);
     }
 

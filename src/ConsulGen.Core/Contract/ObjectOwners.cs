@@ -5,9 +5,11 @@ namespace ConsulGen.Core;
 /// </summary>
 public static class ObjectOwners
 {
-    /// <summary>Null if the token is shared, or if the inventory defines it.</summary>
+    /// <summary>Null if the token is shared, as in a pool, or if the inventory defines it.</summary>
     public static Agent? FindOwner(AclToken token) =>
-        token.Users is [var (agent, _)] && token.Name.Contains(agent.Name, StringComparison.Ordinal) ? agent : null;
+        token.Users is [({ Pool: null } agent, _)] && token.Name.Contains(agent.Name, StringComparison.Ordinal)
+            ? agent
+            : null;
 
     /// <summary>The owner of each policy that ConsulGen derives for one agent, by the policy's name.</summary>
     public static Dictionary<string, Agent> FindPolicyOwners(AclObjects acl)

@@ -18,7 +18,7 @@ public static class RestartBatches
         var instances = datacenter.Clients.SelectMany(ListServices).CountBy(name => name).ToDictionary();
         var batches = new List<Dictionary<string, int>>(); // how many instances of each service restart
         var numbers = new Dictionary<string, int>(StringComparer.Ordinal);
-        foreach (var client in datacenter.Clients.Where(c => c.IsManaged))
+        foreach (var client in datacenter.Clients.Where(c => c.IsDeployed))
         {
             var services = ListServices(client);
             var index = batches.FindIndex(batch =>

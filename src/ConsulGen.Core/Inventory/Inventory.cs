@@ -87,6 +87,9 @@ public sealed record HostEntry(string Name, SourceSpan Span, Role Role, Level Le
     public ScalarValue? WanAddress { get; init; }
 
     public ScalarValue? NodeId { get; init; }
+
+    /// <summary>The <c>pool</c> of the group that it stands for. Null for a single host.</summary>
+    public MapValue? Pool { get; init; }
 }
 
 public enum SecretSource

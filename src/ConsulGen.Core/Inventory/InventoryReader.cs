@@ -9,7 +9,7 @@ public sealed class InventoryReader
     public const string UnusedGroupRule = "unused-group";
 
     /// <summary>For each finding that a machine without a fixed name or address can cause.</summary>
-    internal const string NoPools = "Machines without fixed addresses (a `pool`) aren't supported yet.";
+    internal const string PoolHelp = "For machines without fixed addresses, use `pool` in place of `hosts`.";
 
     private readonly FindingBag _findings;
     private readonly ValueReader _values;
@@ -204,11 +204,13 @@ public sealed class InventoryReader
                 UnusedGroupRule,
                 name.Span,
                 $"`{TruncatedText.Truncate(name.Text)}` has no hosts, so its settings and services have no effect.",
-                "Add its machines to `hosts`, or remove it. " + NoPools
+                "Add its machines to `hosts`, or remove it. " + PoolHelp
             );
         if (map["hosts"] is YamlMapping hostMap)
             foreach (var (key, value) in hostMap.Entries)
                 ReadHosts(key, value as YamlMapping, level, role, hosts, hostMap.Excluded);
+        if (map["pool"] is YamlMapping && role != Role.LoadBalancer && IsNodeName(name, name.Text) && HasRoom(name, 1))
+            hosts.Add(ReadPool(name, map, level, role));
         if (map["groups"] is YamlMapping groups)
             foreach (var (key, value) in groups.Entries)
                 if (value is YamlMapping group)
@@ -218,6 +220,19 @@ public sealed class InventoryReader
             entry.Key.Text is "hosts" or "groups"
                 ? entry.Value is YamlMapping { Entries: [] } or { IsNull: true }
                 : entry.Key.Text == "traits" || LevelKey.Find(entry.Key.Text) is not null;
+    }
+
+    private HostEntry ReadPool(YamlScalar name, YamlMapping group, Level level, Role role)
+    {
+        var pool = _values.Map(group, "pool", level.Label, ValueRules.Plain);
+        if (group["hosts"] is YamlMapping { Entries: [_, ..] })
+            _findings.Add(
+                "value-not-allowed",
+                pool.Span,
+                $"`{name.Text}` has both `hosts` and `pool`.",
+                "Move one of them into a group of its own, below `groups`."
+            );
+        return new HostEntry(name.Text, name.Span, role, level) { Pool = pool };
     }
 
     private void ReadHosts(

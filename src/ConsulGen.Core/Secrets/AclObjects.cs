@@ -38,11 +38,13 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
                 AddToken(agent, rights);
             foreach (var app in agent.Apps)
                 AddApp(agent, app);
+            if (agent is { IsServer: true, Pool: not null })
+                AddPoolManagement(agent);
         }
 
         if (topology.Monitoring is { TokenFile: not null } monitoring)
-            AddShared(AclPolicies.ForPrometheus(monitoring));
-        if (domain.Agents.Any(a => a.ActiveBackup?.TokenFile is not null))
+            AddShared(AclPolicies.ForPrometheus(monitoring, topology.Pools.Any()));
+        if (domain.Agents.Any(a => a is { Pool: null, ActiveBackup.TokenFile: not null }))
             AddShared(AclPolicies.ForSnapshots());
         var definitions = topology.AclDefinitions;
         foreach (var policy in definitions.Policies)
@@ -63,6 +65,13 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             if (app.RenderPolicy(agent) is [_, ..] rules)
                 token = token with { Policies = token.Policies.Add(Add(AclPolicies.ForApp(agent, app, name, rules))) };
             tokens[name] = token;
+        }
+
+        // The servers' disks have all tokens anyway. With this one, nobody else can bootstrap the ACLs first.
+        void AddPoolManagement(Agent pool)
+        {
+            var name = $"{pool.Datacenter}.{pool.Name}.management";
+            tokens[name] = new(name) { Users = [(pool, Pool.ManagementSecret)], Policies = ["global-management"] };
         }
 
         List<TokenRights> FindTokens(Agent agent) =>
@@ -101,15 +110,16 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             // An agent registers the services of machines without an agent over its API, with its own token.
             if (needed.Name == "agent" && external.Count > 0)
                 allowed = allowed.Union(external[agent.BundlePath].Select(s => Add(AclPolicies.ForService(s))));
-            if (needed.WritesNode && !domain.HasNodeIdentities)
-                allowed = allowed.Add(Add(AclPolicies.ForNode(agent.NodeName)));
+            var hasIdentity = domain.HasNodeIdentities && agent.Pool is null;
+            if (needed.WritesNode && !hasIdentity)
+                allowed = allowed.Add(Add(AclPolicies.ForNode(agent)));
             var token = tokens.GetValueOrDefault(name) ?? new AclToken(name);
             tokens[name] = token with
             {
                 Users = token.Users.Add((agent, secret)),
                 Policies = token.Policies.Union(allowed),
                 NodeIdentities =
-                    needed.WritesNode && domain.HasNodeIdentities
+                    needed.WritesNode && hasIdentity
                         ? token.NodeIdentities.Add(new(agent.NodeName, agent.Datacenter.ToLowerInvariant()))
                         : token.NodeIdentities,
             };
@@ -169,17 +179,22 @@ internal static class AclPolicies
     private static readonly string ReadNodesAndServices =
         Rule("node_prefix", "", "read") + Rule("service_prefix", "", "read");
 
-    /// <summary>For servers that don't know node identities: Consul 1.8.0 and earlier.</summary>
-    public static AclPolicy ForNode(string nodeName) =>
+    /// <summary>For pools, and for servers that don't know node identities: Consul 1.8.0 and earlier.</summary>
+    public static AclPolicy ForNode(Agent agent) =>
         new(
-            "agent-" + NameFrom(nodeName),
+            agent.Pool is null ? "agent-" + NameFrom(agent.NodeName) : "pool-" + NameFrom(agent.Name),
             "Register a node and its checks",
-            Rule("node", nodeName, "write") + Rule("service_prefix", "", "read")
+            (agent.Pool is { } pool ? Rule("node_prefix", pool.Prefix, "write") : Rule("node", agent.NodeName, "write"))
+                + Rule("service_prefix", "", "read")
         );
 
     /// <remarks>The playbook reads the token's name from the purpose, to remove the policy with its host.</remarks>
     public static AclPolicy ForApp(Agent agent, App app, string token, string rules) =>
-        new($"app-{app.Name}-" + NameFrom($"{agent.Name}_{agent.Datacenter}"), "For the token " + token, rules);
+        new(
+            $"app-{app.Name}-" + NameFrom($"{agent.Name}_{agent.Datacenter}"),
+            "For the token " + token,
+            agent.Pool?.ApplyToPrefix(rules) ?? rules
+        );
 
     public static AclPolicy ForService(string service) =>
         new("service-" + NameFrom(service), "Register a service", Rule("service", service, "write"));
@@ -209,12 +224,12 @@ internal static class AclPolicies
             "acl = \"write\"\n" + Rule("agent_prefix", "", "read")
         );
 
-    public static AclPolicy ForPrometheus(Monitoring monitoring) =>
+    public static AclPolicy ForPrometheus(Monitoring monitoring, bool findsPools) =>
         new(
             Prometheus,
             "Read metrics and find services",
             (monitoring.ScrapeAgents ? Rule("agent_prefix", "", "read") : "")
-                + (monitoring.Jobs.IsEmpty ? "" : ReadNodesAndServices)
+                + (monitoring.Jobs.IsEmpty && !findsPools ? "" : ReadNodesAndServices)
         );
 
     public static AclPolicy ForReplication(AclDomain domain) =>

@@ -21,7 +21,7 @@ internal sealed class SecretDistribution
         foreach (var agent in agents)
             AddValues(agent);
         AddVipPassword();
-        var keepsStateInKv = topology.Deploy.Api is not null || !agents.Exists(a => a.IsServer && a.IsManaged);
+        var keepsStateInKv = topology.Deploy.Api is not null || !agents.Exists(a => a.IsServer && a.IsDeployed);
         if (keepsStateInKv && (NeedsCa || _values.Count > 0))
             _values[SecretFiles.StateKey] = new RequiredValue(SecretKind.StateKey, SecretFiles.StateKey, null);
     }
@@ -47,6 +47,14 @@ internal sealed class SecretDistribution
                 _tokenReferences[(agent.Datacenter, agent.Name, secret)] = reference;
             if (token is { App: { } app, Users: [var (host, _)] })
                 AddCopy(host, new SecretCopy(reference, null, app.SecretName));
+            if (token.Users is [(var pool, Pool.ManagementSecret)])
+            {
+                AddCopy(pool, new SecretCopy(reference, null, Pool.ManagementSecret));
+                // Unlike the token for snapshots, it works before the first deployment.
+                if (pool.ActiveBackup?.TokenFile is { } file)
+                    AddCopy(pool, new SecretCopy(reference, file));
+            }
+
             if (token.Name == AclPolicies.Prometheus && _topology.Monitoring is { } monitoring)
                 Prometheus.Add(new SecretCopy(reference, ScrapeToken.FileOf(monitoring, acl.Primary)));
             if (token.Name != AclPolicies.Snapshots)

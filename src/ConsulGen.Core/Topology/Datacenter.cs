@@ -20,6 +20,9 @@ public sealed record Datacenter(
     /// <summary>Servers first.</summary>
     public ImmutableArray<Agent> Agents { get; } = [.. Servers, .. Clients];
 
+    /// <summary>The agent that stands for its pool of servers. Null if its servers are single hosts.</summary>
+    public Agent? ServerPool => Servers.FirstOrDefault(s => s.Pool is not null);
+
     /// <summary>Servers, clients, and then load balancers.</summary>
     public IEnumerable<Host> Hosts => Agents.Concat<Host>(LoadBalancers);
 

@@ -28,6 +28,15 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>False if something else manages the host. The bundle has no files for it then.</summary>
     public bool IsManaged { get; init; } = true;
 
+    /// <summary>Null for a single host.</summary>
+    public Pool? Pool { get; init; }
+
+    /// <summary>Whether a deployment installs its files. The machines of a pool get theirs from an image.</summary>
+    public bool IsDeployed => IsManaged && Pool is null;
+
+    /// <summary>How many servers it stands for. A pool of clients counts as one host.</summary>
+    public int Size => Pool?.Size ?? 1;
+
     /// <summary>
     /// The keys with <see cref="LevelKey.IsCopied"/>, such as <c>systemd</c>. Placeholders are expanded.
     /// Nulls within a map stay, because they remove generated directives.
@@ -69,7 +78,11 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     public ImmutableArray<CustomFile> CustomFiles { get; init; } = [];
 
     /// <summary>The host's directory in the bundle.</summary>
-    public string BundlePath => $"hosts/{Datacenter}/{Name}";
+    public string BundlePath => $"{(Pool is null ? "hosts" : "pools")}/{Datacenter}/{Name}";
+
+    /// <summary>Such as "pool of 3 servers" or "pool of clients". Null for a single host.</summary>
+    public string? DescribePool() =>
+        Pool is null ? null : "pool of " + (Role == Role.Server ? Quantity.Format(Size, "server") : "clients");
 
     /// <summary>Names both hosts for a message, with their datacenters if the names are equal.</summary>
     public string DescribeWith(Host other) =>

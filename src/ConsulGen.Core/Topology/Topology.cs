@@ -106,7 +106,20 @@ public sealed class Topology
     public DeploySettings Deploy { get; init; } = new();
 
     /// <summary>Whether a deployment can reach anything: a managed host, or Consul's API.</summary>
-    public bool IsDeployable => Deploy.Api is not null || Hosts.Any(h => h.IsManaged);
+    public bool IsDeployable => Deploy.Api is not null || DeployedHosts.Any();
+
+    /// <summary>The hosts that a deployment connects to.</summary>
+    public IEnumerable<Host> DeployedHosts => Hosts.Where(h => h.IsDeployed);
+
+    /// <summary>Such as "3 hosts", "1 pool" or "3 hosts and 2 pools".</summary>
+    public static string DescribeCount(IEnumerable<Host> hosts)
+    {
+        var counts = hosts.CountBy(h => h.Pool is null ? "host" : "pool").DefaultIfEmpty(new("host", 0));
+        return string.Join(" and ", counts.Select(count => Quantity.Format(count.Value, count.Key)));
+    }
+
+    /// <summary>The agents that stand for a <see cref="Pool"/>.</summary>
+    public IEnumerable<Agent> Pools => Agents.Where(a => a.Pool is not null);
 
     /// <inheritdoc cref="Inventory.Path"/>
     public string InventoryPath { get; init; } = "inventory.yml";

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Usage: install.sh SUBCOMMAND [OPTION...] [DIRECTORY]
 # Manages the host that DIRECTORY describes (default: the directory with this script).
+# With the directory of a pool, apply prepares an image: it installs the files, enables the units, and starts nothing.
 #
 #   check        Show what apply would do. The exit code is 3 if anything differs.
 #   apply        Install the files that differ, and start, reload or restart the service. Roll back if that fails.

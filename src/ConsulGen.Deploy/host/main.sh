@@ -12,7 +12,7 @@ run_apply() { # [preview]
 
     # action is what the service is told, and pending is what it would have to be told.
     if [[ ! $has_service_manager ]]; then
-        if [[ ! $root && ${changed[*]}${removed[*]} ]]; then pending=restart; fi
+        if [[ ! $root && ! ${conf[pool]-} && ${changed[*]}${removed[*]} ]]; then pending=restart; fi
     elif [[ $process ]]; then
         action=${required_action#none}
     elif [[ ! ${option[no-start]-} ]]; then
@@ -34,6 +34,7 @@ run_apply() { # [preview]
     fi
     report_differences "$is_preview"
     if [[ $is_different && ! $is_preview ]]; then apply_changes "$action" "$pending"; fi
+    if [[ ${conf[pool]-} && ! $is_preview ]]; then enable_extra_units; fi
     report_backup "$is_preview"
     if [[ $subcommand == check ]]; then
         if [[ ${foreign[*]} ]]; then broken=$(list_security_overrides "${foreign[@]}"); fi
@@ -320,6 +321,7 @@ main() {
     binary=${conf[binary]-} version=${conf[version]-} config_dir=${conf[config_dir]-} data_dir=${conf[data_dir]-}
     if [[ $role == load_balancer ]]; then service=$service_manager; fi
     [[ $root || $EUID == 0 ]] || fail 'run this as root'
+    [[ ! ${conf[pool]-} || $subcommand == @(check|apply) ]] || fail 'a pool has only check and apply' 2
 
     find_service_manager
     check_requirements

@@ -54,7 +54,7 @@ list_missing_nginx_parts() { # only before the first installation, because it st
 list_missing() {
     list_missing_programs
     [[ $subcommand == check || $subcommand == apply ]] || return 0
-    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-} && $service_manager != none ]]; then
+    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-}${conf[pool]-} && $service_manager != none ]]; then
         echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
     fi
     list_wrong_family

@@ -36,7 +36,7 @@ forget_service() { # whose files are gone
 
 find_service_manager() {
     has_service_manager=''
-    [[ ! $root ]] || return 0
+    [[ ! $root && ! ${conf[pool]-} ]] || return 0
     case $service_manager in
         supervisor) if supervisorctl pid &>/dev/null; then has_service_manager=1; fi ;;
         systemd | nginx | haproxy) if [[ -d /run/systemd/system ]]; then has_service_manager=1; fi ;;

@@ -51,6 +51,13 @@ start_extra_unit() { # NAME
     fi &>/dev/null
 }
 
+enable_extra_units() { # in the image of a pool
+    local name output
+    while read -r name _; do
+        output=$(systemctl --root "$root/" enable "$name" 2>&1) || fail "cannot enable $name: $output"
+    done <<<"${conf[extra_unit]}"
+}
+
 list_other_units() { grep -vFx -e "$2" <<<"$1" || true; } # LINES OTHER-LINES: those that only the first list has
 
 release_units() { # dedicated|shared LINES: dedicated ones before their files are removed, shared ones afterwards

@@ -10,7 +10,7 @@ public static class BootstrapExpect
     public const string Key = "bootstrap_expect";
 
     /// <summary>The right value for the datacenter.</summary>
-    public static int ExpectedCount(Datacenter datacenter) => datacenter.Servers.Count(IsCounted);
+    public static int ExpectedCount(Datacenter datacenter) => datacenter.Servers.Where(IsCounted).Sum(s => s.Size);
 
     /// <summary>Whether a server counts for the first election.</summary>
     public static bool IsCounted(Agent server) => !Voters.IsMarked(server.Config);

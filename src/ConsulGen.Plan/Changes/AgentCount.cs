@@ -15,7 +15,7 @@ internal static class AgentCount
 
     /// <summary>For the start of a message: "2 of the 3 servers in dc1".</summary>
     public static string Servers(int count, DatacenterChange datacenter) =>
-        Part(count, datacenter.Old?.Servers.Length ?? 0, "server", datacenter);
+        Part(count, datacenter.Old?.Servers.Sum(s => s.Size) ?? 0, "server", datacenter);
 
     /// <summary>The state that a new server must reach before the next step: "a voter".</summary>
     public static string DescribeTargetState(IEnumerable<AgentChange> servers) =>

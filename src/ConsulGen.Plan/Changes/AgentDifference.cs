@@ -26,6 +26,12 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         CollectServices(old, next, pairs);
         Collect("consul.", InstallationOf(old), InstallationOf(next), pairs);
         Collect("", old.Settings, next.Settings, pairs);
+        if ((old.Pool, next.Pool) is ({ } oldPool, { } newPool))
+        {
+            Collect("pool.", oldPool.Source, newPool.Source, pairs);
+            CollectText("networks", string.Join(", ", oldPool.Networks), string.Join(", ", newPool.Networks));
+        }
+
         if (
             withFiles
             && pairs.Exists(p => IsUnitSetting(p.Path))

@@ -12,6 +12,7 @@ public enum HostUpdate
 
     Reload,
 
+    /// <summary>For a pool, new machines replace the old ones.</summary>
     Restart,
 
     /// <summary>The old agent leaves the cluster, and a new one joins without its data.</summary>
@@ -26,10 +27,10 @@ public enum HostUpdate
 /// <param name="Host">The new host, or the old one if it is removed.</param>
 public readonly record struct HostChange(Host Host, HostUpdate Update, ImmutableArray<KeyChange> Keys)
 {
-    /// <summary>server, client or load balancer.</summary>
+    /// <summary>server, client, load balancer, or a kind of pool.</summary>
     public string Role => RoleOf(Host);
 
-    public static string RoleOf(Host host) => (host as Agent)?.Role.Name ?? "load balancer";
+    public static string RoleOf(Host host) => host.DescribePool() ?? (host as Agent)?.Role.Name ?? "load balancer";
 }
 
 /// <summary>Finds what a deployment does to each host, from what the generator tells the engine.</summary>
@@ -51,6 +52,8 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
             return HostUpdate.Replace;
         if (keys.All(k => k.IsInNoFile))
             return HostUpdate.None;
+        if (next.Pool is not null)
+            return HostUpdate.Restart;
         var decisive = keys.Where(k => !withFiles || IsOutsideBundle(k)).ToList();
         if (decisive.Exists(k => k.Class >= ChangeClass.Restart))
             return HostUpdate.Restart;

@@ -109,7 +109,7 @@ public sealed record DatacenterChange(string Name, Datacenter? Old, Datacenter? 
     private List<AgentChange> Servers => field ??= [.. Agents.Where(a => (OldServer(a) ?? NewServer(a)) is not null)];
 
     private static string NounOf(Datacenter? datacenter) =>
-        Voters.QuorumOf(datacenter).VoterNoun(datacenter?.Servers.Length ?? 0);
+        Voters.QuorumOf(datacenter).VoterNoun(datacenter?.Servers.Sum(s => s.Size) ?? 0);
 }
 
 /// <summary>The change of one agent. At least one of the two exists.</summary>

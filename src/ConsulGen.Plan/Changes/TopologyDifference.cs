@@ -193,7 +193,7 @@ internal static class HostMatching
             .Concat(old.Agents.Where(left.Contains).Select(a => new AgentChange(a, null)));
     }
 
-    private static string Name(Agent agent) => $"{agent.Datacenter}/{agent.Name}";
+    private static string Name(Agent agent) => agent.BundlePath;
 
     /// <summary>Two names at the same address and port are the same agent.</summary>
     private static string? Endpoint(Agent agent) =>

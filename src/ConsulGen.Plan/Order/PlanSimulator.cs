@@ -66,6 +66,15 @@ internal sealed class PlanSimulator
             starting.ForEach(agent => simulator.Start(agent, isFirst: stage.Action == StageAction.Bootstrap));
         }
 
+        // The new machines of a pool start while its old ones still run.
+        var pools = change.Agents.Where(a => a is { IsSame: false, New.Pool: not null });
+        foreach (var pool in pools.OrderByDescending(a => a.Agent.IsServer))
+        {
+            simulator.Run(pool.Agent);
+            if (pool.Old is { } old)
+                simulator.Stop(old);
+        }
+
         return simulator._found;
     }
 
@@ -129,7 +138,7 @@ internal sealed class PlanSimulator
     }
 
     private static IEnumerable<(string, string)> Held(Agent agent) =>
-        [Endpoint(agent), (agent.Datacenter, agent.NodeName.ToLowerInvariant())];
+        agent.Pool is null ? [Endpoint(agent), (agent.Datacenter, agent.NodeName.ToLowerInvariant())] : [];
 
     private static (string, string) Endpoint(Agent agent) =>
         (agent.NetworkAddress.ToString(), agent.Ports.SerfLan.ToString());

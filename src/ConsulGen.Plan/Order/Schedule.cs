@@ -2,7 +2,7 @@ namespace ConsulGen.Plan;
 
 /// <summary>
 /// The order in which the playbook applies a change, as in the engine's list of phases. Each change of a server runs on
-/// a <see cref="RaftCluster"/>. Unmanaged hosts count for the quorum, but are in no stage.
+/// a <see cref="RaftCluster"/>. Pools and unmanaged hosts count for the quorum, but are in no stage.
 /// </summary>
 internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
 {
@@ -76,7 +76,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         key.Path == "firewall" && ValueComparison.AreEqual(key.Old, key.New);
 
     private static bool NeedsSnapshot(AgentChange agent) =>
-        agent is { Update: >= HostUpdate.Restart, Agent.IsManaged: true }
+        agent is { Update: >= HostUpdate.Restart, Agent.IsDeployed: true }
         && (agent.Old is { IsServer: true } || agent.New is { IsServer: true });
 
     private void ChangeServers(DatacenterChange datacenter)
@@ -125,7 +125,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         foreach (
             var restarting in clients[HostUpdate.Restart]
                 .Select(a => a.Agent)
-                .Where(a => a.IsManaged)
+                .Where(a => a.IsDeployed)
                 .GroupBy(a => a.Datacenter)
         )
         {
@@ -160,7 +160,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
     /// <summary>Hosts that follow each other with the same role and action share a stage.</summary>
     private void Add(Stage stage)
     {
-        stage = stage with { Hosts = stage.Hosts.RemoveAll(h => !h.IsManaged) };
+        stage = stage with { Hosts = stage.Hosts.RemoveAll(h => !h.IsDeployed) };
         if (stage.Action is StageAction.Reload or StageAction.Restart && stage.Hosts.Any(GetsOnlyFiles))
         {
             Add(new Stage(StageAction.UpdateFiles, [.. stage.Hosts.Where(GetsOnlyFiles)]));

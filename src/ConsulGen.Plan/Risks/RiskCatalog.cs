@@ -46,6 +46,7 @@ public static class RiskCatalog
         new NodeIdChanged(),
         new NodeIdReused(),
         new PersistedTokensOverrideFiles(),
+        new PoolNetworksReplaced(),
         new PrimaryDatacenterChanged(),
         new RaftProtocolLowered(),
         new RaftProtocolRaised(),

@@ -39,7 +39,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     private IEnumerable<Change> ForHosts() =>
         from host in change.Hosts
         where host.Update != HostUpdate.None || !host.Keys.IsEmpty
-        let role = host.Update >= HostUpdate.Replace || host.Host is LoadBalancer ? host.Role : ""
+        let role = host.Update >= HostUpdate.Replace || host.Host is not Agent { Pool: null } ? host.Role : ""
         group host by (host.Update, role, string.Join('\n', host.Keys.Select(k => k.Path))) into hosts
         orderby hosts.Key.Update switch
         {
@@ -65,9 +65,11 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
 
     private static string DescribeEffect(List<HostChange> hosts)
     {
-        var role = hosts[0].Role + (hosts.Count > 1 ? "s" : "");
+        var role = hosts[0].Role + (hosts.Count > 1 && hosts[0].Host.Pool is null ? "s" : "");
         return hosts[0].Update switch
         {
+            HostUpdate.Add when hosts[0].Host.Pool is not null => $"new {role}",
+            HostUpdate.Restart when hosts[0].Host.Pool is not null => $"{role}: replace its machines",
             HostUpdate.Add => $"new {role}, {HostNames.Short(hosts.Select(h => h.Host.Address).Distinct(), 3)}",
             HostUpdate.Remove => $"removed {role}",
             HostUpdate.Replace when hosts[0].Host is LoadBalancer => $"replaced {role}: it moves to another machine",

@@ -198,20 +198,25 @@ public static class PlanText
     {
         var (old, next) = (datacenter.Old ?? datacenter.New!, datacenter.New ?? datacenter.Old!);
         var (before, after) = (Voters.QuorumOf(old), Voters.QuorumOf(next));
-        var allVote = before.Voters == old.Servers.Length && after.Voters == next.Servers.Length;
+        var (oldServers, newServers) = (old.Servers.Sum(s => s.Size), next.Servers.Sum(s => s.Size));
+        var allVote = before.Voters == oldServers && after.Voters == newServers;
         string?[] parts =
         [
             datacenter.Old is null ? "new"
             : datacenter.New is null ? "removed"
             : null,
-            Count(old.Servers.Length, next.Servers.Length, "server"),
+            Count(oldServers, newServers, "server"),
             allVote ? null : Count(before.Voters, after.Voters, "voter"),
             after.Voters == 0 ? null : "tolerates " + Count(before.Tolerance, after.Tolerance, "server failure"),
-            old.Clients.IsEmpty && next.Clients.IsEmpty
-                ? null
-                : Count(old.Clients.Length, next.Clients.Length, "client"),
+            CountClients(c => c.Pool is null, "client"),
+            CountClients(c => c.Pool is not null, "client pool"),
         ];
         return string.Join(", ", parts.OfType<string>());
+
+        string? CountClients(Func<Agent, bool> counts, string noun) =>
+            old.Clients.Any(counts) || next.Clients.Any(counts)
+                ? Count(old.Clients.Count(counts), next.Clients.Count(counts), noun)
+                : null;
 
         static string Count(int before, int after, string noun) =>
             (before == after ? "" : $"{before} -> ") + Quantity.Format(after, noun);

@@ -11,6 +11,7 @@ internal static partial class InventoryReference
         "datacenter",
         "external_machine",
         "group",
+        "pool",
         "hosts_from",
         "hosts_from_defaults",
         "load_balancers",

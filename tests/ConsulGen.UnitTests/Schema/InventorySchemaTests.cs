@@ -40,6 +40,7 @@ public class InventorySchemaTests
             "external_services",
             "hosts",
             "groups",
+            "pool",
             "address",
             "wan_address",
             "node_id",

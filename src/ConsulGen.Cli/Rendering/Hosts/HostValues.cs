@@ -17,6 +17,7 @@ internal sealed class HostValues
             values.AddBalancer(balancer);
         foreach (var setting in host.Settings.Entries)
             values.AddValue(setting.Key, setting.Value);
+        values.AddMap("pool", host.Pool?.Source ?? MapValue.Empty);
         values.AddMap("firewall", host.Firewall?.Source ?? MapValue.Empty);
         foreach (var file in host.CustomFiles)
         {

@@ -22,21 +22,21 @@ internal sealed class DeployEmitter : ITopologyEmitter
     {
         if (topology.IsDeployable)
             yield return new("deploy/contract.json", ContractWriter.Write(topology));
-        if (topology.Managed.Hosts.Any())
-            yield return new("deploy/inventory.yml", FallbackInventory.Write(topology.Managed));
+        if (topology.DeployedHosts.Any())
+            yield return new("deploy/inventory.yml", FallbackInventory.Write([.. topology.DeployedHosts]));
     }
 }
 
 /// <summary><c>deploy/inventory.yml</c>: an Ansible inventory for teams that have none.</summary>
 internal static class FallbackInventory
 {
-    public static string Write(Topology topology)
+    public static string Write(List<Host> hosts)
     {
-        var machines = topology.Hosts.GroupBy(h => h.MachineId).ToList();
-        var namesakes = topology.Hosts.ToLookup(h => h.Name, StringComparer.Ordinal);
+        var machines = hosts.GroupBy(h => h.MachineId).ToList();
+        var namesakes = hosts.ToLookup(h => h.Name, StringComparer.Ordinal);
         // The playbook reaches a removed host by its address, with the variables of `all`.
-        var user = topology.Hosts.CountBy(h => h.SshUser ?? "").MaxBy(users => users.Value).Key;
-        user = topology.Hosts.Any(h => h.SshUser is null) ? "" : user;
+        var user = hosts.CountBy(h => h.SshUser ?? "").MaxBy(users => users.Value).Key;
+        user = hosts.Any(h => h.SshUser is null) ? "" : user;
         var all = MapValue.InOrder([
             .. user.Length > 0 ? [("vars", Variables(("ansible_user", user)))] : Array.Empty<(string, Value)>(),
             ("hosts", MapValue.InOrder(machines.Select(machine => (NameOf(machine), (Value)VariablesOf(machine))))),

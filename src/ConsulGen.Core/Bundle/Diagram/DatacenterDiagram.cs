@@ -81,7 +81,7 @@ internal sealed class DatacenterDiagram
                 : AgentGroups.Create(servers, _alike, MaxServers, _hasZones);
         Add(groups, _servers);
         // With a single node, there is no other end for an arrow.
-        if (servers.Length > 1 && _servers is [var only])
+        if (servers.Sum(s => s.Size) > 1 && _servers is [var only])
             _servers[0] = only with { Node = only.Node with { Lines = [.. only.Node.Lines, .. RaftLabel()] } };
     }
 
@@ -198,14 +198,14 @@ internal static class AgentGroups
         _ => new GroupKey(null, "", ""),
     ];
 
-    /// <param name="maxGroups">The largest number of groups, unless there are more zones.</param>
+    /// <param name="maxGroups">The largest number of groups, unless there are more zones or pools.</param>
     /// <param name="byZone">Whether agents of different zones are in different groups.</param>
     public static List<List<Agent>> Create(ImmutableArray<Agent> agents, AlikeAgents alike, int maxGroups, bool byZone)
     {
         var groups = new List<List<Agent>>();
         foreach (var simplify in Simplifications)
         {
-            var same = agents.GroupBy(a => (byZone ? a.Zone : null, simplify(alike.Share(a, CreateKey))));
+            var same = agents.GroupBy(a => (byZone ? a.Zone : null, a.Pool?.Name, simplify(alike.Share(a, CreateKey))));
             groups = [.. same.Select(group => group.ToList())];
             if (groups.Count <= maxGroups)
                 break;

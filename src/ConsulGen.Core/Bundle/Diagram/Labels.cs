@@ -13,8 +13,8 @@ internal static class HostLabels
         var lines = new List<string>();
         lines.AddRange(
             isOne
-                ? [Joined(role, first.Address)]
-                : [Short(agents.Select(a => a.NodeName)), Short(agents.Select(a => a.Address))]
+                ? [first.DescribePool() ?? Joined(role, first.Address)]
+                : [Short(agents.Select(NameOf)), Short(agents.Select(a => a.Pool is null ? a.Address : ""))]
         );
         lines.Add("Consul " + Versions(agents));
         if (saysZone && Zones(agents) is { } zones)
@@ -28,7 +28,7 @@ internal static class HostLabels
         return new DiagramNode(
             id,
             kind,
-            isOne ? first.NodeName : Quantity.Format(agents.Count, role),
+            isOne ? NameOf(first) : Quantity.Format(agents.Count, role),
             [.. lines.Where(l => l.Length > 0)]
         );
     }
@@ -77,6 +77,8 @@ internal static class HostLabels
             .Select(s => s.Name)
             .Distinct(StringComparer.Ordinal)
             .Order(NaturalOrder.Instance);
+
+    private static string NameOf(Agent agent) => agent.Pool?.Name ?? agent.NodeName;
 
     private static string? ZoneOf(LoadBalancer balancer) =>
         balancer.Sources.Zone is { Text: { Length: > 0 } zone } ? zone : null;

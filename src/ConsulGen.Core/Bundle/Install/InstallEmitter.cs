@@ -123,6 +123,19 @@ internal static class InstallConf
         }
     }
 
+    /// <summary>For an image. Its machines create the agent's user, directories and secrets at boot.</summary>
+    public static StringBuilder CreateForPool(Agent pool, Topology topology, List<HostFile> files)
+    {
+        var text = Head(pool, topology, pool.Role.Name, pool.Install.ServiceManager, pool.Install.Unit);
+        Set(text, "pool", "yes");
+        Set(text, "binary", pool.Install.Binary);
+        Set(text, "version", pool.Version.ToString());
+        Set(text, "install", pool.Install.Method);
+        Set(text, "program", "python3 python3");
+        Files(text, pool, files);
+        return text;
+    }
+
     public static StringBuilder Create(LoadBalancer balancer, Topology topology, List<HostFile> files)
     {
         var copies = topology.RequiredSecrets.For(balancer);
@@ -150,7 +163,7 @@ internal static class InstallConf
         Set(text, "cluster", topology.Name);
         Set(text, "datacenter", host.Datacenter);
         Set(text, "node", host.Name);
-        Set(text, "address", host.Address);
+        Set(text, "address", host.Pool is null ? host.Address : null);
         Set(text, "role", role);
         Set(text, "identity", HostIdentity.FromHost(host).ToString());
         Set(text, "service_manager", manager);

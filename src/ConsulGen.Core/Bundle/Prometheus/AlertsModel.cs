@@ -68,6 +68,8 @@ internal sealed class AlertsModel(Topology topology)
             yield return agentJobs.Count == 1
                 ? [("job", PrometheusEmitter.AgentJob)]
                 : [("instance", FirstTarget(job)), ("job", PrometheusEmitter.AgentJob)];
+        if (agentJobs.Count == 0 && monitoring.ScrapeAgents && topology.Pools.Any())
+            yield return [("job", PrometheusEmitter.AgentJob)];
         foreach (var job in ProbeJobs.Create(topology, monitoring).OfType<MapValue>())
             yield return [("job", job.Text("job_name") ?? "")];
         // Other programs can register the services of these jobs, so there may be none yet.

@@ -27,6 +27,7 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
             "scrape_configs",
             new ListValue([
                 .. AgentJobs(topology, monitoring),
+                .. monitoring.ScrapeAgents ? topology.Pools.SelectMany(p => PoolJob(p, topology, monitoring)) : [],
                 .. ProbeJobs.Create(topology, monitoring),
                 .. BackupJob(topology, monitoring),
                 .. monitoring.Jobs.Select(job => ServiceJob(job, asked, HasSidecars(topology, job.Tag))),
@@ -56,7 +57,7 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
         // A scrape job has only one scheme, one token and one client certificate.
         foreach (
             var group in topology
-                .Agents.Where(a => a.Address.Length > 0)
+                .Agents.Where(a => a.Address.Length > 0 && a.Pool is null)
                 .GroupBy(a =>
                     (
                         Port: MetricsPort.Find(a),
@@ -77,32 +78,72 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
                         ? ""
                         : "@" + agents[0].Acl.Primary
                 );
-            var job = new List<(string, Value)>
-            {
-                ("job_name", ScalarValue.From(name)),
-                ("metrics_path", ScalarValue.From("/v1/agent/metrics")),
-                ("scheme", ScalarValue.From(port)),
-                ("params", MapValue.InOrder(("format", ListValue.From(["prometheus"])))),
-            };
-            AddToken(job, group.Key.Token);
-            if (port == "https")
-                AddTls(job, agents, monitoring);
+            var job = StartAgentJob(name, port, agents, monitoring);
             job.Add(("static_configs", new ListValue([.. agents.Select(a => Target(a, port, monitoring))])));
             // Names of jobs must be unique, but alert rules expect the same one.
             if (name != AgentJob)
-                job.Add(
-                    (
-                        "relabel_configs",
-                        new ListValue([
-                            MapValue.InOrder(
-                                ("target_label", ScalarValue.From("job")),
-                                ("replacement", ScalarValue.From(AgentJob))
-                            ),
-                        ])
-                    )
-                );
+                job.Add(("relabel_configs", new ListValue([Relabel.Set("job", AgentJob)])));
             yield return MapValue.InOrder(job);
         }
+    }
+
+    private static List<(string, Value)> StartAgentJob(
+        string name,
+        string port,
+        List<Agent> agents,
+        Monitoring monitoring
+    )
+    {
+        var job = new List<(string, Value)>
+        {
+            ("job_name", ScalarValue.From(name)),
+            ("metrics_path", ScalarValue.From("/v1/agent/metrics")),
+            ("scheme", ScalarValue.From(port)),
+            ("params", MapValue.InOrder(("format", ListValue.From(["prometheus"])))),
+        };
+        AddToken(job, ScrapeToken.FileFor(monitoring, agents[0]));
+        // A certificate that all machines of a pool share has none of their addresses.
+        var shared = agents is [{ Pool: not null, Tls.GetsCertificate: false } pool] ? pool : null;
+        if (port == "https")
+            AddTls(job, agents, monitoring, shared is null ? null : CertificateNames.ForAgent(shared, [])[0][4..]);
+        return job;
+    }
+
+    private static IEnumerable<Value> PoolJob(Agent pool, Topology topology, Monitoring monitoring)
+    {
+        if (MetricsPort.Find(pool) is not { } port)
+            yield break;
+        MapValue[] labels =
+        [
+            Relabel.Copy("__meta_consul_dc", "datacenter"),
+            Relabel.Copy("__meta_consul_node", "node"),
+            Relabel.Set("role", pool.Role.Name),
+            Relabel.Set("job", AgentJob),
+        ];
+        yield return MapValue.InOrder([
+            .. StartAgentJob($"{AgentJob}@{pool.Datacenter}/{pool.Name}", port, [pool], monitoring),
+            .. DiscoverPool(pool, pool.Ports[port].Number, topology, labels),
+        ]);
+    }
+
+    /// <summary>
+    /// The keys of a job with a target for each machine. Prometheus discovers only services, so a machine needs one.
+    /// It ignores the duplicates of a machine with several.
+    /// </summary>
+    private static (string, Value)[] DiscoverPool(Agent pool, int port, Topology topology, params MapValue[] labels)
+    {
+        var meta = MapValue.InOrder((Pool.MetaKey, ScalarValue.From(pool.Name)));
+        var asked = Discoveries(topology.Datacenters.First(d => d.Name == pool.Datacenter), topology.Monitoring!);
+        var address = MapValue.InOrder(
+            ("source_labels", ListValue.From(["__meta_consul_address"])),
+            ("target_label", ScalarValue.From("__address__")),
+            ("replacement", ScalarValue.From(Address.WithPort("$1", port)))
+        );
+        return
+        [
+            ("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("node_meta", meta))])),
+            ("relabel_configs", new ListValue([address, .. labels])),
+        ];
     }
 
     /// <summary>
@@ -125,19 +166,15 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
             .ToList();
         if (servers.Count == 0)
             yield break;
-        yield return MapValue.InOrder(
+        var targets = ListValue.From(servers.Select(s => Address.WithPort(s.Address, NodeExporter)));
+        yield return MapValue.InOrder([
             ("job_name", ScalarValue.From("consul-backup")),
             // The backup script sets the labels datacenter and node.
             ("honor_labels", ScalarValue.From(true)),
-            (
-                "static_configs",
-                new ListValue([
-                    MapValue.InOrder(
-                        ("targets", ListValue.From(servers.Select(s => Address.WithPort(s.Address, NodeExporter))))
-                    ),
-                ])
-            )
-        );
+            .. servers is [{ Pool: not null } pool]
+                ? DiscoverPool(pool, NodeExporter, topology)
+                : [("static_configs", new ListValue([MapValue.InOrder(("targets", targets))]))],
+        ]);
     }
 
     private static string EndpointOf(Agent agent, string port, Monitoring monitoring) =>
@@ -170,7 +207,7 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
             AddPathAndQuery(job, scrape.MetricsPath);
         if (scrape.Scheme is not null)
             job.Add(("scheme", ScalarValue.From(scrape.Scheme)));
-        job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For(scrape.Tag))])));
+        job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("tags", ListValue.From([scrape.Tag])))])));
         job.Add(("relabel_configs", new ListValue([.. Relabel.Steps(scrape, hasSidecars)])));
         return MapValue.InOrder(job);
     }
@@ -228,13 +265,20 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
     }
 
     /// <summary>The Prometheus machine doesn't trust your own CA by default.</summary>
-    private static void AddTls(List<(string, Value)> section, IEnumerable<Agent> asked, Monitoring monitoring)
+    private static void AddTls(
+        List<(string, Value)> section,
+        IEnumerable<Agent> asked,
+        Monitoring monitoring,
+        string? serverName = null
+    )
     {
         var tls = new List<(string, Value)>(3);
         if (ScrapeTls.Ca(monitoring, asked) is { } ca)
             tls.Add(("ca_file", ScalarValue.From(ca)));
         if (ScrapeTls.Client(monitoring, asked) is var (certificate, key))
             tls.AddRange([("cert_file", ScalarValue.From(certificate)), ("key_file", ScalarValue.From(key))]);
+        if (serverName is not null)
+            tls.Add(("server_name", ScalarValue.From(serverName)));
         if (tls.Count > 0)
             section.Add(("tls_config", MapValue.InOrder(tls)));
     }
@@ -248,7 +292,7 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
     /// <summary>A server for service discovery, with its access settings.</summary>
     private sealed record ConsulEndpoint(IReadOnlyList<(string, Value)> Server, IReadOnlyList<(string, Value)> Access)
     {
-        public MapValue For(string tag) => MapValue.InOrder([.. Server, ("tags", ListValue.From([tag])), .. Access]);
+        public MapValue For(string filter, Value value) => MapValue.InOrder([.. Server, (filter, value), .. Access]);
     }
 }
 
@@ -311,9 +355,9 @@ internal static class ProbeJobs
                 (
                     "relabel_configs",
                     new ListValue([
-                        Copy("__address__", "__param_target"),
-                        Copy("__param_target", "instance"),
-                        Set("__address__", exporter),
+                        Relabel.Copy("__address__", "__param_target"),
+                        Relabel.Copy("__param_target", "instance"),
+                        Relabel.Set("__address__", exporter),
                     ])
                 )
             );
@@ -325,6 +369,7 @@ internal static class ProbeJobs
         from check in AgentDefinitions.ChecksOf(service)
         let target = check.Text(key)
         where target is { Length: > 0 } && !Address.IsLoopback(HostOf(target)) && check.Text("method") is null or "GET"
+        where HostOf(target!) != Pool.Address
         select target;
 
     private static string HostOf(string target)
@@ -333,12 +378,6 @@ internal static class ProbeJobs
             .Split('/')[0];
         return place.StartsWith('[') ? place[1..].Split(']')[0] : place.Split(':')[0];
     }
-
-    private static MapValue Copy(string from, string to) =>
-        MapValue.InOrder(("source_labels", ListValue.From([from])), ("target_label", ScalarValue.From(to)));
-
-    private static MapValue Set(string to, string text) =>
-        MapValue.InOrder(("target_label", ScalarValue.From(to)), ("replacement", ScalarValue.From(text)));
 }
 
 /// <summary>
@@ -388,7 +427,10 @@ internal static class Relabel
         yield return Copy("__meta_consul_service_id", "service_id");
     }
 
-    private static MapValue Copy(string from, string to) =>
+    public static MapValue Set(string to, string text) =>
+        MapValue.InOrder(("target_label", ScalarValue.From(to)), ("replacement", ScalarValue.From(text)));
+
+    public static MapValue Copy(string from, string to) =>
         MapValue.InOrder(("source_labels", ListValue.From([from])), ("target_label", ScalarValue.From(to)));
 
     private static string Escape(string literal)

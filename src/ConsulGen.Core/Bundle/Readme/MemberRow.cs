@@ -22,7 +22,9 @@ internal sealed record MemberRow(
             .. datacenter.Servers.Select(server => FromHosts([server], "server")),
             .. datacenter.Clients.Length <= MaxRows
                 ? datacenter.Clients.Select(client => FromHosts([client], "client"))
-                : datacenter.Clients.GroupBy(c => (c.Zone, c.IsManaged)).Select(zone => FromHosts([.. zone], "client")),
+                : datacenter
+                    .Clients.GroupBy(c => (c.Zone, c.IsManaged, c.Pool?.Name))
+                    .Select(zone => FromHosts([.. zone], "client")),
             .. datacenter.LoadBalancers.Select(balancer => FromHosts([balancer], "load balancer")),
         ];
 
@@ -33,9 +35,9 @@ internal sealed record MemberRow(
         return new MemberRow(
             HostNames.Short(hosts.Select(h => h.Name), MaxRanges),
             first.IsManaged ? directory : null,
-            (hosts.Length == 1 ? role : Quantity.Format(hosts.Length, role, role + "s"))
+            (hosts.Length == 1 ? first.DescribePool() ?? role : Quantity.Format(hosts.Length, role, role + "s"))
                 + (first.IsManaged ? "" : ", managed by others"),
-            HostNames.Short(hosts.Select(h => h.Address), MaxRanges),
+            HostNames.Short(first.Pool?.Networks ?? hosts.Select(h => h.Address), MaxRanges),
             first.Datacenter,
             (first as Agent)?.Zone ?? ""
         );
@@ -54,7 +56,7 @@ internal static class FailureTolerance
         if (quorum.Tolerance == 0)
             return $"{name} stops accepting writes if {(quorum.Voters == 1 ? "its server" : "any server")} fails.";
         var voters = Voters.Select(datacenter);
-        if (FatalGroups(v => v.Address) is { Count: > 0 } machines)
+        if (datacenter.ServerPool is null && FatalGroups(v => v.Address) is { Count: > 0 } machines)
             return $"{name} stops accepting writes if the machine {string.Join(" or ", machines)} fails.";
         var servers =
             quorum.Tolerance == 1
@@ -70,7 +72,7 @@ internal static class FailureTolerance
             [
                 .. voters
                     .GroupBy(group, StringComparer.Ordinal)
-                    .Where(g => g.Count() >= quorum.FailuresToStop)
+                    .Where(g => g.Sum(v => v.Size) >= quorum.FailuresToStop)
                     .Select(g => g.Key)
                     .Order(StringComparer.Ordinal),
             ];

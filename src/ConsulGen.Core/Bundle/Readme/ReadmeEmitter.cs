@@ -47,7 +47,7 @@ internal sealed class ReadmeModel(Topology topology)
 
     public int HostCount => topology.Hosts.Count();
 
-    public string Hosts => Quantity.Format(HostCount, "host", "hosts");
+    public string Hosts => Topology.DescribeCount(topology.Hosts);
 
     public IEnumerable<string> Versions =>
         _managed.Agents.Select(a => a.Version).Distinct().Order().Select(v => $"{v}");
@@ -62,9 +62,14 @@ internal sealed class ReadmeModel(Topology topology)
 
     /// <summary>An example for a deployment by hand. Null if the bundle has no host.</summary>
     public HostAddress? FirstHost =>
-        PrimaryDatacenter.First(_managed).SelectMany(d => d.Hosts).FirstOrDefault() is { } host
+        PrimaryDatacenter.First(_managed).SelectMany(d => d.Hosts).FirstOrDefault(h => h.IsDeployed) is { } host
             ? new HostAddress($"{host.Datacenter}/{host.Name}", host.SshHost ?? host.Address)
             : null;
+
+    /// <summary>The directory of each pool, which is also the name of its secrets.</summary>
+    public IEnumerable<string> Pools => topology.Pools.Select(pool => pool.BundlePath);
+
+    public bool HasServerPool => topology.Pools.Any(pool => pool.IsServer);
 
     public IEnumerable<Package> Packages =>
         from host in _managed.Hosts
@@ -153,7 +158,7 @@ internal sealed class ReadmeModel(Topology topology)
     public IEnumerable<Check> Checks =>
         from datacenter in _managed.Datacenters
         let agent = ConsulCommand.FirstWithApi(datacenter.Agents)
-        where agent is not null
+        where agent is not null && !datacenter.Agents.Any(a => a.Pool is not null)
         let voters = Voters.QuorumOf(datacenter.Whole).Voters
         let cluster = _secrets.ClusterOf(agent)
         select new Check(
@@ -171,7 +176,7 @@ internal sealed class ReadmeModel(Topology topology)
             yield return balancer.IsHaproxy ? "haproxy" : "nginx and its stream module (Debian: libnginx-mod-stream)";
         if (host is LoadBalancer { Vip: not null })
             yield return "keepalived";
-        if (host is Agent { IsServer: true })
+        if (host is Agent { IsServer: true } or { Pool: not null })
             yield return "Python 3";
         if (host is Agent { Install.Supervisor: true })
             yield return "supervisor";

@@ -27,11 +27,10 @@ public sealed class CustomFiles
         (_topology, _read, _findings) = (topology, read, findings);
         _limits = new TemplateLimits(Math.Max(MinSteps, TemplateLimits.TotalSteps / files), MaxCharacters);
         _datacenters = new ListValue([.. topology.Datacenters.Select(Datacenter)]);
-        _servers = topology.Datacenters.ToDictionary(
-            d => d.Name,
-            d => ListValue.From(d.Servers.Select(s => s.Address)),
-            StringComparer.Ordinal
-        );
+        // A pool has no list of addresses, so a template that needs one gets a finding.
+        _servers = topology
+            .Datacenters.Where(d => d.ServerPool is null)
+            .ToDictionary(d => d.Name, d => ListValue.From(d.Servers.Select(s => s.Address)), StringComparer.Ordinal);
     }
 
     /// <summary>Adds the rendered files to the topology.</summary>
@@ -91,13 +90,16 @@ public sealed class CustomFiles
         [
             ("datacenters", _datacenters),
             ("name", ScalarValue.From(_topology.Name)),
-            ("servers", _servers[host.Datacenter]),
+            ("servers", _servers.GetValueOrDefault(host.Datacenter) ?? (Value)Nothing),
             ("agent", agent?.Config ?? (Value)Nothing),
             ("consul_version", agent is null ? Nothing : ScalarValue.From(agent.Version.ToString())),
             ("services", new ListValue([.. agent?.Services.Select(s => s.Definition) ?? []])),
         ];
         return MapValue.Derived(
-            variables.Concat(file.Variables.Entries.Select(e => (e.Key, e.Value))).DistinctBy(v => v.Item1)
+            variables
+                .Where(v => v.Item1 != "servers" || _servers.ContainsKey(host.Datacenter))
+                .Concat(file.Variables.Entries.Select(e => (e.Key, e.Value)))
+                .DistinctBy(v => v.Item1)
         );
     }
 
@@ -123,7 +125,7 @@ public sealed class CustomFiles
 
     private static ListValue Hosts(IEnumerable<Host> hosts) =>
         new([
-            .. hosts.Select(h =>
+            .. hosts.Where(h => h.Pool is null).Select(h =>
                 (Value)
                     MapValue.InOrder(
                         ("node_name", ScalarValue.From(h.Name)),

@@ -18,6 +18,7 @@ namespace ConsulGen.Core;
 [JsonSerializable(typeof(HaproxyModel))]
 [JsonSerializable(typeof(KeepalivedModel))]
 [JsonSerializable(typeof(NginxModel))]
+[JsonSerializable(typeof(PoolModel))]
 [JsonSerializable(typeof(ReadmeModel))]
 [JsonSerializable(typeof(RunbookModel))]
 [JsonSerializable(typeof(SupervisorModel))]

@@ -26,6 +26,7 @@ public static class CertificateNames
         foreach (var zone in DnsService.DomainsOf(agent))
             Add($"{agent.NodeName}.node.{datacenter}.{zone}");
         Add(agent.Address);
+        Add(agent.Pool?.Api?.DnsSafeHost);
         Add(agent.WanAddress);
         foreach (var key in AddressKeys)
             Add(agent.Config.Text(key));
@@ -45,7 +46,7 @@ public static class CertificateNames
 
         void Add(string? name)
         {
-            if (name is null || Address.IsAny(name))
+            if (name is null || Address.IsAny(name) || agent.Pool?.HasStandIns(name) is true)
                 return;
             var text =
                 Address.IsIP(name) ? "IP:" + FormatLikeOpenssl(Address.Canonical(name))

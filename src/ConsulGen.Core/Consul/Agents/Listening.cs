@@ -77,7 +77,7 @@ public static partial class Listening
         var binds = KnownBindsOf(agent, port);
         return binds.Any(b => b is "0.0.0.0" or "127.0.0.1" or "::" or "localhost") ? "127.0.0.1"
             : binds.Any(b => b is "::1") ? "::1"
-            : binds.FirstOrDefault(Address.IsIP);
+            : binds.FirstOrDefault(Pool.BecomesIP);
     }
 
     /// <summary>The first socket, such as <c>unix:///run/consul.sock</c>. Null if there is none.</summary>

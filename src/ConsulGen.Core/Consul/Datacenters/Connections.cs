@@ -142,7 +142,7 @@ public sealed class Connections
             if (agent.Ports[name.Name].Number is not (> 0 and var port))
                 continue;
             var from = new List<Callers>();
-            if (name.Name is "server" or "serf_lan")
+            if (name.Name is "server" or "serf_lan" || (name.Name is "serf_wan" && agent.Pool is not null))
                 from.Add(side.Agents);
             // In the WAN pool, servers also probe the others of their own datacenter, at their WAN addresses.
             if (name.Name is "serf_wan")

@@ -5,7 +5,7 @@ namespace ConsulGen.Core;
 /// that offer the HTTP API. If there are none, it asks all reachable servers, and ignores duplicate targets.
 /// </summary>
 /// <param name="Scheme"><c>http</c> or <c>https</c>, which is also the name of the port.</param>
-/// <param name="LocalAddress">Null unless Prometheus runs on the host.</param>
+/// <param name="LocalAddress">Null unless Prometheus runs on the host, or the host is a pool.</param>
 internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, string? LocalAddress = null)
 {
     public string Address =>
@@ -22,6 +22,8 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, stri
 
     public static ImmutableArray<ServiceDiscovery> FindEndpoints(Datacenter datacenter, Monitoring? monitoring)
     {
+        if (datacenter.ServerPool is { Pool.Api: { } api } pool)
+            return [new(pool, api.Scheme, api.Port, api.DnsSafeHost)];
         foreach (var agent in datacenter.Agents)
             if (MetricsPort.Find(agent) is { } port && monitoring?.LocalAddressOf(agent, port) is { } local)
                 return [new(agent, port, agent.Ports[port].Number, local)];

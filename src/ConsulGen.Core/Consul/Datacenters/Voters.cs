@@ -33,7 +33,8 @@ public static class Voters
         : servers.Any(MayVote) ? "a voter, or a peer if it has no vote"
         : "a peer";
 
-    public static Quorum QuorumOf(Datacenter? datacenter) => new(datacenter is null ? 0 : Select(datacenter).Length);
+    public static Quorum QuorumOf(Datacenter? datacenter) =>
+        new(datacenter is null ? 0 : Select(datacenter).Sum(s => s.Size));
 
     /// <summary>
     /// Whether the configuration makes the server a read replica. The key has its present name since 1.9.1.

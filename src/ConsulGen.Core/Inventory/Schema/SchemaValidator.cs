@@ -146,7 +146,7 @@ public static class SchemaValidator
             if (KeySynonyms.Find(key, schema.Properties.Keys) is not null)
                 return null;
             if (key == "pool")
-                return "List the machines in `hosts`. " + InventoryReader.NoPools;
+                return "Only `servers`, `clients` and their groups can be a pool.";
             // Beside the datacenters, a role counts as one more datacenter, in which its own keys are unknown.
             var role = schema.Properties.ContainsKey("servers") ? reader.KeyOf(reader.MappingOf(node)!)?.Text : key;
             var isOutside = schema.Properties.ContainsKey("servers") || schema.Properties.ContainsKey("datacenters");
@@ -189,7 +189,7 @@ public static class SchemaValidator
                     key switch
                     {
                         "address" => "Add the host's IP address or DNS name, such as `address: 10.0.0.1`. "
-                            + InventoryReader.NoPools,
+                            + InventoryReader.PoolHelp,
                         "registered_by" => "Set `registered_by` to the name of the agent that registers and checks the "
                             + "services of this host.",
                         _ => $"Add `{key}`.",

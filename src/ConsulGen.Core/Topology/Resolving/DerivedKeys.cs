@@ -43,7 +43,8 @@ internal sealed class DerivedKeys(
         bool IsServer,
         bool IsReplica,
         ConsulVersion Version,
-        Ports Ports
+        Ports Ports,
+        Pool? Pool
     );
 
     /// <summary>The agent's settings merged into the derived ones.</summary>
@@ -54,18 +55,26 @@ internal sealed class DerivedKeys(
         _keys.Clear();
         if (member.WanAddress is { } wan && Address.IsIP(wan))
             Add("advertise_addr_wan", ScalarValue.From(wan));
-        if (Address.IsIP(member.Address))
+        // Other agents forget a dead client after this time, and not after three days.
+        if (member is { Pool: not null, IsServer: false })
+            Add("advertise_reconnect_timeout", ScalarValue.From("30s"));
+        // Autopilot removes a dead server only once another one has replaced it.
+        if (member is { Pool.Size: var size, IsServer: true })
+            Add("autopilot", MapValue.Derived(("min_quorum", ScalarValue.From(size))));
+        if (Pool.BecomesIP(member.Address))
             Add("bind_addr", ScalarValue.From(member.Address));
         // A read replica would elect itself if it expected one server.
         if (member is { IsServer: true, IsReplica: false })
-            Add("bootstrap_expect", ScalarValue.From(local.Count(s => !s.IsReplica)));
+            Add("bootstrap_expect", ScalarValue.From(member.Pool?.Size ?? local.Count(s => !s.IsReplica)));
         if (federation.ConnectOf(member) is { } connect)
             Add("connect", connect);
         Add("data_dir", DataDir);
         Add("datacenter", Name(member.Datacenter));
+        if (member is { Pool: not null, IsServer: true })
+            Add("leave_on_terminate", ScalarValue.From(true));
         if (member.NodeId is not null)
             Add("node_id", member.NodeId);
-        Add("node_name", ScalarValue.From(member.Name));
+        Add("node_name", ScalarValue.From(member.Pool?.NodeName ?? member.Name));
         if (ports is not null)
             Add("ports", ports);
         if (federation.PrimaryFor(member, declared) is { } primary)

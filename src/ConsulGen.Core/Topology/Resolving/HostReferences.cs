@@ -57,6 +57,12 @@ public sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, Ho
                         )
                         + "."
             );
+        if (entry.Hosts.Any(h => h.Role == Role.Server && h.Pool is not null))
+            return (
+                null,
+                $"has no value, because the servers of {datacenter} are a pool.",
+                "Use a DNS name that leads to the servers, such as `consul.service.consul`."
+            );
         var servers = entry
             .Hosts.Where(h => h.Role == Role.Server)
             .Select((h, i) => AddressOf(entry, h, i + 1))

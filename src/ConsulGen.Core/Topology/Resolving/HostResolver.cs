@@ -80,6 +80,8 @@ internal sealed class HostResolver
         /// <summary>Null for a load balancer.</summary>
         public DerivedKeys.Member? Member { get; init; }
 
+        public Pool? Pool { get; init; }
+
         public ImmutableArray<Service> Services { get; init; } = [];
 
         /// <summary>Only placeholders for whole values are expanded.</summary>
@@ -104,7 +106,7 @@ internal sealed class HostResolver
         var level = EffectiveLevel.Resolve(host.Level, _levels);
         var facts = new HostFacts(_inventory.Name, datacenter.Name, host, index) { Zone = Text(level.Zone) };
         var placeholders = new Placeholders(facts, level.Vars, _limit, Findings);
-        var address = ReadAddress(host.Address, "address", placeholders);
+        var address = host.Pool is null ? ReadAddress(host.Address, "address", placeholders) : Pool.Address;
         placeholders.HostReferences = HostReferences;
         if (address.Length > 0)
             facts.Address = address;
@@ -113,6 +115,15 @@ internal sealed class HostResolver
         facts.Zone = level.Zone is { } zone ? Text(placeholders.Expand(zone)) : null;
 
         var draft = new Draft(datacenter, host, level, placeholders, address, ReadPortSet(level, placeholders));
+        if (host.Pool is not null)
+        {
+            var pool = new Pool(host.Name, Merge.Prune(placeholders.Expand(host.Pool)), datacenter.Networks);
+            if (host.Role == Role.Server && Uri.TryCreate(_inventory.Deploy.Api, UriKind.Absolute, out var api))
+                pool = pool with { Api = api };
+            // Pools have the same stand-in for their address, but share no machine.
+            draft = draft with { Pool = pool, Network = $"{datacenter.Name}/{host.Name}" };
+        }
+
         return host.Role == Role.LoadBalancer
             ? draft with
             {
@@ -127,6 +138,8 @@ internal sealed class HostResolver
         var install = Install(level, placeholders);
         var isServer = host.Role == Role.Server;
         var blocks = level.Security.Select(placeholders.Expand);
+        if (host.Pool is not null && !isServer)
+            blocks = blocks with { Tls = Tls.AddPoolDefaults(blocks.Tls) };
         if (blocks.Ui is not null && !isServer && !SetsUi(host.Level, datacenter.Level))
             blocks = blocks with { Ui = null };
         var declared = blocks.AreUnset ? level.Agent : ApplyPresets(draft, blocks, install);
@@ -142,7 +155,7 @@ internal sealed class HostResolver
             host.Name,
             datacenter.Name,
             address,
-            AdvertisedAddress.FindIn(agent) ?? address,
+            host.Pool is null ? AdvertisedAddress.FindIn(agent) ?? address : "",
             wan.Length > 0 ? wan
                 : AdvertisedAddress.FindWanIn(agent) is { } advertised && advertised != address ? advertised
                 : null,
@@ -150,7 +163,8 @@ internal sealed class HostResolver
             isServer,
             Voters.IsMarked(agent),
             install.Version,
-            ports
+            ports,
+            draft.Pool
         );
         return draft with { Security = blocks, Declared = declared, Agent = agent, Install = install, Member = member };
     }
@@ -174,7 +188,7 @@ internal sealed class HostResolver
             install.ConfigDir,
             ports.Number("grpc"),
             ports.Number("grpc_tls"),
-            Address.IsIP(address),
+            Pool.BecomesIP(address),
             Address.IsLoopback(address),
             ExpandText(level.Agent["client_addr"]) ?? "",
             ExpandText(AclSettings.PrimaryIn(level.Agent))
@@ -270,6 +284,7 @@ internal sealed class HostResolver
             Apps = new AppReader(Findings).Read(draft.Level.Apps, draft.Placeholders),
             Security = draft.Security,
             IsManaged = draft.Level.IsManaged,
+            Pool = draft.Pool,
             Firewall = Firewall(draft),
             // The function would keep the placeholders of each host in memory.
             Vars = draft.Level.Vars.IsEmpty ? () => MapValue.Empty : draft.Placeholders.Vars,
@@ -340,7 +355,7 @@ internal sealed class HostResolver
             "invalid-address",
             value.Span,
             $"`{TruncatedText.Truncate(text)}` is not an IP address or DNS name.",
-            text.Contains("{{", StringComparison.Ordinal) ? $"Set `{key}` to an IP address. {InventoryReader.NoPools}"
+            text.Contains("{{", StringComparison.Ordinal) ? $"Set `{key}` to an IP address. {InventoryReader.PoolHelp}"
                 : text.Contains('/', StringComparison.Ordinal) ? $"Remove the network mask from `{key}`."
                 : text.Contains('[', StringComparison.Ordinal) || text.Contains(':', StringComparison.Ordinal)
                     ? $"Write `{key}` without brackets and port."
@@ -386,7 +401,8 @@ internal sealed class HostResolver
             .Indexed(datacenter)
             .Any(h =>
                 h.Host.Role == Role.Client
-                && EffectiveLevel.Resolve(h.Host.Level, _levels).Security.Tls is { } block
+                && EffectiveLevel.Resolve(h.Host.Level, _levels).Security.Tls is var tls
+                && (h.Host.Pool is null ? tls : Tls.AddPoolDefaults(tls)) is { } block
                 && Tls.IsAutomatic(
                     block["clients"] is { HasPlaceholders: true }
                         ? PlaceholdersOf(datacenter, h.Host, h.Index).Expand(block)

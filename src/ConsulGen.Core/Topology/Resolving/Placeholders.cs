@@ -232,7 +232,9 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
                 Report(
                     span,
                     $"This host has no `{name}`, so `${{{name}}}` has no value.",
-                    $"Set `{name}` on the host or its group."
+                    name is "index"
+                        ? "The machines of a pool have no numbers. Use `${node_name}`."
+                        : $"Set `{name}` on the host or its group."
                 );
             return (fact, null);
         }
@@ -382,13 +384,13 @@ public sealed class HostFacts(string inventory, string datacenter, HostEntry hos
                 fact = Datacenter;
                 return true;
             case "index":
-                fact = index.ToString(CultureInfo.InvariantCulture);
+                fact = host.Pool is null ? index.ToString(CultureInfo.InvariantCulture) : null;
                 return true;
             case "name":
                 fact = inventory;
                 return true;
             case "node_name":
-                fact = host.Name;
+                fact = host.Pool is null ? host.Name : new Pool(host.Name, host.Pool, []).NodeName;
                 return true;
             case "role":
                 fact = host.Role.Name;

@@ -82,7 +82,7 @@ internal sealed class AddressNotUsable()
             );
         return family switch
         {
-            Family.IPv4 when !Address.IsIPv4(Address.Canonical(address)) => (
+            Family.IPv4 when address != Pool.Address && !Address.IsIPv4(Address.Canonical(address)) => (
                 $"is the IPv6 address {address}, but must be an IPv4 address. Consul refuses to start.",
                 "Use an IPv4 address."
             ),
@@ -108,7 +108,7 @@ internal sealed class AddressNotUsable()
             if (!(sockets && IsSocket(part)) && OfAddress(part) is { } problem)
                 return problem;
         // Go listens on all addresses of both IP versions for 0.0.0.0 and for :: (tried with 1.8.4 and 1.21.4).
-        if (parts.Count(Address.IsIP) > 1 && parts.FirstOrDefault(Address.IsAny) is { } any)
+        if (parts.Count(Pool.BecomesIP) > 1 && parts.FirstOrDefault(Address.IsAny) is { } any)
             return (
                 $"contains {any}, which includes the other addresses. Consul opens its ports twice, and refuses to "
                     + $"start.",
@@ -130,7 +130,7 @@ internal sealed class AddressNotUsable()
                 "Use an address of the host that isn't link-local."
             );
         // The only address in brackets that Consul accepts (all versions).
-        if (Address.IsIP(text) || text == "[::]")
+        if (Pool.BecomesIP(text) || text == "[::]")
             return null;
         var shown = TruncatedText.Truncate(text);
         if (IsSocket(text))

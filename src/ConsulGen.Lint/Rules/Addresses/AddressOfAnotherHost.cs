@@ -17,7 +17,7 @@ internal sealed class AddressOfAnotherHost()
             // Datacenters can use the same private addresses.
             var owners = new Dictionary<string, Agent>(datacenter.Agents.Length, StringComparer.Ordinal);
             foreach (var agent in datacenter.Agents)
-                if (agent.Address.Length > 0)
+                if (agent is { Address.Length: > 0, Pool: null })
                     owners.TryAdd(agent.Address, agent);
             foreach (var agent in datacenter.Agents)
             {

@@ -5,7 +5,7 @@ internal sealed class LeaveOnTerminateServer()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.Agents.Where(a => a.IsServer))
+        foreach (var agent in topology.Agents.Where(a => a.IsServer && !CloudJoin.IsReplaced(a)))
             if (agent.Stop is { Leaves: true } stop)
                 report(
                     agent.SpanOf(stop.Value),

@@ -20,7 +20,7 @@ internal sealed class FirewallByName()
         // With `networks`, firewalls still list servers and load balancers, which can reach more ports than clients.
         foreach (var host in topology.Datacenters.SelectMany(d => d.Networks.IsEmpty ? d.Hosts : NonClients(d)))
         {
-            if (host.Address.Length == 0 || Address.IsIP(host.Address))
+            if (host.Address.Length == 0 || Pool.BecomesIP(host.Address))
                 continue;
             if (host is Agent agent && Address.IsIP(agent.AdvertisedAddress))
                 continue;

@@ -10,7 +10,14 @@ internal sealed class FirewallWithoutNetworks()
         foreach (var datacenter in topology.Datacenters.Where(d => d.Networks.IsEmpty))
         {
             var count = datacenter.Agents.Count(a => a is { IsManaged: true, Firewall: not null });
-            if (count >= ManyFirewalls)
+            if (count > 0 && datacenter.Agents.Any(a => a.Pool is null && CloudJoin.IsReplaced(a)))
+                report(
+                    datacenter.Span,
+                    $"Agents of {datacenter.Name} find each other through a cloud, but their firewalls accept only the "
+                        + $"addresses in this inventory. Any other machine can't join.",
+                    "Set the datacenter's `networks` to the networks of all its machines."
+                );
+            else if (count >= ManyFirewalls)
                 report(
                     datacenter.Span,
                     $"The firewalls of {datacenter.Name} list each agent. If you add or remove one, you must deploy "

@@ -7,6 +7,12 @@ internal sealed class ScrapeUnreachableAgent()
     {
         if (topology.Monitoring is not { } monitoring)
             return;
+        foreach (var pool in topology.Pools.Where(p => monitoring.ScrapeAgents && !p.IsServer && p.Services.IsEmpty))
+            report(
+                pool.Span,
+                $"Prometheus can't find the machines of {pool.Name}, because it discovers only nodes with a service.",
+                "Add a service to the pool, such as `node-exporter`."
+            );
         // backend-on-loopback reports agents behind a load balancer.
         var local = Connections
             .Find(topology, monitoring.ScrapeAgents ? ConnectionPurpose.Scrape : ConnectionPurpose.Discovery)

@@ -25,5 +25,5 @@ internal sealed class InvalidIpSan()
                         );
     }
 
-    private static bool IsNoAddress(ScalarValue item) => !item.HasPlaceholders && !Address.IsIP(item.Text);
+    private static bool IsNoAddress(ScalarValue item) => !item.HasPlaceholders && !Pool.BecomesIP(item.Text);
 }

@@ -17,9 +17,12 @@ internal sealed class AllServersReplaced()
             report(
                 Severity.Error,
                 datacenter.ServersSpan,
-                $"{AgentCount.Servers(old.Length, datacenter)} will be removed or replaced. The new servers would "
+                $"{AgentCount.Servers(old.Sum(s => s.Size), datacenter)} will be removed or replaced. The new servers would "
                     + "start without the data, so the playbook refuses this.",
-                "Use two changes. First add new servers, and keep the old ones as they are. Then remove the old ones.",
+                (datacenter.Old.ServerPool ?? datacenter.New!.ServerPool) is null
+                    ? "Use two changes. First add new servers, and keep the old ones as they are. Then remove the old "
+                        + "ones."
+                    : "Keep the pool's name and ports. To move to or from a pool, restore a snapshot on new servers.",
                 old.Select(s => s.Name)
             );
         }

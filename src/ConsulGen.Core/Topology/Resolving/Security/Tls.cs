@@ -11,6 +11,15 @@ public static class Tls
     /// <summary>Whether clients get their certificates from servers.</summary>
     public static bool IsAutomatic(MapValue? block) => block?.Text("clients") == "auto_encrypt";
 
+    /// <summary>A pool of clients uses <c>auto_encrypt</c> by default, so that each machine has its own key.</summary>
+    internal static MapValue? AddPoolDefaults(MapValue? block) =>
+        block is null || block.Text("certificates") == "external"
+            ? block
+            : MapValue.Sorted(
+                Merge.Maps(MapValue.Derived(("clients", ScalarValue.From("auto_encrypt"))), block).Entries,
+                block.Origin
+            );
+
     /// <summary>Whether another program keeps the agent's CA, certificate and key on its host.</summary>
     public static bool HasExternalCertificates(Agent agent) => agent.Security.Tls?.Text("certificates") == "external";
 

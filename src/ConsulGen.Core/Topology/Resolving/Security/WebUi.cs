@@ -13,7 +13,9 @@ public static class WebUi
     /// <summary>Null without <c>ui</c>, or if other machines can't connect.</summary>
     public static string? UrlOf(Agent agent) =>
         agent.Security.Ui is not null && PortOf(agent) is var port && Listening.IsOpen(agent, port)
-            ? $"{port}://{Listening.EndpointFromOutside(agent, port)}"
+            ? agent.Pool is { } pool
+                ? pool.Api?.OriginalString
+                : $"{port}://{Listening.EndpointFromOutside(agent, port)}"
             : null;
 
     internal static MapValue Resolve(MapValue block, MapValue? tls, AgentSecurity agent)

@@ -1,0 +1,51 @@
+namespace ConsulGen.Core;
+
+/// <summary>
+/// Machines that have no name or address before they boot. One <see cref="Agent"/> stands for all of them. Its node
+/// name and its address are stand-ins that no file format escapes, and that each machine replaces at boot.
+/// </summary>
+/// <param name="Name">The name of its group.</param>
+/// <param name="Source">The inventory's <c>pool</c>, after placeholders are expanded.</param>
+/// <param name="Networks">Those of its datacenter. A machine uses its first IPv4 address in one of them.</param>
+public sealed record Pool(string Name, MapValue Source, ImmutableArray<string> Networks)
+{
+    /// <summary>The stand-in for a machine's IP address. No such name exists (RFC 2606).</summary>
+    public const string Address = "pool-address.invalid";
+
+    /// <summary>Has the settings and the templates on a machine.</summary>
+    public const string Directory = "/etc/consul-pool";
+
+    public const string SettingsFile = Directory + "/pool.json";
+
+    /// <summary>The name of the servers' own management token among their secrets.</summary>
+    public const string ManagementSecret = "pool:management";
+
+    /// <summary>The key of <c>node_meta</c> in which each machine names its pool.</summary>
+    public const string MetaKey = "consulgen-pool";
+
+    /// <summary>The number of servers. 1 if it isn't set, as for clients.</summary>
+    public int Size => Math.Max(1, Source.Number("size") ?? 1);
+
+    /// <summary>Begins the node name of each machine.</summary>
+    public string Prefix => Name + "-";
+
+    /// <summary>The stand-in for a machine's node name, which ends with 12 random hex digits.</summary>
+    public string NodeName => Prefix + "xxxxxxxxxxxx";
+
+    /// <summary>The inventory's <c>deploy.api</c>. Null unless it is a pool of servers.</summary>
+    public Uri? Api { get; init; }
+
+    /// <summary>Whether the text is an IP address, at least after a machine has booted.</summary>
+    public static bool BecomesIP(string text) => text == Address || Core.Address.IsIP(text);
+
+    /// <summary>Whether a key of <c>tokens.json</c> is that of a pool's <see cref="ManagementSecret"/>.</summary>
+    public static bool IsManagementToken(string name) => name.Split('.') is [_, _, .., "management"];
+
+    /// <summary>Whether a machine must fill in the text.</summary>
+    public bool HasStandIns(string text) =>
+        text.Contains(Address, StringComparison.Ordinal) || text.Contains(NodeName, StringComparison.Ordinal);
+
+    /// <summary>Turns ACL rules for the stand-in, such as <c>node "NAME"</c>, into rules for all machines.</summary>
+    public string ApplyToPrefix(string rules) =>
+        rules.Replace($" \"{NodeName}\" ", $"_prefix \"{Prefix}\" ", StringComparison.Ordinal);
+}

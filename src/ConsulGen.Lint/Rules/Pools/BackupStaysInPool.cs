@@ -1,0 +1,16 @@
+namespace ConsulGen.Lint;
+
+internal sealed class BackupStaysInPool()
+    : LintRule("backup-stays-in-pool", Severity.Warning, "Backups vanish with the machines of a pool")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var pool in topology.Pools)
+            if (pool.ActiveBackup is { After.IsEmpty: true } backup)
+                report(
+                    backup.Span.SpanOr(pool),
+                    $"The backups of {pool.Datacenter} stay on its servers, and are lost when you replace them.",
+                    "Copy each one away, such as with `backup: { after: [rclone, copy, \"${file}\", \"s3:consul\"] }`."
+                );
+    }
+}

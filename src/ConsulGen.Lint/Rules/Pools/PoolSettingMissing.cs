@@ -1,0 +1,60 @@
+namespace ConsulGen.Lint;
+
+internal sealed class PoolSettingMissing()
+    : LintRule("pool-setting-missing", Severity.Error, "A pool lacks a setting that it requires", isConfigurable: false)
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.Pools)
+        {
+            if (!agent.Pool!.Networks.Any(Network.IsIPv4))
+                report(
+                    agent.Span,
+                    $"The machines of {agent.Name} can't find their address, because {agent.Datacenter} has no IPv4 "
+                        + $"network in `networks`.",
+                    "Set the datacenter's `networks`, such as `networks: [10.0.0.0/16]`."
+                );
+            if (HttpApi.FromAgent(agent) is null)
+                report(
+                    agent.Span,
+                    $"{agent.Name} has no HTTP API, which `consul-ready` and `consul-retire` use.",
+                    "Open `ports.http` or `ports.https`."
+                );
+        }
+
+        foreach (var datacenter in topology.Datacenters)
+            if (datacenter.ServerPool is { } servers)
+                CheckServers(servers, datacenter, report);
+    }
+
+    private static void CheckServers(Agent servers, Datacenter datacenter, Report report)
+    {
+        if (servers.Pool!.Source["size"] is null)
+            report(servers.Span, "A pool of servers needs a `size`, for its quorum.", "Write `pool: { size: 3 }`.");
+        if (datacenter.Agents.Where(a => a.IsManaged && !LanJoins.HasJoinList(a)).ToList() is [_, ..] alone)
+            report(
+                alone[0].Span,
+                $"{HostList.Summarize(alone)} can't join, because the addresses of the servers aren't known.",
+                "Set the datacenter's `agent.retry_join` to a DNS name of all servers, or to cloud discovery."
+            );
+        if (servers.Pool.Api is not { } api)
+            report(
+                servers.Span,
+                "`consulgen apply` can't reach a pool of servers over SSH.",
+                "Set `deploy.api` to their API, such as `https://consul.example.org:8501`."
+            );
+        // A loopback address is the end of a tunnel.
+        else if (!api.IsLoopback && (servers.Ports.Https.IsOff || Listening.IsLocalOnly(servers, "https")))
+            report(
+                servers.Span,
+                "`deploy.api` can't reach the servers, because they accept no HTTPS from other machines.",
+                "Set `tls: { https: true }`, and `agent: { client_addr: 0.0.0.0 }` for the servers."
+            );
+        else if (!api.IsLoopback && servers.Firewall is { } firewall && !firewall.Allowed.Any(a => a.Port == "https"))
+            report(
+                firewall.Span.SpanOr(servers),
+                "`deploy.api` can't reach the servers, because their firewall blocks HTTPS.",
+                "Add the network of the machine that deploys to `firewall.allow.https`."
+            );
+    }
+}

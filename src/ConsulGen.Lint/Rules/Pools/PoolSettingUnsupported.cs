@@ -1,0 +1,94 @@
+namespace ConsulGen.Lint;
+
+internal sealed class PoolSettingUnsupported()
+    : LintRule(
+        "pool-setting-unsupported",
+        Severity.Error,
+        "A setting doesn't work for the machines of a pool",
+        isConfigurable: false,
+        reportsList: true
+    )
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var datacenter in topology.Datacenters)
+            foreach (var agent in datacenter.Agents.Where(a => a.Pool is not null))
+            {
+                CheckSettings(agent, agent.Pool!, report);
+                CheckOtherHosts(agent, datacenter, topology, report);
+            }
+    }
+
+    private static void CheckSettings(Agent agent, Pool pool, Report report)
+    {
+        if (!agent.Version.Has(Feature.TransferLeaderCommand))
+            report(
+                PinnedVersion.SpanOf(agent),
+                $"A pool needs Consul {Feature.TransferLeaderCommand.Since} or later.",
+                "Upgrade Consul, or list the machines in `hosts`."
+            );
+        if (agent.NodeName != pool.NodeName)
+            Reject(agent.Config["node_name"], "node_name", "each machine picks its own name");
+        if (agent.NodeId is not null)
+            Reject(agent.Config["node_id"], "node_id", "each machine needs its own ID");
+        if (!agent.KeepsKeyring)
+            Reject(agent.Config["disable_keyring_file"], "disable_keyring_file", "a rotation needs both keys at boot");
+        if (agent is { IsServer: true, Acl.FirstToken: { } token })
+            Reject(token, "initial_management", "its servers get a management token of their own");
+        if (!agent.IsServer && pool.Source["size"] is { } size)
+            Reject(size, "size", "a pool of clients can have any number of machines");
+        if (!agent.IsManaged)
+            Reject(agent.Sources.Managed, "managed: false", "ConsulGen writes its files");
+        if (!agent.Install.Systemd)
+            Reject(agent.Install.Source["service_manager"], "service_manager", "its machines boot with systemd");
+        if (pool.Source["secrets_command"] is not null && pool.Source["secrets_file"] is { } file)
+            Reject(file, "secrets_file", "it also has a `secrets_command`");
+        if (FindStandIn(agent.Systemd) is { } directive)
+            Reject(directive, "systemd", "this directive needs a machine's name or address before its boot");
+        if (agent.DnsForward is { } resolver && DnsService.FromAgent(agent) is { Address: Pool.Address })
+            Reject(resolver, "dns_forward", "its DNS doesn't listen on 127.0.0.1");
+
+        void Reject(Value? value, string setting, string reason) =>
+            report(agent.SpanOf(value), $"The pool {pool.Name} can't use `{setting}`, because {reason}.", "Remove it.");
+
+        ScalarValue? FindStandIn(Value value) =>
+            value switch
+            {
+                ScalarValue scalar => pool.HasStandIns(scalar.Text) ? scalar : null,
+                ListValue list => list.Items.Select(FindStandIn).FirstOrDefault(s => s is not null),
+                MapValue map => map.Entries.Select(e => FindStandIn(e.Value)).FirstOrDefault(s => s is not null),
+                _ => null,
+            };
+    }
+
+    private static void CheckOtherHosts(Agent agent, Datacenter datacenter, Topology topology, Report report)
+    {
+        if (agent.IsServer && (datacenter.Servers.Length > 1 || topology.Datacenters.Length > 1))
+            report(
+                agent.Span,
+                $"A pool must have all servers of the inventory, but {agent.Name} in {datacenter.Name} doesn't.",
+                "Use an inventory with one datacenter and one pool of servers, or list all servers in `hosts`."
+            );
+        foreach (var listener in datacenter.LoadBalancers.SelectMany(b => b.Listeners).Where(l => l.Role == agent.Role))
+            report(
+                listener.Span,
+                $"A load balancer can't forward to the pool {agent.Name}, because it needs a list of addresses.",
+                "Remove this listener, and use a load balancer of your cloud."
+            );
+        if (datacenter.External.FirstOrDefault(s => s.Agent.Name == agent.Name) is { } external)
+            report(
+                agent.Span,
+                $"The pool {agent.Name} can't register the external service {external.Service.Id}.",
+                "Set `registered_by` to one of the `hosts`."
+            );
+        var prefix = agent.Pool!.Prefix;
+        var others = topology.Agents.Where(a => a.Pool?.Name != agent.Name);
+        if (others.FirstOrDefault(a => a.NodeName.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)) is { } other)
+            report(
+                other.Span,
+                $"All node names that begin with `{prefix}` belong to the pool {agent.Name}. Its token could "
+                    + $"overwrite the node and the health checks of {other.Name}.",
+                "Rename one of them."
+            );
+    }
+}

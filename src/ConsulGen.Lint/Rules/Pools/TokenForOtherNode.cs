@@ -1,0 +1,17 @@
+namespace ConsulGen.Lint;
+
+internal sealed class TokenForOtherNode()
+    : LintRule("token-for-other-node", Severity.Warning, "An agent's token is for a name that it may not have")
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agent in topology.Agents.Where(a => a.Pool is null && a.Config["node_name"] is null))
+            if (agent.Acl.TokenFor("agent") is SecretValue token && !topology.Secrets.ContainsKey(token.Name))
+                report(
+                    agent.SpanOf(agent.DeclaredConfig["node_name"]),
+                    $"Without `node_name`, the agent uses its machine's host name. Its token can register only the "
+                        + $"node {agent.Name}.",
+                    "Remove `node_name: null`. For machines without fixed names, use `pool` in place of `hosts`."
+                );
+    }
+}

@@ -1,0 +1,24 @@
+namespace ConsulGen.Plan;
+
+/// <summary>A machine of a pool keeps the firewall of its image until it is replaced.</summary>
+internal sealed class PoolNetworksReplaced()
+    : RiskRule("pool-networks-replaced", Severity.Error, "Old and new machines of a pool block each other")
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var agent in change.Agents)
+            if (
+                agent is { Old: { Pool: { } old, Firewall: not null }, New.Pool: { } next }
+                && !old.Networks.All(new AddressSet(next.Networks).Contains)
+                && !next.Networks.All(new AddressSet(old.Networks).Contains)
+            )
+                report(
+                    Severity.Error,
+                    agent.Agent.Span,
+                    $"Old and new machines of {agent.Name} can't reach each other, because their firewalls accept "
+                        + "different `networks`.",
+                    "Add the new networks, and replace the machines. Then move them, and remove the old networks.",
+                    [agent.Name]
+                );
+    }
+}
