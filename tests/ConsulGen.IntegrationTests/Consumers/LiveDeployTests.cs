@@ -60,6 +60,19 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4")]
     public void apply_manages_a_cluster_through_its_api(string version) => Run("api", version);
 
+    [LabTheory("dig", "unbound")]
+    [ConsulSince("1.21.4", "pools", "pools")]
+    [ConsulSince("1.21.4", "pools-mixed", "pools-mixed")]
+    [ConsulSince("1.21.4", "pools-restore", "pools")]
+    [ConsulSince("1.21.4", "pools-rotation", "pools")]
+    public void machines_of_pools_come_and_go(string version, string scenario, string inventory) =>
+        Run(scenario, version, inventoryName: inventory);
+
+    [LabTheory("unbound")]
+    [ConsulSince("2.0.0")]
+    public void a_pool_of_servers_is_replaced_and_upgraded(string version) =>
+        Run("pools-servers", "1.21.4", $"NEXT_VERSION={version}", inventoryName: "pools");
+
     [LabTheory("git", "jq", "script")]
     [ConsulSince("1.21.4")]
     public void the_guide_for_environments_works(string version) =>

@@ -57,7 +57,7 @@ publish_servers() { # ADDRESS...: the name that retry_join and deploy.api use
 
 boot_from() { # IMAGE NAME ADDRESS. The name is only the lab's.
     cp /etc/hosts "$LAB/image-$1/etc/hosts"
-    LAB_DISK=$LAB/image-$1 add_machine "$2" "$3"
+    LAB_DISK=$LAB/image-$1 add_machine "$2" "$3" || return
 }
 
 await_boot() { # MACHINE

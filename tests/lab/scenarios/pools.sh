@@ -67,7 +67,7 @@ delete w5 w4
 title 'a reboot keeps the name'
 node=$(node_of w3)
 stop w3
-boot w3
+boot w3 || false
 await_ready w3
 [[ $(node_of w3) == "$node" ]]
 

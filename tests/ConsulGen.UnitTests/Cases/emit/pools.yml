@@ -1,0 +1,30 @@
+# snapshot: */consul.hcl */pool.json */consul.nft */consul-boot.service */consulgen-pool.conf */consul.scrape.yml */policies/* */acl.json */contract.json README.md
+consulgen: 1
+name: prod
+consul: { version: 1.21.4 }
+deploy: { api: "https://consul.example.org:8501", vendor: false }
+gossip: true
+tls: { https: true }
+acl: true
+firewall: nftables
+datacenters:
+  dc1:
+    networks: [10.0.0.0/16]
+    agent: { retry_join: [consul.example.org] }
+    servers:
+      pool:
+        size: 3
+        secrets_command: [vault, kv, get, -field=json, secret/consul/servers]
+      agent: { client_addr: 0.0.0.0 }
+      firewall: { allow: { https: 10.0.9.0/24 } }
+      backup: { after: [rclone, copy, "${file}", "s3:consul"] }
+    clients:
+      groups:
+        workers:
+          pool:
+            secrets_command: [vault, kv, get, -field=json, secret/consul/workers]
+          agent: { client_addr: "127.0.0.1 ${address}" }
+          apps: { vault: {} }
+          services:
+            web: { port: 80, checks: [{ http: "http://${address}/", interval: 10s }] }
+prometheus: { address: 10.0.9.1, scrape_agents: true, alerts: true, blackbox: "127.0.0.1:9115" }
