@@ -12,6 +12,7 @@ internal static class EmitterCatalog
         new BackupEmitter(),
         new DnsForwardEmitter(),
         new EnvoyEmitter(),
+        new PoolEmitter(),
     ];
 
     public static readonly ImmutableArray<IHostEmitter> Hosts =
