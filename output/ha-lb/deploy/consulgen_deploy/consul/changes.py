@@ -44,7 +44,7 @@ class Change:
 
     def __str__(self) -> str:
         if self.is_foreign:
-            return f"The {self.kind} `{self.name}` has another value, which ConsulGen didn't write"
+            return f"The {self.kind} `{self.name}` has another value, which ConsulGen didn't write and would replace"
         return f"The {self.kind} {self.name} {STATES[self.verb]}"
 
 

@@ -9,7 +9,7 @@ import base64
 import json
 from typing import Any
 
-from ..errors import list_names
+from ..errors import ApiError, list_names
 from .api import Api, Request, call
 from .changes import Change, Verb
 
@@ -22,11 +22,21 @@ MAX_BYTES = 500_000
 
 
 def read_keys(api: Api, names: list[str]) -> Json:
-    """Those that exist, by name. `get` would fail the whole transaction if one is missing."""
-    operations = [{"KV": {"Verb": "get-tree", "Key": name}} for name in names]
-    starts = range(0, len(operations), MAX_OPERATIONS)
-    bodies = api.read(*(call("PUT", "txn", body=operations[start : start + MAX_OPERATIONS]) for start in starts))
-    return {result["KV"]["Key"]: result["KV"] for body in bodies for result in body["Results"] or []}
+    """Those that exist, by name. Old releases lack `get-or-empty`. Their `get-tree` also returns all longer names."""
+
+    def call_all(verb: str) -> list[Request]:
+        operations = [{"KV": {"Verb": verb, "Key": name}} for name in names]
+        starts = range(0, len(operations), MAX_OPERATIONS)
+        return [call("PUT", "txn", body=operations[start : start + MAX_OPERATIONS]) for start in starts]
+
+    try:
+        bodies = api.read(*call_all("get-or-empty"))
+    except ApiError as error:
+        if "unknown KV verb" not in str(error):
+            raise
+        bodies = api.read(*call_all("get-tree"))
+    items = (result["KV"] for body in bodies for result in body["Results"] or [])
+    return {item["Key"]: item for item in items if item["ModifyIndex"]}
 
 
 def compare_keys(api: Api, managed: dict[str, str], once: dict[str, str], owned: set[str]) -> list[Change]:

@@ -17,6 +17,8 @@ from . import (
     kv,
     leaders,
     objects,
+    pool_restore,
+    pools,
     prepare,
     prune,
     record,
@@ -68,6 +70,7 @@ DEPLOY = Workflow(
         finish.decide,  # Load the final firewall rules, and try a backup.
         verify.decide,  # Ask the hosts and the cluster again.
         restore.decide_result,
+        pools.decide_result,
         record.decide_result,
     ],
 )
@@ -83,6 +86,11 @@ RESTORE = Workflow(
         lambda run: [restore.ConfirmRestore(DEPLOY.change)],
     ],
     change=DEPLOY.change,
+)
+
+RESTORE_POOL = Workflow(
+    inspect=[pool_restore.decide_checks, *DEPLOY.inspect, pool_restore.decide_confirmation],
+    change=[pool_restore.decide, *DEPLOY.change, pool_restore.decide_result],
 )
 
 LIST_BACKUPS = Workflow(inspect=[connect.decide_reachable, backups.decide_list], change=[])

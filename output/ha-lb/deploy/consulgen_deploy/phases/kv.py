@@ -58,7 +58,6 @@ class WriteKv(Step):
 
     def run(self, run: Deployment) -> None:
         run.wait_until(f"{self.datacenter} has its keys and prepared queries", lambda: self._write(run))
-        RecordOwned(self.datacenter).run(run)
 
     def _write(self, run: Deployment) -> list[str]:
         changes = compare_kv(run, self.datacenter)
@@ -66,29 +65,28 @@ class WriteKv(Step):
         conflicts = [*describe_locks(run, changes), *describe_foreign_values(run, changes)]
         if conflicts:
             raise DeployError("\n".join(conflicts))
-        RecordOwned(self.datacenter).run(run)
-        run.save_state()  # If the run is killed, the next one must know which keys are ours.
         problems = []
         for kind, send in ((keys.KIND, keys.send_in_transactions), (queries.KIND, send_changes)):
             selected = [change for change in select_changes(run, changes, self.deletes) if change.kind == kind]
             made, rejected = send(run.apis[self.datacenter], selected)
             note_changes(run, self.datacenter, made)
             problems += rejected
+        RecordOwned(self.datacenter).run(run)
+        run.save_state()
         return problems
 
 
 @dataclass
 class RecordOwned(Step):
-    """What the bundle manages is ours now. What it no longer has stays ours until it is gone."""
+    """What has the bundle's value is ours now. What the bundle no longer has stays ours until it is gone."""
 
     datacenter: str
 
     def run(self, run: Deployment) -> None:
-        state = run.state[self.datacenter]
+        state, changes = run.state[self.datacenter], run.statuses[self.datacenter].list_changes(*KINDS)
         owned = {f"{keys.KIND}:{name}" for name in run.bundle.read_keys(self.datacenter)[0]}
         owned |= {f"{queries.KIND}:{name}" for name in run.bundle.read_queries(self.datacenter)}
-        owned |= {
-            change.prune_name for change in run.statuses[self.datacenter].list_changes(*KINDS) if change.is_removal
-        }
+        owned -= {change.prune_name for change in changes}.difference(state.owned)
+        owned |= {change.prune_name for change in changes if change.is_removal}
         state.note_pruned(*(set(state.owned) - owned))
         state.owned = sorted(owned)

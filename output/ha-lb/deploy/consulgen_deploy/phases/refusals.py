@@ -16,7 +16,7 @@ from ..needs import is_started_by_us, lacks_gossip_key
 from ..observations import TokenStatus
 from ..options import DATA_LOST, OLDER_SECRETS, STATE_LOST
 from ..secrets import list_public_keys
-from . import kv, leaderless
+from . import kv, leaderless, pools
 from .compare import check
 from .step import Step
 from .survey import list_agents
@@ -40,6 +40,7 @@ class Refuse(Step):
             run.options.prune |= {leftover.name for leftover in list_leftovers(run) if leftover.needs_confirmation}
             run.options.accept |= {change.prune_name for change in list_changes(run) if change.is_foreign}
             run.options.new_cluster = True
+        refusals += kv.describe_locks(run, list_changes(run))
         unconfirmed = list(find_missing_confirmations(run))
         if run.options.is_check:
             run.result.notes += unconfirmed
@@ -54,13 +55,13 @@ def list_changes(run: Deployment) -> list[Change]:
 
 
 def find_refusals(run: Deployment) -> Iterator[str]:
-    yield from kv.describe_locks(run, list_changes(run))
     for datacenter in run.datacenters:
         yield from find_unfinished_command(run, datacenter)
         yield from find_wrong_agents(run, datacenter)
         yield from find_wrong_secrets(run, datacenter)
         yield from find_risks(run, datacenter)
         yield from leaderless.find_refusals(run, datacenter)
+        yield from pools.find_refusals(run, datacenter)
     for host in run.hosts:
         yield from find_foreign_agent(run, host, run.reports[host.key])
 
@@ -70,6 +71,7 @@ def find_missing_confirmations(run: Deployment) -> Iterator[str]:
     yield from kv.describe_foreign_values(run, list_changes(run))
     for datacenter in run.datacenters:
         yield from leaderless.find_missing_confirmation(run, datacenter)
+        yield from pools.find_missing_confirmation(run, datacenter)
     # An old commit must not get halfway. The playbook applies the rest, so that a forgotten removal blocks no repair.
     hosts = [record.name for record in run.old_hosts if not may_remove(run, record)]
     if hosts and run.options.launcher and not run.is_limited:
