@@ -1,4 +1,4 @@
-# Publishes a release when you push a tag such as `release-0.1.0`. docs/packaging.md explains the steps.
+# Publishes a release when you push a tag such as `release-0.1.0`. packaging/README.md explains the steps.
 name: release
 on:
   push:

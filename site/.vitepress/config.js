@@ -108,7 +108,7 @@ export default defineConfig({
     nav: [
       { text: 'Playground', link: '/playground/index.html', target: '_self' },
       { text: 'Get started', link: '/start.md' },
-      { text: 'Inventory', link: '/inventory.md' },
+      { text: 'Inventory', link: '/reference.md' },
       { text: 'Rules', link: '/rules.md' },
       { text: 'Changelog', link: '/CHANGELOG.md' },
     ],

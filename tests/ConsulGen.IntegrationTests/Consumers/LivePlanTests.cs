@@ -22,8 +22,8 @@ public sealed class LivePlanTests(ITestOutputHelper log)
     [ConsulSince("1.7.3")]
     public void the_procedures_by_hand_work(string version)
     {
-        var guide = File.ReadAllText(Repository.PathOf("docs/by-hand.md"))
-            .Replace("1.21.4", version, StringComparison.Ordinal);
+        var section = DocPage.Text("docs/playbook.md").Split("\n## Deploy without Ansible\n")[1];
+        var guide = Regex.Replace(section, "version: [0-9.]+", "version: " + version);
         var blocks = Regex
             .Matches(guide, "^```.+?\n(.*?)^```$", RegexOptions.Multiline | RegexOptions.Singleline)
             .Select(m => m.Groups[1].Value)

@@ -79,7 +79,7 @@ public class NamesConsumerTests
         Assert.InRange(int.Parse(ran.Out, System.Globalization.CultureInfo.InvariantCulture), 0, 150);
     }
 
-    /// <summary>Follows <c>docs/operate.md</c>. Docker's bridge appears after unbound has started.</summary>
+    /// <summary>Follows <c>docs/services.md</c>. Docker's bridge appears after unbound has started.</summary>
     [NamespaceTheory("unbound", "unbound-checkconf", "dig")]
     [InlineData("127.0.0.1")]
     [InlineData("172.17.0.1")]
@@ -102,7 +102,7 @@ public class NamesConsumerTests
                 dig +short -b "$3" "@$3" localhost
                 """,
             directory["docker.conf"],
-            Repository.PathOf("docs/operate.md"),
+            Repository.PathOf("docs/services.md"),
             address
         );
 

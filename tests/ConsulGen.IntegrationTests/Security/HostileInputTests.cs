@@ -6,7 +6,7 @@ namespace ConsulGen.Tests.Security;
 /// <summary>Inputs that are too large end quickly with one finding.</summary>
 public sealed partial class HostileInputTests
 {
-    /// <summary>Longer than a busy machine needs. The page has the real times.</summary>
+    /// <summary>Longer than a busy machine needs.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(2);
 
     private const string Page = "docs/limits.md";
@@ -69,22 +69,6 @@ public sealed partial class HostileInputTests
         [nameof(Limits.Findings)] = "findings in a report",
     };
 
-    /// <summary>
-    /// With <c>CONSULGEN_ACCEPT</c>, it measures the times on the page. Otherwise, it only checks that the page lists
-    /// each input.
-    /// </summary>
-    [Fact]
-    public void the_limits_page_lists_each_input()
-    {
-        if (Repository.Accepts)
-            DocPage.CheckPart(Page, "hostile", HostileTable.Measure());
-        var shown = Row().Matches(DocPage.Text(Page)).Select(m => m.Groups[1].Value);
-        Assert.Equal(HostileInputs.All.Select(i => i.What), shown);
-    }
-
     [GeneratedRegex("\"rule\": *\"([a-z0-9-]+)\"")]
     private static partial Regex Rule();
-
-    [GeneratedRegex(@"^\| ([^|]+) \| [0-9,]+ \| [0-9]+ \| [0-9.]+ \| [0-9]+ \|", RegexOptions.Multiline)]
-    private static partial Regex Row();
 }

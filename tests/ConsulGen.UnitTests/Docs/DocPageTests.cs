@@ -72,6 +72,15 @@ public sealed partial class DocPageTests
         );
     }
 
+    [Fact]
+    public void the_readme_has_the_diagram_of_its_inventory()
+    {
+        using var scratch = new ScratchDirectory();
+        scratch.Write("staging.yml", Block().Match(DocPage.Text("README.md")).Groups["text"].Value);
+        var ran = CurrentDirectory.Run(scratch.Path, "graph", "staging.yml");
+        Golden.CheckFile(Repository.PathOf("docs/staging.svg"), ran.Out);
+    }
+
     /// <summary>The README has two commands for a clone. This test run is the second one.</summary>
     [Fact]
     public void readmes_first_commands_work()

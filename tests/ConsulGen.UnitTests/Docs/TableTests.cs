@@ -49,7 +49,7 @@ public sealed class TableTests
             .OrderBy(r => r.Rule, StringComparer.Ordinal)
             .Select(r => $"| {r.Rule} | {r.Cells} |\n");
         DocPage.CheckPart(
-            "docs/profiles.md",
+            "docs/rules.md",
             "profiles",
             "| rule | dev | default | production |\n| --- | --- | --- | --- |\n" + string.Concat(rows)
         );
@@ -85,7 +85,7 @@ public sealed class TableTests
 
     [Fact]
     public void lists_the_keys_of_an_inventory() =>
-        DocPage.CheckPart("docs/inventory.md", "reference", InventoryReference.Text());
+        DocPage.CheckPart("docs/reference.md", "reference", InventoryReference.Text());
 
     [Fact]
     public void leaves_no_mapping_out() => Assert.Empty(InventoryReference.LeftOut());

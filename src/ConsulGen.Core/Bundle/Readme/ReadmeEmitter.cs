@@ -2,7 +2,7 @@ namespace ConsulGen.Core;
 
 /// <summary>
 /// Writes the bundle's <c>README.md</c> and its diagram. It has only what depends on the inventory: ConsulGen's own
-/// documentation has the rest, in <c>docs/operate.md</c>.
+/// documentation has the rest, in <c>docs/</c>.
 /// </summary>
 internal sealed class ReadmeEmitter : ITopologyEmitter
 {

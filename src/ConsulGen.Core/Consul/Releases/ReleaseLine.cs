@@ -1,7 +1,7 @@
 namespace ConsulGen.Core;
 
 /// <summary>
-/// A minor release with its patches, such as 1.21. See <c>docs/releases.md</c> for when to change it.
+/// A minor release with its patches, such as 1.21. See <c>CONTRIBUTING.md</c> for when to change it.
 /// </summary>
 /// <param name="Community">The newest patch of the community edition.</param>
 /// <param name="Enterprise">The newest patch of Enterprise, which gets patches for years longer.</param>
