@@ -66,7 +66,7 @@ list_wrong_envoy() { # The agent sends an older one no configuration, and `consu
 list_missing() {
     list_missing_programs
     [[ $subcommand == check || $subcommand == apply ]] || return 0
-    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-} && $service_manager != none ]]; then
+    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-}${conf[pool]-} && $service_manager != none ]]; then
         echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
     fi
     list_wrong_family

@@ -26,6 +26,12 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         CollectServices(old, next, pairs);
         Collect("consul.", InstallationOf(old), InstallationOf(next), pairs);
         Collect("", old.Settings, next.Settings, pairs);
+        if ((old.Pool, next.Pool) is ({ } oldPool, { } newPool))
+        {
+            Collect("pool.", oldPool.Source, newPool.Source, pairs);
+            CollectText("networks", string.Join(", ", oldPool.Networks), string.Join(", ", newPool.Networks));
+        }
+
         if (
             withFiles
             && pairs.Exists(p => IsUnitSetting(p.Path))
@@ -253,13 +259,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
     }
 
     /// <summary>Paths can be equal, because a key can contain a dot. The first one counts.</summary>
-    private static Dictionary<string, Value?> ByPath(IEnumerable<(string Path, Value? Value)> values)
-    {
-        var known = new Dictionary<string, Value?>(StringComparer.Ordinal);
-        foreach (var (path, value) in values)
-            known.TryAdd(path, value);
-        return known;
-    }
+    private static Dictionary<string, Value?> ByPath(IEnumerable<(string Path, Value? Value)> values) =>
+        values.DistinctBy(v => v.Path).ToDictionary(StringComparer.Ordinal);
 
     private MapValue InstallationOf(Agent agent) => _installations.GetOrAdd(agent.Install, Installation);
 

@@ -13,6 +13,7 @@ internal static partial class InventoryReference
         "kv_value",
         "prepared_query",
         "group",
+        "pool",
         "hosts_from",
         "hosts_from_defaults",
         "load_balancers",

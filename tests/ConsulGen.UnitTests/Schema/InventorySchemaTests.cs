@@ -42,6 +42,7 @@ public class InventorySchemaTests
             "prepared_queries",
             "hosts",
             "groups",
+            "pool",
             "address",
             "wan_address",
             "node_id",

@@ -146,7 +146,7 @@ public static class SchemaValidator
             if (KeySynonyms.Find(key, schema.Properties.Keys) is not null)
                 return null;
             if (key == "pool")
-                return "List the machines in `hosts`. " + InventoryReader.NoPools;
+                return "Only `servers`, `clients` and their groups can be a pool.";
             // Beside the datacenters, a role counts as one more datacenter, in which its own keys are unknown.
             var role = schema.Properties.ContainsKey("servers") ? reader.KeyOf(reader.MappingOf(node)!)?.Text : key;
             var isOutside = schema.Properties.ContainsKey("servers") || schema.Properties.ContainsKey("datacenters");
@@ -189,7 +189,7 @@ public static class SchemaValidator
                     key switch
                     {
                         "address" => "Add the host's IP address or DNS name, such as `address: 10.0.0.1`. "
-                            + InventoryReader.NoPools,
+                            + InventoryReader.PoolHelp,
                         "registered_by" => "Set `registered_by` to the name of the agent that registers and checks the "
                             + "services of this host.",
                         _ => $"Add `{key}`.",
@@ -435,13 +435,11 @@ public static class SchemaValidator
             && IPAddress.TryParse(scalar.Text, out _);
 
         /// <summary>`a`, `b` or `c`.</summary>
-        private static string Choices(IEnumerable<string> values, string last)
-        {
-            var quoted = values.Order(StringComparer.Ordinal).Select(v => $"`{v}`").ToList();
-            return quoted.Count < 2
-                ? string.Concat(quoted)
-                : $"{string.Join(", ", quoted.SkipLast(1))} {last} {quoted[^1]}";
-        }
+        private static string Choices(IEnumerable<string> values, string last) =>
+            Enumerate([.. values.Order(StringComparer.Ordinal).Select(v => $"`{v}`")], last);
+
+        private static string Enumerate(List<string> items, string last) =>
+            items.Count < 2 ? string.Concat(items) : $"{string.Join(", ", items.SkipLast(1))} {last} {items[^1]}";
 
         private static bool IsDuration(JsonSchema schema) =>
             InventorySchema.Expected(schema, "x-words")?.StartsWith("a duration", StringComparison.Ordinal) is true;
@@ -467,22 +465,16 @@ public static class SchemaValidator
 
         private static string Words(JsonObjectType type)
         {
-            var words = new List<string>();
-            if (type.HasFlag(JsonObjectType.String))
-                words.Add("a string");
-            if (type.HasFlag(JsonObjectType.Integer))
-                words.Add("a whole number");
-            if (type.HasFlag(JsonObjectType.Number))
-                words.Add("a number");
-            if (type.HasFlag(JsonObjectType.Boolean))
-                words.Add("true or false");
-            if (type.HasFlag(JsonObjectType.Array))
-                words.Add("a list");
-            if (type.HasFlag(JsonObjectType.Object))
-                words.Add("a mapping");
-            return words.Count <= 2
-                ? string.Join(" or ", words)
-                : $"{string.Join(", ", words.SkipLast(1))} or {words[^1]}";
+            (JsonObjectType Type, string Words)[] all =
+            [
+                (JsonObjectType.String, "a string"),
+                (JsonObjectType.Integer, "a whole number"),
+                (JsonObjectType.Number, "a number"),
+                (JsonObjectType.Boolean, "true or false"),
+                (JsonObjectType.Array, "a list"),
+                (JsonObjectType.Object, "a mapping"),
+            ];
+            return Enumerate([.. all.Where(one => type.HasFlag(one.Type)).Select(one => one.Words)], "or");
         }
 
         private static string Abbreviate(string text) => TruncatedText.Truncate(text.ReplaceLineEndings(" "), 60);

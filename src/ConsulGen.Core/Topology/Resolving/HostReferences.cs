@@ -20,9 +20,6 @@ public sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, Ho
         || name.StartsWith("servers.", StringComparison.Ordinal)
         || name.StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>The names of valid placeholders, without those for single hosts.</summary>
-    public IEnumerable<string> Names => inventory.Datacenters.Select(d => "servers." + d.Name).Prepend("servers");
-
     /// <summary>The value of a placeholder, or a message and help if it has none.</summary>
     /// <param name="datacenter">The datacenter of the host that uses it.</param>
     public (Value? Value, string Message, string Help) Find(string name, string datacenter)
@@ -56,6 +53,12 @@ public sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, Ho
                             inventory.Datacenters.Take(MaxNames).Select(d => $"`${{servers.{d.Name}}}`")
                         )
                         + "."
+            );
+        if (entry.Hosts.Any(h => h.Role == Role.Server && h.Pool is not null))
+            return (
+                null,
+                $"has no value, because the servers of {datacenter} are a pool.",
+                "Use a DNS name that leads to the servers, such as `consul.service.consul`."
             );
         var servers = entry
             .Hosts.Where(h => h.Role == Role.Server)

@@ -5,23 +5,20 @@ namespace ConsulGen.Plan;
 /// </summary>
 /// <remarks>Consul's documentation "Consensus protocol, deployment table".</remarks>
 internal sealed class FailureToleranceLowered()
-    : RiskRule("failure-tolerance-lowered", Severity.Error, "A datacenter will tolerate fewer failures")
+    : LocalRisk("failure-tolerance-lowered", Severity.Error, "A datacenter will tolerate fewer failures")
 {
-    public override void Check(TopologyChange change, Report report)
+    protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-        {
-            var old = Voters.QuorumOf(datacenter.Old);
-            var next = Voters.QuorumOf(datacenter.New);
-            if (old.Voters == 0 || datacenter.New is not { Agents.IsEmpty: false })
-                continue;
-            if (next.Voters == 0)
-                ReportNoServers(datacenter, report);
-            else if (next.Tolerance < old.Tolerance)
-                ReportCount(datacenter, old, next, report);
-            else if (next.Voters <= old.Voters)
-                ReportShared(datacenter, report);
-        }
+        var old = Voters.QuorumOf(datacenter.Old);
+        var next = Voters.QuorumOf(datacenter.New);
+        if (old.Voters == 0 || datacenter.New is not { Agents.IsEmpty: false })
+            return;
+        if (next.Voters == 0)
+            ReportNoServers(datacenter, report);
+        else if (next.Tolerance < old.Tolerance)
+            ReportCount(datacenter, old, next, report);
+        else if (next.Voters <= old.Voters)
+            ReportShared(datacenter, report);
     }
 
     /// <summary>Reports clients without servers. A datacenter that is removed completely needs none.</summary>
@@ -44,15 +41,9 @@ internal sealed class FailureToleranceLowered()
         report(
             Severity.Error,
             datacenter.ServersSpan,
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)} instead of {old.Voters}. "
-                    + $"The number of server failures that it survives drops from {old.Tolerance} to {next.Tolerance}."
-            ),
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"Keep at least {(2 * old.Tolerance) + 1} {datacenter.Noun}s."
-            ),
+            $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)} instead of {old.Voters}. "
+                + $"The number of server failures that it survives drops from {old.Tolerance} to {next.Tolerance}.",
+            $"Keep at least {(2 * old.Tolerance) + 1} {datacenter.Noun}s.",
             gone.Count > 0 ? gone : [datacenter.Name]
         );
     }
@@ -81,11 +72,8 @@ internal sealed class FailureToleranceLowered()
             report(
                 Severity.Error,
                 datacenter.ServersSpan,
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{datacenter.Name} will be unavailable if {kind} {group.Key} fails, because {group.Count()} of "
-                        + $"its {Quantity.Format(after.Length, datacenter.Noun)} will run there."
-                ),
+                $"{datacenter.Name} will be unavailable if {kind} {group.Key} fails, because {group.Count()} of "
+                    + $"its {Quantity.Format(after.Length, datacenter.Noun)} will run there.",
                 $"Spread the {datacenter.Noun}s over more {kind}s.",
                 group.Select(a => a.Name)
             );
