@@ -142,6 +142,12 @@ class Status(Case):
         outcomes = self.story.deploy(commits.RESTART, command="status")
         self.fails(outcomes, "server1 is unreachable", "tolerates 0 failures", "newer files than server1")
 
+    def test_a_backup_that_is_three_intervals_old_needs_attention(self) -> None:
+        self.story.wait(2 * 3600)
+        self.succeeds(self.story.deploy(command="status"), "2 hours ago")
+        self.story.wait(3700)
+        self.fails(self.story.deploy(command="status"), "more than three intervals old")
+
     def test_it_works_without_a_leader(self) -> None:
         self.story.fail("stopped", "server1")
         self.story.fail("stopped", "server2")

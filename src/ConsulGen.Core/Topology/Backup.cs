@@ -12,6 +12,9 @@ public sealed record Backup(SourceSpan Span)
     /// <summary>At least 1.</summary>
     public int EveryMinutes { get; init; } = 60;
 
+    /// <summary>Another server can become the leader, so two intervals without a backup are normal.</summary>
+    public int MaxAgeSeconds => EveryMinutes * 60 * 3;
+
     /// <summary>The number of snapshots that a host keeps.</summary>
     public int Keep { get; init; } = 24;
 

@@ -41,13 +41,12 @@ internal sealed class AlertsModel(Topology topology)
     public bool HasMeshRoot =>
         topology.Agents.Any(a => a.IsServer && a.Mesh.IsOn && a.Version.Has(Feature.ExpiryMetrics));
 
-    /// <summary>Another server can become the leader, so two intervals without a backup are normal.</summary>
     public List<BackupAgeModel> Backups =>
         [
             .. from datacenter in topology.Datacenters
             let backups = datacenter.Servers.Select(s => s.ActiveBackup).OfType<Backup>().ToList()
             where backups.Count > 0
-            select new BackupAgeModel(datacenter.Name, backups.Max(b => b.EveryMinutes) * 60 * 3),
+            select new BackupAgeModel(datacenter.Name, backups.Max(b => b.MaxAgeSeconds)),
         ];
 
     /// <summary>For each scrape job that certainly has targets, the selector of one of its series.</summary>

@@ -31,6 +31,7 @@ internal sealed class ScrapeUnreachableAgent()
                 + $"on {Listening.Describe(first, name)}.",
             $"Set `client_addr` (or `addresses.{name}`) to `\"127.0.0.1 ${{address}}\"`. This opens the whole API to "
                 + $"the network, so protect it with ACLs or a firewall."
+                + (name == "http" && first.Tls.HasCa(TlsSettings.Rpc) ? " To encrypt it, set `tls.https` too." : "")
                 + (monitoring.ScrapeAgents ? "" : $" You can also add `{name}` to a load balancer.")
         );
     }
