@@ -34,6 +34,7 @@ class HostSettings:
     recovery_token: str  # its reference
     takes_initial_token: bool
     backup_dir: str  # empty without backups
+    backup_max_age: int  # in seconds
     firewall: str  # its tool
     apps: list[str]  # their names
     has_proxies: bool  # units that run Envoy
@@ -70,6 +71,7 @@ class HostSettings:
             recovery_token=get("recovery_token"),
             takes_initial_token=bool(get("initial_token_key")),
             backup_dir=get("backup_dir") if get("backup") else "",
+            backup_max_age=int(get("backup_max_age") or 0),
             firewall=get("firewall"),
             apps=sorted({name for name, _ in get_pairs("app_file")}),
             has_proxies=bool(get("proxy")),

@@ -154,6 +154,8 @@ def find_backup_age(run: Deployment, datacenter: str) -> int | None:
     known = [int(backup.age) for backup in list_backups(run, datacenter) if backup.origin == origin]
     if servers and not known:
         run.result.errors.append(f"No reachable server of {datacenter} has a backup.")
+    elif servers and min(known) > max(run.settings_of(host).backup_max_age for host in servers):
+        run.result.errors.append(f"The newest backup of {datacenter} is more than three intervals old.")
     return min(known, default=None)
 
 
