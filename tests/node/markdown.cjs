@@ -1,4 +1,4 @@
-// usage: node markdown.cjs MODULES < [text, ...]; prints of each what it consists of: all but the words.
+// usage: node markdown.cjs MODULES < [text, ...]; prints of each what it consists of: all but words and code.
 'use strict';
 
 const { readFileSync } = require('node:fs');
@@ -10,10 +10,13 @@ const parts = (tokens) => tokens.flatMap(part);
 
 function part(token) {
   switch (token.type) {
+    // GitHub makes mentions and links of these signs.
     case 'text':
+      return token.tokens ? parts(token.tokens) : (token.raw.match(/[@#]/g) ?? []);
+    case 'codespan':
     case 'escape':
     case 'space':
-      return parts(token.tokens ?? []);
+      return [];
     // What a browser makes of it is in its own signs.
     case 'html':
       return ['html ' + token.raw.trim()];
