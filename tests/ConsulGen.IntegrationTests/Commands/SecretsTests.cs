@@ -217,7 +217,9 @@ public sealed class SecretsTests : SecretsFixture
     {
         Variables["AGENT"] = Uuid;
         Succeed("secrets: { agent_token: { env: AGENT } }\n" + Secured, "--new-cluster");
-        Assert.Equal(Uuid, (string)Assert.Single(JsonNode.Parse(Read("tokens.json"))!.AsObject()).Value!);
+        var tokens = JsonNode.Parse(Read("tokens.json"))!.AsObject();
+        Assert.Equal(["AGENT", "servers.recovery"], tokens.Select(token => token.Key));
+        Assert.Equal(Uuid, (string)tokens["AGENT"]!);
     }
 
     [Fact]

@@ -31,8 +31,8 @@ public class ImportedBundleTests
             """,
     };
 
-    /// <summary>Import reads the files of agents, not those of apps.</summary>
-    public static TheoryData<string> ExamplesWithoutApps => [.. Repository.Inventories.Except(["apps"])];
+    /// <summary>Import reads the files of agents, not those of apps or Envoy.</summary>
+    public static TheoryData<string> ExamplesWithoutApps => [.. Repository.Inventories.Except(["apps", "mesh"])];
 
     [Theory]
     [MemberData(nameof(ExamplesWithoutApps))]

@@ -68,7 +68,7 @@ public sealed class RestartSettingsTests
         var change = TopologyDifference.Compare(old, next, withFiles: !former.HasErrors && !latter.HasErrors);
         Assert.All(
             change.Agents.Where(a =>
-                a is { Old.IsManaged: true, New.IsManaged: true }
+                a is { Old.IsDeployed: true, New.IsDeployed: true }
                 && a.Keys.Any(k => k.Class >= ChangeClass.Restart && !k.KeepsValue && Reaches(k.Path, a.Old))
             ),
             a => Assert.NotEqual(PartOf(a.Old!, old), PartOf(a.New!, next))

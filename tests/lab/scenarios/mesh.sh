@@ -27,6 +27,7 @@ for host in server1 web1 db1; do
     on $host 'mkdir /opt/envoy && cd /opt/envoy && tar -x' < <(tar -C "$XDS_CLIENT" -c .)
     on $host "ln -s $(realpath "$(command -v node)") /opt/envoy/node"
 done
+on server1 'systemctl stop services' # The lab's stand-in has the gateway's port.
 install_envoy server1 1.34.1
 install_envoy web1 1.29.0
 fails 'db1 lacks envoy' playbook
@@ -39,7 +40,7 @@ change 'first start'
 eventually has_received web1 web '^cluster db'
 eventually has_received web1 web '^listener db 9191'
 eventually has_received web1 web '^endpoint db 10.0.2.1:21[0-9]+ HEALTHY'
-has_received server1 edge '^listener default 444'
+has_received server1 edge '^listener default 443'
 db_allows traefik,web
 [[ $(on web1 "stat -c %u /proc/$(proxy_of web1 web)") != @(0|"$(on web1 id -u consul)") ]]
 proxies=$(proxy_of web1 web && proxy_of db1 db)

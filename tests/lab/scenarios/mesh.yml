@@ -14,7 +14,7 @@ datacenters:
   dc1:
     servers:
       apps: { traefik: { mesh: true } }
-      services: { edge: { kind: mesh-gateway, port: 444 } }
+      services: { edge: { kind: mesh-gateway, port: 443 } }
       hosts:
         server1: { address: 10.0.0.1 }
     clients:
