@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Usage: install.sh SUBCOMMAND [OPTION...] [DIRECTORY]
 # Manages the host that DIRECTORY describes (default: the directory with this script).
+# With the directory of a pool, apply prepares an image: it installs the files, enables the units, and starts nothing.
 #
 #   check        Show what apply would do. The exit code is 3 if anything differs.
 #   apply        Install the files that differ, and start, reload or restart the service. Roll back if that fails.
@@ -213,7 +214,7 @@ list_missing_nginx_parts() { # only before the first installation, because it st
 list_missing() {
     list_missing_programs
     [[ $subcommand == check || $subcommand == apply ]] || return 0
-    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-} && $service_manager != none ]]; then
+    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-}${conf[pool]-} && $service_manager != none ]]; then
         echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
     fi
     list_wrong_family
@@ -307,7 +308,7 @@ forget_service() { # whose files are gone
 
 find_service_manager() {
     has_service_manager=''
-    [[ ! $root ]] || return 0
+    [[ ! $root && ! ${conf[pool]-} ]] || return 0
     case $service_manager in
         supervisor) if supervisorctl pid &>/dev/null; then has_service_manager=1; fi ;;
         systemd | nginx | haproxy) if [[ -d /run/systemd/system ]]; then has_service_manager=1; fi ;;
@@ -443,6 +444,13 @@ start_extra_unit() { # NAME
     else
         systemctl enable --quiet "$1" && systemctl restart "$1"
     fi &>/dev/null
+}
+
+enable_extra_units() { # in the image of a pool
+    local name output
+    while read -r name _; do
+        output=$(systemctl --root "$root/" enable "$name" 2>&1) || fail "cannot enable $name: $output"
+    done <<<"${conf[extra_unit]}"
 }
 
 list_other_units() { grep -vFx -e "$2" <<<"$1" || true; } # LINES OTHER-LINES: those that only the first list has
@@ -1589,7 +1597,7 @@ run_apply() { # [preview]
 
     # action is what the service is told, and pending is what it would have to be told.
     if [[ ! $has_service_manager ]]; then
-        if [[ ! $root && ${changed[*]}${removed[*]} ]]; then pending=restart; fi
+        if [[ ! $root && ! ${conf[pool]-} && ${changed[*]}${removed[*]} ]]; then pending=restart; fi
     elif [[ $process ]]; then
         action=${required_action#none}
     elif [[ ! ${option[no-start]-} ]]; then
@@ -1611,6 +1619,7 @@ run_apply() { # [preview]
     fi
     report_differences "$is_preview"
     if [[ $is_different && ! $is_preview ]]; then apply_changes "$action" "$pending"; fi
+    if [[ ${conf[pool]-} && ! $is_preview ]]; then enable_extra_units; fi
     report_backup "$is_preview"
     if [[ $subcommand == check ]]; then
         if [[ ${foreign[*]} ]]; then broken=$(list_security_overrides "${foreign[@]}"); fi
@@ -1897,6 +1906,7 @@ main() {
     binary=${conf[binary]-} version=${conf[version]-} config_dir=${conf[config_dir]-} data_dir=${conf[data_dir]-}
     if [[ $role == load_balancer ]]; then service=$service_manager; fi
     [[ $root || $EUID == 0 ]] || fail 'run this as root'
+    [[ ! ${conf[pool]-} || $subcommand == @(check|apply) ]] || fail 'a pool has only check and apply' 2
 
     find_service_manager
     check_requirements

@@ -34,7 +34,12 @@ public sealed class EngineTests : IDisposable
     public void the_engine_takes_the_steps_of_each_plan_case()
     {
         var directory = Recreate("plan");
-        var built = Cases.All("plan").Where(name => TryBuild(name, Path.Join(directory, name))).ToList();
+        // The simulator can't boot the machines of a pool, so it would have no servers.
+        var built = Cases
+            .All("plan")
+            .Where(name => !Cases.Change("plan", name).New.Contains(" size: ", StringComparison.Ordinal))
+            .Where(name => TryBuild(name, Path.Join(directory, name)))
+            .ToList();
 
         Assert.InRange(built.Count, 100, int.MaxValue);
         RunPython("-m", "unittest", "test_plan_cases");

@@ -65,6 +65,26 @@ class Host:
 
 
 @dataclass(eq=False)
+class Pool:
+    """Machines that boot from an image. The engine never connects to them."""
+
+    datacenter: str
+    name: str
+    version: str
+    files: str  # their hash
+    secrets: list[str]  # the references of those that a machine gets only at boot
+    size: int = 0  # the number of servers. 0 for clients.
+    management_token: SecretLocation | None = None  # of servers
+
+    @property
+    def key(self) -> str:
+        return f"{self.datacenter}/{self.name}"
+
+    def has_node(self, name: str) -> bool:
+        return re.fullmatch(re.escape(self.name) + "-[0-9a-f]{12}", name, re.IGNORECASE) is not None
+
+
+@dataclass(eq=False)
 class Cluster:
     """Datacenters that share their secrets."""
 
@@ -105,6 +125,9 @@ class Contract:
         self.autopilot: dict[str, list[str]] = data["autopilot"]
         self.ui_urls: list[str] = data.get("ui", [])  # one for each datacenter that has the web UI
         self.clusters = [Cluster(**cluster) for cluster in data["clusters"]]
+        self.pools = [Pool(**pool) for pool in data["pools"]]
+        # It has all servers of the inventory, which then has only one datacenter.
+        self.server_pool = next((pool for pool in self.pools if pool.size), None)
         self.all_hosts = [Host(**host) for host in data["hosts"]]
         self.hosts = {host.key: host for host in self.all_hosts if host.managed}
         self.unmanaged = [host for host in self.all_hosts if not host.managed]

@@ -9,6 +9,7 @@ from .contract import Host
 from .deployment import Deployment
 from .needs import is_started_by_us, waits_for_operator
 from .observations import DatacenterStatus
+from .pools import KeyStep, find_last_key_step
 
 
 def list_differences(run: Deployment, datacenter: str) -> list[str]:
@@ -70,7 +71,10 @@ def list_server_differences(run: Deployment, host: Host, status: DatacenterStatu
 def describe_keyring(run: Deployment, datacenter: str) -> str:
     """Empty if it is right."""
     key = run.secrets_of(datacenter).resolve(run.contract.cluster_of(datacenter).gossip_key)
-    return run.statuses[datacenter].keyring.describe_difference(key)
+    keyring = run.statuses[datacenter].keyring
+    if key in keyring.keys and len(keyring.keys) > 1 and find_last_key_step(run, datacenter) < KeyStep.REMOVE_OLD:
+        return ""  # The next step is pending.
+    return keyring.describe_difference(key)
 
 
 def list_unstarted(run: Deployment) -> list[str]:

@@ -9,7 +9,7 @@ from .deployment import Deployment, Environment
 from .errors import DeployError
 from .operator import Result
 from .options import Options
-from .phases import CHECK_SNAPSHOT, DEPLOY, DESTROY, LIST_BACKUPS, RECOVER, RESTORE, STATUS, Workflow
+from .phases import CHECK_SNAPSHOT, DEPLOY, DESTROY, LIST_BACKUPS, RECOVER, RESTORE, RESTORE_POOL, STATUS, Workflow
 from .phases.connect import unlock
 from .phases.step import Phase
 from .preview import confirm
@@ -20,7 +20,7 @@ COMMANDS = {"deploy": DEPLOY, "status": STATUS, "recover": RECOVER, "restore": R
 
 def run_command(bundle: Bundle, options: Options, environment: Environment) -> Result:
     try:
-        workflow = choose_workflow(options)
+        workflow = choose_workflow(bundle, options)
         options.is_check |= not workflow.change
         result = run_workflow(Deployment(bundle, options, environment), workflow)
     except DeployError as error:
@@ -30,9 +30,16 @@ def run_command(bundle: Bundle, options: Options, environment: Environment) -> R
     return result
 
 
-def choose_workflow(options: Options) -> Workflow:
+def choose_workflow(bundle: Bundle, options: Options) -> Workflow:
     if options.command not in COMMANDS:
         raise DeployError(f"consulgen_command must be one of {', '.join(COMMANDS)}, not {options.command}.")
+    if options.command == "recover" and bundle.contract.server_pool:
+        raise DeployError(
+            "The servers are a pool, and a recovery needs SSH to them. End the servers that are left, start new ones, "
+            f"and run {options.spell_command('restore')} with a backup."
+        )
+    if options.command == "restore" and bundle.contract.server_pool:
+        return RESTORE_POOL
     if options.command == "restore" and (options.list or options.is_check):
         return LIST_BACKUPS if options.list else CHECK_SNAPSHOT
     return COMMANDS[options.command]
@@ -40,7 +47,7 @@ def choose_workflow(options: Options) -> Workflow:
 
 def run_workflow(run: Deployment, workflow: Workflow) -> Result:
     is_confirmed = is_complete = False
-    deploys = workflow in (DEPLOY, RESTORE)
+    deploys = workflow in (DEPLOY, RESTORE, RESTORE_POOL)
     try:
         run_phases(run, workflow.inspect)
         is_confirmed = confirm(run, workflow.change) if workflow is DEPLOY else not run.options.is_check

@@ -62,6 +62,15 @@ def list_management_tokens(run: Deployment, datacenter: str) -> list[str]:
     return [secrets.resolve(location), secrets.find_previous(location)]
 
 
+def list_pool_tokens(run: Deployment) -> list[str]:
+    """The management token of a pool of servers, and the one before a rotation. They work before the first run."""
+    pool = run.contract.server_pool
+    if pool is None:
+        return []
+    secrets = run.secrets_of(pool.datacenter)
+    return [secrets.resolve(pool.management_token), secrets.find_previous(pool.management_token)]
+
+
 def is_started_by_us(run: Deployment, host: Host) -> bool:
     """False for a load balancer, and for an agent with `service_manager: none`."""
     return host.is_agent and run.settings_of(host).has_service_manager

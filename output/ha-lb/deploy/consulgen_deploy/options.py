@@ -17,6 +17,9 @@ STATE_LOST = "state-lost"
 FAILING_CHECKS = "failing-checks"
 FOREIGN_SNAPSHOT = "foreign-snapshot"
 NO_FENCE = "lost-servers-stay-off"
+OLD_MACHINES = "old-machines-fail"
+STORE_HAS_BOTH_KEYS = "store-has-both-keys"
+STORE_HAS_NEW_KEY = "store-has-only-new-key"
 
 
 @dataclass

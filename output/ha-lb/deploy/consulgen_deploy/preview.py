@@ -12,7 +12,7 @@ from .hosts.installer import Action
 from .leftovers import list_leftovers
 from .lost import list_hosts_with_wrong_fences
 from .needs import compute_hash, find_action, is_new, is_unproven
-from .phases import survey
+from .phases import pools, survey
 from .phases.leaderless import is_leaderless, starts_empty
 from .phases.step import Phase, list_titles
 
@@ -45,8 +45,12 @@ def create_preview(run: Deployment, phases: list[Phase]) -> dict[str, Any]:
         "differences": list_all_differences(run) + [leftover.description for leftover in leftovers],
         "steps": list_titles(run, phases),
         "prune": list(dict.fromkeys(leftover.name for leftover in leftovers if leftover.needs_confirmation)),
-        "new_datacenters": [name for name in run.datacenters if is_leaderless(run, name) and starts_empty(run, name)],
+        "new_datacenters": [name for name in run.datacenters if is_new_datacenter(run, name)],
     }
+
+
+def is_new_datacenter(run: Deployment, name: str) -> bool:
+    return (is_leaderless(run, name) and starts_empty(run, name)) or pools.starts_empty(run, name)
 
 
 def describe_host(run: Deployment, host: Host) -> dict[str, Any]:

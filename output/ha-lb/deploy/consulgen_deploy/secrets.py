@@ -119,6 +119,12 @@ class Secrets:
                 self._fingerprints[reference] = digest.hex()[:16]
         return self._fingerprints
 
+    def compute_version(self, references: list[str]) -> str:
+        """As in the document that `consulgen secrets --show` prints for a pool."""
+        entries = [self._index.get(reference, {}) for reference in references]
+        hashes = "\n".join(entry.get("sha256") or entry.get("salted", "") for entry in entries)
+        return hashlib.sha256(hashes.encode()).hexdigest()[:12]
+
     def _read_text(self, name: str) -> str:
         path = self._directory / name
         if name not in self._texts:

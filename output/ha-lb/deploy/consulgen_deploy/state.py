@@ -100,6 +100,8 @@ class DatacenterState:
     lost: dict[str, HostRecord] = field(default_factory=dict)  # servers whose data must never come back, by ID
     unfinished: str = ""  # the command recover or restore, while a deployment must not take its place
     origin: str = ""  # the ID of the datacenter's data: see consul/origin.py
+    gossip_key: str = ""  # the fingerprint of the key that the last rotation has made the primary one
+    pools: dict[str, dict[str, str]] = field(default_factory=dict)  # by name: the versions of "secrets" and "ca"
 
     @classmethod
     def from_json(cls, data: dict[str, Any]) -> DatacenterState:

@@ -10,6 +10,7 @@ from .differences import describe_keyring, list_unstarted
 from .errors import count, list_names
 from .leftovers import list_leftovers
 from .needs import waits_for_operator
+from .pools import list_pending, list_unknown_members
 
 
 def summarize(run: Deployment, is_complete: bool) -> str:
@@ -20,6 +21,8 @@ def summarize(run: Deployment, is_complete: bool) -> str:
     if is_complete:
         report_leftovers(run)
         result.pending += list_pending_in_cluster(run)
+    if is_complete or run.options.is_check:
+        result.pending += list_pending(run)
     if is_complete and progress.has_started and not run.options.launcher:
         result.lines += [f"The web UI is at {url}" for url in run.contract.ui_urls]
     if run.differences:
@@ -73,12 +76,11 @@ def list_file_notes(run: Deployment) -> list[str]:
 
 
 def list_foreign_members(run: Deployment) -> Iterator[str]:
-    known = {host.node.lower() for host in run.contract.all_hosts} | {record.node.lower() for record in run.old_hosts}
     datacenters = {name.lower() for name in (*run.state.datacenters, *(h.datacenter for h in run.contract.unmanaged))}
     connected = set()
     for datacenter, status in run.statuses.items():
-        names = [member.name for name, member in status.members.items() if name not in known and member.status == ALIVE]
-        if names and (run.contract.servers_in(datacenter) or run.contract.clients_in(datacenter)):
+        names = list_unknown_members(run, datacenter)
+        if names and (run.contract.servers_in(datacenter) or run.contract.clients_in(datacenter) or run.contract.pools):
             yield f"{datacenter} has members that aren't in the inventory: {list_names(names)}."
         connected |= {name.rpartition(".")[2] for name, member in status.wan_members.items() if member.status == ALIVE}
     for name in sorted(connected - datacenters):

@@ -207,7 +207,8 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
             AddPathAndQuery(job, scrape.MetricsPath);
         if (scrape.Scheme is not null)
             job.Add(("scheme", ScalarValue.From(scrape.Scheme)));
-        job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("tags", ListValue.From([scrape.Tag])))])));
+        var tags = ListValue.From([scrape.Tag]);
+        job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("tags", tags))])));
         job.Add(("relabel_configs", new ListValue([.. Relabel.Steps(scrape, hasSidecars)])));
         return MapValue.InOrder(job);
     }

@@ -77,6 +77,9 @@ public sealed partial class InventorySource
         }
 
         List<string> lines = [$"name: {YamlWriter.Word(name)}"];
+        // The certificate of a pool of servers has this name, and Prometheus asks it.
+        if (root["deploy"] is YamlMapping deploy && deploy["api"] is YamlScalar api)
+            lines.Add($"deploy: {{api: {Format(api)}}}");
         var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text)));
         AddLines(new YamlOverride(new FindingBag()).Flatten(kept), "", lines);
         var source = new JsonObject { ["inventory"] = JsonLines.List(lines), ["files"] = new JsonObject(files) };

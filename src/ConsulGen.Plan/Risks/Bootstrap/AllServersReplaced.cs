@@ -17,8 +17,8 @@ internal sealed class AllServersReplaced()
             report(
                 Severity.Error,
                 datacenter.ServersSpan,
-                $"{AgentCount.Servers(old.Sum(s => s.Size), datacenter)} will be removed or replaced. The new servers would "
-                    + "start without the data, so the playbook refuses this.",
+                $"{AgentCount.Servers(old.Sum(s => s.Size), datacenter)} will be removed or replaced. The new servers "
+                    + "would start without the data, so the playbook refuses this.",
                 (datacenter.Old.ServerPool ?? datacenter.New!.ServerPool) is null
                     ? "Use two changes. First add new servers, and keep the old ones as they are. Then remove the old "
                         + "ones."

@@ -2,7 +2,7 @@
 consulgen: 1
 name: prod
 consul: { version: 1.21.4 }
-deploy: { api: "https://consul.example.org:8501", vendor: false }
+deploy: { api: "https://consul.example.org:8501" }
 gossip: true
 tls: { https: true }
 acl: true

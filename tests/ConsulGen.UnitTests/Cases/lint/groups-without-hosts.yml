@@ -14,7 +14,7 @@ datacenters:
           zone: a
           groups:
             inner: { traits: [worker], hosts: {} }
-        scaled: { zone: a, pool: {} }
+        scaled: { pool: {} }
       hosts:
         a: {}
         b: { address: "{{ GetPrivateIP }}" }

@@ -198,11 +198,12 @@ def differs(current: Json, body: Json) -> bool:
     return list_rights(current) != list_rights(body) or bool(current["Description"] != body["Description"])
 
 
-def rotate_management_token(api: Api, token: str, mark: str) -> None:
+def rotate_management_token(api: Api, token: str, mark: str, keeps_old: bool) -> None:
     """The API logs in with an older token. That gets the mark, so it is deleted once the secrets have dropped it."""
     [old] = api.require(call("GET", "acl/token/self"))
     body = {"Description": MANAGEMENT + mark, "Policies": [{"ID": GLOBAL_MANAGEMENT_ID}]}
-    api.require(call("PUT", "acl/token/{}", old["AccessorID"], body={**body, "AccessorID": old["AccessorID"]}))
+    if not keeps_old:
+        api.require(call("PUT", "acl/token/{}", old["AccessorID"], body={**body, "AccessorID": old["AccessorID"]}))
     [existing] = api.send(call("GET", "acl/token/{}", derive_accessor(token)))
     if not existing.ok:
         api.require(call("PUT", "acl/token", body={**body, "AccessorID": derive_accessor(token), "SecretID": token}))

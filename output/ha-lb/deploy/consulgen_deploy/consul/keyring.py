@@ -43,10 +43,14 @@ def read_keyring(api: Api, asks_members: bool) -> Keyring:
     return Keyring(set(json.loads(text or "[]")), error=error)
 
 
+def install_key(api: Api, key: str) -> None:
+    api.require(call("POST", "operator/keyring", body={"Key": key}))
+
+
 def use_key(api: Api, key: str) -> None:
     """Members accept all keys of their keyring, so nobody is disconnected."""
     # Two round trips: the key must not be used before every member has it.
-    api.require(call("POST", "operator/keyring", body={"Key": key}))
+    install_key(api, key)
     api.require(call("PUT", "operator/keyring", body={"Key": key}))
 
 

@@ -51,6 +51,11 @@ def parse_members(body: list[dict[str, Any]] | None) -> Members:
     return members
 
 
+def parse_node_meta(nodes: list[dict[str, Any]]) -> dict[str, dict[str, str]]:
+    """nodes: the body of /v1/catalog/nodes."""
+    return {node["Node"].lower(): node["Meta"] for node in nodes if node.get("Meta")}
+
+
 def is_alive(members: Members, name: str) -> bool:
     member = members.get(name.lower())
     return member is not None and member.status == ALIVE

@@ -40,15 +40,18 @@ def describe_security(agent: Json) -> dict[str, int]:
     return {"gossip": gossip, "tls": tls, "acl": acl}
 
 
-def compare_autopilot(api: Api, keys: set[str]) -> list[Change]:
-    """Compares these keys of `autopilot` in Raft with the configuration of the API's agent, which must be a server."""
+def compare_autopilot(api: Api, keys: set[str], meta: dict[str, str]) -> list[Change]:
+    """Compares these keys of `autopilot` in Raft with the configuration of the API's agent, which must be a server.
+
+    meta: an agent without this node_meta has old files, and doesn't know the values.
+    """
     if not keys:
         return []
     agent, stored = api.read(call("GET", "agent/self"), call("GET", "operator/autopilot/configuration"))
     config = flatten_config(agent)
     fields = [key.title().replace("_", "") for key in sorted(keys)]
     wanted = {**stored, **{name: config[f"Autopilot{name}"] for name in fields if f"Autopilot{name}" in config}}
-    if wanted == stored:
+    if wanted == stored or any(agent["Meta"].get(key) != value for key, value in meta.items()):
         return []
     request = call("PUT", "operator/autopilot/configuration", body=wanted)
     return [Change(Verb.UPDATE, "setting", "autopilot", request)]

@@ -170,12 +170,13 @@ def send(connection: http.client.HTTPConnection, request: Json) -> List[Any]:
 
 
 def save_snapshot(response: http.client.HTTPResponse, name: str) -> str:
-    part = prepare_copy()
+    """An absolute name is the path itself."""
+    part = name if os.path.isabs(name) else prepare_copy()
     with open(part, "wb") as file:
         shutil.copyfileobj(response, file)
     with gzip.open(part) as archive, open(os.devnull, "wb") as nowhere:
         shutil.copyfileobj(archive, nowhere)  # fails if the download was cut
-    return keep_copy(part, name + ".snap")
+    return part if part == name else keep_copy(part, name + ".snap")
 
 
 def prepare_copy() -> str:

@@ -16,6 +16,8 @@ from . import (
     finish,
     leaders,
     objects,
+    pool_restore,
+    pools,
     prepare,
     prune,
     record,
@@ -66,6 +68,7 @@ DEPLOY = Workflow(
         finish.decide,  # Load the final firewall rules, and try a backup.
         verify.decide,  # Ask the hosts and the cluster again.
         restore.decide_result,
+        pools.decide_result,
         record.decide_result,
     ],
 )
@@ -81,6 +84,11 @@ RESTORE = Workflow(
         lambda run: [restore.ConfirmRestore(DEPLOY.change)],
     ],
     change=DEPLOY.change,
+)
+
+RESTORE_POOL = Workflow(
+    inspect=[pool_restore.decide_checks, *DEPLOY.inspect, pool_restore.decide_confirmation],
+    change=[pool_restore.decide, *DEPLOY.change, pool_restore.decide_result],
 )
 
 LIST_BACKUPS = Workflow(inspect=[connect.decide_reachable, backups.decide_list], change=[])

@@ -7,7 +7,8 @@ import glob
 import os
 import re
 import uuid
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -122,14 +123,20 @@ def choose_snapshot(run: Deployment) -> Snapshot:
 
 def check_snapshot(run: Deployment, snapshot: Snapshot) -> Origin | None:
     """Returns its origin, if it has one. Raises DeployError if it is damaged, or doesn't fit this datacenter."""
-    datacenter, secrets = snapshot.datacenter, run.secrets_of(snapshot.datacenter)
+    search = (
+        partial(relay_data.search_snapshot, {}) if snapshot.is_local else run.relay_of(snapshot.server).search_snapshot
+    )
+    return check_content(run, snapshot.datacenter, str(snapshot), partial(search, snapshot.path))
+
+
+def check_content(
+    run: Deployment, datacenter: str, snapshot: str, search: Callable[[str], dict[str, Any]]
+) -> Origin | None:
+    """snapshot: its name. search: like `search_snapshot` of the relay, for a pattern."""
+    secrets = run.secrets_of(datacenter)
     # A snapshot has the secrets of all tokens in clear text.
     tokens = set(filter(None, [*list_management_tokens(run, datacenter), *secrets.list_retired_tokens()]))
-    pattern = "|".join([PATTERN, *map(re.escape, tokens)])
-    if snapshot.is_local:
-        found = relay_data.search_snapshot({}, snapshot.path, pattern)
-    else:
-        found = run.relay_of(snapshot.server).search_snapshot(snapshot.path, pattern)
+    found = search("|".join([PATTERN, *map(re.escape, tokens)]))
     if "error" in found:
         raise DeployError(f"{snapshot} is damaged, or is no snapshot: {found['error']}. Choose another one.")
     origins = [Origin(*match.groups()) for text in found["matches"] if (match := re.match(PATTERN, text))]
@@ -155,7 +162,9 @@ def describe_mismatch(run: Deployment, datacenter: str, origin: Origin | None) -
         return f"is from {origin.datacenter} of {origin.cluster}, not from {datacenter} of {run.contract.name}"
     if origin.cluster_id not in ("", run.secrets_of(datacenter).cluster_id):
         return f"is from another cluster with the name {origin.cluster}, which has other secrets"
-    oldest = min((host.version for host in run.contract.servers_in(datacenter)), key=parse_version)
+    pool = run.contract.server_pool
+    versions = [pool.version] if pool else [host.version for host in run.contract.servers_in(datacenter)]
+    oldest = min(versions, key=parse_version)
     if parse_version(origin.version)[:2] > parse_version(oldest)[:2]:
         return f"is from Consul {origin.version}, and Consul {oldest} may not understand it"
     return ""

@@ -10,7 +10,9 @@ from ..consul.changes import Change
 from ..contract import Cluster
 from ..deployment import Deployment
 from ..leftovers import select_changes
-from ..needs import lacks_gossip_key, waits_for_operator
+from ..needs import lacks_gossip_key, list_pool_tokens, waits_for_operator
+from ..options import STORE_HAS_BOTH_KEYS
+from ..pools import KeyStep, find_last_key_step, fingerprint_key
 from .objects import send_and_show
 from .step import Step
 from .survey import compare_acl
@@ -43,9 +45,11 @@ def decide_for(run: Deployment, cluster: Cluster, is_final: bool) -> Iterator[St
     if run.login_of(datacenter).is_outdated:
         yield CreateManagementToken(datacenter)
     # With several keys, an earlier run can have stopped before all members used the new one.
-    has_several_keys = len(run.statuses[datacenter].keyring.keys) > 1
-    if (lacks_gossip_key(run, datacenter) or (has_several_keys and not is_final)) and not run.is_limited:
-        yield InstallGossipKey(datacenter)
+    is_unfinished = len(run.statuses[datacenter].keyring.keys) > 1 and not is_final
+    if (lacks_gossip_key(run, datacenter) or is_unfinished) and not run.is_limited:
+        step = find_last_key_step(run, datacenter)
+        if lacks_gossip_key(run, datacenter) or step is KeyStep.REMOVE_OLD or STORE_HAS_BOTH_KEYS in run.options.accept:
+            yield InstallGossipKey(datacenter, step)
     if select_changes(run, run.statuses[datacenter].list_changes(*acl.KINDS), deletes=False):
         yield WriteAclObjects(datacenter, is_final)
 
@@ -62,7 +66,8 @@ class CreateManagementToken(Step):
         api = run.apis[self.datacenter]
         token = run.secrets_of(self.datacenter).resolve(run.contract.cluster_of(self.datacenter).management_token)
         mark = acl.create_mark(run.contract.name)
-        run.retry("the management token is created", lambda: acl.rotate_management_token(api, token, mark))
+        is_of_pool = api.login.token in list_pool_tokens(run)
+        run.retry("the management token is created", lambda: acl.rotate_management_token(api, token, mark, is_of_pool))
         api.login.token = token
         api.login.is_outdated = False
         run.show_consul_change(self.datacenter, "created the new management token")
@@ -73,15 +78,20 @@ class CreateManagementToken(Step):
 @dataclass
 class InstallGossipKey(Step):
     datacenter: str
+    last_step: KeyStep
 
     @property
     def title(self) -> str:
-        return "Install the gossip key"
+        return "Use the new gossip key" if self.last_step is KeyStep.USE else "Install the gossip key"
 
     def run(self, run: Deployment) -> None:
         api, status = run.apis[self.datacenter], run.statuses[self.datacenter]
         key = run.secrets_of(self.datacenter).resolve(run.contract.cluster_of(self.datacenter).gossip_key)
-        run.retry("all members use the gossip key", lambda: keyring.use_key(api, key))
+        if self.last_step is KeyStep.INSTALL:
+            run.retry("all members have the gossip key", lambda: keyring.install_key(api, key))
+        else:
+            run.retry("all members use the gossip key", lambda: keyring.use_key(api, key))
+            run.state[self.datacenter].gossip_key = fingerprint_key(run, self.datacenter)
         if status.keyring.lacks(key):
             run.show_consul_change(self.datacenter, "installed the new gossip key")
         status.keyring = keyring.Keyring(status.keyring.keys | {key})

@@ -28,6 +28,7 @@ def decide(run: Deployment) -> Iterator[Step]:
         records = [record for record in run.old_hosts if record.is_server == is_server]
         if records:
             yield RemoveAll(records)
+    run.result.pending += [f"Delete the machines of the pool {pool.key}." for pool in run.contract.pools]
     run.result.summary = f"{count(len(run.progress.removed), 'host')} removed. Snapshots, backups and secrets stay."
 
 

@@ -10,6 +10,7 @@ from ..consul.changes import Verb
 from ..deployment import Deployment
 from ..differences import describe_keyring
 from ..leftovers import may_delete, select_changes
+from ..pools import KeyStep, find_last_key_step
 from .credentials import update_acl_changes
 from .objects import WriteAuthMethods, WriteEntries, send_and_show
 from .step import Step
@@ -27,7 +28,8 @@ def decide(run: Deployment) -> Iterator[Step]:
         datacenter = cluster.primary_datacenter
         if datacenter in run.statuses and may_delete_any(run, datacenter, *acl.KINDS):
             yield DeleteAclObjects(datacenter)
-        if datacenter in run.statuses and describe_keyring(run, datacenter) and not run.is_limited:
+        has_old_keys = datacenter in run.statuses and describe_keyring(run, datacenter) and not run.is_limited
+        if has_old_keys and find_last_key_step(run, datacenter) is KeyStep.REMOVE_OLD:
             yield RemoveGossipKeys(datacenter)
 
 

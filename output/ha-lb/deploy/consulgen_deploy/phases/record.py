@@ -31,7 +31,7 @@ def decide_secrets(run: Deployment) -> Iterator[Step]:
 
 def decide_origin(run: Deployment) -> Iterator[Step]:
     for datacenter in run.statuses:
-        if run.contract.servers_in(datacenter):
+        if run.contract.servers_in(datacenter) or run.contract.server_pool:
             yield RecordOrigin(datacenter)
 
 

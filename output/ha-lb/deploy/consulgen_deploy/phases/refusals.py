@@ -15,7 +15,7 @@ from ..needs import is_started_by_us, lacks_gossip_key
 from ..observations import TokenStatus
 from ..options import DATA_LOST, OLDER_SECRETS, STATE_LOST
 from ..secrets import list_public_keys
-from . import leaderless
+from . import leaderless, pools
 from .compare import check
 from .step import Step
 from .survey import list_agents
@@ -54,6 +54,7 @@ def find_refusals(run: Deployment) -> Iterator[str]:
         yield from find_wrong_secrets(run, datacenter)
         yield from find_risks(run, datacenter)
         yield from leaderless.find_refusals(run, datacenter)
+        yield from pools.find_refusals(run, datacenter)
     for host in run.hosts:
         yield from find_foreign_agent(run, host, run.reports[host.key])
 
@@ -62,6 +63,7 @@ def find_missing_confirmations(run: Deployment) -> Iterator[str]:
     """Why a run can't go on, although a preview can."""
     for datacenter in run.datacenters:
         yield from leaderless.find_missing_confirmation(run, datacenter)
+        yield from pools.find_missing_confirmation(run, datacenter)
     # An old commit must not get halfway. The playbook applies the rest, so that a forgotten removal blocks no repair.
     hosts = [record.name for record in run.old_hosts if not may_remove(run, record)]
     if hosts and run.options.launcher and not run.is_limited:

@@ -9,11 +9,12 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..consul.api import call
-from ..consul.members import ALIVE, LEFT, Members, call_members, describe_membership, parse_members
+from ..consul.members import ALIVE, LEFT, Members, call_members, describe_membership, parse_members, parse_node_meta
 from ..consul.raft import compute_quorum, find_peer, read_peers
 from ..deployment import Deployment
 from ..errors import ApiError, count, list_names
 from ..needs import compute_hash
+from ..pools import count_machines, describe_tasks, list_meta, list_pools
 from .backups import list_backups
 from .connect import list_contacts
 from .step import Step
@@ -36,7 +37,8 @@ class ShowStatus(Step):
         result.data = {"datacenters": {name: describe_datacenter(run, name) for name in run.datacenters}}
         result.data.update(next_expiry=describe_expiry(run), ui=run.contract.ui_urls)
         for name, datacenter in result.data["datacenters"].items():
-            result.lines += [name, *(f"  {label:<15} {text}" for label, text in format_datacenter(datacenter))]
+            rows = format_datacenter(datacenter, run.contract.server_pool is not None)
+            result.lines += [name, *(f"  {label:<15} {text}" for label, text in rows)]
         expiry = result.data["next_expiry"]
         if expiry:
             result.lines.append(f"{'next expiry':<17} {expiry['time'][:10]} ({expiry['secret']})")
@@ -62,6 +64,7 @@ def describe_datacenter(run: Deployment, datacenter: str) -> Json:
     try:
         if any(agent.leader for agent in agents):
             data.update(describe_raft(run, datacenter), failing_checks=list_failing_checks(run, datacenter))
+            data.update(describe_pools(run, datacenter))
     except ApiError as error:
         problems.append(str(error))
     if data["leader"] is None:
@@ -89,11 +92,26 @@ def describe_raft(run: Deployment, datacenter: str) -> Json:
     servers = [*run.contract.servers_in(datacenter), *run.contract.unmanaged_servers_in(datacenter)]
     missing = [host.name for host in servers if host.votes and not find_peer(healthy, host)]
     run.result.errors += [f"{name} is not a healthy voter." for name in missing]
+    size = run.contract.server_pool.size if run.contract.server_pool else 0
+    if len(healthy) < size:
+        run.result.errors.append(f"{datacenter} has {len(healthy)} of {count(size, 'healthy voter')}.")
     return {
         "leader": next((peer.node for peer in peers if peer.is_leader), None),
         "voters": sorted(peer.node for peer in healthy),
-        "failure_tolerance": max(0, len(healthy) - compute_quorum(len(healthy) + len(missing))),
+        "failure_tolerance": max(0, len(healthy) - compute_quorum(max(len(healthy) + len(missing), size))),
     }
+
+
+def describe_pools(run: Deployment, datacenter: str) -> Json:
+    if not list_pools(run, datacenter):
+        return {}
+    members, nodes = run.apis[datacenter].read(call_members(), call("GET", "catalog/nodes", fields=("Node", "Meta")))
+    pools = {}
+    for pool in list_pools(run, datacenter):
+        status = count_machines(run, pool, list_meta(pool, parse_members(members), parse_node_meta(nodes)))
+        run.result.errors += describe_tasks(pool, status)
+        pools[pool.name] = status._asdict()
+    return {"pools": pools}
 
 
 def list_failing_checks(run: Deployment, datacenter: str) -> list[str]:
@@ -149,7 +167,7 @@ def describe_expiry(run: Deployment) -> Json | None:
     return {"time": first[0], "secret": first[1]}
 
 
-def format_datacenter(data: Json) -> Iterator[tuple[str, str]]:
+def format_datacenter(data: Json, has_server_pool: bool) -> Iterator[tuple[str, str]]:
     yield "leader", data["leader"] or "none"
     if data["leader"]:
         yield "voters", f"{list_names(data['voters'])} (tolerates {count(data['failure_tolerance'], 'failure')})"
@@ -159,6 +177,10 @@ def format_datacenter(data: Json) -> Iterator[tuple[str, str]]:
     )
     yield "members", ", ".join(members) or "unknown"
     yield "old files", list_names(data["outdated_hosts"]) or "none"
+    for name, pool in data.get("pools", {}).items():
+        old = f"{pool['old_files']} with old files, {pool['old_secrets']} with old secrets"
+        yield f"pool {name}", f"{count(pool['machines'], 'machine')}, {old}"
     minutes = (data["backup_age_seconds"] or 0) // 60
     age = count(minutes, "minute") if minutes < 120 else count(minutes // 60, "hour")
-    yield "last backup", "none" if data["backup_age_seconds"] is None else f"{age} ago"
+    if not has_server_pool:  # Its backups are wherever `backup.after` has put them.
+        yield "last backup", "none" if data["backup_age_seconds"] is None else f"{age} ago"

@@ -10,13 +10,15 @@ from ..consul import acl, auth_methods, entries, settings
 from ..consul.api import ANONYMOUS, Api, call
 from ..consul.changes import Change
 from ..consul.keyring import Keyring, read_keyring
-from ..consul.members import call_members, parse_members
+from ..consul.members import call_members, parse_members, parse_node_meta
 from ..consul.origin import call_origin, parse_origin
 from ..consul.raft import parse_peers
 from ..deployment import Deployment
 from ..errors import ApiError, DeployError, TimedOut
 from ..leftovers import find_old_hosts
+from ..needs import list_pool_tokens
 from ..observations import AgentStatus, DatacenterStatus, TokenStatus
+from ..pools import FILES_KEY
 from ..secrets import list_public_keys
 from ..stores import ON_DISKS, KvStore
 from .connect import merge_state
@@ -120,7 +122,7 @@ def log_in(run: Deployment, datacenter: str, api: Api) -> TokenStatus:
         return status
     secrets = run.secrets_of(datacenter)
     previous = secrets.find_previous(run.contract.cluster_of(datacenter).management_token)
-    for token in filter(None, [previous, *secrets.list_retired_tokens()]):
+    for token in filter(None, [previous, *list_pool_tokens(run), *secrets.list_retired_tokens()]):
         if api.send(call("GET", "acl/token/self", token=token))[0].ok:
             api.login.token = token
             api.login.is_outdated = True
@@ -138,7 +140,7 @@ def ask_datacenter(run: Deployment, datacenter: str) -> None:
         call_members(),
         call_members(wan=has_servers),
         call("GET", "operator/raft/configuration?consistent"),
-        call("GET", "catalog/nodes", fields=("Node", "ID")),
+        call("GET", "catalog/nodes", fields=("Node", "ID", "Meta") if run.contract.pools else ("Node", "ID")),
         call_origin(run.contract.name),
         *(call("GET", "catalog/service/{}", name, fields=("Node",)) for name in names),
     )
@@ -159,6 +161,7 @@ def ask_datacenter(run: Deployment, datacenter: str) -> None:
         keyring=keyring,
         ignored_ca_keys=settings.compare_mesh_ca(api) if has_servers and is_primary else [],
         origin=parse_origin(origin),
+        node_meta=parse_node_meta(nodes),
     )
     run.old_hosts = find_old_hosts(run)
 
@@ -216,10 +219,11 @@ def accepts_token(run: Deployment, datacenter: str) -> bool:
 
 def compare_autopilot(run: Deployment, datacenter: str) -> list[Change]:
     """A key that the inventory no longer sets goes back to its default."""
-    if not run.contract.servers_in(datacenter) or run.is_limited:
+    pool = run.contract.server_pool
+    if not (pool or run.contract.servers_in(datacenter)) or run.is_limited:
         return []
     keys = {*run.contract.autopilot.get(datacenter, []), *run.state[datacenter].autopilot}
-    return settings.compare_autopilot(run.apis[datacenter], keys)
+    return settings.compare_autopilot(run.apis[datacenter], keys, {FILES_KEY: pool.files} if pool else {})
 
 
 def compare_acl(run: Deployment, datacenter: str) -> list[Change]:
