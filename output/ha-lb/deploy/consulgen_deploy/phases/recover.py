@@ -166,7 +166,9 @@ class Elect(Step):
 
     def run(self, run: Deployment) -> None:
         server, relay, api = self.server, run.relay_of(self.server), run.api_of(self.server)
-        if find_leader(api) != server.raft:  # An earlier run can have got this far.
+        raft = ask_raft(run, server)
+        # An earlier run can have got this far, and its election can still be going on.
+        if find_leader(api) != server.raft and (raft is None or raft.voters != {server.raft}):
             node_id = run.inspections[server.key].node_id or record_host(run, server).node_id
             run_without_files(run, server, ["stop"])
             copy = relay.copy_data(name_copy(run, server))
