@@ -35,10 +35,7 @@ internal readonly record struct NumberedText(string Before, string Behind, long 
         if (Step == 0)
             return first;
         var (from, to) = (first[Before.Length..^Behind.Length], last[Before.Length..^Behind.Length]);
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"{Before}[{from}:{to}{(Step == 1 ? "" : $":{Step}")}]{Behind}"
-        );
+        return $"{Before}[{from}:{to}{(Step == 1 ? "" : $":{Step}")}]{Behind}";
     }
 
     private static string Digits(string text, int from)
@@ -109,12 +106,5 @@ internal static class HostRanges
     }
 
     /// <summary>Within a host range, the text would be read as a range too.</summary>
-    private static bool HasRange(Value value) =>
-        value switch
-        {
-            ScalarValue scalar => HostRange.Parse(scalar.Text) is not null,
-            ListValue list => list.Items.Any(HasRange),
-            MapValue map => map.Entries.Any(e => HasRange(e.Value)),
-            _ => false,
-        };
+    private static bool HasRange(Value value) => value.Texts().Any(text => HostRange.Parse(text) is not null);
 }

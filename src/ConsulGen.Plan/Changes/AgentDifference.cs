@@ -130,7 +130,12 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
         // Policies and roles change only the app's token, and no file.
         static MapValue Describe(Agent agent) =>
-            MapValue.Derived(agent.Apps.Select(app => (app.Name, (Value)app.Settings.Without("policies", "roles"))));
+            MapValue.Derived(agent.Apps.Select(app => (app.Name, DescribeApp(app))));
+
+        static Value DescribeApp(App app) =>
+            app.Preset == AppPreset.Envoy
+                ? ScalarValue.From($"a unit with admin port {app.Settings.Number("admin_port")}")
+                : app.Settings.Without("policies", "roles");
     }
 
     private void CollectServices(Agent old, Agent next, List<(string, Value?, Value?)> pairs)
@@ -254,13 +259,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
     }
 
     /// <summary>Paths can be equal, because a key can contain a dot. The first one counts.</summary>
-    private static Dictionary<string, Value?> ByPath(IEnumerable<(string Path, Value? Value)> values)
-    {
-        var known = new Dictionary<string, Value?>(StringComparer.Ordinal);
-        foreach (var (path, value) in values)
-            known.TryAdd(path, value);
-        return known;
-    }
+    private static Dictionary<string, Value?> ByPath(IEnumerable<(string Path, Value? Value)> values) =>
+        values.DistinctBy(v => v.Path).ToDictionary(StringComparer.Ordinal);
 
     private MapValue InstallationOf(Agent agent) => _installations.GetOrAdd(agent.Install, Installation);
 

@@ -49,7 +49,7 @@ public sealed class TableTests
             .OrderBy(r => r.Rule, StringComparer.Ordinal)
             .Select(r => $"| {r.Rule} | {r.Cells} |\n");
         DocPage.CheckPart(
-            "docs/profiles.md",
+            "docs/rules.md",
             "profiles",
             "| rule | dev | default | production |\n| --- | --- | --- | --- |\n" + string.Concat(rows)
         );
@@ -61,7 +61,8 @@ public sealed class TableTests
     public void lists_the_known_bugs_of_releases()
     {
         var rows = KnownIssue.All.Select(f =>
-            $"| {f.Since} | {f.FixedIn} | {f.Condition} | {f.Effect} | {f.Workaround ?? ""} | {f.Source} |\n"
+            $"| {f.Since} | {f.FixedIn?.ToString() ?? "none yet"} | {f.Condition} | {f.Effect} | {f.Workaround ?? ""} "
+            + $"| {f.Source} |\n"
         );
         const string head =
             "| since | fixed in | affects | what happens | workaround | source |\n| --- | --- | --- | --- | --- | --- "
@@ -84,7 +85,7 @@ public sealed class TableTests
 
     [Fact]
     public void lists_the_keys_of_an_inventory() =>
-        DocPage.CheckPart("docs/inventory.md", "reference", InventoryReference.Text());
+        DocPage.CheckPart("docs/reference.md", "reference", InventoryReference.Text());
 
     [Fact]
     public void leaves_no_mapping_out() => Assert.Empty(InventoryReference.LeftOut());

@@ -77,7 +77,7 @@ public sealed partial class InventorySource
         }
 
         List<string> lines = [$"name: {YamlWriter.Word(name)}"];
-        // The certificate of a pool of servers has this name, and Prometheus asks it.
+        // A pool's servers have its name in their certificate.
         if (root["deploy"] is YamlMapping deploy && deploy["api"] is YamlScalar api)
             lines.Add($"deploy: {{api: {Format(api)}}}");
         var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text)));

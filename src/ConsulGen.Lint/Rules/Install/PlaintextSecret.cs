@@ -11,6 +11,13 @@ internal sealed class PlaintextSecret()
                 $"The secret {secret.Name} is in plain text, so it would also be in the generated files and in Git.",
                 "Use `env: VARIABLE`, which `consulgen secrets` reads, or `file: PATH` for a file on the host."
             );
+        var withValue = topology.KvPairs.Where(pair => pair.Value.Length > 0);
+        foreach (var pair in withValue.Where(pair => SecretNames.IsName(pair.Key.Split('/')[^1])))
+            report(
+                pair.Span,
+                "The name of this key suggests a secret, but its value would be in the generated files and in Git.",
+                "Remove the key, and write it with `consul kv put`. A deployment leaves such keys alone."
+            );
         AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
         {
             if (
@@ -48,6 +55,20 @@ internal sealed class PlaintextSecret()
             if (!map.IsEmpty && checkedMaps.Add(map))
                 CheckFreeForm(map, named: false, name, report);
     }
+
+    /// <summary>A secret, if the inventory contains its value. Messages must never show it.</summary>
+    public static (string Text, SourceSpan Span)? Find(Value? value, Agent agent, Topology topology) =>
+        value switch
+        {
+            // An empty value means none.
+            ScalarValue { Text.Length: > 0, HasPlaceholders: false } scalar => (scalar.Text, agent.SpanOf(scalar)),
+            SecretValue reference
+                when topology.Secrets.GetValueOrDefault(reference.Name) is { Source: SecretSource.Literal } secret => (
+                secret.Text,
+                secret.Span
+            ),
+            _ => null,
+        };
 
     /// <summary>
     /// Consul's table marks the value of every header as a secret, but the header's name shows whether it is one.

@@ -1,27 +1,24 @@
 namespace ConsulGen.Lint;
 
 internal sealed class RoleConflict()
-    : LintRule("role-conflict", Severity.Error, "A setting of an agent contradicts its role")
+    : LocalRule("role-conflict", Severity.Error, "A setting of an agent contradicts its role")
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters)
+        foreach (var agent in datacenter.Agents)
         {
-            foreach (var agent in datacenter.Agents)
-            {
-                // Another rule reports a wrong type.
-                if (agent.Config["server"] is not null && agent.Config.Flag("server") is null)
-                    continue;
-                if ((agent.Config.Flag("server") ?? false) != agent.IsServer)
-                    ReportServer(agent, report);
-                else if (!agent.IsServer)
-                    CheckClient(agent, report);
-                else
-                    CheckServer(agent, report);
-            }
-
-            CheckElection(datacenter, report);
+            // Another rule reports a wrong type.
+            if (agent.Config["server"] is not null && agent.Config.Flag("server") is null)
+                continue;
+            if ((agent.Config.Flag("server") ?? false) != agent.IsServer)
+                ReportServer(agent, report);
+            else if (!agent.IsServer)
+                CheckClient(agent, report);
+            else
+                CheckServer(agent, report);
         }
+
+        CheckElection(datacenter, report);
     }
 
     private static void ReportServer(Agent agent, Report report) =>
@@ -58,10 +55,7 @@ internal sealed class RoleConflict()
         var derived = agent.Config["bootstrap_expect"] is { Span.Exists: true } ? "" : ", the number of servers";
         report(
             agent.SpanOf(agent.Config["bootstrap"]),
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"The agent doesn't start, because both `bootstrap` and `bootstrap_expect` ({expect}{derived}) are set."
-            ),
+            $"The agent doesn't start, because both `bootstrap` and `bootstrap_expect` ({expect}{derived}) are set.",
             "Remove `bootstrap`. The servers then elect a leader together."
         );
     }
@@ -83,11 +77,8 @@ internal sealed class RoleConflict()
             var key = BootstrapExpect.SelfElectionKey(server) ?? "";
             report(
                 server.SpanOf(server.Config[key]),
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{alone.Count} servers in {datacenter.Name} start separate clusters, because each one has "
-                        + $"`{key}: {server.Config[key]}`."
-                ),
+                $"{alone.Count} servers in {datacenter.Name} start separate clusters, because each one has "
+                    + $"`{key}: {server.Config[key]}`.",
                 $"Remove `{key}`. The servers then elect a leader together."
             );
         }

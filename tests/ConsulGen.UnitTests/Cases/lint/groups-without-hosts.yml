@@ -14,7 +14,7 @@ datacenters:
           zone: a
           groups:
             inner: { traits: [worker], hosts: {} }
-        scaled: { pool: {} }
+        scaled: { zone: a, pool: {} }
       hosts:
         a: {}
         b: { address: "{{ GetPrivateIP }}" }
