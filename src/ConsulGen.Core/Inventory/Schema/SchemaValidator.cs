@@ -125,7 +125,8 @@ public static class SchemaValidator
             var close = KeySynonyms.Suggest(key, known);
             var move = SuggestMove(node, key, schema);
             var isSure = IsCaseOf(key, close) || (move is null && Suggestion.IsSure(key, close, known));
-            var namesakes = reader.MappingOf(node)?.Entries.Count(e => e.Key == node || IsCaseOf(e.Key.Text, close));
+            var canFix =
+                isSure && reader.MappingOf(node)?.Entries.Count(e => e.Key == node || IsCaseOf(e.Key.Text, close)) == 1;
             findings.Add(
                 "unknown-key",
                 node.Span,
@@ -136,7 +137,7 @@ public static class SchemaValidator
                         : key == close + "+" ? "Remove the `+`. It works only for lists that hosts inherit."
                         : $"Did you mean `{close}`?"
                     ),
-                isSure && close is not null && namesakes == 1 ? Fix.Word(node.Span, key, close) : null
+                canFix && close is not null ? Fix.Word(node.Span, key, close) : null
             );
         }
 
