@@ -71,6 +71,11 @@ class Deployments(Case):
     def test_a_server_that_a_change_breaks_is_rolled_back(self) -> None:
         self.fails(self.story.deploy(commits.BAD_AGENT), "rolled back", "1 host changed")
 
+    def test_a_revert_with_changed_reaches_hosts_that_got_only_new_firewall_rules(self) -> None:
+        self.fails(self.story.deploy(commits.FIVE_SERVERS, fault_at_step=(2, "off", "server1")), "server1")
+        self.story.heal()
+        self.succeeds(self.story.deploy(changed=True, prune={"true"}), "web1: ")
+
     def test_a_limited_run_says_that_firewalls_must_change_first(self) -> None:
         self.fails(self.story.deploy(commits.ONE_MORE_CLIENT, limit={"web3"}), "web3 can't join", "Nothing was changed")
         self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))

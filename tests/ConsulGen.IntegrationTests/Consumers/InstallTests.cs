@@ -516,8 +516,8 @@ public class InstallTests
             Functions
                 + """
                 # Every word of the script that is a program here. Only those can be found, except the hidden one.
-                mkdir all
-                for word in $(grep -v '^ *#' old/install.sh | grep -oE '[a-z][a-z0-9-]+' | sort -u); do
+                mkdir all # Only the backup uses gzip.
+                for word in gzip $(grep -v '^ *#' old/install.sh | grep -oE '[a-z][a-z0-9-]+' | sort -u); do
                     ! path=$(type -P "$word") || ln -s "$path" all
                 done
                 sed -i 's|PATH="$PATH:[^"]*"||' {old,new}/install.sh

@@ -63,9 +63,10 @@ has_received web1 web '^listener public_listener'
 rotate --drop-previous app-envoy-web && rotate --drop-previous app-envoy-db
 
 policy=$(api web1 acl/policies | grep -oP '"ID":"\K[^"]+(?=","Name":"app-envoy-web)')
+ours='"Name": "app-envoy-web-web1_dc1", "Description": "tried (consulgen prod)"'
 for rule in 'web-sidecar-proxy\" { policy = \"read' 'web\" { policy = \"write'; do
     title "the token has only: $rule"
-    body=$(printf '{"Name": "app-envoy-web-web1_dc1", "Rules": "service \\"%s\\" }"}' "$rule")
+    body=$(printf '{%s, "Rules": "service \\"%s\\" }"}' "$ours" "$rule")
     api web1 "acl/policy/$policy" -X PUT -d "$body" >/dev/null
     on web1 'systemctl restart consul && systemctl restart consul-envoy-web' # The agent caches policies.
     eventually on web1 'journalctl -o cat -n 4 -u consul-envoy-web | grep -i "permission denied"'
