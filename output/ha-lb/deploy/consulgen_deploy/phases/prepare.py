@@ -14,7 +14,7 @@ from ..deployment import Deployment
 from ..errors import Unreachable, count, list_names
 from ..hosts.binaries import find_binary, hash_file
 from ..hosts.installer import format_admit
-from ..needs import is_new, list_addresses, list_admitted
+from ..needs import compute_hash, is_new, list_addresses, list_admitted
 from ..rollout import require_all, run_on_host, run_on_old_host
 from ..state import HostRecord
 from .step import Step
@@ -97,6 +97,12 @@ class OpenFirewalls(Step):
             run.progress.opened_firewalls.add(host.key)
             run.progress.changed.add(host.key)
 
+        for host in self.hosts:
+            record = run.state.find_record(host)
+            # If the run fails, --changed must not take the host for one that still has the files of the last bundle.
+            if record and record.hash and record.hash != compute_hash(run, host):
+                record.hash = "mixed"
+        run.save_state()
         require_all(run.for_each(self.hosts, load))
 
 
