@@ -389,7 +389,7 @@ reload_or_restart() { # reload|restart: false if the service doesn't run well af
 describe_log() { # LOG: first the line that says why a program failed, then the last lines
     local pattern cause lines
     # Consul continues a long error in indented lines, and old releases indent their log. The rest is its banner.
-    lines=$(sed -zE -e 's/\n  (error=|\| ?(\\t)?)/ /g' -e 's/(^|\n) {4}([0-9])/\1\2/g' <<<"$1" |
+    lines=$(sed -zE -e 's/\n  (error=|\| ?(\\t)?)/ /g' -e 's/\n\s*\* / * /g' -e 's/(^|\n) {4}([0-9])/\1\2/g' <<<"$1" |
         grep -vE '\[(INFO|DEBUG|TRACE)\]|^==> (Starting|Consul agent|Log data)|^ {4}|^ *$') || true
     # From the most to the least specific. The last lines are usually systemd's, and say only that it failed.
     for pattern in 'Error starting|Reload config failed|^==> |^panic|\[emerg\]|Failed at step' \

@@ -26,7 +26,7 @@ from ansible.plugins.loader import become_loader, connection_loader
 from .errors import Unreachable
 from .hosts.machines import CommandResult, Item, Machine, Outcome, ShellMachine
 
-STARTED = "consulgen-started"  # A command prints it first, so that an error of sudo can be told from its own.
+STARTED = "consulgen-started"  # A command prints it first, so that sudo's messages can be told from its own.
 # Ansible's error if sudo has refused, and ssh then takes more than a second to exit, as on a busy machine.
 SLOW_EXIT = "Timeout (1s) waiting for privilege escalation"
 
@@ -133,14 +133,14 @@ class AnsibleShell:
         self._lock = threading.RLock()  # A connection runs one command at a time.
 
     def run(self, command: str, data: bytes = b"") -> CommandResult:
-        command = f"echo {STARTED}; {command}"
+        command = f"echo {STARTED}; echo {STARTED} >&2; {command}"
         with self._connected():
             if not self._requires_tty:
                 # With sudo's requiretty, a command that gets input never starts.
                 try:
                     result = self._execute(command, data)
                     if STARTED in result.output or not data:
-                        return result
+                        return result._replace(error=result.error.rpartition(STARTED)[2].lstrip())
                 except AnsibleError as error:
                     if SLOW_EXIT not in str(error) or not data:
                         raise
@@ -151,7 +151,7 @@ class AnsibleShell:
         if STARTED not in result.output:
             raise Unreachable(f"{self.name}: can't become root: {result.output.strip() or result.error.strip()}")
         # A terminal mixes both streams.
-        return result._replace(error=result.output.partition(STARTED)[2].strip()) if result.exit_code else result
+        return result._replace(error=result.output.rpartition(STARTED)[2].strip()) if result.exit_code else result
 
     @contextlib.contextmanager
     def upload(self, source: Path) -> Iterator[str]:
