@@ -1,4 +1,4 @@
-// usage: node markdown.cjs MODULES < [text, ...]; prints of each what it consists of: all but words and code.
+// usage: node markdown.cjs MODULES < [text, ...]; prints of each what it consists of: all but the words.
 'use strict';
 
 const { readFileSync } = require('node:fs');
@@ -13,7 +13,6 @@ function part(token) {
     // GitHub makes mentions and links of these signs.
     case 'text':
       return token.tokens ? parts(token.tokens) : (token.raw.match(/[@#]/g) ?? []);
-    case 'codespan':
     case 'escape':
     case 'space':
       return [];

@@ -35,7 +35,7 @@ def choose_workflow(bundle: Bundle, options: Options) -> Workflow:
         raise DeployError(f"consulgen_command must be one of {', '.join(COMMANDS)}, not {options.command}.")
     if options.command == "recover" and bundle.contract.server_pool:
         raise DeployError(
-            "The servers are a pool, and a recovery needs SSH to them. End the servers that are left, start new ones, "
+            "The servers are a pool, and a recovery needs SSH to them. Delete the remaining servers, start new ones, "
             f"and run {options.spell_command('restore')} with a backup."
         )
     if options.command == "restore" and bundle.contract.server_pool:

@@ -14,6 +14,8 @@ from typing import Any
 
 from .contract import LOAD_BALANCER, SERVER, Host
 
+MIXED_FILES = "mixed"  # in place of the hash of a host that has files of two bundles
+
 
 @dataclass
 class HostRecord:

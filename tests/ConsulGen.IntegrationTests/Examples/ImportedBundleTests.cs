@@ -29,10 +29,14 @@ public class ImportedBundleTests
                   hosts: { "lb[1:2]": { address: "10.20.2.[1:2]" } }
             prometheus: { address: 10.20.9.1, scrape_agents: true, blackbox: 127.0.0.1:9115 }
             """,
+        ["mesh"] = """
+            firewall: nftables
+            datacenters: { dc1: { networks: [10.0.0.0/16], clients: { envoy: true } } }
+            """,
     };
 
-    /// <summary>Import reads the files of agents, not those of apps or Envoy.</summary>
-    public static TheoryData<string> ExamplesWithoutApps => [.. Repository.Inventories.Except(["apps", "mesh"])];
+    /// <summary>Import reads the files of agents, not those of apps.</summary>
+    public static TheoryData<string> ExamplesWithoutApps => [.. Repository.Inventories.Except(["apps"])];
 
     [Theory]
     [MemberData(nameof(ExamplesWithoutApps))]

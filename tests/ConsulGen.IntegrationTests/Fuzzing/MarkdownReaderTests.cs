@@ -27,6 +27,7 @@ public sealed class MarkdownReaderTests
             failed.AddRange(
                 pages
                     .Where((_, i) => parts[i] != parts[i + pages.Count])
+                    .Where(p => !LooksLikePlainWord(p.Seed, p.Path, p.Hostile))
                     .Select(p => $"=== seed {p.Seed}, {p.Path}:\n{p.Hostile}")
             );
         }
@@ -34,6 +35,10 @@ public sealed class MarkdownReaderTests
         Assert.True(failed.Count == 0, string.Join("\n", failed));
         Assert.True(read > Fuzz.Count / 20, $"{read} pages");
     }
+
+    /// <summary>The semicolon of the harmless text makes its sentence a code span. Letters and dashes don't.</summary>
+    private static bool LooksLikePlainWord(int seed, string path, string page) =>
+        Pages(seed, "zqxqz").TryGetValue(path, out var plain) && Parts([plain, page]).Distinct().Count() == 1;
 
     private static string[] Parts(IReadOnlyList<string> texts)
     {

@@ -28,7 +28,8 @@ public static class Markdown
         var isPlain =
             parts.Length % 2 == 1
             && (text.StartsWith('`') || (text.Length > 0 && char.IsAsciiLetter(text[0])))
-            && !text.Contains("``", StringComparison.Ordinal)
+            // Such a backtick is part of a user's value, and would end the code span around it.
+            && !Regex.IsMatch(text, @"``|\w`\w")
             && !text.Any(char.IsControl)
             && parts.Where((_, i) => i % 2 == 0).All(IsPlain);
         return isPlain ? text : Code(text);

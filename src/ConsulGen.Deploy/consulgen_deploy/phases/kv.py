@@ -34,7 +34,7 @@ def describe_locks(run: Deployment, changes: list[Change]) -> Iterator[str]:
     """A write doesn't respect a lock, and a deletion would let a second holder in."""
     names = [change.name for change in select_changes(run, changes, deletes=True) if change.is_locked]
     if names:
-        yield f"A session has locked {list_names(names)}. Stop its program, or set `once: true` to leave it the key."
+        yield f"A session has locked {list_names(names)}. Stop the lock's holder, or set `once: true` for the key."
 
 
 def describe_foreign_values(run: Deployment, changes: list[Change]) -> Iterator[str]:

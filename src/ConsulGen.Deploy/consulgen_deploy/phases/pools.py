@@ -66,7 +66,7 @@ def find_refusals(run: Deployment, datacenter: str) -> Iterator[str]:
         cause = run.agents[f"{datacenter}/"].error or "it has no leader, or rejects the tokens"
         yield (
             f"{run.options.api} doesn't work: {cause}. Start the servers, and wait for `consul-ready`. If most of them "
-            f"are lost, end the others, start new ones, and run {run.options.spell_command('restore')}."
+            f"are lost, delete the others, start new ones, and run {run.options.spell_command('restore')}."
         )
     for pool in pools if OLD_MACHINES not in run.options.accept else []:
         yield from find_old_machines(run, pool)

@@ -43,22 +43,13 @@ internal sealed class PoolSettingUnsupported()
             Reject(agent.Install.Source["service_manager"], "service_manager", "its machines boot with systemd");
         if (pool.Source["secrets_command"] is not null && pool.Source["secrets_file"] is { } file)
             Reject(file, "secrets_file", "it also has a `secrets_command`");
-        if (FindStandIn(agent.Systemd) is { } directive)
+        if (agent.Systemd.Leaves().OfType<ScalarValue>().FirstOrDefault(s => pool.HasStandIns(s.Text)) is { } directive)
             Reject(directive, "systemd", "this directive needs a machine's name or address before its boot");
         if (agent.DnsForward is { } resolver && DnsService.FromAgent(agent) is { Address: Pool.Address })
             Reject(resolver, "dns_forward", "its DNS doesn't listen on 127.0.0.1");
 
         void Reject(Value? value, string setting, string reason) =>
             report(agent.SpanOf(value), $"The pool {pool.Name} can't use `{setting}`, because {reason}.", "Remove it.");
-
-        ScalarValue? FindStandIn(Value value) =>
-            value switch
-            {
-                ScalarValue scalar => pool.HasStandIns(scalar.Text) ? scalar : null,
-                ListValue list => list.Items.Select(FindStandIn).FirstOrDefault(s => s is not null),
-                MapValue map => map.Entries.Select(e => FindStandIn(e.Value)).FirstOrDefault(s => s is not null),
-                _ => null,
-            };
     }
 
     private static void CheckOtherHosts(Agent agent, Datacenter datacenter, Topology topology, Report report)

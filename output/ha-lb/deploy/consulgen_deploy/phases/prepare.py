@@ -16,7 +16,7 @@ from ..hosts.binaries import find_binary, hash_file
 from ..hosts.installer import format_admit
 from ..needs import compute_hash, is_new, list_addresses, list_admitted
 from ..rollout import require_all, run_on_host, run_on_old_host
-from ..state import HostRecord
+from ..state import MIXED_FILES, HostRecord
 from .step import Step
 
 
@@ -101,7 +101,7 @@ class OpenFirewalls(Step):
             record = run.state.find_record(host)
             # If the run fails, --changed must not take the host for one that still has the files of the last bundle.
             if record and record.hash and record.hash != compute_hash(run, host):
-                record.hash = "mixed"
+                record.hash = MIXED_FILES
         run.save_state()
         require_all(run.for_each(self.hosts, load))
 
