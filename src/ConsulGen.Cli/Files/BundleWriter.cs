@@ -9,11 +9,11 @@ namespace ConsulGen.Cli;
 /// <param name="onFile">Called for each file that is built, from several threads.</param>
 public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
 {
-    /// <summary>What <see cref="Write"/> without force would report. Writes nothing.</summary>
+    /// <summary>What <see cref="Write(Bundle, bool)"/> without force would report. Writes nothing.</summary>
     /// <exception cref="BundleWriteException">The directory can't be read, or is a symbolic link.</exception>
     public BundleChanges Compare(Bundle bundle) => Preview(bundle, force: false).Changes;
 
-    /// <summary>What <see cref="Write"/> would do. Writes nothing.</summary>
+    /// <summary>What <see cref="Write(Bundle, bool)"/> would do. Writes nothing.</summary>
     /// <exception cref="BundleWriteException">The directory can't be read, or is a symbolic link.</exception>
     internal BundleComparison Preview(Bundle bundle, bool force) =>
         RunInBundleDirectory(bundle, "read", place => new BundleComparison(new(bundle, place, onFile), force));

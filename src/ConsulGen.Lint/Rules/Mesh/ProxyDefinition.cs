@@ -49,7 +49,7 @@ internal sealed class ProxyDefinition()
     }
 
     /// <summary>The default check of a sidecar ignores <c>bind_address</c> (agent/sidecar_service.go).</summary>
-    private static Value? FindUncheckedAddress(MapValue service)
+    private static ScalarValue? FindUncheckedAddress(MapValue service)
     {
         var sidecar = service.Map("connect").Map("sidecar_service");
         var proxy = sidecar.Map("proxy");
