@@ -37,7 +37,7 @@ apply
 await_ready w4
 
 title "members that the inventory doesn't list"
-edit '/^    clients:/,$d'
+edit '/^    clients:/,$d' 's/^    servers:/&\n      agent: { auto_encrypt: { allow_tls: true } }/' # w4 still runs.
 rotate --rotate gossip.key
 apply --prune true
 says "members that aren't in the inventory" '--accept store-has-both-keys'
