@@ -121,6 +121,15 @@ run_remove() {
     fi
 }
 
+run_ping() { # Only a server can list the datacenters, and it requires no token for that.
+    local answer status=0
+    answer=$(ask_agent 20 catalog datacenters) || status=$?
+    if [[ $status == 124 || $answer == *'response code: 500'* ]]; then
+        fail "its agent gets no answer from the servers${answer:+: $answer}"
+    fi
+    report_summary 'is not cut off from the servers'
+}
+
 # --- What all subcommands share ---
 
 read_record() {
@@ -266,7 +275,7 @@ parse_arguments() {
         apply) allowed+=' restart repair keyring admit no-start backup keep-rollback' ;;
         firewall) allowed+=' admit' ;;
         remove) allowed+=' dry-run' ;;
-        rollback | admit | fence | reset | stop | start) ;;
+        rollback | admit | fence | reset | stop | start | ping) ;;
         *) fail 'name a subcommand, such as check or apply; see --help' 2 ;;
     esac
     while shift && (($#)); do

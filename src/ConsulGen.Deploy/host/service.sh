@@ -62,12 +62,14 @@ is_listening() {
     done
 }
 
-# Through its API, Consul answers when it has loaded the files. With ACLs, no token on this host may ask for that.
-reload_through_api() {
-    [[ ${installed[api]-} && ! ${conf[agent_token]-} && -x $binary ]] || return 1
+ask_agent() { # SECONDS ARGUMENT... of the command consul. It has no token.
+    [[ ${installed[api]-} && -x $binary ]] || return 1
     CONSUL_HTTP_ADDR=${installed[api]} CONSUL_CACERT=${installed[ca]} CONSUL_CLIENT_CERT=${installed[cert]} \
-        CONSUL_CLIENT_KEY=${installed[key]} timeout 60 "$binary" reload 2>&1
+        CONSUL_CLIENT_KEY=${installed[key]} timeout "$1" "$binary" "${@:2}" 2>&1
 }
+
+# Through its API, Consul answers when it has loaded the files. With ACLs, no token on this host may ask for that.
+reload_through_api() { [[ ! ${conf[agent_token]-} ]] && ask_agent 60 reload; }
 
 # After a signal, Consul says only in its log that it rejects new files, and goes on with the old ones.
 last_rejection() { control log 600 2>/dev/null | grep 'Reload config failed' | tail -n 1 || true; }

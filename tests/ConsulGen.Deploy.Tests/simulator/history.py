@@ -44,7 +44,6 @@ class Story:
         self.generation = 0  # of the secrets of the last run
         self.settled_generation = 0  # of the last run that succeeded without a limit
         self.snapshot: Store | None = None
-        self.abandoned: set[SimulatedMachine] = set()  # removed while they were unreachable
         self.failed: set[SimulatedMachine] = set()  # that ever had a fault
 
     def load(self, variant: Variant) -> Bundle:
@@ -77,7 +76,11 @@ class Story:
         if self._leaves_cluster_behind(bundle):
             options.pop("new_cluster", None)
         if options.get("new_cluster") and not any(machine.state for machine in self.world.machines.values()):
-            self._allow_loss()  # Nothing is left that could contradict the operator.
+            self._allow_loss()  # Nothing is left that could contradict the operator, or name other hosts.
+            wanted = set(map(self.world.machine_of, bundle.contract.all_hosts))
+            for machine in set(self.world.machines.values()) - wanted:
+                for name in list(machine.units):
+                    abandon(machine, name)
         self.world.before_step = before_step
         installed = {machine for machine in self.world.machines.values() if machine.units}
         outcomes = self.world.run(
@@ -86,7 +89,7 @@ class Story:
         self.log.append(outcomes.text)
         self._note_abandoned(installed, outcomes)
         if outcomes.is_green and not options.get("is_check") and options.get("command", "restore") == "restore":
-            ignored = self.abandoned | {machine for machine in failed if machine}
+            ignored = {machine for machine in failed if machine}
             if options.get("changed"):  # The run says that it hasn't looked for faults on clients.
                 clients = [host for host in bundle.contract.hosts.values() if not host.is_server]
                 ignored |= self.failed & set(map(self.world.machine_of, clients))
@@ -113,13 +116,7 @@ class Story:
             for name, unit in list(machine.units.items()):
                 is_reachable = machine.is_on and machine.has_ssh
                 if not is_reachable and f"{unit.installed.host.name}: removed" in outcomes.lines:
-                    if unit.agent:
-                        machine.stop(unit.agent)
-                    machine.units.pop(name)
-                    machine.data.clear()
-                    machine.unmounted.clear()
-                    machine.firewalls.clear()
-                    machine.state = ""
+                    abandon(machine, name)
 
     def fail(self, fault: str, host: str) -> SimulatedMachine | None:
         machine = self.find_machine(host)
@@ -223,6 +220,17 @@ class Story:
             for datacenter in self.world.datacenters.values():
                 datacenter.may_lose_data = "data-lost" in options["accept"] and not datacenter.has_quorum()
         raise BrokenPromise("no run succeeds, although all faults are gone")
+
+
+def abandon(machine: SimulatedMachine, unit: str) -> None:
+    """The operator removes by hand what no run can."""
+    agent = machine.units.pop(unit).agent
+    if agent:
+        machine.stop(agent)
+    machine.data.clear()
+    machine.unmounted.clear()
+    machine.firewalls.clear()
+    machine.state = ""
 
 
 def invent_events(generator: random.Random) -> Iterator[Event]:

@@ -28,6 +28,10 @@ class SimulatedMachine(Machine):
         unit = self._find_unit(conf["unit"][0], f"{conf['datacenter'][0]}/{conf['node'][0]}")
         if arguments[0] in ("fence", "reset", "stop", "start"):
             lines = self._recover(arguments, conf, unit)
+        elif arguments[0] == "ping":
+            if self.blocks_raft:
+                return CommandResult(1, "", f"{conf['node'][0]}: its agent gets no answer from the servers")
+            lines = ["summary done"]
         elif arguments[0] in ("admit", "remove"):
             lines = self._change_old_host(arguments, conf, unit)
         else:
@@ -51,7 +55,7 @@ class SimulatedMachine(Machine):
         if arguments[0] == "start" and unit:
             self.start(unit)
         elif arguments[0] == "reset":
-            self.data.pop(unit.installed.get("data_dir") if unit else conf["data_dir"][0], None)
+            self.data.pop(unit.installed.get("data_dir") if unit else conf.get("data_dir", [""])[0], None)
             self.unmounted.clear()  # The server is about to start, and nobody mounts a volume over its new data.
             if unit:
                 unit.had_data = False

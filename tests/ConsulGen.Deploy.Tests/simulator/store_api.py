@@ -90,14 +90,17 @@ class StoreCall(Call):
         return 200, {"ID": self.world.create_id()}
 
     def answer_config(self, *parts: str) -> Answer:
-        entries, name = self.open_store().entries, "/".join(parts)
+        store, name = self.open_store(), "/".join(parts)
+        entries = store.entries
         if self.method == "PUT":
-            entries[f"{self.body['Kind']}/{self.body.get('Name') or self.body['Kind']}"] = self.body
+            name = f"{self.body['Kind']}/{self.body.get('Name') or self.body['Kind']}"
+            entries[name] = self.body
+            store.entry_indexes[name] = self.datacenter.write()
         elif self.method == "DELETE":
             entries.pop(name, None)
         elif name not in entries:
             return NOT_FOUND
-        return (200, entries[name]) if self.method == "GET" else OK
+        return (200, {**entries[name], "ModifyIndex": store.entry_indexes[name]}) if self.method == "GET" else OK
 
     def answer_acl(self, kind: str, name: str = "") -> Answer:
         own = self.open_store()

@@ -206,7 +206,9 @@ class World(Clock):
         voters = [
             h for h in self._bundle.contract.all_hosts if h.datacenter == datacenter.name and h.is_server and h.votes
         ]
-        had_quorum = len(voters) > 2 and self.command != "destroy" and datacenter.find_leader() is not None
+        leader = datacenter.find_leader()
+        # A broken server that leads only itself serves nobody.
+        had_quorum = len(voters) > 2 and self.command != "destroy" and leader is not None and not leader.is_broken
         yield
         if had_quorum and not datacenter.has_quorum():
             raise BrokenPromise(f"{datacenter.name} lost its quorum, because {action}")

@@ -40,3 +40,19 @@ for _ in 1 2; do
 done
 are_both_passing() { [[ $(api server1 'health/service/web?passing' | grep -o '"Service":"web"' | wc -l) == 2 ]]; }
 eventually are_both_passing
+
+title 'the same check, while the first client only gossips, and so keeps its last good status in the catalog'
+on web1 'ip rule add ipproto tcp dport 8300 prohibit'
+fails "web1 can't report its health checks" deploy -e consulgen_timeout=5
+says 'The change was rolled back'
+never_says 'web2: '
+on web1 'ip rule delete ipproto tcp dport 8300 prohibit'
+cp "$HOME/first.yml" "$INVENTORY"
+
+change 'an entry is deleted, and a restore by hand brings it back' \
+    's/^config_entries:/&\n  - { kind: service-defaults, name: db, protocol: tcp }/'
+api server1 snapshot -o /tmp/by-hand.snap
+change 'the deletion' '/name: db/d' -- -e consulgen_prune=true
+api server1 snapshot -X PUT --data-binary @/tmp/by-hand.snap
+fails 'service-defaults/db is left over' deploy
+change 'the second deletion' -- -e consulgen_prune=true

@@ -2,6 +2,9 @@
 
 Consul adds defaults and renames keys, so the deployment state has two fingerprints for each: of what was written, and
 of what Consul returned then. The second is empty if Consul doesn't have the object.
+
+A deleted entry stays in the state, with a Raft index from after its deletion. If Consul has it again with an older
+index, a restore has brought it back. With a newer one, it is somebody else's.
 """
 
 from __future__ import annotations
@@ -44,8 +47,10 @@ def compare_entries(api: Api, entries: Json, recorded: Json) -> list[Change]:
         if record != recorded.get(name):
             verb = Verb.UPDATE if record["stored"] else Verb.CREATE
             changes.append(Change(verb, "entry", name, call("PUT", "config", body=entries[name])))
-    for name, record in recorded.items():
-        if name not in entries:
+    old = {name: record for name, record in recorded.items() if name not in entries}
+    bodies = api.read(*(call_entry("GET", name, record["tenancy"]) for name, record in old.items()))
+    for (name, record), body in zip(old.items(), bodies):
+        if "deleted_at" not in record or (body and body["ModifyIndex"] < record["deleted_at"]):
             changes.append(Change(Verb.DELETE, "entry", name, call_entry("DELETE", name, record["tenancy"])))
     return changes
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from ..consul import auth_methods, entries
 from ..consul.changes import Change, Verb, send_changes
+from ..consul.raft import write_probe
 from ..deployment import Deployment
 from ..errors import DeployError, list_names
 from ..leftovers import select_changes
@@ -106,10 +107,10 @@ class WriteEntries(Step):
         changes = select_changes(run, entries.compare_entries(api, wanted, state.entries), self.deletes)
         made, problems = send_changes(api, changes)
         note_changes(run, self.datacenter, made)
-        for change in made:
-            if change.is_removal:
-                del state.entries[change.name]
-                state.note_pruned(change.prune_name)
+        deleted = [change.name for change in made if change.is_removal]
+        index = write_probe(api, run.contract.name) if deleted else 0
+        for name in deleted:
+            state.entries[name]["deleted_at"] = index
         written = {change.name: wanted[change.name] for change in made if not change.is_removal}
         state.entries.update(entries.describe_entries(api, written))
         return problems

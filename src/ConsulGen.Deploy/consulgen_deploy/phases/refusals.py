@@ -115,7 +115,7 @@ def find_wrong_agents(run: Deployment, datacenter: str) -> Iterator[str]:
     status = run.statuses.get(datacenter)
     replaced = [record for host in run.contract.servers_in(datacenter) for record in list_replaced(run, host)]
     if status and len(status.peers) == 1 and any(find_peer(status.peers, record) for record in replaced):
-        yield f"The only server of {datacenter} can't be replaced in one step. Add the new one first."
+        yield f"The only server of {datacenter} can't be replaced in one step. Keep one old server in a first run."
 
 
 def find_foreign_agent(run: Deployment, host: Host, report: Report) -> Iterator[str]:

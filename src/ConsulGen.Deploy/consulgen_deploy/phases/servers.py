@@ -24,9 +24,9 @@ from ..deployment import Deployment
 from ..errors import ApiError, DeployError, TimedOut
 from ..hosts.installer import Action
 from ..leftovers import list_replaced, may_remove
-from ..needs import find_action, is_new, is_started_by_us, needs_change, needs_initial_token, stays_up
+from ..needs import find_action, is_new, is_started_by_us, is_unproven, needs_change, needs_initial_token, stays_up
 from ..options import NO_SNAPSHOT
-from ..quorum import await_quorum_without
+from ..quorum import await_quorum_without, list_expected_voters
 from ..rollout import change_hosts, create_options, run_on_host
 from ..state import HostRecord
 from .catalog import decide_repairs
@@ -39,6 +39,7 @@ from .survey import SurveyAgain
 class Rank(enum.IntEnum):
     """The order of servers. Those that are down or new raise the failure tolerance, so they come first."""
 
+    BROKEN_AND_ALONE = enum.auto()  # After a recovery, no other server may be able to join it.
     DOWN = enum.auto()
     NEW = enum.auto()
     FAILED_BEFORE = enum.auto()
@@ -108,9 +109,16 @@ def is_leader(run: Deployment, server: Host | HostRecord) -> bool:
     return peer is not None and peer.is_leader
 
 
+def is_broken_and_alone(run: Deployment, server: Host) -> bool:
+    """Whether it is the only server with data, and still has a change that has never passed its gate."""
+    return is_unproven(run, server) and list_expected_voters(run, server.datacenter) == [server]
+
+
 def find_rank(run: Deployment, host: Host, replaced: list[HostRecord]) -> Rank:
     if any(record.is_server and record.datacenter == host.datacenter for record in replaced):
         return Rank.REPLACES_LEADER if any(is_leader(run, record) for record in replaced) else Rank.REPLACES_FOLLOWER
+    if is_broken_and_alone(run, host):
+        return Rank.BROKEN_AND_ALONE
     if is_new(run, host):
         return Rank.NEW
     if not is_up(run, host):
@@ -177,7 +185,8 @@ class ChangeServer(Step):
             action = run_on_host(run, server, ["check", *options.to_arguments()], options.with_initial_token).action
         run.apis[server.datacenter].avoid(run.relays[server.key])
         if action is Action.RESTART and is_started_by_us(run, server):
-            await_quorum_without(run, server)
+            if not is_broken_and_alone(run, server):
+                await_quorum_without(run, server)
             hand_over_leadership(run, server)
         else:
             options = replace(options, restart=False)

@@ -1,0 +1,91 @@
+"""Short versions of random histories in which the simulator has found a broken promise."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from unittest import mock
+
+from simulator import commits
+from simulator.datacenter import Datacenter
+from test_stories import Case
+
+EVERYTHING = {"true"}
+
+
+class Gates(Case):
+    def test_a_canary_whose_service_fails_anyway_proves_nothing(self) -> None:
+        bad = next(variant for variant in commits.VARIANTS if variant.breaks_check and "web4" in variant.clients)
+        self.succeeds(self.story.deploy(replace(bad, breaks_check=False), prune=EVERYTHING))
+        self.story.wait(40)
+        machine = self.story.find_machine("web1")
+        for unit in machine.units.values():
+            unit.agent.checks["web"].passes = False
+        self.story.wait(40)
+        outcomes = self.story.deploy(bad)
+        self.fails(outcomes, "web2 fails the health check", "rolled back")
+        self.assertNotIn("web4: ", outcomes.text)
+
+    def test_a_client_that_is_cut_off_from_the_servers_proves_nothing(self) -> None:
+        self.story.fail("blocks_raft", "web1")
+        outcomes = self.story.deploy(commits.BAD_CHECK)
+        self.fails(outcomes, "web1 can't report its health checks", "rolled back", "consulgen_accept=failing-checks")
+        self.assertNotIn("Reload web2", outcomes.text)
+
+    def test_a_service_that_the_catalog_lacks_still_has_a_gate(self) -> None:
+        del self.story.world.datacenters["dc1"].log.store.nodes["web1"]
+        # As when its token has just come back, the agent registers again only after the reload.
+        with mock.patch.object(Datacenter, "_may_register", lambda _, agent: agent.is_harmful):
+            self.fails(self.story.deploy(commits.BAD_CHECK), "web1 fails the health check", "rolled back")
+
+
+class WaysOut(Case):
+    def test_a_move_that_never_started_can_be_reverted(self) -> None:
+        self.story.break_snapshots()
+        self.fails(self.story.deploy(commits.MOVED_SERVER, prune=EVERYTHING), "can't save a snapshot")
+        self.story.heal()
+        self.succeeds(self.story.deploy(prune=EVERYTHING))
+
+    def test_a_broken_survivor_is_repaired_before_the_others_join_it(self) -> None:
+        self.story.fail("stopped", "server2")
+        self.story.fail("stopped", "server3")
+        self.fails(self.story.deploy(commits.BAD_AGENT), "dc1 has no leader")
+        self.story.fail("disk_lost", "server2")
+        self.story.fail("disk_lost", "server3")
+        self.succeeds(self.story.recover())
+        self.succeeds(self.story.deploy(), "Restart server1")
+
+    def test_servers_without_a_leader_restart_only_until_they_have_one(self) -> None:
+        self.story.fail("stopped", "server2")
+        self.story.fail("stopped", "server3")
+        self.fails(self.story.deploy(commits.BAD_AGENT), "dc1 has no leader")
+        self.succeeds(self.story.deploy(), "Start server2", "Restart server3")
+
+
+class Promises(Case):
+    def test_a_deleted_entry_that_a_restore_by_hand_brings_back_is_left_over(self) -> None:
+        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune=EVERYTHING))
+        self.story.save_backup()
+        self.succeeds(self.story.deploy(prune=EVERYTHING))
+        self.story.restore_backup()
+        self.fails(self.story.deploy(), "service-defaults/db is left over")
+        self.succeeds(self.story.deploy(prune=EVERYTHING))
+
+    def test_an_entry_with_the_name_of_a_deleted_one_belongs_to_somebody_else(self) -> None:
+        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune=EVERYTHING))
+        self.succeeds(self.story.deploy(prune=EVERYTHING))
+        datacenter = self.story.world.datacenters["dc1"]
+        datacenter.log.store.entries["service-defaults/db"] = {"Kind": "service-defaults", "Name": "db"}
+        datacenter.log.store.entry_indexes["service-defaults/db"] = datacenter.write()
+        self.succeeds(self.story.deploy(is_check=True), "matches")
+
+    def test_a_repair_creates_no_management_token_that_later_runs_overlook(self) -> None:
+        self.story.fail("stopped", "server1")
+        self.story.fail("stopped", "server2")
+        self.story.fail("stopped", "server3")
+        self.fails(self.story.deploy(generation=2, fault_at_step=(3, "off", "web1")))
+        self.story.heal()
+        self.succeeds(self.story.deploy(generation=1))
+
+    def test_servers_that_are_left_over_know_the_newer_ones(self) -> None:
+        self.fails(self.story.deploy(commits.TWO_REPLACED_SERVERS), "server1 is left over")
+        self.assertEqual(self.story.find_machine("server1").state, self.story.find_machine("server5").state)

@@ -1,0 +1,176 @@
+"""How the engine finds, locks and reaches machines, and gets Consul for them."""
+
+import functools
+import http.server
+import json
+import os
+import shlex
+import subprocess
+import sys
+import threading
+import zipfile
+from dataclasses import replace
+from unittest import mock
+
+from consulgen_deploy.consul.api import Response, call
+from consulgen_deploy.consul.direct import DirectTransport
+from consulgen_deploy.hosts import binaries, machines, relay, relay_client
+from consulgen_deploy.options import Options
+from test_units import NAMES, Case
+
+
+class MatchingHosts(Case):
+    def match(self, *names):
+        return machines.match_machines(self.contract, [*NAMES[:-1], *names])["dc1/web2"]
+
+    def test_by_name_domain_or_address(self):
+        self.assertEqual(self.match("web2.example.org", "web2", "web22"), "web2")
+        self.assertEqual(self.match("web2.example.org", "web22"), "web2.example.org")
+        self.assertEqual(self.match("10.0.1.2"), "10.0.1.2")
+
+    def test_two_candidates_are_an_error(self):
+        with self.refuses("web2 can be web2.a.org, web2.b.org"):
+            self.match("web2.a.org", "web2.b.org")
+
+    def test_another_name_is_the_only_one_that_counts(self):
+        self.contract.hosts["dc1/web2"].ansible_name = "shop"
+        self.assertEqual(self.match("web2", "shop"), "shop")
+        with self.refuses("inventory lacks shop"):
+            self.match("web2")
+
+    def test_two_machines_are_never_one_ansible_host(self):
+        self.contract.hosts["dc1/web2"].ansible_name = "web1"
+        with self.refuses("both are web1"):
+            self.match()
+
+
+class Locking(Case):
+    def lock(self, run, action, **holder):
+        with mock.patch.object(relay, "DIRECTORY", str(self.directory)):
+            return (relay.update_lock("prod", {"run": run, **holder}, action) or {}).get("run")
+
+    def test_one_holder_at_a_time(self):
+        self.assertEqual([self.lock("a", "take"), self.lock("b", "take"), self.lock("b", "release")], [None, "a", "a"])
+        self.assertEqual([self.lock("a", "release"), self.lock("b", "take")], [None, None])
+
+    def test_whoever_lost_the_lock_must_stop(self):
+        self.lock("a", "take")
+        self.assertEqual([self.lock("b", "take", replaces="a"), self.lock("a", "keep")], [None, "b"])
+
+    def test_it_expires(self):
+        with mock.patch.object(relay, "LOCK_SECONDS", -1):
+            self.lock("a", "take")
+        self.assertIsNone(self.lock("b", "take"))
+
+    def test_only_a_run_on_this_machine_is_known_to_have_ended(self):
+        holder = relay_client.create_lock_holder()
+        self.assertFalse(relay_client.has_ended(holder))
+        self.assertTrue(relay_client.has_ended({**holder, "pid": 2**22 + 1}))
+        self.assertFalse(relay_client.has_ended({**holder, "pid": 2**22 + 1, "processes": "elsewhere"}))
+
+
+class Downloading(Case):
+    def setUp(self):
+        super().setUp()
+        release, sums = self.directory / "mirror/1.21.4", []
+        release.mkdir(parents=True)
+        for architecture, number in (("amd64", 62), ("arm64", 183), ("386", 62)):
+            path = release / f"consul_1.21.4_linux_{architecture}.zip"
+            with zipfile.ZipFile(path, "w") as archive:
+                archive.writestr("consul", b"\x7fELF".ljust(18) + number.to_bytes(2, "little"))
+            sums.append(f"{binaries.hash_file(path)}  {path.name}\n")
+        (release / "consul_1.21.4_SHA256SUMS").write_text("".join(sums))
+        quiet = type("Handler", (http.server.SimpleHTTPRequestHandler,), {"log_message": lambda *_: None})
+        server = http.server.HTTPServer(("127.0.0.1", 0), functools.partial(quiet, directory=str(release.parent)))
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        self.mirror, self.host = f"http://127.0.0.1:{server.server_port}", self.contract.hosts["dc1/web1"]
+        self.settings = self.bundle.settings_of(self.host)
+
+    def find(self, host_type):
+        with mock.patch.dict(os.environ, XDG_CACHE_HOME=str(self.directory / "cache"), no_proxy="*"):
+            return binaries.find_binary(
+                self.host, self.settings, host_type, Options(mirror=self.mirror), self.directory
+            ).read_bytes()
+
+    def test_each_architecture_gets_its_build(self):
+        self.assertEqual([self.find("x86_64")[18], self.find("aarch64")[18]], [62, 183])
+        with self.refuses("is for another architecture"):
+            self.find("i686")
+        with self.refuses("no build for arm"):
+            self.find("armv7l")
+
+    def test_a_changed_file_is_rejected(self):
+        (self.directory / "mirror/1.21.4/consul_1.21.4_linux_amd64.zip").write_text("other")
+        with self.refuses("has the checksum"):
+            self.find("x86_64")
+        self.assertEqual(list((self.directory / "cache/consulgen").iterdir()), [])
+
+    def test_the_checksum_of_the_inventory_wins(self):
+        self.settings = replace(self.settings, checksums={"amd64": "0" * 64})
+        with self.refuses("expected 0000"):
+            self.find("x86_64")
+
+
+class LocalShell:
+    """Runs commands on this machine."""
+
+    name = "here"
+    python = shlex.quote(sys.executable)
+
+    def run(self, command, data=b""):
+        result = subprocess.run(["/bin/sh", "-c", command], input=data, capture_output=True, check=False)
+        return machines.CommandResult(result.returncode, result.stdout.decode(), result.stderr.decode())
+
+
+class Relaying(Case):
+    """The relay's source goes through a shell, as it does to a server."""
+
+    def connect(self, address="127.0.0.1", api="http://127.0.0.1:1"):
+        agent = {"unit": "none", "bundle": "none", "key_in_bundle": "", "data_dir": str(self.directory)}
+        agent.update(address=address, api=api)
+        return relay_client.Relay("here", machines.ShellMachine(LocalShell()), agent, {}, Options())
+
+    def test_it_finds_the_data_and_writes_the_peers(self):
+        self.assertFalse(self.connect().lock_and_inspect().has_data)
+        (self.directory / "raft").mkdir()
+        (self.directory / "raft/raft.db").touch()
+        (self.directory / "node-id").write_text("1234\n")
+        inspection = self.connect().lock_and_inspect()
+        self.assertEqual((inspection.has_data, inspection.node_id), (True, "1234"))
+        self.connect().write_peers("1234", "10.0.0.1:8300")
+        peers = json.loads((self.directory / "raft/peers.json").read_text())
+        self.assertEqual(peers, [{"id": "1234", "address": "10.0.0.1:8300", "non_voter": False}])
+
+    def test_a_machine_without_the_address_is_refused(self):
+        with self.refuses("doesn't have the address 192.0.2.1"):
+            self.connect("192.0.2.1").lock_and_inspect()
+
+    def test_it_and_the_direct_connection_give_the_same_answers(self):
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_PUT(self):
+                body = self.rfile.read(int(self.headers["Content-Length"])).decode()
+                self.send_response(200)
+                self.end_headers()
+                self.wfile.write(json.dumps([{"Token": self.headers["X-Consul-Token"], "Body": body, "X": 1}]).encode())
+
+            def log_message(self, *_):
+                pass
+
+        server = http.server.HTTPServer(("127.0.0.1", 0), Handler)
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        url, upload = f"http://127.0.0.1:{server.server_port}", self.directory / "upload"
+        upload.write_text("data")
+        requests = [call("PUT", "kv/a", body=1, token="t", fields=("Token", "Body"))]
+        requests.append(call("PUT", "snapshot", upload=str(upload), token="", fields=("Body",)))
+        expected = [Response(200, [{"Token": "t", "Body": "1"}]), Response(200, [{"Body": "data"}])]
+        self.assertEqual(self.connect(api=url).send(requests), expected)
+        self.assertEqual(DirectTransport(url, "", "dc1").send(requests), expected)
+        self.assertEqual(self.connect().send(requests)[1].status, 0)
+
+    def test_no_token_goes_over_plain_http_to_another_machine(self):
+        with self.refuses("without encryption"):
+            DirectTransport("http://192.0.2.1:8500", "", "dc1")
