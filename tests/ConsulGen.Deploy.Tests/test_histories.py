@@ -52,7 +52,19 @@ class WaysOut(Case):
         self.story.fail("disk_lost", "server2")
         self.story.fail("disk_lost", "server3")
         self.succeeds(self.story.recover())
+        self.fails(self.story.deploy(), "server2 is not a member", "deploy again")
         self.succeeds(self.story.deploy(), "Restart server1")
+
+    def test_a_survivor_that_works_restarts_only_after_the_others_have_joined(self) -> None:
+        self.story.fail("stopped", "server1")
+        self.story.fail("blocks_raft", "server2")
+        self.story.fail("blocks_raft", "server3")
+        self.fails(self.story.deploy(generation=1), "dc1 has no leader")
+        self.story.fail("disk_lost", "server2")
+        self.story.fail("disk_lost", "server3")
+        self.story.heal()
+        self.succeeds(self.story.recover(generation=1))
+        self.succeeds(self.story.deploy(commits.RESTART, generation=1))
 
     def test_servers_without_a_leader_restart_only_until_they_have_one(self) -> None:
         self.story.fail("stopped", "server2")

@@ -147,13 +147,16 @@ class HealthGate:
 
     def _ping_servers(self, client: Host) -> str:
         """Returns the error. A client that only gossips stays alive, and the catalog keeps its last good checks."""
-        files = pack_settings(self._run.bundle, client)
+        run, attempt = self._run, self._run.state.find_attempt(client)
+        services = {name for name in client.checks if attempt and f"service:{name}" in attempt.healthy}
+        if services <= self._pinged:
+            return ""
         try:
-            if not self._pinged.issuperset(client.checks):
-                run_installer(self._run.machine_of(client), client.name, ["ping"], files)
+            report = run_installer(run.machine_of(client), client.name, ["ping"], pack_settings(run.bundle, client))
         except DeployError as error:
             return str(error)
-        self._pinged.update(client.checks)
+        if report.summary == "reaches the servers":
+            self._pinged |= services
         return ""
 
     def _count_seconds_to_run(self, host: Host, has_new_entries: bool = False) -> int:

@@ -115,9 +115,9 @@ def record_attempts(run: Deployment, datacenter: str, hosts: list[Host]) -> None
 
 
 def record_ungated_attempts(run: Deployment, hosts: list[Host]) -> list[Host]:
-    """Without a leader, there is no gate. Returns the servers with data, which stay unproven until the run ends."""
+    """Without a leader, there is no gate. Returns the servers with data and new files. They stay unproven."""
     servers = [host for host in hosts if host.is_server and is_started_by_us(run, host)]
-    servers = [host for host in servers if run.reports[host.key].has_data]
+    servers = [host for host in servers if run.reports[host.key].has_data and run.reports[host.key].changed_files]
     for host in servers:
         attempts = run.state[host.datacenter].attempts
         attempts.setdefault(identify(host), Attempt(was_member=False, healthy=[])).is_rolled_back = False

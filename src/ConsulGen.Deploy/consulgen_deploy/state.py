@@ -96,6 +96,7 @@ class DatacenterState:
     secrets: dict[str, SecretHistory] = field(default_factory=dict)  # of a primary datacenter, by reference
     owners: dict[str, str] = field(default_factory=dict)  # the key of the host that owns an ACL object, by KIND:NAME
     entries: dict[str, Any] = field(default_factory=dict)  # see consul/entries.py
+    deleted_entries: dict[str, Any] = field(default_factory=dict)  # their "tenancy" and "indexes"
     services: dict[str, Any] = field(default_factory=dict)  # external ones, by HOST/ID
     owned: list[str] = field(default_factory=list)  # our keys and prepared queries, as KIND:NAME
     autopilot: list[str] = field(default_factory=list)  # the keys that were written

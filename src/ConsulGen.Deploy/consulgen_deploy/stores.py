@@ -47,8 +47,8 @@ class DiskStore:
                 return str(error)
             return ""
 
-        outcomes = self._machines.in_parallel(write, [*self._relays, *self.old_servers.values()])
-        errors = [error for error in outcomes[: len(self._relays)] if error]
+        errors = [error for error in self._machines.in_parallel(write, self._relays) if error]
+        self._machines.in_parallel(write, list(self.old_servers.values()))  # One can share a machine with a new server.
         if errors and len(self._relays) - len(errors) < compute_quorum(self._server_count):
             raise Unreachable(f"{errors[0]}. Most servers must store the deployment state.")
 

@@ -124,10 +124,13 @@ run_remove() {
 run_ping() { # Only a server can list the datacenters, and it requires no token for that.
     local answer status=0
     answer=$(ask_agent 20 catalog datacenters) || status=$?
-    if [[ $status == 124 || $answer == *'response code: 500'* ]]; then
+    if [[ $status == 0 ]]; then
+        report_summary 'reaches the servers'
+    elif [[ $status == 124 || $answer == *'response code: 500'* ]]; then
         fail "its agent gets no answer from the servers${answer:+: $answer}"
+    else
+        report_summary "can't ask its agent"
     fi
-    report_summary 'is not cut off from the servers'
 }
 
 # --- What all subcommands share ---

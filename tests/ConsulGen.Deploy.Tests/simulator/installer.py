@@ -31,7 +31,7 @@ class SimulatedMachine(Machine):
         elif arguments[0] == "ping":
             if self.blocks_raft:
                 return CommandResult(1, "", f"{conf['node'][0]}: its agent gets no answer from the servers")
-            lines = ["summary done"]
+            lines = ["summary reaches the servers"]
         elif arguments[0] in ("admit", "remove"):
             lines = self._change_old_host(arguments, conf, unit)
         else:

@@ -60,7 +60,7 @@ class Store:
     tokens: dict[str, dict[str, Any]] = field(default_factory=dict)  # by accessor ID
     objects: dict[str, dict[str, Any]] = field(default_factory=dict)  # policies, roles and the like, by KIND/ID
     entries: dict[str, dict[str, Any]] = field(default_factory=dict)
-    entry_indexes: dict[str, int] = field(default_factory=dict)
+    entry_indexes: dict[str, int] = field(default_factory=dict)  # their CreateIndex
     queries: dict[str, dict[str, Any]] = field(default_factory=dict)  # by ID
     nodes: dict[str, dict[str, Any]] = field(default_factory=dict)  # ID, services and checks, by name in lower case
     autopilot: dict[str, Any] = field(default_factory=dict)

@@ -94,13 +94,14 @@ class StoreCall(Call):
         entries = store.entries
         if self.method == "PUT":
             name = f"{self.body['Kind']}/{self.body.get('Name') or self.body['Kind']}"
+            if name not in entries:
+                store.entry_indexes[name] = self.datacenter.write()
             entries[name] = self.body
-            store.entry_indexes[name] = self.datacenter.write()
         elif self.method == "DELETE":
             entries.pop(name, None)
         elif name not in entries:
             return NOT_FOUND
-        return (200, {**entries[name], "ModifyIndex": store.entry_indexes[name]}) if self.method == "GET" else OK
+        return (200, {**entries[name], "CreateIndex": store.entry_indexes[name]}) if self.method == "GET" else OK
 
     def answer_acl(self, kind: str, name: str = "") -> Answer:
         own = self.open_store()

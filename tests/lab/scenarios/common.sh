@@ -59,8 +59,8 @@ check_writes() { # HOST
     echo "$(wc -l <"$HOME/written") acknowledged writes, none lost"
 }
 
-eventually() { # COMMAND...: within 90 seconds
-    local deadline=$((SECONDS + 90))
+eventually() { # COMMAND...: within WITHIN seconds, by default 90
+    local deadline=$((SECONDS + ${WITHIN:-90}))
     until "$@" &>"$HOME/eventually"; do
         ((SECONDS < deadline)) || { cat "$HOME/eventually" && return 1; }
         sleep 1

@@ -53,7 +53,7 @@ rotate --drop-previous dc1.workers.agent
 fails 'workers has 1 machine with old secrets' launch apply --yes
 [[ $(count_tokens) == 2 ]]
 on "w$((last - 1))" 'systemctl restart consul-boot'
-eventually launch status
+WITHIN=150 eventually launch status # Reloaded node metadata waits for the next full sync.
 apply
 [[ $(count_tokens) == 1 ]]
 boot_one

@@ -110,7 +110,7 @@ class ChangeBatch(Step):
     def run(self, run: Deployment) -> None:
         canaries = find_missing_canaries(run, self.hosts) if len(self.hosts) > 1 else []
         others = [host for host in self.hosts if host not in canaries]
-        for hosts in filter(None, [*([host] for host in canaries), others]):
+        for hosts in filter(None, [canaries, others]):
             # Without the option, install.sh restarts no server, even if one turns out to need it.
             change_hosts(run, {host: create_options(run, host, may_restart=False) for host in hosts})
 

@@ -108,7 +108,7 @@ class StartAgents(Step):
         for host in self.hosts:
             # Where ACLs have worked, it would become a second management token that no later run recognizes.
             record = run.state.find_record(host)
-            may_lack_token = not stays_up(run, host) and not (record and record.agent_token)
+            may_lack_token = not stays_up(run, host) and not (record and record.node_id and record.agent_token)
             with_token = needs_initial_token(run, host) and (self.is_new_datacenter or may_lack_token)
             may_restart = is_leaderless(run, host.datacenter) or not stays_up(run, host)
             options[host] = create_options(run, host, may_restart, with_token)

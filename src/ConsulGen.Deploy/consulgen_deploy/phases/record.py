@@ -88,8 +88,7 @@ def record_objects(run: Deployment, datacenter: str) -> None:
     state = run.state[datacenter]
     state.cluster_id = run.secrets_of(datacenter).cluster_id
     for name, entry in run.bundle.read_entries(datacenter).items():
-        if name not in state.entries or "deleted_at" in state.entries[name]:
-            state.entries[name] = {"written": "", "stored": "", "tenancy": find_tenancy(entry)}
+        state.entries.setdefault(name, {"written": "", "stored": "", "tenancy": find_tenancy(entry)})
     for path in run.bundle.read_external_services(datacenter):
         if f"{datacenter}/{path.partition('/')[0]}" in run.reports:
             state.services.setdefault(path, {"written": "", "stored": ""})

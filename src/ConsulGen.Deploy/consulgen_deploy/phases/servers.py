@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 
 from ..consul.api import call
 from ..consul.members import is_alive
-from ..consul.raft import find_peer, read_peers, write_probe
+from ..consul.raft import find_peer, is_peer, read_peers, write_probe
 from ..contract import Host
 from ..deployment import Deployment
 from ..errors import ApiError, DeployError, TimedOut
@@ -26,7 +26,7 @@ from ..hosts.installer import Action
 from ..leftovers import list_replaced, may_remove
 from ..needs import find_action, is_new, is_started_by_us, is_unproven, needs_change, needs_initial_token, stays_up
 from ..options import NO_SNAPSHOT
-from ..quorum import await_quorum_without, list_expected_voters
+from ..quorum import await_quorum_without
 from ..rollout import change_hosts, create_options, run_on_host
 from ..state import HostRecord
 from .catalog import decide_repairs
@@ -39,7 +39,7 @@ from .survey import SurveyAgain
 class Rank(enum.IntEnum):
     """The order of servers. Those that are down or new raise the failure tolerance, so they come first."""
 
-    BROKEN_AND_ALONE = enum.auto()  # After a recovery, no other server may be able to join it.
+    BROKEN_AND_ALONE = enum.auto()  # Only its restart lets others join.
     DOWN = enum.auto()
     NEW = enum.auto()
     FAILED_BEFORE = enum.auto()
@@ -110,8 +110,10 @@ def is_leader(run: Deployment, server: Host | HostRecord) -> bool:
 
 
 def is_broken_and_alone(run: Deployment, server: Host) -> bool:
-    """Whether it is the only server with data, and still has a change that has never passed its gate."""
-    return is_unproven(run, server) and list_expected_voters(run, server.datacenter) == [server]
+    """Whether it is the only server, has a change that never passed a gate, and another one has failed to join it."""
+    is_alone = all(is_peer(server, peer) for peer in run.statuses[server.datacenter].peers)
+    others = [host for host in run.contract.servers_in(server.datacenter) if host is not server]
+    return is_alone and is_unproven(run, server) and any(is_unproven(run, host) for host in others)
 
 
 def find_rank(run: Deployment, host: Host, replaced: list[HostRecord]) -> Rank:
