@@ -98,6 +98,12 @@ class Promises(Case):
         self.story.heal()
         self.succeeds(self.story.deploy(generation=1))
 
+    def test_a_run_for_changed_hosts_closes_firewalls_that_admit_a_removed_host(self) -> None:
+        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
+        self.fails(self.story.deploy(commits.RESTART), "web3 is left over")
+        self.succeeds(self.story.deploy(commits.RESTART, changed=True, prune=EVERYTHING))
+        self.assertFalse(self.story.find_machine("web1").admits("10.0.1.3"))
+
     def test_servers_that_are_left_over_know_the_newer_ones(self) -> None:
         self.fails(self.story.deploy(commits.TWO_REPLACED_SERVERS), "server1 is left over")
         self.assertEqual(self.story.find_machine("server1").state, self.story.find_machine("server5").state)

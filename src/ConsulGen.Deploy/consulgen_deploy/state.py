@@ -35,6 +35,7 @@ class HostRecord:
     initial_token: str = ""  # the accessor ID of the management token with which the running server was started
     must_restart: bool = False  # It has run since before a restore.
     fenced: list[str] = field(default_factory=list)  # the addresses of lost servers that it can't talk to
+    admits_others: bool = False  # Its firewall may let addresses through that its files don't have.
     # What it had when it last passed its health gate:
     hash: str = ""  # of its files and secrets
     unit: str = ""

@@ -32,7 +32,7 @@ class SkipUnchangedHosts(Step):
             if (host.datacenter, host.node) in old_nodes:
                 return False
             record = run.state.find_record(host)
-            if host.key in run.relays or record is None or run.state.find_attempt(host):
+            if host.key in run.relays or record is None or record.admits_others or run.state.find_attempt(host):
                 return False
             return record.hash == compute_hash(run, host) and record.fenced == list_fenced(run, host)
 
