@@ -7,7 +7,7 @@ public enum Timing
     After,
 }
 
-/// <summary>Finds what the playbook can't do. Each task is in words, not a command.</summary>
+/// <summary>Finds what the deployment can't do. Each task is in words, not a command.</summary>
 internal static class ManualTasks
 {
     /// <param name="canBuild">False if one of the inventories has errors.</param>
@@ -50,7 +50,7 @@ internal static class ManualTasks
         group agent by change.New.RequiredSecrets.ClusterOf(agent.Agent).PathOf(SecretFiles.GossipKey) into cluster
         select $"If the new source has another gossip key, add `--rotate {cluster.Key}` to `consulgen secrets` once.";
 
-    /// <summary>With <c>install: external</c>, the playbook restarts agents, but doesn't replace the binary.</summary>
+    /// <summary>With <c>install: external</c>, the deployment restarts agents, but keeps their binary.</summary>
     private static IEnumerable<string> ForExternalBinaries(TopologyChange change) =>
         from agent in change.Agents
         where agent is { Old: { } old, New: { IsDeployed: true, Install.Method: ConsulInstall.External } next }
@@ -102,7 +102,7 @@ internal static class ManualTasks
             }
         );
 
-    /// <summary>With <c>service_manager: none</c>, the playbook only installs and removes files.</summary>
+    /// <summary>With <c>service_manager: none</c>, the deployment only installs and removes files.</summary>
     private static IEnumerable<(Timing, string)> ForAgentsWithoutService(TopologyChange change) =>
         from agent in change.Agents
         where agent is { Update: > HostUpdate.Files, Agent: { IsManaged: true, Install.HasService: false } }
@@ -137,7 +137,7 @@ internal static class ManualTasks
             datacenter?.Servers.Any(s => s.Mesh.FederatesThroughGateways) is true;
     }
 
-    /// <summary>The playbook restarts no app but Envoy. A restart also does what a reload would.</summary>
+    /// <summary>The deployment restarts no app but Envoy. A restart also does what a reload would.</summary>
     private static IEnumerable<string> ForApps(TopologyChange change) =>
         from agent in change.Agents
         where agent is { Old: not null, New: { IsDeployed: true, Apps.IsEmpty: false } }

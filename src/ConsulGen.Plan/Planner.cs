@@ -108,7 +108,7 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
 
     public ImmutableArray<Change> Changes { get; init; } = [];
 
-    /// <summary>What the playbook does, in order. Empty for a blocked plan.</summary>
+    /// <summary>What the deployment does, in order. Empty for a blocked plan.</summary>
     public ImmutableArray<Stage> Stages { get; init; } = [];
 
     /// <summary>What a person must do before the deployment, in sentences.</summary>
@@ -138,7 +138,7 @@ public enum Verdict
 {
     NoChange,
 
-    /// <summary>The playbook applies it.</summary>
+    /// <summary>The deployment applies it.</summary>
     Safe,
 
     /// <summary>A person must also do something.</summary>

@@ -85,7 +85,7 @@ test('a mistake is reported while you type', async () => {
   await finding.waitFor({ state: 'detached' });
 });
 
-for (const name of ['ha-lb', 'production', 'apps'])
+for (const name of ['ha-lb', 'production', 'apps', 'mesh'])
   test(`the ZIP of ${name} has the files that the command line writes`, async (t) => {
     await choose(name);
     await page.click('#files-tab');
@@ -130,6 +130,20 @@ function unzip(archive) {
   }
   return files;
 }
+
+for (const [example, name, path] of [
+  ['staging', 'staging', 'staging/cluster/dc1/kv.json'],
+  ['pools', 'prod', 'prod/pools/dc1/workers/cloud-init.yml'],
+])
+  test(`the example ${example} has no findings, and builds ${path}`, async () => {
+    await page.selectOption('#example', example);
+    await page.click('#files-tab');
+    const button = page.locator(`#download[data-name="${name}"]`);
+    const [download] = await Promise.all([page.waitForEvent('download'), button.click()]);
+    assert.ok(unzip(readFileSync(await download.path())).has(path));
+    await page.click('#findings-tab');
+    await page.locator('#summary').getByText('No problems found.').waitFor();
+  });
 
 test('a finding explains why it matters', async () => {
   await choose('prod');
@@ -248,6 +262,10 @@ test('the editor completes and explains keys', async () => {
   await page.locator('#editor .cm-line').filter({ hasText: 'log_level: ' }).waitFor();
   await page.locator('#editor').getByText('data_dir').hover();
   await page.locator('.hover').getByText('restart').first().waitFor();
+  await placeCursorAfter('name: prod');
+  await page.keyboard.type('\nprepared_q');
+  await page.locator('.cm-completionLabel').getByText('prepared_queries').waitFor();
+  await page.keyboard.press('Escape');
 });
 
 test('a phone needs no sideways scrolling', async () => {

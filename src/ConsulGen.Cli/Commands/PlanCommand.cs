@@ -25,7 +25,7 @@ internal sealed class PlanOptions : CommandOptions
 
     [Option(
         "detailed-exitcode",
-        HelpText = "0 no change, 3 the playbook applies it, 4 you must also do something by hand, 1 blocked."
+        HelpText = "0 no change, 3 a deployment applies it, 4 you must also do something by hand, 1 blocked."
     )]
     public bool DetailedExitCode { get; set; }
 

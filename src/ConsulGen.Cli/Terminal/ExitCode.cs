@@ -14,7 +14,7 @@ internal static class ExitCode
     /// <summary>Wrong usage, an unreadable input, or an output that can't be written.</summary>
     public const int Usage = 2;
 
-    /// <summary>With <c>plan --detailed-exitcode</c>: the playbook applies the change.</summary>
+    /// <summary>With <c>plan --detailed-exitcode</c>: a deployment applies the change.</summary>
     public const int SafeChange = 3;
 
     /// <summary>With <c>plan --detailed-exitcode</c>: you must also do something by hand.</summary>

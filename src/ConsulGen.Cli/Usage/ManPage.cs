@@ -12,7 +12,7 @@ internal static class ManPage
                 + "the cluster."
         ),
         (ExitCode.Usage, "Wrong usage, an unreadable input, or an output that can't be written."),
-        (ExitCode.SafeChange, "With plan --detailed-exitcode: the playbook applies the change."),
+        (ExitCode.SafeChange, "With plan --detailed-exitcode: a deployment applies the change."),
         (ExitCode.ManualTasks, "With plan --detailed-exitcode: you must also do something by hand."),
         (ExitCode.Defect, "A bug in ConsulGen."),
     ];

@@ -36,6 +36,5 @@ public sealed record Fix(SourceSpan Span, string Text)
             : null;
 
     /// <summary>Whether the word means the same in brackets and quotes.</summary>
-    private static bool IsSimple(string word) =>
-        word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '/' or '-' or '+');
+    private static bool IsSimple(string word) => PlainWord.IsMadeOf(word, "._/-+");
 }

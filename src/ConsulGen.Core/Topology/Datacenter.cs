@@ -23,6 +23,9 @@ public sealed record Datacenter(
     /// <summary>The agent that stands for its pool of servers. Null if its servers are single hosts.</summary>
     public Agent? ServerPool => Servers.FirstOrDefault(s => s.Pool is not null);
 
+    /// <summary>The number of machines that run a server. A pool counts with its size.</summary>
+    public int ServerCount => Servers.Sum(s => s.Size);
+
     /// <summary>Servers, clients, and then load balancers.</summary>
     public IEnumerable<Host> Hosts => Agents.Concat<Host>(LoadBalancers);
 

@@ -112,9 +112,10 @@ public sealed class Topology
     public IEnumerable<Host> DeployedHosts => Hosts.Where(h => h.IsDeployed);
 
     /// <summary>Such as "3 hosts", "1 pool" or "3 hosts and 2 pools".</summary>
-    public static string DescribeCount(IEnumerable<Host> hosts)
+    /// <param name="noun">For one host that isn't a pool.</param>
+    public static string DescribeCount(IEnumerable<Host> hosts, string noun = "host")
     {
-        var counts = hosts.CountBy(h => h.Pool is null ? "host" : "pool").DefaultIfEmpty(new("host", 0));
+        var counts = hosts.CountBy(h => h.Pool is null ? noun : "pool").DefaultIfEmpty(new(noun, 0));
         return string.Join(" and ", counts.Select(count => Quantity.Format(count.Value, count.Key)));
     }
 

@@ -144,7 +144,7 @@ public sealed class CollectedHost
                 span,
                 running is null
                     ? "This agent is stopped, and import can't read its unit."
-                    : "This agent has no unit or supervisor program, so the playbook can't stop it.",
+                    : "This agent has no unit or supervisor program, so a deployment can't stop it.",
                 running is null
                     ? "Start it, and collect its host again."
                     : "Stop it, and deploy its host with --limit. Change one server at a time."

@@ -28,7 +28,7 @@ public static class DatacenterName
     /// Whether Consul accepts the name. It converts names to lower case, and an empty one means the agent's own
     /// datacenter (tried with 1.1.0 to 1.10.11).
     /// </summary>
-    public static bool IsValid(string text) => text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+    public static bool IsValid(string text) => text.Length == 0 || PlainWord.IsMadeOf(text, "-_");
 }
 
 /// <summary>Ids of nodes and secrets of tokens are UUIDs.</summary>

@@ -30,7 +30,7 @@ internal static class ConfigEntryIssues
         )
         {
             AffectsCluster = t =>
-                HasEntry(t, "proxy-defaults", e => e.In("config").Text("protocol") is not ("" or "tcp"))
+                DefaultsToHttp(t)
                 && (HasEntry(t, "service-router", _ => true) || HasEntry(t, "service-splitter", _ => true)),
             Workaround = "Set the protocol in `service-defaults` instead.",
         },

@@ -30,7 +30,10 @@ public static class IssueConditions
     public static bool UsesHttp(Topology topology, EntryFields service) =>
         HasEntry(topology, "service-defaults", e => e.Text("name") == service.Text("name"))
             ? SetsHttp(topology, service)
-            : HasEntry(topology, "proxy-defaults", e => e.In("config").Text("protocol") is not ("" or "tcp"));
+            : DefaultsToHttp(topology);
+
+    public static bool DefaultsToHttp(Topology topology) =>
+        HasEntry(topology, "proxy-defaults", e => e.In("config").Text("protocol") is not ("" or "tcp"));
 
     public static bool SetsHttp(Topology topology, EntryFields service) =>
         HasEntry(topology, "service-defaults", e =>

@@ -2,12 +2,13 @@ namespace ConsulGen.Lint;
 
 internal static class HostList
 {
-    /// <summary>"web1", "web1 and web2", or "web1 and 19 other hosts".</summary>
+    /// <summary>"web1", "web1 and web2", or "web1 and 19 other hosts". A pool isn't a host.</summary>
     public static string Summarize(IReadOnlyList<Host> hosts) =>
         hosts.Count switch
         {
             1 => hosts[0].Name,
             2 => $"{hosts[0].Name} and {hosts[1].Name}",
+            var count when hosts.Any(h => h.Pool is not null) => $"{hosts[0].Name} and {count - 1} others",
             var count => $"{hosts[0].Name} and {count - 1} other hosts",
         };
 }

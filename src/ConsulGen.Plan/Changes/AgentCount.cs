@@ -2,24 +2,22 @@ namespace ConsulGen.Plan;
 
 internal static class AgentCount
 {
-    /// <summary>The name of a single agent or the number of several, such as "node1" or "40 clients".</summary>
-    public static string Describe(IReadOnlyList<AgentChange> agents, string plural) =>
-        agents.Count == 1 ? agents[0].Name : string.Create(CultureInfo.InvariantCulture, $"{agents.Count} {plural}");
+    /// <summary>Such as "node1", "pool `workers`", "40 clients" or "3 agents and 1 pool".</summary>
+    public static string Describe(IReadOnlyList<AgentChange> agents, string noun) =>
+        agents is [var only]
+            ? only.Agent.Pool is null ? only.Name : $"pool `{only.Name}`"
+            : Topology.DescribeCount(agents.Select(a => a.Agent), noun);
 
     /// <summary>Like <see cref="Servers"/>, but counts only voters.</summary>
     public static string Voters(int count, DatacenterChange datacenter)
     {
         var quorum = Core.Voters.QuorumOf(datacenter.Old);
-        return Part(count, quorum.Voters, quorum.VoterNoun(datacenter.Old?.Servers.Length ?? 0), datacenter);
+        return Part(count, quorum.Voters, quorum.VoterNoun(datacenter.Old?.ServerCount ?? 0), datacenter);
     }
 
     /// <summary>For the start of a message: "2 of the 3 servers in dc1".</summary>
     public static string Servers(int count, DatacenterChange datacenter) =>
-        Part(count, datacenter.Old?.Servers.Sum(s => s.Size) ?? 0, "server", datacenter);
-
-    /// <summary>The state that a new server must reach before the next step: "a voter".</summary>
-    public static string DescribeTargetState(IEnumerable<AgentChange> servers) =>
-        Core.Voters.WordFor([.. servers.Select(s => s.Agent)]);
+        Part(count, datacenter.Old?.ServerCount ?? 0, "server", datacenter);
 
     /// <summary>For the start of a message: "Both servers", or "2 of the 3 servers".</summary>
     public static string Share(int count, int all, string noun) =>

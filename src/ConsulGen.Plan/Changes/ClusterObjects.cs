@@ -39,7 +39,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     /// <summary>At least one of the two exists.</summary>
     public ImmutableArray<(ClusterObject? Old, ClusterObject? New)> Changes { get; } = Compare(change);
 
-    /// <summary>Whether the playbook creates or updates objects of this type.</summary>
+    /// <summary>Whether the deployment creates or updates objects of this type.</summary>
     public bool Writes(string type) => Changes.Any(c => c.New?.Type == type);
 
     private static ImmutableArray<(ClusterObject?, ClusterObject?)> Compare(TopologyChange change)

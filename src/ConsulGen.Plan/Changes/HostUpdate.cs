@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace ConsulGen.Plan;
 
-/// <summary>What the playbook does to a host, from least to most.</summary>
+/// <summary>What the deployment does to a host, from least to most.</summary>
 public enum HostUpdate
 {
     None,

@@ -111,7 +111,7 @@ public static class KeyEffects
         {
             "managed" when after.IsManaged => new(
                 ChangeClass.Restart,
-                "the playbook replaces the host's files. Preview it with `--check --diff`"
+                "the deployment replaces the host's files. Preview it with `apply --check --diff`"
             ),
             "managed" => new(ChangeClass.NoEffect, "ConsulGen stops managing the host, and deletes nothing there"),
             "backup.after" when next is not null => new(ChangeClass.NoEffect, "a new command, which runs as root"),

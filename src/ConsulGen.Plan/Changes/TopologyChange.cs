@@ -58,6 +58,9 @@ public sealed record DatacenterChange(string Name, Datacenter? Old, Datacenter? 
 {
     public bool IsLive => Old is { Servers.IsEmpty: false };
 
+    /// <summary>Whether it runs, and still has servers after the change.</summary>
+    public bool StaysLive => IsLive && New is { Servers.IsEmpty: false };
+
     /// <summary>The number of servers that can fail before the change.</summary>
     public int Tolerance => OldQuorum.Tolerance;
 
@@ -109,7 +112,7 @@ public sealed record DatacenterChange(string Name, Datacenter? Old, Datacenter? 
     private List<AgentChange> Servers => field ??= [.. Agents.Where(a => (OldServer(a) ?? NewServer(a)) is not null)];
 
     private static string NounOf(Datacenter? datacenter) =>
-        Voters.QuorumOf(datacenter).VoterNoun(datacenter?.Servers.Sum(s => s.Size) ?? 0);
+        Voters.QuorumOf(datacenter).VoterNoun(datacenter?.ServerCount ?? 0);
 }
 
 /// <summary>The change of one agent. At least one of the two exists.</summary>
@@ -180,7 +183,7 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
 /// <param name="New">Null if it is removed.</param>
 public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass Class)
 {
-    /// <summary>Whether no file on the host has the key, so that the playbook changes nothing there.</summary>
+    /// <summary>Whether no file on the host has the key, so that the deployment changes nothing there.</summary>
     public bool IsInNoFile =>
         Class == ChangeClass.NoEffect
         && Path.Split('.')

@@ -151,7 +151,7 @@ public sealed record SmallestFailures(
         )
         {
             AreZonesAlike = sizes.Count > zones.Count() && sizes.Take(zones.Count()).Sum() >= enough,
-            Noun = quorum.VoterNoun(datacenter.Servers.Length),
+            Noun = quorum.VoterNoun(datacenter.ServerCount),
         };
     }
 

@@ -1,8 +1,8 @@
 namespace ConsulGen.Plan;
 
 /// <summary>
-/// The order in which the playbook applies a change, as in the engine's list of phases. Each change of a server runs on
-/// a <see cref="RaftCluster"/>. Pools and unmanaged hosts count for the quorum, but are in no stage.
+/// The order in which the deployment applies a change, as in the engine's list of phases. Each change of a server runs
+/// on a <see cref="RaftCluster"/>. Pools and unmanaged hosts count for the quorum, but are in no stage.
 /// </summary>
 internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
 {

@@ -1,6 +1,6 @@
 namespace ConsulGen.Plan;
 
-/// <summary>One thing that the playbook does.</summary>
+/// <summary>One thing that the deployment does.</summary>
 /// <param name="Hosts">Empty for an action in the cluster.</param>
 public sealed record Stage(StageAction Action, ImmutableArray<Host> Hosts)
 {

@@ -15,7 +15,7 @@ public abstract class RiskRule(string name, Severity severity, string title)
     /// <summary>False if the deployment would fail after one of its errors anyway.</summary>
     public virtual bool CanBeAccepted => true;
 
-    /// <summary>When a person must follow its help, because the playbook can't. Null if it is only advice.</summary>
+    /// <summary>When a person must follow its help, because the deployment can't. Null if it is only advice.</summary>
     public virtual Timing? ManualTask => null;
 
     /// <summary>True if its warning is about something that users lose.</summary>
@@ -24,7 +24,7 @@ public abstract class RiskRule(string name, Severity severity, string title)
     /// <summary>Checks the difference between the inventories.</summary>
     public virtual void Check(TopologyChange change, Report report) { }
 
-    /// <summary>Checks the playbook's order. Runs only if nothing else blocks the plan.</summary>
+    /// <summary>Checks the deployment's order. Runs only if nothing else blocks the plan.</summary>
     public virtual void Check(TopologyChange change, ImmutableArray<Stage> stages, Report report) { }
 
     /// <summary>Reports a risk. See <see cref="Risk"/>.</summary>

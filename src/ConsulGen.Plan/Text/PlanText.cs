@@ -33,7 +33,7 @@ public static class PlanText
     public static string Sentence(ChangePlan plan)
     {
         var judgment = Judgment(plan);
-        var task = plan.Change.Old.Datacenters.IsEmpty ? "starts a new cluster" : "applies this change";
+        var task = plan.Change.Old.Datacenters.IsEmpty ? "starts a new cluster" : "deploys this change";
         return plan.Verdict switch
         {
             _ when plan.IsDeletion => "The inventory was deleted, but its cluster keeps running.",
@@ -41,8 +41,8 @@ public static class PlanText
             Verdict.Blocked when !plan.Errors.IsEmpty =>
                 $"Blocked: the new inventory has {Quantity.Format(plan.Errors.Length, "error")}.",
             Verdict.Blocked => "Blocked: this change would break the running cluster.",
-            Verdict.ManualTasks => $"{judgment} The playbook {task}, and you must also do something by hand.",
-            _ => $"{judgment} The playbook {task}.",
+            Verdict.ManualTasks => $"{judgment} `consulgen apply` {task}, and you must also do something by hand.",
+            _ => $"{judgment} `consulgen apply` {task}.",
         };
     }
 
@@ -133,7 +133,7 @@ public static class PlanText
         var datacenters = hosts.GroupBy(h => h.Datacenter).ToList();
         if (datacenters.Count > MaxDatacenters)
         {
-            var roles = hosts.CountBy(HostChange.RoleOf).Select(r => Quantity.Format(r.Value, r.Key));
+            var roles = hosts.GroupBy(HostChange.RoleOf).Select(role => Topology.DescribeCount(role, role.Key));
             return $"{string.Join(" and ", roles)} in {HostNames.Short(datacenters.Select(d => d.Key))}";
         }
 
@@ -199,7 +199,7 @@ public static class PlanText
     {
         var (old, next) = (datacenter.Old ?? datacenter.New!, datacenter.New ?? datacenter.Old!);
         var (before, after) = (Voters.QuorumOf(old), Voters.QuorumOf(next));
-        var (oldServers, newServers) = (old.Servers.Sum(s => s.Size), next.Servers.Sum(s => s.Size));
+        var (oldServers, newServers) = (old.ServerCount, next.ServerCount);
         var allVote = before.Voters == oldServers && after.Voters == newServers;
         string?[] parts =
         [

@@ -82,7 +82,7 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
     private const string DeployWithAllow = "ACLs are enabled, but deny nothing yet.";
 
     private const string DeployTokens =
-        "The playbook creates the tokens, and the agents use them. ACLs still deny nothing.";
+        "The deployment creates the tokens, and the agents use them. ACLs still deny nothing.";
 
     private const string DeployWithDeny = "Requests without a token are denied. To roll back, deploy the phase before.";
 

@@ -44,7 +44,7 @@ export class Files {
       element(
         'div',
         { className: 'bar' },
-        element('span', { className: 'soft' }, `${bundle.files.length} files. Commit them, and deploy with Ansible.`),
+        element('span', { className: 'soft' }, `${bundle.files.length} files. You commit and review them.`),
         button,
       ),
       bundle.templates.length

@@ -1,7 +1,9 @@
 import apps from '../../../inventories/apps.yml';
 import haLb from '../../../inventories/ha-lb.yml';
+import mesh from '../../../inventories/mesh.yml';
 import multiDc from '../../../inventories/multi-dc.yml';
 import oneHost from '../../../inventories/one-host.yml';
+import pools from '../../../inventories/pools/prod.yml';
 import production from '../../../inventories/production.yml';
 import supervisor from '../../../inventories/supervisor.yml';
 import { byId, element } from './dom.js';
@@ -12,6 +14,7 @@ import { findingItem } from './findings.js';
 import * as links from './links.js';
 import { showPlan } from './plan.js';
 import prod from './prod.yml';
+import staging from './staging.yml';
 import { setUpTabs } from './tabs.js';
 
 // The documentation shows this page below its own title.
@@ -21,6 +24,9 @@ document.documentElement.classList.toggle('embedded', window.top !== window);
 const examples = {
   prod: ['First example', prod],
   next: ['A plan: replace a server', prod.replaceAll('[1:3]', '[2:4]'), prod],
+  staging: ['Web UI, backups, KV and queries', staging],
+  pools: ['Pools: autoscaling groups', pools],
+  mesh: ['Service mesh with Envoy', mesh],
   apps: ['Apps: Nomad, Vault, Traefik', apps],
   'one-host': ['One host', oneHost],
   'ha-lb': ['Servers behind a load balancer', haLb],

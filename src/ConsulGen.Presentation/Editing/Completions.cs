@@ -92,7 +92,7 @@ public static class Completions
                 view?.HostsAt(place.Path).OfType<Agent>().FirstOrDefault()?.Version ?? ConsulVersion.Recommended
             ),
             _ when key is { Values.IsEmpty: false } => key.Values,
-            _ => SchemaNode.At(place.Path)?.Values.Select(QuoteIfNeeded) ?? [],
+            _ => SchemaNode.At(place.Path)?.Values.Select(PlainWord.QuoteIfNeeded) ?? [],
         };
         // Without a space after the colon, the value would be a part of the key.
         var before =
@@ -108,13 +108,7 @@ public static class Completions
     }
 
     private static IEnumerable<string> Names(InventoryView? view, string mapping) =>
-        view?.Entries([mapping]).Select(e => QuoteIfNeeded(e.Key.Text)) ?? [];
-
-    /// <summary>Adds quotes if YAML would otherwise read another value.</summary>
-    private static string QuoteIfNeeded(string text) =>
-        text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '/' or '-')
-            ? text
-            : JsonWriter.Quote(text);
+        view?.Entries([mapping]).Select(e => PlainWord.QuoteIfNeeded(e.Key.Text)) ?? [];
 
     private static Completion Key(CursorPosition place, string name, bool isBlock, string description)
     {

@@ -1,23 +1,14 @@
-using System.Text.Encodings.Web;
-
 namespace ConsulGen.Presentation;
 
 /// <summary>Writes an indented JSON document, with line feeds on every system.</summary>
 public static class JsonText
 {
-    private static readonly JsonWriterOptions Options = new()
-    {
-        Indented = true,
-        NewLine = "\n",
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
     /// <summary>In bytes. Larger documents are written in pieces.</summary>
     private const int Piece = 1 << 16;
 
     public static void Write(TextWriter output, Action<Utf8JsonWriter> document)
     {
-        using (var json = new Utf8JsonWriter(new TextStream(output), Options))
+        using (var json = new Utf8JsonWriter(new TextStream(output), JsonWriter.Options))
             document(json);
         output.Write('\n');
     }

@@ -125,6 +125,7 @@ public sealed partial class HostileTextTests
             )
             {
                 Title = Text(),
+                Notes = [Text(), Text()],
             };
 
         return new TopologyDiagram(

@@ -98,7 +98,7 @@ internal static partial class InventoryReference
         foreach (var key in schema.GetProperty("properties").EnumerateObject())
         {
             var path = above + key.Name;
-            var about = Description(key.Value, definitions) + (required.Contains(key.Name) ? " Needed." : "");
+            var about = Description(key.Value, definitions) + (required.Contains(key.Name) ? " Required." : "");
             var value = WithoutTable(key.Value, definitions) ?? key.Value;
             if (value.TryGetProperty("examples", out var examples))
                 about += $" Example: `{Yaml(examples[0])}`.";

@@ -21,6 +21,7 @@ internal sealed class DatacenterDiagram
     private readonly List<(string? Zone, DiagramNode Node)> _servers = [];
     private readonly List<(string? Zone, DiagramNode Node)> _clients = [];
     private readonly List<(DiagramNode Node, List<LoadBalancer> Balancers)> _balancers = [];
+    private readonly List<string> _notes = [];
 
     private readonly string _id;
 
@@ -38,10 +39,15 @@ internal sealed class DatacenterDiagram
 
     private DatacenterBox Build(string? primary)
     {
-        AddServers();
-        AddClients();
-        foreach (var balancers in LoadBalancers())
-            _balancers.Add((HostLabels.Node(_ids.Next('n'), balancers), balancers));
+        var servers =
+            _datacenter.Servers.Length <= MaxServers
+                ? [.. _datacenter.Servers.Select(s => new List<Agent> { s })]
+                : AgentGroups.Create(_datacenter.Servers, _alike, MaxServers, _hasZones);
+        var clients = AgentGroups.Create(_datacenter.Clients, _alike, MaxClientGroups, _hasZones);
+        var ofAll = servers.Count > 0 && clients.Count > 0 ? NoteShared("agents", [.. servers, .. clients], []) : [];
+        AddServers(servers, NoteShared("servers", servers, ofAll));
+        Add(clients, NoteShared("clients", clients, ofAll), _clients);
+        AddLoadBalancers();
         return new DatacenterBox(
             _id,
             _datacenter.Name,
@@ -53,8 +59,29 @@ internal sealed class DatacenterDiagram
             Title = PrimaryDatacenter.IsPrimary(_datacenter.Name, primary)
                 ? $"{_datacenter.Name} (primary)"
                 : _datacenter.Name,
+            Notes = [.. _notes],
         };
     }
+
+    /// <summary>Adds a note with the facts that all hosts have, if these are in several nodes.</summary>
+    /// <param name="hosts">The facts of each host.</param>
+    /// <param name="noted">The facts that an earlier note has for these hosts.</param>
+    /// <returns>The facts that the nodes leave out.</returns>
+    private List<HostFact> NoteShared(string role, int nodes, IEnumerable<List<HostFact>> hosts, List<HostFact> noted)
+    {
+        if (nodes < 2)
+            return noted;
+        var shared = hosts.Aggregate((common, next) => [.. common.Intersect(next)]).Except(noted).ToList();
+        if (shared.Count > 0)
+            _notes.Add($"all {role}: {string.Join("; ", HostLabels.Describe(shared))}");
+        return [.. noted, .. shared];
+    }
+
+    private List<HostFact> NoteShared(string role, List<List<Agent>> nodes, List<HostFact> noted) =>
+        NoteShared(role, nodes.Count, nodes.SelectMany(SkipAlike).Select(a => HostLabels.ListFacts([a])), noted);
+
+    private List<Agent> SkipAlike(List<Agent> agents) =>
+        [.. agents.DistinctBy(a => (object?)_alike.GroupOf(a) ?? a.BundlePath)];
 
     private string[] Zones() =>
         [
@@ -65,41 +92,43 @@ internal sealed class DatacenterDiagram
                 .Order(NaturalOrder.Instance),
         ];
 
-    private void AddServers()
+    private void AddServers(List<List<Agent>> groups, List<HostFact> noted)
     {
-        var servers = _datacenter.Servers;
-        if (servers.IsEmpty && !_datacenter.Clients.IsEmpty)
+        if (groups.Count == 0 && !_datacenter.Clients.IsEmpty)
             _servers.Add(
                 (
                     null,
                     new DiagramNode(_ids.Next('n'), NodeKind.Elsewhere, "servers elsewhere", ["not in this inventory"])
                 )
             );
-        var groups =
-            servers.Length <= MaxServers
-                ? servers.Select(s => new List<Agent> { s })
-                : AgentGroups.Create(servers, _alike, MaxServers, _hasZones);
-        Add(groups, _servers);
+        Add(groups, noted, _servers);
         // With a single node, there is no other end for an arrow.
-        if (servers.Sum(s => s.Size) > 1 && _servers is [var only])
+        if (_datacenter.ServerCount > 1 && _servers is [var only])
             _servers[0] = only with { Node = only.Node with { Lines = [.. only.Node.Lines, .. RaftLabel()] } };
     }
 
-    private void AddClients() =>
-        Add(AgentGroups.Create(_datacenter.Clients, _alike, MaxClientGroups, _hasZones), _clients);
-
-    private void Add(IEnumerable<List<Agent>> groups, List<(string? Zone, DiagramNode Node)> nodes)
+    private void Add(List<List<Agent>> groups, List<HostFact> noted, List<(string? Zone, DiagramNode Node)> nodes)
     {
         foreach (var agents in groups)
         {
-            var node = HostLabels.Node(_ids.Next('n'), agents, _alike, saysZone: !_hasZones);
+            var facts = HostLabels.ListFacts(SkipAlike(agents)).Except(noted);
+            var node = HostLabels.Node(_ids.Next('n'), agents, facts, saysZone: !_hasZones);
             nodes.Add((_hasZones ? agents[0].Zone : null, node));
             foreach (var agent in agents)
                 _nodeOf[agent] = node.Id;
         }
     }
 
-    private IEnumerable<List<LoadBalancer>> LoadBalancers()
+    private void AddLoadBalancers()
+    {
+        var groups = GroupLoadBalancers().ToList();
+        var facts = _datacenter.LoadBalancers.Select(b => HostLabels.ListFacts([b]));
+        var noted = NoteShared("load balancers", groups.Count, facts, []);
+        foreach (var group in groups)
+            _balancers.Add((HostLabels.Node(_ids.Next('n'), group, HostLabels.ListFacts(group).Except(noted)), group));
+    }
+
+    private IEnumerable<List<LoadBalancer>> GroupLoadBalancers()
     {
         var all = _datacenter.LoadBalancers;
         if (all.Length <= MaxLoadBalancers)
@@ -107,12 +136,7 @@ internal sealed class DatacenterDiagram
         var alike = all.GroupBy(b => string.Join('\n', HostLabels.Listeners([b])), StringComparer.Ordinal)
             .Select(g => g.ToList())
             .ToList();
-        return alike.Count <= MaxLoadBalancers
-            ? alike
-            :
-            [
-                [.. all],
-            ];
+        return alike.Count <= MaxLoadBalancers ? alike : [[.. all]];
     }
 
     private IEnumerable<ZoneBox> ZoneBoxes()

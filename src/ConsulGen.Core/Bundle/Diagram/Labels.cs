@@ -1,11 +1,19 @@
 namespace ConsulGen.Core;
 
+/// <summary>Something that hosts can have in common: a version, a port or a service.</summary>
+/// <param name="Noun">Begins the line that lists such facts. Null if the fact has a line of its own.</param>
+internal readonly record struct HostFact(string? Noun, string Text);
+
 /// <summary>Texts for the nodes of a diagram, which can be one host or several.</summary>
 internal static class HostLabels
 {
     private const int MaxNames = 3;
 
-    public static DiagramNode Node(string id, IReadOnlyList<Agent> agents, AlikeAgents alike, bool saysZone)
+    private const string Service = "service";
+
+    private const string Vip = "virtual IP";
+
+    public static DiagramNode Node(string id, IReadOnlyList<Agent> agents, IEnumerable<HostFact> facts, bool saysZone)
     {
         var (first, isOne) = (agents[0], agents.Count == 1);
         var kind = first.IsServer ? NodeKind.Server : NodeKind.Client;
@@ -16,15 +24,11 @@ internal static class HostLabels
                 ? [first.DescribePool() ?? Joined(role, first.Address)]
                 : [Short(agents.Select(NameOf)), Short(agents.Select(a => a.Pool is null ? a.Address : ""))]
         );
-        lines.Add("Consul " + Versions(agents));
         if (saysZone && Zones(agents) is { } zones)
             lines.Add(zones);
         if (DescribeUnmanaged(agents) is { } others)
             lines.Add(others);
-        List<Agent> distinct = [.. agents.DistinctBy(a => (object?)alike.GroupOf(a) ?? a.BundlePath)];
-        lines.AddRange(PortLabels.LinesOf(distinct));
-        if (Services(distinct) is { } services)
-            lines.Add(services);
+        lines.AddRange(Describe(facts));
         return new DiagramNode(
             id,
             kind,
@@ -33,7 +37,7 @@ internal static class HostLabels
         );
     }
 
-    public static DiagramNode Node(string id, IReadOnlyList<LoadBalancer> balancers)
+    public static DiagramNode Node(string id, IReadOnlyList<LoadBalancer> balancers, IEnumerable<HostFact> facts)
     {
         var (first, isOne) = (balancers[0], balancers.Count == 1);
         const string Role = "load balancer";
@@ -47,9 +51,7 @@ internal static class HostLabels
             lines.Add("zone " + zone);
         if (DescribeUnmanaged(balancers) is { } others)
             lines.Add(others);
-        if (Short(balancers.Select(b => b.Vip?.Text ?? "")) is { Length: > 0 } shared)
-            lines.Add("shares " + shared);
-        lines.AddRange(Listeners(balancers));
+        lines.AddRange(Describe(facts));
         return new DiagramNode(
             id,
             NodeKind.LoadBalancer,
@@ -58,38 +60,52 @@ internal static class HostLabels
         );
     }
 
+    /// <summary>The versions, ports and services that any of the agents has.</summary>
+    public static List<HostFact> ListFacts(IReadOnlyList<Agent> agents) =>
+        [
+            new(null, "Consul " + Versions(agents)),
+            .. PortLabels.ListFacts(agents),
+            .. agents
+                .SelectMany(a => a.Services)
+                .Select(s => s.Name)
+                .Distinct(StringComparer.Ordinal)
+                .Order(NaturalOrder.Instance)
+                .Select(name => new HostFact(Service, name)),
+        ];
+
+    /// <summary>The virtual IPs, and the forwarded ports for each role.</summary>
+    public static List<HostFact> ListFacts(IReadOnlyList<LoadBalancer> balancers) =>
+        [
+            .. balancers.Select(b => b.Vip?.Text).OfType<string>().Distinct().Select(ip => new HostFact(Vip, ip)),
+            .. Listeners(balancers).Select(line => new HostFact(null, line)),
+        ];
+
+    /// <summary>Lines such as <c>Consul 1.21.4</c> and <c>ports https 8501, dns 8600</c>.</summary>
+    public static IEnumerable<string> Describe(IEnumerable<HostFact> facts) =>
+        facts
+            .GroupBy(fact => fact.Noun, fact => fact.Text)
+            .SelectMany(IEnumerable<string> (texts) =>
+            {
+                var list = texts.Key is Service or Vip ? Short(texts) : PortLabels.Join(texts);
+                return texts.Key is null ? texts : [$"{texts.Key}{(texts.Count() > 1 ? "s" : "")} {list}"];
+            });
+
     /// <summary>The forwarded ports, with a line for each role.</summary>
     public static IEnumerable<string> Listeners(IReadOnlyList<LoadBalancer> balancers) =>
         balancers
             .SelectMany(b => b.Listeners)
             .GroupBy(l => l.Role.Key, StringComparer.Ordinal)
             .Select(role =>
-                $"{role.Key}: "
-                + PortLabels.Join(
+                PortLabels.Join(
                     role.GroupBy(l => l.Name.Name, StringComparer.Ordinal)
                         .Select(l => PortLabels.Describe(PortLabels.DisplayName(l.Key), l.Select(x => x.Port)))
-                )
+                ) + $" to {role.Key}"
             );
-
-    private static IEnumerable<string> ServiceNames(IEnumerable<Agent> agents) =>
-        agents
-            .SelectMany(a => a.Services)
-            .Select(s => s.Name)
-            .Distinct(StringComparer.Ordinal)
-            .Order(NaturalOrder.Instance);
 
     private static string NameOf(Agent agent) => agent.Pool?.Name ?? agent.NodeName;
 
     private static string? ZoneOf(LoadBalancer balancer) =>
         balancer.Sources.Zone is { Text: { Length: > 0 } zone } ? zone : null;
-
-    private static string? Services(IReadOnlyList<Agent> agents)
-    {
-        var names = ServiceNames(agents).ToList();
-        return names.Count == 0
-            ? null
-            : (names.Count == 1 ? "service " : "services ") + HostNames.Short(names, MaxNames);
-    }
 
     private static string Versions(IReadOnlyList<Agent> agents)
     {
@@ -156,22 +172,15 @@ internal static class PortLabels
     public static string Join(IEnumerable<string> words) => string.Join(", ", words.Where(w => w.Length > 0));
 
     /// <summary>The ports that others can reach, and those that only the hosts can.</summary>
-    public static IEnumerable<string> LinesOf(IReadOnlyCollection<Agent> agents)
-    {
-        var open = new List<string>();
-        var local = new List<string>();
-        if (!agents.Any(a => a.IsServer))
-            open.Add(Describe(agents, "serf_lan"));
-        foreach (var port in Interfaces)
-            if (Describe(agents, port) is { Length: > 0 } words)
-                (agents.All(a => a.Ports[port].IsOff || Listening.IsLocalOnly(a, port)) ? local : open).Add(words);
-        if (Join(open) is { Length: > 0 } reached)
-            yield return reached;
-        if (local.Count > 0)
-            yield return "local: " + Join(local);
-    }
+    public static IEnumerable<HostFact> ListFacts(IReadOnlyCollection<Agent> agents) =>
+        from port in agents.Any(a => a.IsServer) ? Interfaces : Interfaces.Prepend("serf_lan")
+        let words = Describe(agents, port)
+        where words.Length > 0
+        let isLocal = port != "serf_lan" && agents.All(a => a.Ports[port].IsOff || Listening.IsLocalOnly(a, port))
+        orderby isLocal
+        select new HostFact(isLocal ? "local port" : "port", words);
 
-    /// <summary>Equal for agents with equal <see cref="LinesOf"/>, and faster.</summary>
+    /// <summary>Equal for agents with equal <see cref="ListFacts"/>, and faster.</summary>
     public static string KeyOf(Agent agent)
     {
         var key = new StringBuilder();

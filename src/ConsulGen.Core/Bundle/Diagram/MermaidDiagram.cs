@@ -30,7 +30,7 @@ public static class MermaidDiagram
         foreach (var flow in diagram.AllFlows)
             WriteArrows(flow, chart);
         var used = diagram.Nodes.Select(n => NodeStyle(n.Kind).Class).ToHashSet(StringComparer.Ordinal);
-        if (diagram.AllFlows.Any(f => !f.IsSingle))
+        if (diagram.AllFlows.Any(f => !f.IsSingle) || diagram.Datacenters.Any(d => !d.Notes.IsEmpty))
             used.Add(Ports);
         foreach (var (name, style) in Classes)
             if (used.Contains(name))
@@ -41,6 +41,8 @@ public static class MermaidDiagram
     private static void Write(DatacenterBox datacenter, MermaidFlowchart chart)
     {
         chart.Open(datacenter.Id, datacenter.Title);
+        if (!datacenter.Notes.IsEmpty)
+            chart.Node(datacenter.Id + "notes", MermaidShape.Rectangle, Ports, datacenter.Notes);
         foreach (var zone in datacenter.Zones)
         {
             if (zone.Name is not null)

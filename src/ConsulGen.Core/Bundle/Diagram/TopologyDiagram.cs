@@ -40,6 +40,9 @@ public sealed record DatacenterBox(
     /// <summary>The caption, with the datacenter's role, such as primary.</summary>
     public required string Title { get; init; }
 
+    /// <summary>What all agents, or all hosts of a role, have in common. Their nodes don't repeat it.</summary>
+    public required ImmutableArray<string> Notes { get; init; }
+
     public IEnumerable<DiagramNode> Nodes => Zones.SelectMany(z => z.Servers.Concat(z.Clients)).Concat(LoadBalancers);
 }
 

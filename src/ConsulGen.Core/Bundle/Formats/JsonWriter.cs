@@ -6,7 +6,8 @@ namespace ConsulGen.Core;
 /// <summary>Writes values as indented JSON, with short lists on one line.</summary>
 public static partial class JsonWriter
 {
-    private static readonly JsonWriterOptions Options = new()
+    /// <summary>Indents, uses line feeds on every system, and leaves text outside of ASCII as it is.</summary>
+    public static readonly JsonWriterOptions Options = new()
     {
         Indented = true,
         NewLine = "\n",

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace ConsulGen.Core;
 
 /// <summary>Checks for formats that consist of words and lines.</summary>
-internal static class PlainWord
+public static class PlainWord
 {
     private static readonly SearchValues<char> Bare = SearchValues.Create(
         "+,-./0123456789:=@ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz"
@@ -27,6 +27,9 @@ internal static class PlainWord
                 return false;
         return text.Length > 0;
     }
+
+    /// <summary>A value for YAML, in quotes unless it is a simple word, number or path.</summary>
+    public static string QuoteIfNeeded(string text) => IsMadeOf(text, "._/-") ? text : JsonWriter.Quote(text);
 
     /// <summary>
     /// Throws if the text contains an ASCII control character, because some programs treat these as line ends.

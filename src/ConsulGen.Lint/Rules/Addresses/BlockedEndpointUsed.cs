@@ -36,7 +36,7 @@ internal sealed class BlockedEndpointUsed()
             ConnectionPurpose.Backup => ("the backup", "Backups fail"),
             ConnectionPurpose.Scrape => ("Prometheus", "Prometheus gets no metrics"),
             ConnectionPurpose.Discovery => ("Prometheus", "Prometheus finds no services"),
-            ConnectionPurpose.Deployment => ("the generated Ansible playbook", "Deployments fail"),
+            ConnectionPurpose.Deployment => ("`consulgen apply`", "Deployments fail"),
             _ => ($"the load balancer {connection.Via?.Balancer.Name}", "Its health checks fail"),
         };
 }

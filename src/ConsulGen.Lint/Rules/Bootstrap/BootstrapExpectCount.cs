@@ -11,7 +11,7 @@ internal sealed class BootstrapExpectCount()
             )
         )
         {
-            var (count, awaited) = (datacenter.Servers.Length, BootstrapExpect.ExpectedCount(datacenter));
+            var (count, awaited) = (datacenter.ServerCount, BootstrapExpect.ExpectedCount(datacenter));
             foreach (var server in datacenter.Servers)
                 if (
                     server.Config[BootstrapExpect.Key] is { } value

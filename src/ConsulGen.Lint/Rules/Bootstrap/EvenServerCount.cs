@@ -11,7 +11,7 @@ internal sealed class EvenServerCount()
             return;
         var fewer = count - 1;
         var hasZones = !datacenter.Servers.Any(Voters.AlwaysVotes);
-        var voter = hasZones ? "redundancy zone" : quorum.VoterNoun(datacenter.Servers.Length);
+        var voter = hasZones ? "redundancy zone" : quorum.VoterNoun(datacenter.ServerCount);
         var change =
             fewer == 1
                 ? $"Use 3 {voter}s to tolerate 1 failure."

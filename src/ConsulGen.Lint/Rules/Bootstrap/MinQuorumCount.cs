@@ -15,7 +15,7 @@ internal sealed class MinQuorumCount()
             || Autopilot.MinQuorumOf(server) is not { } least
         )
             return;
-        var voters = Quantity.Format(quorum.Voters, quorum.VoterNoun(datacenter.Servers.Length));
+        var voters = Quantity.Format(quorum.Voters, quorum.VoterNoun(datacenter.ServerCount));
         report(
             server.SpanOf(Autopilot.MinQuorumSetting(server)),
             $"`min_quorum: {least}` is too {(least < quorum.Size ? "low" : "high")} for the {voters} in "

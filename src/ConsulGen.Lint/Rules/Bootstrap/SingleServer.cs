@@ -7,7 +7,7 @@ internal sealed class SingleServer()
     {
         if (Voters.QuorumOf(datacenter) is not { Voters: 1 } quorum)
             return;
-        var noun = quorum.VoterNoun(datacenter.Servers.Length);
+        var noun = quorum.VoterNoun(datacenter.ServerCount);
         report(
             datacenter.ServersSpan,
             $"{datacenter.Name} has only 1 {noun}. "

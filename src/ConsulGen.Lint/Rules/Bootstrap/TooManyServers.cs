@@ -9,7 +9,7 @@ internal sealed class TooManyServers()
     {
         if (Voters.QuorumOf(datacenter) is not { Voters: > MaxVoters } quorum)
             return;
-        var noun = quorum.VoterNoun(datacenter.Servers.Length);
+        var noun = quorum.VoterNoun(datacenter.ServerCount);
         report(
             datacenter.ServersSpan,
             $"{datacenter.Name} has {quorum.Voters} {noun}s, which slows down writes. Each write waits for "

@@ -89,7 +89,7 @@ internal sealed class InvalidOverride()
 
     /// <summary>The schema reports such names, and another rule reports forbidden characters.</summary>
     private static bool IsReportedElsewhere(Entry entry) =>
-        !entry.Key.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-')
+        (entry.Key.Length > 0 && !PlainWord.IsMadeOf(entry.Key, "_-"))
         || entry.Value.Texts().Any(text => ForbiddenCharacters.IndexIn(text, allowLineFeed: false) >= 0);
 
     private static MapValue ToMap(Entry entry) => MapValue.Sorted([entry]);

@@ -69,7 +69,7 @@ internal sealed class MetadataLimit()
             "" => "is empty",
             { Length: > LongestKey } => "is longer than 128 characters",
             _ when key.StartsWith(Reserved, StringComparison.Ordinal) => $"begins with `{Reserved}`, which is reserved",
-            _ when !key.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_') => "contains special characters",
+            _ when !PlainWord.IsMadeOf(key, "-_") => "contains special characters",
             _ => null,
         };
 }

@@ -56,8 +56,7 @@ internal sealed class OldTlsKeys() : LintRule("old-tls-keys", Severity.Warning, 
         var text = ((ScalarValue)old.Value).Text;
         if (old.Key == "tls_min_version" && text is ['t', 'l', 's', '1', var minor])
             text = "TLSv1_" + minor;
-        var isPlain = text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '_' or '-');
-        yield return At(replacement.Key, isPlain ? text : JsonWriter.Quote(text), old);
+        yield return At(replacement.Key, PlainWord.QuoteIfNeeded(text), old);
         foreach (var companion in replacement.Companions.Where(c => c.Value != text))
             yield return At(companion.Key, companion.Value, null);
 

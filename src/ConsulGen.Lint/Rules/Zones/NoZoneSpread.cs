@@ -13,7 +13,7 @@ internal sealed class NoZoneSpread()
         )
             report(
                 datacenter.ServersSpan,
-                $"All {voters.Length} {new Quorum(voters.Length).VoterNoun(datacenter.Servers.Length)}s in "
+                $"All {voters.Length} {new Quorum(voters.Length).VoterNoun(datacenter.ServerCount)}s in "
                     + $"{datacenter.Name} are in zone `{TruncatedText.Truncate(zone)}`. If this zone fails, "
                     + $"{datacenter.Name} has no leader.",
                 "Use at least three zones, so that a majority of the servers is left if one fails."

@@ -24,7 +24,7 @@ internal sealed class ZoneHoldsQuorum()
         report(
             datacenter.ServersSpan,
             $"Zone `{TruncatedText.Truncate(largest.Name)}` has {largest.Count} of the {count} "
-                + $"{quorum.VoterNoun(datacenter.Servers.Length)}s in {datacenter.Name}. If this zone fails, the "
+                + $"{quorum.VoterNoun(datacenter.ServerCount)}s in {datacenter.Name}. If this zone fails, the "
                 + $"remaining servers can't elect a leader.",
             $"Spread the servers over {(count + most - 1) / most} zones, with at most "
                 + $"{Quantity.Format(most, "server")} in each."

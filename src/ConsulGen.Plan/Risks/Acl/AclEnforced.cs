@@ -31,7 +31,7 @@ internal sealed class AclEnforced()
                 report(
                     Severity.Error,
                     atOnce.SpanOf([.. Keys]),
-                    $"{AgentCount.Describe(denying, "servers")} in {datacenter.Name} will enable ACLs and "
+                    $"{AgentCount.Describe(denying, "server")} in {datacenter.Name} will enable ACLs and "
                         + $"`default_policy: deny` in the same change. No tokens exist at that time, so agents "
                         + $"couldn't register, and DNS would return nothing.",
                     Phases,
@@ -47,7 +47,7 @@ internal sealed class AclEnforced()
                     Severity.Error,
                     early.Span,
                     $"{datacenter.Name} enables ACLs, but `{early.Path}` is already set for "
-                        + $"{AgentCount.Describe([.. shown.Select(a => a.Agent)], "agents")}. The token can't exist "
+                        + $"{AgentCount.Describe([.. shown.Select(a => a.Agent)], "agent")}. The token can't exist "
                         + "before all servers have restarted, so they reject it.",
                     "First deploy without tokens: `acl: { default_policy: allow, tokens: null }`. Then add "
                         + "them. `consulgen transition acl old.yml new.yml -o phases` writes an inventory for each "
@@ -58,7 +58,7 @@ internal sealed class AclEnforced()
                 report(
                     Severity.Info,
                     server.SpanOf([.. Keys]),
-                    $"{AgentCount.Describe(enabled, "servers")} in {datacenter.Name} will start to check ACL tokens. "
+                    $"{AgentCount.Describe(enabled, "server")} in {datacenter.Name} will start to check ACL tokens. "
                         + "Requests without a token still work, but those with an unknown token fail.",
                     "Give every agent a token before you set `default_policy: deny`.",
                     enabled.Select(a => a.Name)
@@ -117,7 +117,7 @@ internal sealed class AclEnforced()
             report(
                 Severity.Error,
                 first.SpanOf([.. Keys]),
-                $"{denies}, but no token is set for {AgentCount.Describe(bare, "agents")}. Nodes and services can't be "
+                $"{denies}, but no token is set for {AgentCount.Describe(bare, "agent")}. Nodes and services can't be "
                     + "registered from these agents.",
                 Phases,
                 bare.Select(a => a.Name)
@@ -126,7 +126,7 @@ internal sealed class AclEnforced()
             report(
                 Severity.Error,
                 first.SpanOf([.. Keys]),
-                $"{denies}, but no token is set for services on {AgentCount.Describe(silent, "agents")}. These "
+                $"{denies}, but no token is set for services on {AgentCount.Describe(silent, "agent")}. These "
                     + "services will disappear from the catalog and DNS.",
                 $"First deploy `{silent[0].Agent.Acl.KeyOf("default")}`, or "
                     + "`acl.tokens.config_file_service_registration` (Consul 1.15 and later), with `service:write`.",

@@ -32,7 +32,7 @@ internal sealed class AclLoosened()
                     ? Severity.Error
                     : Severity.Warning,
                 first.SpanOf([.. Keys]),
-                $"{AgentCount.Describe(off, "servers")} in {datacenter.Name} will disable ACLs. Anyone who can "
+                $"{AgentCount.Describe(off, "server")} in {datacenter.Name} will disable ACLs. Anyone who can "
                     + "reach the API will have full access."
                     + (
                         implied

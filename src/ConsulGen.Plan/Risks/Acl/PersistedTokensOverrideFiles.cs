@@ -26,7 +26,7 @@ internal sealed class PersistedTokensOverrideFiles()
             report(
                 Severity.Warning,
                 first.SpanOf([.. keys]),
-                $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} may keep an old token instead of the "
+                $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} may keep an old token instead of the "
                     + $"new {string.Join(", ", keys.Select(k => $"`{k}`"))}. A token that was set over the API is "
                     + $"saved in `data_dir`, and overrides the configuration files.",
                 $"If you ever set it that way, run `consul acl set-agent-token {slots[0]} ''` and `consul reload` on "

@@ -21,7 +21,7 @@ internal sealed class TokenReplicationEnabled()
         report(
             Severity.Error,
             first.SpanOf([.. Keys]),
-            $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will replicate ACL tokens from the "
+            $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will replicate ACL tokens from the "
                 + $"primary datacenter. Replication deletes every global token that exists only in "
                 + $"{datacenter.Name}.",
             $"Run `consul acl token list` in {datacenter.Name}. Create the tokens that you still need in the "

@@ -29,7 +29,7 @@ internal sealed class TokensLostAtRestart()
         report(
             Severity.Warning,
             first.Agent.Span,
-            $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will restart, and lose the ACL tokens "
+            $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will restart, and lose the ACL tokens "
                 + $"that were set over the API. The configuration files contain no token, so servers will then "
                 + $"deny the agents' requests.",
             $"Add the token to the inventory, such as `{first.Agent.Acl.KeyOf("agent")}: "

@@ -38,7 +38,7 @@ internal sealed class TokensRemoved()
             report(
                 mayHaveOne ? Severity.Warning : Severity.Error,
                 agents[0].SpanOf([.. Keys]) is { Exists: true } place ? place : first.Span,
-                $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will lose the ACL token that "
+                $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will lose the ACL token that "
                     + $"registers {registered}. Servers will reject these registrations"
                     + (mayHaveOne ? ", unless a token was set over the API." : "."),
                 "Keep the token in the new inventory. To set it over the API instead, first deploy "

@@ -30,7 +30,7 @@ internal sealed class ClientPortChanged()
                 report(
                     Severity.Warning,
                     first.SpanOf("ports." + port),
-                    $"The {port} port of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} "
+                    $"The {port} port of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} "
                         + $"{Describe(first.Old?.Ports[port], to)}. "
                         + $"Programs that use the old port will fail.",
                     to.IsOpen
@@ -59,7 +59,7 @@ internal sealed class ClientPortChanged()
         report(
             Severity.Warning,
             first.SpanOf("addresses." + port, "client_addr"),
-            $"The {port} port of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will listen on "
+            $"The {port} port of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} will listen on "
                 + $"{Listening.Describe(agent, port)}. Programs on other machines lose access, such as Prometheus or "
                 + "DNS forwarders.",
             "First let these programs use an agent on their own machine.",
@@ -84,7 +84,7 @@ internal sealed class ClientPortChanged()
             report(
                 Severity.Warning,
                 first.SpanOf("addresses.http", "client_addr"),
-                $"The HTTP API of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will stop listening on "
+                $"The HTTP API of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} will stop listening on "
                     + "127.0.0.1. Local programs that use this default fail, such as `consul members` and Vault.",
                 "Keep 127.0.0.1 in the list, such as `\"127.0.0.1 ${address}\"`. Or first set `CONSUL_HTTP_ADDR` for "
                     + "these programs.",

@@ -1,8 +1,8 @@
 namespace ConsulGen.Plan;
 
-/// <summary>The playbook asks each server whether it is healthy before it changes the next one.</summary>
+/// <summary>The deployment asks each server whether it is healthy before it changes the next one.</summary>
 internal sealed class ServerWithoutApi()
-    : RiskRule("server-without-api", Severity.Error, "A server has no HTTP API, which the playbook needs")
+    : RiskRule("server-without-api", Severity.Error, "A server has no HTTP API, which the deployment needs")
 {
     public override bool CanBeAccepted => false;
 
@@ -19,8 +19,8 @@ internal sealed class ServerWithoutApi()
                 report(
                     Severity.Error,
                     first.SpanOf("ports.http"),
-                    $"The HTTP API of {AgentCount.Describe(servers, "servers")} in {datacenter.Name} is closed. The "
-                        + "playbook can't check the cluster's health without it, so it refuses to run.",
+                    $"The HTTP API of {AgentCount.Describe(servers, "server")} in {datacenter.Name} is closed. The "
+                        + "deployment can't check the cluster's health without it, so it refuses to run.",
                     "Open `ports.http` or `ports.https`. It is enough to listen on 127.0.0.1.",
                     servers.Select(a => a.Name)
                 );

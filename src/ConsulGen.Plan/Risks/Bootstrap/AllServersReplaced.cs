@@ -1,6 +1,6 @@
 namespace ConsulGen.Plan;
 
-/// <summary>The playbook finds a datacenter through its servers, and new servers copy the data from them.</summary>
+/// <summary>The deployment finds a datacenter through its servers, and new servers copy the data from them.</summary>
 internal sealed class AllServersReplaced()
     : RiskRule("all-servers-replaced", Severity.Error, "No server of a running datacenter stays")
 {
@@ -8,7 +8,7 @@ internal sealed class AllServersReplaced()
 
     public override void Check(TopologyChange change, Report report)
     {
-        foreach (var datacenter in change.Datacenters.Where(d => d is { IsLive: true, New.Servers.IsEmpty: false }))
+        foreach (var datacenter in change.Datacenters.Where(d => d.StaysLive))
         {
             var old = datacenter.Old!.Servers;
             var kept = datacenter.KeptServers.Where(s => s.Update != HostUpdate.Replace || old.Length > 1);
@@ -18,7 +18,7 @@ internal sealed class AllServersReplaced()
                 Severity.Error,
                 datacenter.ServersSpan,
                 $"{AgentCount.Servers(old.Sum(s => s.Size), datacenter)} will be removed or replaced. The new servers "
-                    + "would start without the data, so the playbook refuses this.",
+                    + "would start without the data, so the deployment refuses this.",
                 (datacenter.Old.ServerPool ?? datacenter.New!.ServerPool) is null
                     ? "Use two changes. First add new servers, and keep the old ones as they are. Then remove the old "
                         + "ones."

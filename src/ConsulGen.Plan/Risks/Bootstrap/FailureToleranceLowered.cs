@@ -1,7 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>
-/// An error although the playbook can apply it, because nobody notices the lower tolerance until a server fails.
+/// An error although the deployment can apply it, because nobody notices the lower tolerance until a server fails.
 /// </summary>
 /// <remarks>Consul's documentation "Consensus protocol, deployment table".</remarks>
 internal sealed class FailureToleranceLowered()
@@ -27,7 +27,7 @@ internal sealed class FailureToleranceLowered()
             Severity.Error,
             datacenter.ServersSpan,
             $"{datacenter.Name} will have no servers, but keeps "
-                + $"{Quantity.Format(datacenter.New?.Clients.Length ?? 0, "client")}.",
+                + $"{Topology.DescribeCount(datacenter.New?.Clients ?? [], "client")}.",
             "Keep the servers. If something else manages them, set `managed: false`.",
             datacenter.RemovedServers.Select(a => a.Name)
         );

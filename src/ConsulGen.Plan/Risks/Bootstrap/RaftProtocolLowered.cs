@@ -21,7 +21,7 @@ internal sealed class RaftProtocolLowered()
         report(
             Severity.Error,
             first.SpanOf("raft_protocol"),
-            $"{AgentCount.Describe(lowered, "servers")} in {datacenter.Name} will go back to `raft_protocol: "
+            $"{AgentCount.Describe(lowered, "server")} in {datacenter.Name} will go back to `raft_protocol: "
                 + $"{first.New?.RaftProtocol}`. The cluster already uses protocol 3, so a server with the older "
                 + $"protocol can't become leader.",
             "Keep `raft_protocol` at 3, the default.",

@@ -47,7 +47,7 @@ internal sealed class RaftProtocolRaised()
             report(
                 Severity.Warning,
                 first.SpanOf("raft_protocol"),
-                $"{AgentCount.Describe(raised, "servers")} in {datacenter.Name} will switch to `raft_protocol: 3`. "
+                $"{AgentCount.Describe(raised, "server")} in {datacenter.Name} will switch to `raft_protocol: 3`. "
                     + "Each one joins Raft again with its ID, and autopilot reports no health until all have "
                     + "switched.",
                 "Afterwards, check that `consul operator raft list-peers` shows protocol 3 for every server.",

@@ -23,13 +23,13 @@ internal sealed class RaftStoreChanged()
             Severity.Warning,
             first.SpanOf("raft_logstore.backend"),
             isWal
-                ? $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} won't switch to "
+                ? $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} won't switch to "
                     + "`raft_logstore.backend: wal`. A server that has a `raft.db` keeps using it."
-                : $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will switch to "
+                : $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will switch to "
                     + $"`raft_logstore.backend: {store}`. Each starts with an empty Raft log, and must copy the "
                     + "data from the leader.",
             "One server at a time: stop it, move the `raft` directory out of `data_dir`, start it, and wait until "
-                + $"it is {AgentCount.DescribeTargetState(servers)}.",
+                + $"it is {Voters.WordFor([.. servers.Select(s => s.Agent)])}.",
             servers.Select(s => s.Name)
         );
     }

@@ -21,7 +21,7 @@ internal sealed class ServersLeaveWhenStopped()
                 "systemd.Service.KillSignal",
                 "supervisor.stopsignal"
             ),
-            $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will leave the cluster each time "
+            $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will leave the cluster each time "
                 + $"{(servers.Count == 1 ? "it stops" : "they stop")}. Each restart then removes a voter from Raft "
                 + $"until the server joins again.",
             changed.Stop.Setting == "ExecStop"

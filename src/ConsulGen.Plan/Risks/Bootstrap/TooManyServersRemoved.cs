@@ -21,7 +21,7 @@ internal sealed class TooManyServersRemoved()
                 Severity.Error,
                 datacenter.ServersSpan,
                 $"{AgentCount.Voters(gone.Count, datacenter)} will be removed, but the cluster tolerates the loss "
-                    + $"of only {quorum.Tolerance} at a time. If they stop before the playbook has removed them, "
+                    + $"of only {quorum.Tolerance} at a time. If they stop before the deployment has removed them, "
                     + "writes fail until you run `consulgen recover`.",
                 $"Use {Quantity.Format(gone.Count, "separate change")} that remove one server each.",
                 gone.Select(g => g.Name)

@@ -5,7 +5,7 @@ internal sealed class DatacentersChanged()
 {
     public override void Check(TopologyChange change, Report report)
     {
-        if (!change.Datacenters.Any(d => d is { IsLive: true, New.Servers.IsEmpty: false }))
+        if (!change.Datacenters.Any(d => d.StaysLive))
             return;
         foreach (var datacenter in change.Datacenters)
         {
@@ -13,11 +13,7 @@ internal sealed class DatacentersChanged()
             if ((datacenter.New is { Servers.IsEmpty: false } ? change.New : change.Old).AreSeparate)
                 continue;
             // If the servers move into another datacenter, that is datacenter-renamed.
-            if (
-                datacenter.Agents.Any(a =>
-                    a is { Old: { IsServer: true }, New.IsServer: true } && a.Old.Datacenter != a.New.Datacenter
-                )
-            )
+            if (datacenter.Agents.Any(RenamedDatacenters.IsMovedServer))
                 continue;
             if (datacenter is { IsLive: true, New: null or { Servers.IsEmpty: true } })
                 report(

@@ -18,7 +18,7 @@ internal sealed class FederationChanged()
 
     public override void Check(TopologyChange change, Report report)
     {
-        if (change.Datacenters.Count(d => d is { IsLive: true, New.Servers.IsEmpty: false }) < 2)
+        if (change.Datacenters.Count(d => d.StaysLive) < 2)
             return;
         var changed = change
             .Datacenters.SelectMany(d => d.KeptServers)

@@ -67,7 +67,7 @@ internal sealed class PrimaryDatacenterChanged()
                     ? place
                     : datacenter.Old?.Span ?? first.Agent.Span,
                 $"{datacenter.Name} will be removed, but it is still the primary datacenter of "
-                    + $"{AgentCount.Describe(orphans, "servers")}. ACLs and configuration entries can't be changed any "
+                    + $"{AgentCount.Describe(orphans, "server")}. ACLs and configuration entries can't be changed any "
                     + "more, and mesh certificates expire.",
                 $"Keep {datacenter.Name}. Or first make another datacenter the primary, and create its policies, "
                     + "roles, tokens and configuration entries there.",

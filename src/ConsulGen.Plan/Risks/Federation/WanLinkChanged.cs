@@ -12,7 +12,7 @@ internal sealed class WanLinkChanged()
 
     public override void Check(TopologyChange change, Report report)
     {
-        var live = change.Datacenters.Where(d => d is { IsLive: true, New.Servers.IsEmpty: false }).ToList();
+        var live = change.Datacenters.Where(d => d.StaysLive).ToList();
         if (live.Count < 2)
             return;
         // Datacenters that are separated on purpose are reported by federation-changed.
@@ -57,7 +57,7 @@ internal sealed class WanLinkChanged()
         report(
             Severity.Warning,
             key.Span.Exists ? key.Span : first.Agent.Span,
-            $"{key.Describe()} on {AgentCount.Describe(servers, "servers")} in {datacenter.Name}. Other datacenters "
+            $"{key.Describe()} on {AgentCount.Describe(servers, "server")} in {datacenter.Name}. Other datacenters "
                 + "mark a server as failed if they can't reach its new address.",
             "Open routes and firewalls for the new addresses first. Afterwards, check `consul members -wan` in the "
                 + "other datacenters.",

@@ -48,7 +48,7 @@ internal sealed class GossipEncryptionChanged()
             report(
                 Severity.Error,
                 first.SpanOf([.. Keys]),
-                $"{AgentCount.Describe(changed, "agents")} {which} will change from {conflict.Old.Name} to "
+                $"{AgentCount.Describe(changed, "agent")} {which} will change from {conflict.Old.Name} to "
                     + $"{conflict.New.Name} in one step. Restarted agents couldn't gossip with the other agents, so "
                     + $"the cluster would split until all have restarted.",
                 GossipPhase.SkipsPhase(conflict.Old, conflict.New)
@@ -64,7 +64,7 @@ internal sealed class GossipEncryptionChanged()
             report(
                 Strictness(after.Gossip) < Strictness(before.Gossip) ? Severity.Warning : Severity.Info,
                 first.SpanOf([.. Keys]),
-                $"{AgentCount.Describe(changed, "agents")} {which} will change from {before.Gossip.Name} to "
+                $"{AgentCount.Describe(changed, "agent")} {which} will change from {before.Gossip.Name} to "
                     + $"{after.Gossip.Name}. The agents stay connected.",
                 "Finish this change on all agents before you change gossip encryption again.",
                 changed.Select(a => a.Name)

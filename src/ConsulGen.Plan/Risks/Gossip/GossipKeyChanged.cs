@@ -19,7 +19,7 @@ internal sealed class GossipKeyChanged()
                 report(
                     Severity.Error,
                     first.SpanOf("encrypt"),
-                    $"The gossip key of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} changes. Without "
+                    $"The gossip key of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} changes. Without "
                         + "a keyring file, an agent that restarts during the rotation has only one of the keys, and "
                         + "can't gossip.",
                     "First deploy the inventory without `disable_keyring_file`. Change the key in a second change.",

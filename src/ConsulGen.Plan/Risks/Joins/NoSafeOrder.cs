@@ -1,8 +1,8 @@
 namespace ConsulGen.Plan;
 
-/// <summary>Two parts of a change can each be safe, but not together in the playbook's order.</summary>
+/// <summary>Two parts of a change can each be safe, but not together in the deployment's order.</summary>
 internal sealed class NoSafeOrder()
-    : RiskRule("no-safe-order", Severity.Error, "The playbook's order would disconnect an agent")
+    : RiskRule("no-safe-order", Severity.Error, "The deployment's order would disconnect an agent")
 {
     public override void Check(TopologyChange change, ImmutableArray<Stage> stages, Report report)
     {

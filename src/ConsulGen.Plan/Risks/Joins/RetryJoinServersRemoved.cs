@@ -65,7 +65,7 @@ internal sealed class RetryJoinServersRemoved()
             report(
                 level,
                 first.Agent.Config[Key] is { Span.Exists: true } list ? list.Span : first.Agent.Span,
-                $"`retry_join` of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} lists {listed} of "
+                $"`retry_join` of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} lists {listed} of "
                     + $"the servers that remain after the change. {consequence}",
                 "Remove `retry_join`, so that ConsulGen lists all servers. Or list the servers that remain: "
                     + $"{string.Join(", ", kept.Select(s => s.Name).Take(3))}"

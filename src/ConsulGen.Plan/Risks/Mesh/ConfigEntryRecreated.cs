@@ -4,7 +4,7 @@ namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul rejects each write or deletion that leaves another entry invalid (agent/consul/state/config_entry.go; tried
-/// with 1.8.4, 1.12.9 and 1.21.4). The playbook repeats rejected ones as long as others succeed.
+/// with 1.8.4, 1.12.9 and 1.21.4). The deployment repeats rejected ones as long as others succeed.
 /// </summary>
 internal sealed class ConfigEntryRecreated()
     : RiskRule("config-entry-recreated", Severity.Error, "A configuration entry must be deleted while others change")

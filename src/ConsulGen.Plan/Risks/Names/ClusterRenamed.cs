@@ -11,7 +11,7 @@ internal sealed class ClusterRenamed() : RiskRule("cluster-renamed", Severity.Er
                 Severity.Error,
                 first.Span,
                 $"The inventory's name changes from {old} to {change.New.Name}. The hosts and the secrets belong to "
-                    + $"{old}, so the playbook refuses this.",
+                    + $"{old}, so the deployment refuses this.",
                 $"Set `name: {old}`.",
                 change.New.Datacenters.Select(d => d.Name)
             );

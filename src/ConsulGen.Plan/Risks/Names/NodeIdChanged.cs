@@ -27,7 +27,7 @@ internal sealed class NodeIdChanged() : LocalRisk("node-id-changed", Severity.Er
                 report(
                     isServer && datacenter.StopsWithout(changed) ? Severity.Error : Severity.Warning,
                     first.SpanOf("node_id"),
-                    $"The node ID of {AgentCount.Describe(changed, isServer ? "servers" : "clients")} in "
+                    $"The node ID of {AgentCount.Describe(changed, isServer ? "server" : "client")} in "
                         + $"{datacenter.Name} changes. An agent can't join with a new ID while the cluster knows "
                         + $"its name under the old ID."
                         + (isServer ? " The old ID also still counts for the quorum." : ""),
@@ -42,7 +42,7 @@ internal sealed class NodeIdChanged() : LocalRisk("node-id-changed", Severity.Er
                 report(
                     Severity.Warning,
                     second.SpanOf("node_id"),
-                    $"The node ID of {AgentCount.Describe(unpinned, isServer ? "servers" : "clients")} in "
+                    $"The node ID of {AgentCount.Describe(unpinned, isServer ? "server" : "client")} in "
                         + $"{datacenter.Name} is no longer set. An agent uses the ID in its `data_dir`, or creates "
                         + "a new one.",
                     "Write each agent's current ID into the file `node-id` in its `data_dir`.",
@@ -53,7 +53,7 @@ internal sealed class NodeIdChanged() : LocalRisk("node-id-changed", Severity.Er
                 report(
                     Severity.Warning,
                     third.SpanOf("node_id"),
-                    $"The node ID of {AgentCount.Describe(pinned, isServer ? "servers" : "clients")} in "
+                    $"The node ID of {AgentCount.Describe(pinned, isServer ? "server" : "client")} in "
                         + $"{datacenter.Name} is set for the first time. If it isn't the agent's current ID, the "
                         + "agent can't join.",
                     "Compare it with the file `node-id` in `data_dir`. If they differ, use the "

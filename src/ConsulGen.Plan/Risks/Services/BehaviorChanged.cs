@@ -156,7 +156,7 @@ internal sealed class BehaviorChanged()
                     report(
                         Severity.Warning,
                         first.SpanOf(loss.Keys),
-                        $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will {loss.Effect}",
+                        $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will {loss.Effect}",
                         loss.Help,
                         agents.Select(a => a.Name)
                     );

@@ -1,6 +1,6 @@
 namespace ConsulGen.Plan;
 
-/// <summary>See <see cref="AddedCheck"/>. The playbook reloads all clients at once.</summary>
+/// <summary>See <see cref="AddedCheck"/>. The deployment reloads all clients at once.</summary>
 internal sealed class ChecksStartCritical()
     : RiskRule(
         "checks-start-critical",
@@ -34,7 +34,7 @@ internal sealed class ChecksStartCritical()
                     Severity.Warning,
                     check.Check.Span.Exists ? check.Check.Span : agent.SpanOf("services"),
                     $"The service {service.Key} in {datacenter.Name} gets a check with a new ID (`{check.Check.Id}`) "
-                        + $"on {AgentCount.Describe([.. service.Select(s => s.Agent)], "agents")}. A new check starts "
+                        + $"on {AgentCount.Describe([.. service.Select(s => s.Agent)], "agent")}. A new check starts "
                         + "as critical, so these instances disappear from DNS until the check passes."
                         + (check.Interval is { } interval ? $" Its first run is within {interval}." : ""),
                     "Set `status: passing` on the check. Or deploy to some agents at a time, with `--limit`.",

@@ -21,7 +21,7 @@ internal sealed class ServiceUnreachable()
                     Severity.Warning,
                     first.SpanOf($"services.{service.Id}.address"),
                     $"The service {service.Name} in {datacenter.Name} gets the address "
-                        + $"{service.Definition.Text("address")} on {AgentCount.Describe(agents, "agents")}. Callers "
+                        + $"{service.Definition.Text("address")} on {AgentCount.Describe(agents, "agent")}. Callers "
                         + "on other hosts would connect to themselves.",
                     "Remove `address` from the service. The default is the agent's address.",
                     agents.Select(a => a.Name)

@@ -24,8 +24,8 @@ internal sealed class AutoEncryptRemoved()
             report(
                 Severity.Error,
                 servers[0].SpanOf("auto_encrypt.allow_tls", "auto_encrypt"),
-                $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will stop accepting the "
-                    + $"`auto_encrypt` certificates of {AgentCount.Describe(clients, "clients")}. Servers change "
+                $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will stop accepting the "
+                    + $"`auto_encrypt` certificates of {AgentCount.Describe(clients, "client")}. Servers change "
                     + "first, so these clients would lose their connection.",
                 "First give the clients their own certificates, but keep `auto_encrypt.allow_tls: true` on the "
                     + "servers. Remove this key in the next change.",

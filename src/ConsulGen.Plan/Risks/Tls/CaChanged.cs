@@ -34,7 +34,7 @@ internal sealed class CaChanged()
             report(
                 Severity.Error,
                 first.SpanOf([.. Keys]),
-                $"The CA and the certificate of {AgentCount.Describe(atOnce, "agents")} in {datacenter.Name} "
+                $"The CA and the certificate of {AgentCount.Describe(atOnce, "agent")} in {datacenter.Name} "
                     + $"change at the same time. Agents with the old CA and agents with the new CA would reject "
                     + $"each other.",
                 "Use three changes. First add the new CA to the CA file. Then replace the certificates. Then "
@@ -45,7 +45,7 @@ internal sealed class CaChanged()
             report(
                 Severity.Warning,
                 first.SpanOf([.. Keys]),
-                $"The CA file of {AgentCount.Describe(changed, "agents")} in {datacenter.Name} changes from "
+                $"The CA file of {AgentCount.Describe(changed, "agent")} in {datacenter.Name} changes from "
                     + $"{Ca(was)} to {Ca(becomes)}. Agents reject certificates of a CA that isn't in their file.",
                 "Keep both CAs in the file until no agent uses an old certificate.",
                 changed.Select(a => a.Name)

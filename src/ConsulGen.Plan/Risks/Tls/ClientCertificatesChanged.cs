@@ -41,7 +41,7 @@ internal sealed class ClientCertificatesChanged()
             report(
                 begin.Exists(a => side == TlsSettings.Grpc && ServesEnvoy(a.New)) ? Severity.Error : Severity.Warning,
                 first.SpanOf([.. Keys]),
-                $"{name} of {AgentCount.Describe(begin, "agents")} in {datacenter.Name} will require client "
+                $"{name} of {AgentCount.Describe(begin, "agent")} in {datacenter.Name} will require client "
                     + "certificates. "
                     + (
                         side == TlsSettings.Grpc
@@ -59,7 +59,7 @@ internal sealed class ClientCertificatesChanged()
             report(
                 Severity.Warning,
                 last.SpanOf([.. Keys]),
-                $"{name} of {AgentCount.Describe(cease, "agents")} in {datacenter.Name} will no longer require client "
+                $"{name} of {AgentCount.Describe(cease, "agent")} in {datacenter.Name} will no longer require client "
                     + "certificates. Anyone who can reach the port can send requests.",
                 "Check that ACLs deny by default and that a firewall protects the port. Or keep "
                     + $"`tls.{side}.verify_incoming: true`.",

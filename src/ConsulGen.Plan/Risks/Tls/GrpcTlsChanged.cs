@@ -12,7 +12,7 @@ internal sealed class GrpcTlsChanged()
         report(
             Severity.Error,
             first.SpanOf("consul.version", "ports.grpc_tls", "ports.grpc", "ports.https", "tls", "cert_file"),
-            $"gRPC port {port} of {AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch "
+            $"gRPC port {port} of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} will switch "
                 + $"from {(isEncrypted ? "plaintext to TLS" : "TLS to plaintext")}. Running Envoy proxies lose "
                 + $"their connection to the agent.",
             isEncrypted

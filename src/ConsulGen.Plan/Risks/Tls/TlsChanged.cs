@@ -67,7 +67,7 @@ internal sealed class TlsChanged()
                 .Order(StringComparer.Ordinal)
                 .ToList();
             var what =
-                $"{AgentCount.Describe(changed, "agents")} in {datacenter.Name} will change from "
+                $"{AgentCount.Describe(changed, "agent")} in {datacenter.Name} will change from "
                 + $"{PhaseOf(RpcTls.FromAgent(before))} to "
                 + (
                     RpcTls.FromAgent(before).UsesAutoEncrypt

@@ -22,7 +22,7 @@ internal sealed class DefaultChanged()
                 Severity.Warning,
                 first.SpanOf("consul.version"),
                 $"The default of `{row.Key}` changes from {row.In(before.Version)} to {row.In(after.Version)} for "
-                    + $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name}."
+                    + $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name}."
                     + (isRestored ? "" : " " + row.Effect),
                 isRestored ? KeepValue(row, before, after) : row.Help,
                 agents.Select(a => a.Name)

@@ -26,7 +26,7 @@ internal sealed class EditionChanged()
         report(
             Severity.Error,
             first.SpanOf("consul.version"),
-            $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch "
+            $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will switch "
                 + $"{(first.New?.Version.IsFips is true ? "to" : "from")} a FIPS 140 build. Agents with and without "
                 + "FIPS can't join each other.",
             "Build a new cluster, and move services, KV data and configuration entries to it.",
@@ -52,7 +52,7 @@ internal sealed class EditionChanged()
                 : hasServers ? Severity.Error
                 : Severity.Warning,
             first.SpanOf("consul.version"),
-            $"{AgentCount.Describe(agents, "agents")} in {datacenter.Name} will switch to "
+            $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will switch to "
                 + (
                     toEnterprise
                         ? "Consul Enterprise. An agent doesn't start without a license, and you can't go back with the "

@@ -16,7 +16,7 @@ internal sealed class UpgradeOrder()
         CheckPrimaryLast(change, upgraded, report);
     }
 
-    /// <summary>The playbook always begins with the primary datacenter.</summary>
+    /// <summary>The deployment always begins with the primary datacenter.</summary>
     private static void CheckPrimaryLast(TopologyChange change, List<AgentChange> upgraded, Report report)
     {
         var primary = PrimaryDatacenter.NameIn(change.New);
@@ -28,7 +28,7 @@ internal sealed class UpgradeOrder()
                 Severity.Warning,
                 first.SpanOf("consul.version"),
                 $"In an upgrade to Consul {first.Agent.Version}, the primary datacenter {primary} must be last, but "
-                    + "the playbook begins with it. Replication of ACLs can fail meanwhile.",
+                    + "the deployment begins with it. Replication of ACLs can fail meanwhile.",
                 "Upgrade the other datacenters first, in a separate change.",
                 servers[true].Select(s => s.Name)
             );
@@ -57,7 +57,7 @@ internal sealed class UpgradeOrder()
             report(
                 Severity.Warning,
                 first.SpanOf("consul.version"),
-                $"{AgentCount.Describe(ahead, "clients")} in {clients.Key} will run Consul {first.Agent.Version}, but "
+                $"{AgentCount.Describe(ahead, "client")} in {clients.Key} will run Consul {first.Agent.Version}, but "
                     + $"a server stays at {oldest}. "
                     + (
                         Feature.ServersFilterByHealth.IsAddedBetween(oldest, first.Agent.Version)

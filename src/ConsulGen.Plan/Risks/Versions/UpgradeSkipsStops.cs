@@ -41,7 +41,7 @@ internal sealed class UpgradeSkipsStops()
                 report(
                     Severity.Error,
                     servers.First().SpanOf("consul.version"),
-                    $"{AgentCount.Describe([.. servers], "servers")} in {datacenter.Name} can't upgrade from Consul "
+                    $"{AgentCount.Describe([.. servers], "server")} in {datacenter.Name} can't upgrade from Consul "
                         + $"{servers.Key.Old} to {servers.Key.New} in one step. The supported path is "
                         + $"{servers.Key.Old} -> {string.Join(" -> ", hops.Select(h => h.Name))}.",
                     $"Use one change per release on this path, servers before clients.{string.Concat(notes)}",

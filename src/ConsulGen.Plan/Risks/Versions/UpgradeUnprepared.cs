@@ -40,7 +40,7 @@ internal sealed class UpgradeUnprepared()
     private static void CheckDefaultToken(TopologyChange change, Report report)
     {
         var primaries = change.Datacenters.Where(GetsTokenApi).Select(d => d.Name).ToList();
-        // The primary's clients restart after the playbook has created the tokens.
+        // The primary's clients restart after the deployment has created the tokens.
         var agents = change
             .Agents.Where(a =>
                 a is { Old.Acl.HasDefaultToken: false, New: { } next }
@@ -54,7 +54,7 @@ internal sealed class UpgradeUnprepared()
         report(
             Severity.Error,
             first.SpanOf("consul.version"),
-            $"{AgentCount.Describe(agents, "agents")} will reject DNS queries and requests without a token during the "
+            $"{AgentCount.Describe(agents, "agent")} will reject DNS queries and requests without a token during the "
                 + "upgrade. You can only create the new default token after all servers run Consul "
                 + $"{Feature.ChosenTokenSecrets.Since} or later.",
             "Add the default token in a second change. If it comes from the `acl` preset, upgrade with "

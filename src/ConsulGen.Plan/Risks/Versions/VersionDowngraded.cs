@@ -20,7 +20,7 @@ internal sealed class VersionDowngraded()
             report(
                 Severity.Error,
                 first.SpanOf("consul.version"),
-                $"{AgentCount.Describe(servers, "servers")} in {datacenter.Name} will be downgraded from Consul "
+                $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will be downgraded from Consul "
                     + $"{before} to {after}. "
                     + (
                         isPatch
@@ -40,7 +40,7 @@ internal sealed class VersionDowngraded()
             report(
                 Severity.Warning,
                 client.SpanOf("consul.version"),
-                $"{AgentCount.Describe(clients, "clients")} in {datacenter.Name} will be downgraded from Consul "
+                $"{AgentCount.Describe(clients, "client")} in {datacenter.Name} will be downgraded from Consul "
                     + $"{from} to {to}. Services that were registered over the API may be lost.",
                 "Try it with one client first, and check its services in the catalog.",
                 clients.Select(c => c.Name)

@@ -32,6 +32,7 @@ internal sealed class DatacenterDrawing
     private readonly int _clientHeight;
 
     private readonly int _leastWidth;
+    private readonly TextBlock _notes;
 
     /// <param name="scrape">Prometheus' connection, whose label is below the box. Null if there is none.</param>
     public DatacenterDrawing(DatacenterBox box, int nodeWidth, Flow? scrape)
@@ -55,6 +56,7 @@ internal sealed class DatacenterDrawing
         ];
         _serverHeight = _columns.SelectMany(c => c.Servers).Select(f => f.Height).DefaultIfEmpty(0).Max();
         _clientHeight = _columns.SelectMany(c => c.Clients).Select(f => f.Height).DefaultIfEmpty(0).Max();
+        _notes = new TextBlock(box.Notes, Width - (2 * Padding));
     }
 
     public int Width =>
@@ -64,14 +66,19 @@ internal sealed class DatacenterDrawing
         Math.Max(
             _leastWidth,
             (2 * Padding)
-                + _box.Flows.Select(WidthOf).Append(TextWidth.Measure(_box.Title, CaptionSize, bold: true)).Max()
+                + _box.Flows.Select(WidthOf)
+                    .Concat(_box.Notes.Select(note => TextWidth.Measure(note, TextBlock.FontSize)))
+                    .Append(TextWidth.Measure(_box.Title, CaptionSize, bold: true))
+                    .Max()
         );
 
-    public int Height => Math.Max(GridTop + GridHeight, CaptionHeight + _balancers.Sum(b => b.Height + Gap)) + Padding;
+    public int Height => Math.Max(GridTop + GridHeight, HeaderHeight + _balancers.Sum(b => b.Height + Gap)) + Padding;
+
+    private int HeaderHeight => CaptionHeight + (_notes.Height > 0 ? _notes.Height + 6 : 0);
 
     private bool HasZones => _columns.Exists(c => c.Zone.Name is not null);
 
-    private int GridTop => CaptionHeight + (_raft is null ? 0 : LanePitch);
+    private int GridTop => HeaderHeight + (_raft is null ? 0 : LanePitch);
 
     private int ServerTop => GridTop + (HasZones ? ZoneCaption : 0);
 
@@ -106,6 +113,7 @@ internal sealed class DatacenterDrawing
         svg.Rectangle("datacenter", area.X, area.Y, area.Width, area.Height, 8);
         var caption = TextWidth.Fit(_box.Title, area.Width - (2 * Padding), CaptionSize, bold: true);
         svg.Text("caption", area.X + Padding, area.Y + 20, caption, caption == _box.Title ? null : _box.Title);
+        _notes.Draw(svg, "label", area.X + Padding, area.Y + 22);
         if (_columns.Count + _balancers.Count == 0)
             svg.Text("line", area.X + Padding, area.Y + 40, "no hosts");
         var left = area.X + ((area.Width - GridWidth - BalancerWidth) / 2);
@@ -120,7 +128,7 @@ internal sealed class DatacenterDrawing
         var (balancersX, y) = (left + GridWidth + (_columns.Count > 0 ? SpineWidth : 0), area.Y + ServerTop);
         // Starts at the top of the servers if all load balancers fit there.
         if (y + _balancers.Sum(b => b.Height + Gap) > area.Bottom)
-            y = area.Y + CaptionHeight;
+            y = area.Y + HeaderHeight;
         foreach (var balancer in _balancers)
         {
             places[balancer.Id] = new Area(balancersX, y, _nodeWidth, balancer.Height);
@@ -172,7 +180,7 @@ internal sealed class DatacenterDrawing
             buses.Add(
                 new FlowLine(
                     _raft,
-                    area.Y + CaptionHeight + LanePitch - 10,
+                    area.Y + HeaderHeight + LanePitch - 10,
                     [
                         .. _raft.From.Select(id => new Stem(
                             places[id].X + (_nodeWidth * 4 / 5),
@@ -243,32 +251,24 @@ internal sealed class NodeBox
     private const int Padding = 10;
     private const int TitleSize = 13;
     private const int TitleHeight = 18;
-    private const int LineSize = 11;
-    private const int LineHeight = 15;
     private const int Narrowest = 120;
     private const int Widest = 200;
-    private const int MaxLines = 3;
 
     private readonly DiagramNode _node;
-    private readonly List<(string Text, string? Full)> _lines = [];
+    private readonly TextBlock _lines;
 
     public NodeBox(DiagramNode node, int width)
     {
         _node = node;
         Width = width;
-        foreach (var line in node.Lines)
-            _lines.AddRange(
-                TextWidth
-                    .Wrap(line, InnerWidth, LineSize, MaxLines)
-                    .Select(text => (text, TextWidth.IsShortened(text) ? line : null))
-            );
+        _lines = new TextBlock(node.Lines, InnerWidth);
     }
 
     public string Id => _node.Id;
 
     public int Width { get; }
 
-    public int Height => (2 * Padding) + TitleHeight + (_lines.Count * LineHeight) - 4;
+    public int Height => (2 * Padding) + TitleHeight + _lines.Height - 4;
 
     private int InnerWidth => Width - (2 * Padding);
 
@@ -277,7 +277,7 @@ internal sealed class NodeBox
         Math.Clamp(
             nodes
                 .SelectMany(n =>
-                    n.Lines.Select(l => TextWidth.Measure(l, LineSize))
+                    n.Lines.Select(l => TextWidth.Measure(l, TextBlock.FontSize))
                         .Append(TextWidth.Measure(n.Title, TitleSize, bold: true))
                 )
                 .DefaultIfEmpty(0)
@@ -293,8 +293,32 @@ internal sealed class NodeBox
         var title = TextWidth.Fit(_node.Title, InnerWidth, TitleSize, bold: true);
         var baseline = y + Padding + TitleSize - 1;
         svg.Text("name", x + Padding, baseline, title, title == _node.Title ? null : _node.Title);
+        _lines.Draw(svg, "line", x + Padding, baseline);
+    }
+}
+
+/// <summary>Lines of text, wrapped at a width in pixels. A line that is shortened has a tooltip.</summary>
+internal sealed class TextBlock(IEnumerable<string> lines, int width)
+{
+    public const int FontSize = 11;
+
+    private const int LineHeight = 15;
+    private const int MaxLines = 3;
+
+    private readonly List<(string Text, string? Full)> _lines =
+    [
+        .. from line in lines
+        from text in TextWidth.Wrap(line, width, FontSize, MaxLines)
+        select (text, TextWidth.IsShortened(text) ? line : null),
+    ];
+
+    public int Height => _lines.Count * LineHeight;
+
+    /// <param name="baseline">Of the text above the first line.</param>
+    public void Draw(SvgDocument svg, string css, int x, int baseline)
+    {
         foreach (var (text, full) in _lines)
-            svg.Text("line", x + Padding, baseline += LineHeight, text, full);
+            svg.Text(css, x, baseline += LineHeight, text, full);
     }
 }
 
