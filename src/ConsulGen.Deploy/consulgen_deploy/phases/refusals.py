@@ -201,7 +201,8 @@ def list_risks(run: Deployment, datacenter: str) -> Iterator[tuple[str, list[Hos
             yield "version-downgraded", [host], f"{host.name} would go back from Consul {old} to {host.version}."
         elif old and parse_version(old) < parse_version(run.contract.upgrades_from[host.version]):
             text = f"{host.name} can't go from Consul {old} to {host.version} in one step."
-            yield "upgrade-skips-stops", [host], f"{text} `consulgen plan` lists the versions between."
+            oldest = run.contract.upgrades_from[host.version]
+            yield "upgrade-skips-stops", [host], f"{text} It must first run Consul {oldest} or later."
 
 
 def find_running_phase(run: Deployment, server: Host, kind: str) -> int:
