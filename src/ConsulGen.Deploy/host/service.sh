@@ -13,7 +13,8 @@ control() { # pid|stop|disable|reload|restart, or: log SECONDS
             ;;
         *:pid) systemctl show -p MainPID --value "$service" ;;
         *:log) journalctl -u "$service" --since "-$2s" -o cat --no-pager ;;
-        *:disable) systemctl disable --now "$service" ;;
+        # A server exits with 1 when it is stopped. systemd would list it as failed even after its unit is gone.
+        *:disable) systemctl disable --now "$service" && systemctl reset-failed "$service" ;;
         *:restart) enable_service && systemctl restart "$service" ;;
         *) systemctl "$1" "$service" ;;
     esac
