@@ -23,6 +23,7 @@ public static class Planner
             .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, SourceSpan.None, [], "--accept", null)),
         ];
         var found = FindRisks((rule, report) => rule.Check(change, report));
+        found.RemoveAll(risk => settings.HarmlessRisks.Contains(risk.Rule));
         var (risks, accepted) = AcceptedRisks.Split(found, acceptances, settings.Today);
         // The order of a blocked change would only repeat its errors.
         if (!next.HasErrors && !risks.Any(r => r.Severity == Severity.Error))
@@ -85,6 +86,9 @@ public sealed record PlanSettings
 
     /// <summary>The names of risks that are accepted for one run.</summary>
     public ImmutableArray<string> AcceptedRisks { get; init; } = [];
+
+    /// <summary>The names of risks that the running cluster rules out.</summary>
+    public ImmutableArray<string> HarmlessRisks { get; init; } = [];
 
     /// <summary>Such as <c>2027-01-31</c>, to find expired acceptances. Null skips this check.</summary>
     public string? Today { get; init; }

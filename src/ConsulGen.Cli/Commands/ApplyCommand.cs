@@ -192,6 +192,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         {
             IsSameFile = true,
             AcceptedRisks = options.AcceptedRisks,
+            HarmlessRisks = [.. preview.HarmlessRisks],
             Today = context.Clock.GetUtcNow().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
         };
         // The deployed inventory wasn't linted, so all warnings would look new.

@@ -79,7 +79,7 @@ internal static class PlanCommand
 
     private static List<Pair> ReadFiles(List<string> paths, CliContext context)
     {
-        if (paths.Count is 0 or > 2)
+        if (paths.Count is 0 or > 2 || paths is [InventoryInput.DefaultPath])
             throw new InputException("Name the old and the new inventory, or use --base REV.");
         var path = paths.ElementAtOrDefault(1) ?? InventoryInput.DefaultPath;
         var (old, next) = InventoryPair.Compile(paths[0], path, context);

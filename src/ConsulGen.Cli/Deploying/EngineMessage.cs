@@ -36,6 +36,9 @@ internal sealed class EngineMessage
 
     public List<string> NewDatacenters { get; set; } = [];
 
+    /// <summary>Of a preview: the names of the plan's risks that don't apply to the cluster as it is now.</summary>
+    public List<string> HarmlessRisks { get; set; } = [];
+
     /// <summary>Of a result. Empty if the run has succeeded.</summary>
     public List<string> Errors { get; set; } = [];
 

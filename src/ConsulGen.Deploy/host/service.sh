@@ -14,7 +14,7 @@ control() { # pid|stop|disable|reload|restart, or: log SECONDS
         *:pid) systemctl show -p MainPID --value "$service" ;;
         *:log) journalctl -u "$service" --since "-$2s" -o cat --no-pager ;;
         # A server exits with 1 when it is stopped. systemd would list it as failed even after its unit is gone.
-        *:disable) systemctl disable --now "$service" && systemctl reset-failed "$service" ;;
+        *:disable) systemctl disable --now "$service" && { systemctl reset-failed "$service" || true; } ;;
         *:restart) enable_service && systemctl restart "$service" ;;
         *) systemctl "$1" "$service" ;;
     esac

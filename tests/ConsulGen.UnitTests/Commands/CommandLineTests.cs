@@ -312,6 +312,10 @@ public sealed class CommandLineTests : IDisposable
         );
 
     [Fact]
+    public void plan_does_not_compare_the_default_inventory_with_itself() =>
+        Assert.Contains("Name the old and the new", Tool.Run("plan", "inventory.yml").Error, StringComparison.Ordinal);
+
+    [Fact]
     public void a_bundle_is_rejected_as_an_inventory()
     {
         var result = Tool.Run("plan", Repository.PathOf("output/ha-lb"), Repository.PathOf("inventories/ha-lb.yml"));

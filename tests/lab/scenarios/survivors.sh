@@ -34,7 +34,7 @@ sleep 5
 succeeds launch recover --lost far2,far3 --yes --accept data-lost
 edit '/dc2:/s/\[1:3\]/[5:6]/g' 's/"far\[5:6/far1: { address: 10.2.0.1 }, &/'
 prepare
-succeeds launch apply --yes --prune far2,far3 --accept too-many-servers-removed
+succeeds launch apply --yes --prune far2,far3
 check_promise
 have_keys far far1 far5 far6
 [[ $(api web1 'kv/far?raw&dc=dc2') == x ]]
