@@ -25,6 +25,16 @@ list_missing_programs() {
     done
 } 2>/dev/null
 
+list_missing_units() { # Debian's dnsmasq-base has the program, but no unit.
+    local name kind
+    [[ $has_service_manager && ! ${option[no-start]-} ]] || return 0
+    while read -r name kind; do
+        if [[ $kind == shared ]] && hash "${name%.service}" && ! systemctl cat "$name" >/dev/null; then
+            echo "$name. Install the package ${name%.service}."
+        fi
+    done <<<"${conf[extra_unit]-}"
+} 2>/dev/null
+
 list_wrong_family() {
     local text family id=$'\nID(_LIKE)?=[^\n]*'
     [[ ${conf[os_family]-} ]] || return 0
@@ -69,6 +79,7 @@ list_missing() {
     if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-}${conf[pool]-} && $service_manager != none ]]; then
         echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
     fi
+    list_missing_units
     list_wrong_family
     list_missing_nginx_parts
     list_wrong_envoy
