@@ -385,6 +385,7 @@ public class InstallTests
                     echo "$(getent hosts consul.service.consul | wc -l) name, $(nft list tables | wc -l) table," \
                         "$(ip -o link | grep -c consul-dns) links, $(grep -c DEBUG /etc/consul.d/consul.hcl) debug"
                 }
+                run check dnsmasq | grep lacks # Debian's dnsmasq-base has no unit.
                 printf '%s\n' '[Service]' 'ExecStart=/usr/sbin/dnsmasq -k -u root -R --conf-dir=/etc/dnsmasq.d' \
                     '[Install]' 'WantedBy=multi-user.target' >/etc/systemd/system/dnsmasq.service
                 mkdir /etc/dnsmasq.d
@@ -416,6 +417,7 @@ public class InstallTests
 
         Assert.Equal(
             """
+            server1: lacks dnsmasq.service. Install the package dnsmasq.
             broken consul.service.consul doesn't resolve, because /etc/resolv.conf names 192.0.2.1 and
             server1: nothing to do
             server1: the old files are back
