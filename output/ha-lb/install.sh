@@ -12,6 +12,7 @@
 #   fence [A,B]  Keep the agent from talking to exactly these addresses, also after a reboot.
 #   reset        Stop the agent, and move its data aside. It stays off until the next apply.
 #   stop, start  Stop and disable the agent, or start it with the files that it has.
+#   ping         Fail if the agent reports that it can't reach the servers.
 #
 # Options of check and apply:
 #   --restart          restart a running server too, if it needs that: one server at a time
@@ -185,6 +186,16 @@ list_missing_programs() {
     done
 } 2>/dev/null
 
+list_missing_units() { # Debian's dnsmasq-base has the program, but no unit.
+    local name kind
+    [[ $has_service_manager && ! ${option[no-start]-} ]] || return 0
+    while read -r name kind; do
+        if [[ $kind == shared ]] && hash "${name%.service}" && ! systemctl cat "$name" >/dev/null; then
+            echo "$name. Install the package ${name%.service}."
+        fi
+    done <<<"${conf[extra_unit]-}"
+} 2>/dev/null
+
 list_wrong_family() {
     local text family id=$'\nID(_LIKE)?=[^\n]*'
     [[ ${conf[os_family]-} ]] || return 0
@@ -229,6 +240,7 @@ list_missing() {
     if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-}${conf[pool]-} && $service_manager != none ]]; then
         echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
     fi
+    list_missing_units
     list_wrong_family
     list_missing_nginx_parts
     list_wrong_envoy
@@ -298,7 +310,8 @@ control() { # pid|stop|disable|reload|restart, or: log SECONDS
             ;;
         *:pid) systemctl show -p MainPID --value "$service" ;;
         *:log) journalctl -u "$service" --since "-$2s" -o cat --no-pager ;;
-        *:disable) systemctl disable --now "$service" ;;
+        # A server exits with 1 when it is stopped. systemd would list it as failed even after its unit is gone.
+        *:disable) systemctl disable --now "$service" && { systemctl reset-failed "$service" || true; } ;;
         *:restart) enable_service && systemctl restart "$service" ;;
         *) systemctl "$1" "$service" ;;
     esac
@@ -347,12 +360,16 @@ is_listening() {
     done
 }
 
-# Through its API, Consul answers when it has loaded the files. With ACLs, no token on this host may ask for that.
-reload_through_api() {
-    [[ ${installed[api]-} && ! ${conf[agent_token]-} && -x $binary ]] || return 1
-    CONSUL_HTTP_ADDR=${installed[api]} CONSUL_CACERT=${installed[ca]} CONSUL_CLIENT_CERT=${installed[cert]} \
-        CONSUL_CLIENT_KEY=${installed[key]} timeout 60 "$binary" reload 2>&1
+ask_agent() { # SECONDS ARGUMENT... of the command consul. It has no token.
+    local ca=CONSUL_CACERT
+    [[ ${installed[api]-} && -x $binary ]] || return 1
+    if [[ -d ${installed[ca]} ]]; then ca=CONSUL_CAPATH; fi
+    env CONSUL_HTTP_ADDR="${installed[api]}" "$ca=${installed[ca]}" CONSUL_CLIENT_CERT="${installed[cert]}" \
+        CONSUL_CLIENT_KEY="${installed[key]}" timeout "$1" "$binary" "${@:2}" 2>&1
 }
+
+# Through its API, Consul answers when it has loaded the files. With ACLs, no token on this host may ask for that.
+reload_through_api() { [[ ! ${conf[agent_token]-} ]] && ask_agent 60 reload; }
 
 # After a signal, Consul says only in its log that it rejects new files, and goes on with the old ones.
 last_rejection() { control log 600 2>/dev/null | grep 'Reload config failed' | tail -n 1 || true; }
@@ -1745,6 +1762,18 @@ run_remove() {
     fi
 }
 
+run_ping() { # Only a server can list the datacenters, and it requires no token for that.
+    local answer status=0
+    answer=$(ask_agent 20 catalog datacenters) || status=$?
+    if [[ $status == 0 ]]; then
+        report_summary 'reaches the servers'
+    elif [[ $status == 124 || $answer == *'response code: 500'* ]]; then
+        fail "its agent gets no answer from the servers${answer:+: $answer}"
+    else
+        report_summary "can't ask its agent"
+    fi
+}
+
 # --- What all subcommands share ---
 
 read_record() {
@@ -1890,7 +1919,7 @@ parse_arguments() {
         apply) allowed+=' restart repair keyring admit no-start backup keep-rollback' ;;
         firewall) allowed+=' admit' ;;
         remove) allowed+=' dry-run' ;;
-        rollback | admit | fence | reset | stop | start) ;;
+        rollback | admit | fence | reset | stop | start | ping) ;;
         *) fail 'name a subcommand, such as check or apply; see --help' 2 ;;
     esac
     while shift && (($#)); do

@@ -47,6 +47,7 @@ class Progress:
     changed: set[str] = field(default_factory=set)  # hosts on which anything has changed
     opened_firewalls: set[str] = field(default_factory=set)  # hosts whose new rules were loaded early
     with_initial_token: set[str] = field(default_factory=set)  # servers that have the management token in a file
+    proven_checks: set[str] = field(default_factory=set)  # services whose new checks have passed on a healthy host
     reports: list[tuple[Host, Report]] = field(default_factory=list)  # of each change
     removed: list[HostRecord] = field(default_factory=list)
     consul_changes: int = 0

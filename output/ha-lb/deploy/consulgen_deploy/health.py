@@ -9,8 +9,8 @@ from .consul.members import Members, call_members, describe_membership, is_alive
 from .consul.raft import find_peer, read_peers, write_probe
 from .contract import Host
 from .deployment import Deployment
-from .errors import ApiError, TimedOut
-from .hosts.installer import Action, Report
+from .errors import ApiError, DeployError, TimedOut
+from .hosts.installer import Action, Report, pack_settings, run_installer
 from .hosts.machines import NoPython
 from .needs import list_changed_checks
 from .options import FAILING_CHECKS
@@ -29,7 +29,10 @@ def note_health(run: Deployment, datacenter: str, hosts: list[Host]) -> dict[Hos
     attempts = {}
     for host, checks in zip(hosts, bodies):
         services = set(host.services) - set(status.list_missing_services(host))
-        attempts[host] = Attempt(is_alive(status.members, host.node), list_healthy(checks or [], services))
+        is_member, record = is_alive(status.members, host.node), run.state.find_record(host)
+        if is_member and record:  # The catalog can lack a service that works, as after a restore.
+            services |= set(list_changed_checks(run, host)) & set(record.checks)
+        attempts[host] = Attempt(is_member, list_healthy(checks or [], services))
         attempts[host].checks_index = max((check["CreateIndex"] for check in checks or []), default=0)
     return attempts
 
@@ -52,6 +55,11 @@ def was_healthy(check: Check, attempt: Attempt) -> bool:
     return f"service:{check['ServiceName']}" in attempt.healthy and check["Type"] != "ttl"
 
 
+def list_tested_checks(run: Deployment, host: Host, attempt: Attempt | None) -> set[str]:
+    """The services whose changed checks the host's gate tests. One that failed before can't show a bad change."""
+    return {name for name in list_changed_checks(run, host) if attempt and f"service:{name}" in attempt.healthy}
+
+
 class HealthGate:
     """For agents of one datacenter that have just changed."""
 
@@ -62,6 +70,7 @@ class HealthGate:
         self._start = run.clock.seconds()
         self._probe_index = 0
         self._has_probed_client = False
+        self._pinged: set[str] = set()  # services for which one client can report a bad change
         self._obstacles = {host: [f"{host.name} wasn't checked"] for host in reports}
 
     def find_failures(self) -> dict[Host, str]:
@@ -103,7 +112,8 @@ class HealthGate:
 
     def _find_raft_obstacles(self, host: Host) -> list[str]:
         """Autopilot can miss a short restart, so the server itself must show a write that is newer."""
-        if not host.is_server or self._reports[host].action in (Action.RELOAD, Action.FILES):
+        stays_up = self._reports[host].action in (Action.RELOAD, Action.FILES)
+        if not host.is_server or (stays_up and not self._count_seconds_to_run(host)):
             return []
         self._probe_index = self._probe_index or write_probe(self._api, self._run.contract.name)
         peer = find_peer(read_peers(self._api), host)
@@ -124,13 +134,30 @@ class HealthGate:
             return [describe_check(host, check) for check in gated]
         # The catalog keeps the last status of a check until it has run again, at a random moment of its interval.
         has_new_entries = bool(attempt and all(check["CreateIndex"] > attempt.checks_index for check in checks))
-        if self._run.clock.seconds() - self._start < self._count_seconds_to_run(host, has_new_entries):
+        seconds = self._count_seconds_to_run(host, has_new_entries)
+        if self._run.clock.seconds() - self._start < seconds:
             return [f"{host.name} hasn't run its health checks since the change"]
+        if seconds and not host.is_server and (error := self._ping_servers(host)):
+            return [f"{host.name} can't report its health checks: {error.removeprefix(f'{host.name}: ')}"]
         for check in critical:
             is_new = check["ServiceName"] in list_changed_checks(self._run, host)
             if check in gated or (is_new and check["Output"]):
                 self._run.result.pending.append(f"{describe_check(host, check)}. Start or fix that service.")
         return []
+
+    def _ping_servers(self, client: Host) -> str:
+        """Returns the error. A client that only gossips stays alive, and the catalog keeps its last good checks."""
+        run, attempt = self._run, self._run.state.find_attempt(client)
+        services = {name for name in client.checks if attempt and f"service:{name}" in attempt.healthy}
+        if services <= self._pinged:
+            return ""
+        try:
+            report = run_installer(run.machine_of(client), client.name, ["ping"], pack_settings(run.bundle, client))
+        except DeployError as error:
+            return str(error)
+        if report.summary == "reaches the servers":
+            self._pinged |= services
+        return ""
 
     def _count_seconds_to_run(self, host: Host, has_new_entries: bool = False) -> int:
         """has_new_entries: the agent has left the catalog and come back, so it has nothing from before the change."""

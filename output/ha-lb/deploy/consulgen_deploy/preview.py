@@ -46,7 +46,14 @@ def create_preview(run: Deployment, phases: list[Phase]) -> dict[str, Any]:
         "steps": list_titles(run, phases),
         "prune": list(dict.fromkeys(leftover.name for leftover in leftovers if leftover.needs_confirmation)),
         "new_datacenters": [name for name in run.datacenters if is_new_datacenter(run, name)],
+        "harmless_risks": ["too-many-servers-removed"] if removes_only_lost_servers(run) else [],
     }
+
+
+def removes_only_lost_servers(run: Deployment) -> bool:
+    """As after a recovery. The plan knows only the inventories, so it takes them for voters."""
+    old_servers = [record for record in run.old_hosts if record.is_server]
+    return bool(old_servers) and all(record.machine and not record.node_id for record in old_servers)
 
 
 def is_new_datacenter(run: Deployment, name: str) -> bool:
@@ -74,7 +81,7 @@ def describe_host(run: Deployment, host: Host) -> dict[str, Any]:
 def list_all_differences(run: Deployment) -> list[str]:
     """Those that aren't in a host's files."""
     differences = [text for datacenter in run.apis for text in list_differences(run, datacenter)]
-    differences += [f"No backup of {name} has worked" for name in run.datacenters if lacks_backup(run, name)]
+    differences += [f"The backup of {name} needs a test run" for name in run.datacenters if lacks_backup(run, name)]
     for host in run.hosts:
         differences += [f"{host.name}: {text}" for text in run.reports[host.key].unrepairable]
         if is_unproven(run, host):

@@ -93,8 +93,8 @@ def await_quorum_without(run: Deployment, server: Host, seconds: float = 0) -> N
             return []
         missing = [other.name for other in expected if other is not server and not find_peer(proof.proven, other)]
         return [
-            f"{server.name} can't stop: {total} servers should vote in {datacenter}, {required} others must replicate "
-            f"a new write, and {others} did. Missing: {list_names(missing or unexpected) or 'another server'}"
+            f"{total} servers should vote in {datacenter}, so {required} others must replicate a new write. "
+            f"Still missing: {list_names(missing or unexpected) or 'another server'}"
         ]
 
     try:
@@ -102,8 +102,8 @@ def await_quorum_without(run: Deployment, server: Host, seconds: float = 0) -> N
     except TimedOut as error:
         old = [other.name for other in expected if other in run.old_hosts and not find_peer(proof.proven, other)]
         raise DeployError(
-            f"{error} Bring the other servers back first. If one is gone for good, replace it in the inventory, and "
-            f"add {run.options.spell('prune', old or ['NAME'])}."
+            f"{server.name} can't stop: {error} Bring the other servers back first. If one is gone for good, replace "
+            f"it in the inventory, and add {run.options.spell('prune', old or ['NAME'])}."
         ) from None
 
 

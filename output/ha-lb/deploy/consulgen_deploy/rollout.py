@@ -12,13 +12,13 @@ from .consul.api import call
 from .contract import Host
 from .deployment import Deployment
 from .errors import ApiError, DeployError, TimedOut, Unreachable
-from .health import HealthGate, note_health
+from .health import HealthGate, list_tested_checks, note_health
 from .hosts.installer import Action, InstallOptions, Report, pack_host, pack_old_host, pack_settings, run_installer
 from .leftovers import list_machine_names
 from .needs import compute_hash, create_install_options, find_repair, is_started_by_us, list_management_tokens
 from .options import FAILING_CHECKS
 from .quorum import await_quorum_without
-from .state import HostRecord, identify
+from .state import Attempt, HostRecord, identify
 
 ROLLBACK_GATE_SECONDS = 20
 
@@ -61,6 +61,7 @@ def change_hosts(run: Deployment, options: dict[Host, InstallOptions]) -> None:
     datacenters = dict.fromkeys(host.datacenter for host in gated)
     for datacenter in datacenters:
         record_attempts(run, datacenter, [host for host in gated if host.datacenter == datacenter])
+    unproven = record_ungated_attempts(run, [host for host in options if host.datacenter not in run.statuses])
     for host in options:
         record = run.state.find_record(host)
         if record and options[host].with_initial_token:
@@ -74,7 +75,8 @@ def change_hosts(run: Deployment, options: dict[Host, InstallOptions]) -> None:
             failures.update(HealthGate(run, datacenter, own).find_failures())
     failures.update(await_proxies(run, [host for host in gated if host in reports and host not in failures]))
     for host in reports:
-        if host not in failures:
+        if host not in failures and host not in unproven:
+            run.progress.proven_checks.update(list_tested_checks(run, host, run.state.find_attempt(host)))
             record_success(run, host)
     for host, outcome in run.for_each(list(failures), lambda host: roll_back(run, host)).items():
         errors.append(f"{failures[host]} {outcome}{suggest_way_out(run, host, failures[host])}")
@@ -110,6 +112,16 @@ def record_attempts(run: Deployment, datacenter: str, hosts: list[Host]) -> None
             attempt.was_member |= earlier.was_member
             attempt.healthy = sorted({*attempt.healthy, *earlier.healthy})
         attempts[identify(host)] = attempt
+
+
+def record_ungated_attempts(run: Deployment, hosts: list[Host]) -> list[Host]:
+    """Without a leader, there is no gate. Returns the servers with data and new files. They stay unproven."""
+    servers = [host for host in hosts if host.is_server and is_started_by_us(run, host)]
+    servers = [host for host in servers if run.reports[host.key].has_data and run.reports[host.key].changed_files]
+    for host in servers:
+        attempts = run.state[host.datacenter].attempts
+        attempts.setdefault(identify(host), Attempt(was_member=False, healthy=[])).is_rolled_back = False
+    return servers
 
 
 def apply_files(run: Deployment, options: dict[Host, InstallOptions]) -> tuple[dict[Host, Report], list[str]]:
@@ -224,8 +236,8 @@ def is_required_for_quorum(run: Deployment, server: Host) -> bool:
 
 
 def suggest_way_out(run: Deployment, host: Host, failure: str) -> str:
-    if "fails the health check" in failure:
-        return f" Fix the check or the service. To deploy it anyway, add {run.options.spell_accept(FAILING_CHECKS)}."
+    if "health check" in failure:
+        return f" Fix the cause. To deploy it anyway, add {run.options.spell_accept(FAILING_CHECKS)}."
     return f" Look at Consul's log on {host.name}, fix the cause, and deploy again.{describe_snapshot(run, host)}"
 
 

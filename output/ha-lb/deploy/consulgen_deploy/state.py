@@ -35,6 +35,7 @@ class HostRecord:
     initial_token: str = ""  # the accessor ID of the management token with which the running server was started
     must_restart: bool = False  # It has run since before a restore.
     fenced: list[str] = field(default_factory=list)  # the addresses of lost servers that it can't talk to
+    admits_others: bool = False  # Its firewall may let addresses through that its files don't have.
     # What it had when it last passed its health gate:
     hash: str = ""  # of its files and secrets
     unit: str = ""
@@ -96,6 +97,7 @@ class DatacenterState:
     secrets: dict[str, SecretHistory] = field(default_factory=dict)  # of a primary datacenter, by reference
     owners: dict[str, str] = field(default_factory=dict)  # the key of the host that owns an ACL object, by KIND:NAME
     entries: dict[str, Any] = field(default_factory=dict)  # see consul/entries.py
+    deleted_entries: dict[str, Any] = field(default_factory=dict)  # their "tenancy" and "indexes"
     services: dict[str, Any] = field(default_factory=dict)  # external ones, by HOST/ID
     owned: list[str] = field(default_factory=list)  # our keys and prepared queries, as KIND:NAME
     autopilot: list[str] = field(default_factory=list)  # the keys that were written

@@ -34,6 +34,8 @@ class DiskStore:
         self._machines = machines
         self._relays = relays
         self._server_count = server_count
+        # Until they are removed, a revert can make them the only ones that know the newer servers.
+        self.old_servers: dict[str, Relay] = {}  # by ID
 
     def save(self, text: str) -> None:
         def write(relay: Relay) -> str:
@@ -46,6 +48,7 @@ class DiskStore:
             return ""
 
         errors = [error for error in self._machines.in_parallel(write, self._relays) if error]
+        self._machines.in_parallel(write, list(self.old_servers.values()))  # One can share a machine with a new server.
         if errors and len(self._relays) - len(errors) < compute_quorum(self._server_count):
             raise Unreachable(f"{errors[0]}. Most servers must store the deployment state.")
 

@@ -38,7 +38,8 @@ class Response(NamedTuple):
         return self.status == 200
 
     def __str__(self) -> str:
-        return f"{self.body} (HTTP {self.status})" if self.status else str(self.body)
+        text = " ".join(str(self.body).split())  # Consul lists several errors in several lines.
+        return f"{text} (HTTP {self.status})" if self.status else text
 
 
 class Transport(Protocol):

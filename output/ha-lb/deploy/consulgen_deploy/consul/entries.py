@@ -2,6 +2,9 @@
 
 Consul adds defaults and renames keys, so the deployment state has two fingerprints for each: of what was written, and
 of what Consul returned then. The second is empty if Consul doesn't have the object.
+
+The state also has the CreateIndex of each deleted entry. If Consul has the entry again with that index, a restore has
+brought it back. With another index, it is somebody else's.
 """
 
 from __future__ import annotations
@@ -38,13 +41,21 @@ def describe_entries(api: Api, entries: Json) -> Json:
     return records
 
 
-def compare_entries(api: Api, entries: Json, recorded: Json) -> list[Change]:
+def read_create_indexes(api: Api, records: Json) -> dict[str, int]:
+    """Of the entries that exist. Consul can reject an old entry's kind or namespace, so errors count as absence."""
+    responses = api.send_with_any_token(*(call_entry("GET", name, one["tenancy"]) for name, one in records.items()))
+    return {name: response.body["CreateIndex"] for name, response in zip(records, responses) if response.ok}
+
+
+def compare_entries(api: Api, entries: Json, recorded: Json, deleted: Json) -> list[Change]:
     changes = []
     for name, record in describe_entries(api, entries).items():
         if record != recorded.get(name):
             verb = Verb.UPDATE if record["stored"] else Verb.CREATE
             changes.append(Change(verb, "entry", name, call("PUT", "config", body=entries[name])))
-    for name, record in recorded.items():
+    indexes = read_create_indexes(api, deleted)
+    restored = {name: record for name, record in deleted.items() if indexes.get(name) in record["indexes"]}
+    for name, record in {**restored, **recorded}.items():
         if name not in entries:
             changes.append(Change(Verb.DELETE, "entry", name, call_entry("DELETE", name, record["tenancy"])))
     return changes

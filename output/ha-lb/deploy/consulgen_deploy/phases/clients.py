@@ -8,9 +8,10 @@ from dataclasses import dataclass
 from ..contract import Host
 from ..deployment import Deployment
 from ..errors import list_names
+from ..health import list_tested_checks, note_health
 from ..hosts.installer import Action
 from ..leftovers import list_replaced
-from ..needs import find_action, is_new, list_changed_checks, needs_change, stays_up
+from ..needs import find_action, is_new, is_started_by_us, list_changed_checks, needs_change, stays_up
 from ..rollout import change_hosts, create_options
 from .catalog import decide_repairs
 from .removal import decide_removal
@@ -107,5 +108,23 @@ class ChangeBatch(Step):
         return f"{self.verb} {list_names(host.name for host in self.hosts)}"
 
     def run(self, run: Deployment) -> None:
-        # Without the option, install.sh restarts no server, even if one turns out to need it.
-        change_hosts(run, {host: create_options(run, host, may_restart=False) for host in self.hosts})
+        canaries = find_missing_canaries(run, self.hosts) if len(self.hosts) > 1 else []
+        others = [host for host in self.hosts if host not in canaries]
+        for hosts in filter(None, [canaries, others]):
+            # Without the option, install.sh restarts no server, even if one turns out to need it.
+            change_hosts(run, {host: create_options(run, host, may_restart=False) for host in hosts})
+
+
+def find_missing_canaries(run: Deployment, hosts: list[Host]) -> list[Host]:
+    """If a service was failing on the hosts before these, nothing has tested its new checks yet."""
+    tested = set(run.progress.proven_checks)
+    canaries = []
+    for datacenter in run.statuses:
+        own = [host for host in hosts if host.datacenter == datacenter and is_started_by_us(run, host)]
+        own = [host for host in own if set(list_changed_checks(run, host)) - tested]
+        for host, attempt in note_health(run, datacenter, own).items() if own else ():
+            services = list_tested_checks(run, host, attempt)
+            if services - tested:
+                canaries.append(host)
+                tested |= services
+    return canaries

@@ -26,9 +26,13 @@ class SkipUnchangedHosts(Step):
     """Servers stay in the run, because it has contacted them anyway."""
 
     def run(self, run: Deployment) -> None:
+        old_nodes = {(record.datacenter, record.node) for record in run.old_hosts if record.is_agent}
+
         def may_skip(host: Host) -> bool:
+            if (host.datacenter, host.node) in old_nodes:
+                return False
             record = run.state.find_record(host)
-            if host.key in run.relays or record is None or run.state.find_attempt(host):
+            if host.key in run.relays or record is None or record.admits_others or run.state.find_attempt(host):
                 return False
             return record.hash == compute_hash(run, host) and record.fenced == list_fenced(run, host)
 

@@ -171,6 +171,9 @@ def read_old_servers(run: Deployment) -> None:
         run.relays[record.id] = found[0]
         if found[1].cluster == run.contract.name:
             run.inspections[record.id] = found[1]
+            store = run.stores.get(record.datacenter)
+            if isinstance(store, DiskStore):
+                store.old_servers[record.id] = found[0]
             merge_state(run, found[1].state, set(run.contract.datacenters) - {record.datacenter})
 
 

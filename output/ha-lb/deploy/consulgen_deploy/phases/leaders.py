@@ -12,7 +12,7 @@ from ..deployment import Deployment
 from ..errors import DeployError, TimedOut, list_names
 from ..hosts.installer import Action
 from ..leftovers import list_replaced
-from ..needs import find_action, needs_initial_token, stays_up, waits_for_operator
+from ..needs import find_action, is_unproven, needs_initial_token, stays_up, waits_for_operator
 from ..quorum import has_data
 from ..rollout import change_hosts, create_options
 from . import refusals
@@ -55,13 +55,13 @@ def decide(run: Deployment, datacenter: str) -> Iterator[Step]:
 
 
 def decide_repair(run: Deployment, datacenter: str, servers: list[Host]) -> Iterator[Step]:
-    """Servers that run are left alone if starting the others, or new firewall rules, brings a leader back."""
+    """Servers that run restart one at a time, and only until a leader is back. Then the phase `servers` goes on."""
     running = [host for host in servers if find_action(run, host) not in (Action.START, Action.NONE)]
     yield from decide_start(run, [host for host in servers if find_action(run, host) is Action.START])
-    if running:
+    for host in sorted(running, key=lambda host: not is_unproven(run, host)):
         yield Survey(datacenter)
         if is_leaderless(run, datacenter):
-            yield from decide_start(run, running)
+            yield from decide_start(run, [host])
 
 
 def decide_start(run: Deployment, hosts: list[Host], is_new_datacenter: bool = False) -> Iterator[Step]:
@@ -106,7 +106,10 @@ class StartAgents(Step):
     def run(self, run: Deployment) -> None:
         options = {}
         for host in self.hosts:
-            with_token = needs_initial_token(run, host) and (self.is_new_datacenter or not stays_up(run, host))
+            # Where ACLs have worked, it would become a second management token that no later run recognizes.
+            record = run.state.find_record(host)
+            may_lack_token = not stays_up(run, host) and not (record and record.node_id and record.agent_token)
+            with_token = needs_initial_token(run, host) and (self.is_new_datacenter or may_lack_token)
             may_restart = is_leaderless(run, host.datacenter) or not stays_up(run, host)
             options[host] = create_options(run, host, may_restart, with_token)
         if self.is_new_datacenter:

@@ -103,16 +103,27 @@ class WriteEntries(Step):
     def _write(self, run: Deployment) -> list[str]:
         api, state = run.apis[self.datacenter], run.state[self.datacenter]
         wanted = run.bundle.read_entries(self.datacenter)
-        changes = select_changes(run, entries.compare_entries(api, wanted, state.entries), self.deletes)
+        changes = entries.compare_entries(api, wanted, state.entries, state.deleted_entries)
+        changes = select_changes(run, changes, self.deletes)
+        self._record_deletions(run, [change.name for change in changes if change.is_removal])
         made, problems = send_changes(api, changes)
         note_changes(run, self.datacenter, made)
         for change in made:
             if change.is_removal:
-                del state.entries[change.name]
+                state.entries.pop(change.name, None)
                 state.note_pruned(change.prune_name)
         written = {change.name: wanted[change.name] for change in made if not change.is_removal}
         state.entries.update(entries.describe_entries(api, written))
         return problems
+
+    def _record_deletions(self, run: Deployment, names: list[str]) -> None:
+        state = run.state[self.datacenter]
+        records = {name: state.entries[name] for name in names if name in state.entries}
+        for name, index in entries.read_create_indexes(run.apis[self.datacenter], records).items():
+            record = state.deleted_entries.setdefault(name, {"tenancy": records[name]["tenancy"], "indexes": []})
+            record["indexes"].append(index)
+        if records:
+            run.save_state()
 
 
 @dataclass

@@ -17,7 +17,7 @@ from ..options import NO_SNAPSHOT
 from .backups import check_content
 from .connect import merge_state
 from .pools import starts_empty
-from .restore import AwaitCatalog, list_removals, recall_pruned_entries
+from .restore import AwaitCatalog, list_removals
 from .step import Step
 from .survey import SurveyAgain, ask_agents
 
@@ -110,7 +110,6 @@ class RestoreFile(Step):
         run.options.take_lock = True
         SurveyAgain(datacenter).run(run)
         merge_state(run, state, ignored=set())
-        recall_pruned_entries(run.state[datacenter])
         run.state[datacenter].origin = ""
         run.save_state(even_if_unchanged=True)
         SurveyAgain(datacenter).run(run)

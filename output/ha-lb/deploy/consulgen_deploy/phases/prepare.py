@@ -119,4 +119,7 @@ class AdmitInOldFirewalls(Step):
             with contextlib.suppress(Unreachable):
                 run_on_old_host(run, record, ["admit", ",".join(self.addresses)])
 
+        for record in self.records:
+            record.admits_others = True
+        run.save_state()
         run.environment.machines.in_parallel(admit, self.records)

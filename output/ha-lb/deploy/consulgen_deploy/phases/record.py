@@ -13,7 +13,7 @@ from ..consul.raft import find_ip, find_peer
 from ..contract import Cluster, Host, parse_version
 from ..deployment import Deployment
 from ..leftovers import list_leftovers
-from ..needs import list_addresses
+from ..needs import list_addresses, list_admitted
 from ..rollout import record_success
 from ..state import HostRecord, SecretHistory, identify
 from .leaderless import has_lost_all_data
@@ -44,7 +44,7 @@ class RecordIntent(Step):
 
     def run(self, run: Deployment) -> None:
         for host in list_present_hosts(run):
-            record_host(run, host)
+            record_host(run, host).admits_others |= bool(list_admitted(run, host, run.old_hosts))
         for datacenter in run.datacenters:
             record_objects(run, datacenter)
             if datacenter in run.statuses and has_lost_all_data(run, datacenter):
@@ -169,6 +169,7 @@ class RecordResult(Step):
     def run(self, run: Deployment) -> None:
         for host in list_present_hosts(run):
             record_success(run, host)
+            record_host(run, host).admits_others = bool(list_admitted(run, host, run.old_hosts))
         for datacenter in run.statuses:
             if not run.is_limited:
                 run.state[datacenter].autopilot = run.contract.autopilot.get(datacenter, [])

@@ -115,7 +115,7 @@ def find_wrong_agents(run: Deployment, datacenter: str) -> Iterator[str]:
     status = run.statuses.get(datacenter)
     replaced = [record for host in run.contract.servers_in(datacenter) for record in list_replaced(run, host)]
     if status and len(status.peers) == 1 and any(find_peer(status.peers, record) for record in replaced):
-        yield f"The only server of {datacenter} can't be replaced in one step. Add the new one first."
+        yield f"The only server of {datacenter} can't be replaced in one step. Keep one old server in a first run."
 
 
 def find_foreign_agent(run: Deployment, host: Host, report: Report) -> Iterator[str]:
@@ -201,7 +201,8 @@ def list_risks(run: Deployment, datacenter: str) -> Iterator[tuple[str, list[Hos
             yield "version-downgraded", [host], f"{host.name} would go back from Consul {old} to {host.version}."
         elif old and parse_version(old) < parse_version(run.contract.upgrades_from[host.version]):
             text = f"{host.name} can't go from Consul {old} to {host.version} in one step."
-            yield "upgrade-skips-stops", [host], f"{text} `consulgen plan` lists the versions between."
+            oldest = run.contract.upgrades_from[host.version]
+            yield "upgrade-skips-stops", [host], f"{text} It must first run Consul {oldest} or later."
 
 
 def find_running_phase(run: Deployment, server: Host, kind: str) -> int:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..consul.api import Api, call
 from ..consul.members import deregister_nodes, force_leave
@@ -14,6 +14,7 @@ from ..leftovers import EVERYTHING, list_names_for, list_replaced, may_remove
 from ..quorum import await_successors
 from ..rollout import run_on_old_host
 from ..state import DatacenterState, HostRecord
+from ..stores import DiskStore
 from .step import Step
 
 
@@ -44,19 +45,33 @@ class RemoveHosts(Step):
     def run(self, run: Deployment) -> None:
         for record in self.records:
             if record.is_server and record.datacenter in run.statuses:
-                prepare_quorum(run, record)
+                prepare_quorum(run, strip_reused(run, record))
             if run.agents.pop(record.id, None):
                 run.apis[record.datacenter].remove(run.relays[record.id])
         uninstalls = [Uninstall(record, leaves_first=record.is_server) for record in self.records]
         run.environment.machines.in_parallel(lambda step: step.run(run), uninstalls)
         # After a failed move, two old hosts have the same name. The last one takes it out of the cluster.
         later = {record.key for record in run.old_hosts if record not in self.records}
-        agents = [record for record in self.records if record.is_agent and record.key not in later]
+        agents = [strip_reused(run, record) for record in self.records if record.is_agent and record.key not in later]
         for datacenter in run.statuses:
             forget_agents(run, datacenter, agents)
         for record in self.records:
             forget_record(run, record)
         run.save_state()
+
+
+def strip_reused(run: Deployment, record: HostRecord) -> HostRecord:
+    """Without the name and Raft address that a running agent of the bundle has, as after a move that was reverted."""
+    status = run.statuses.get(record.datacenter)
+    member = status.members.get(record.node.lower()) if status else None
+    if member is None:
+        return record
+    for host in (host for host in run.hosts if (host.datacenter, host.node) == (record.datacenter, member.name)):
+        report = run.reports[host.key]
+        is_running = host.key in run.progress.applied or (report.is_installed and report.running_version)
+        if is_running and (member.address != record.address or host.address == record.address):
+            return replace(record, node="", raft="" if record.raft == host.raft else record.raft)
+    return record
 
 
 def prepare_quorum(run: Deployment, record: HostRecord) -> None:
@@ -80,6 +95,9 @@ class Uninstall(Step):
 
     def run(self, run: Deployment) -> None:
         record = self.record
+        store = run.stores.get(record.datacenter)
+        if isinstance(store, DiskStore):
+            store.old_servers.pop(record.id, None)
         try:
             if self.leaves_first and run_on_old_host(run, record, ["remove", "--dry-run"]):
                 leave(run, record)
@@ -117,7 +135,8 @@ def forget_agents(run: Deployment, datacenter: str, records: list[HostRecord]) -
     remote = [record for record in records if is_primary and record.is_server and record.datacenter not in run.statuses]
     if own or remote:
         run.wait_until("the old agents have left", lambda: force_leave(api, datacenter, own + remote))
-        run.retry("the old nodes are out of the catalog", lambda: deregister_nodes(api, (r.node for r in own)))
+        nodes = [record.node for record in own if record.node]
+        run.retry("the old nodes are out of the catalog", lambda: deregister_nodes(api, nodes))
     for record in own:
         run.statuses[datacenter].members.pop(record.node.lower(), None)
 

@@ -13,7 +13,7 @@ from ..errors import DeployError, list_names
 from ..leftovers import find_owner
 from ..needs import is_started_by_us, list_addresses, list_management_tokens
 from ..observations import Snapshot
-from ..state import DatacenterState, HostRecord
+from ..state import HostRecord
 from . import servers
 from .backups import check_snapshot, choose_snapshot, provide_on_server
 from .compare import check
@@ -131,7 +131,6 @@ class RestoreSnapshot(Step):
         with provide_on_server(run, self.snapshot) as path:
             run.retry("the snapshot is restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
         run.show_consul_change(datacenter, f"restored {self.snapshot}")
-        recall_pruned_entries(state)
         # The snapshot can be older than the management token. The survey then finds one that it has.
         api.login.token, api.login.is_outdated = list_management_tokens(run, datacenter)[0], False
         SurveyAgain(datacenter).run(run)
@@ -153,13 +152,6 @@ class RestoreSnapshot(Step):
                 run.reports[server.key] = check(run, server, run.old_hosts)
                 run.inspections[server.key] = run.relay_of(server).lock_and_inspect()
             record_host(run, server).must_restart = is_started_by_us(run, server)
-
-
-def recall_pruned_entries(state: DatacenterState) -> None:
-    """A snapshot can bring them back, and only the state says that they were ConsulGen's."""
-    for name in state.pruned:
-        if name.startswith("entry:"):
-            state.entries.setdefault(name.partition(":")[2], {"written": "", "stored": "", "tenancy": {}})
 
 
 def list_removals(run: Deployment, datacenter: str) -> set[str]:

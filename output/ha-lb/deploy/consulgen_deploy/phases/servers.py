@@ -18,13 +18,13 @@ from dataclasses import dataclass, replace
 
 from ..consul.api import call
 from ..consul.members import is_alive
-from ..consul.raft import find_peer, read_peers, write_probe
+from ..consul.raft import find_peer, is_peer, read_peers, write_probe
 from ..contract import Host
 from ..deployment import Deployment
 from ..errors import ApiError, DeployError, TimedOut
 from ..hosts.installer import Action
 from ..leftovers import list_replaced, may_remove
-from ..needs import find_action, is_new, is_started_by_us, needs_change, needs_initial_token, stays_up
+from ..needs import find_action, is_new, is_started_by_us, is_unproven, needs_change, needs_initial_token, stays_up
 from ..options import NO_SNAPSHOT
 from ..quorum import await_quorum_without
 from ..rollout import change_hosts, create_options, run_on_host
@@ -39,6 +39,7 @@ from .survey import SurveyAgain
 class Rank(enum.IntEnum):
     """The order of servers. Those that are down or new raise the failure tolerance, so they come first."""
 
+    BROKEN_AND_ALONE = enum.auto()  # Only its restart lets others join.
     DOWN = enum.auto()
     NEW = enum.auto()
     FAILED_BEFORE = enum.auto()
@@ -108,9 +109,18 @@ def is_leader(run: Deployment, server: Host | HostRecord) -> bool:
     return peer is not None and peer.is_leader
 
 
+def is_broken_and_alone(run: Deployment, server: Host) -> bool:
+    """Whether it is the only server, has a change that never passed a gate, and another one has failed to join it."""
+    is_alone = all(is_peer(server, peer) for peer in run.statuses[server.datacenter].peers)
+    others = [host for host in run.contract.servers_in(server.datacenter) if host is not server]
+    return is_alone and is_unproven(run, server) and any(is_unproven(run, host) for host in others)
+
+
 def find_rank(run: Deployment, host: Host, replaced: list[HostRecord]) -> Rank:
     if any(record.is_server and record.datacenter == host.datacenter for record in replaced):
         return Rank.REPLACES_LEADER if any(is_leader(run, record) for record in replaced) else Rank.REPLACES_FOLLOWER
+    if is_broken_and_alone(run, host):
+        return Rank.BROKEN_AND_ALONE
     if is_new(run, host):
         return Rank.NEW
     if not is_up(run, host):
@@ -177,7 +187,8 @@ class ChangeServer(Step):
             action = run_on_host(run, server, ["check", *options.to_arguments()], options.with_initial_token).action
         run.apis[server.datacenter].avoid(run.relays[server.key])
         if action is Action.RESTART and is_started_by_us(run, server):
-            await_quorum_without(run, server)
+            if not is_broken_and_alone(run, server):
+                await_quorum_without(run, server)
             hand_over_leadership(run, server)
         else:
             options = replace(options, restart=False)

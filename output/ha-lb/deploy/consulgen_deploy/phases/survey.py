@@ -199,7 +199,7 @@ def read_kv_state(run: Deployment, datacenter: str, server_node: str) -> None:
 
 def compare_objects(run: Deployment, datacenter: str) -> list[Change]:
     api, state = run.apis[datacenter], run.state[datacenter]
-    changes = entries.compare_entries(api, run.bundle.read_entries(datacenter), state.entries)
+    changes = entries.compare_entries(api, run.bundle.read_entries(datacenter), state.entries, state.deleted_entries)
     services = run.bundle.read_external_services(datacenter)
     agents = {path.partition("/")[0] for path in (*services, *state.services)}
     for host in run.scope if agents else []:
