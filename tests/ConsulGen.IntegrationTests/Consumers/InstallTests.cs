@@ -59,7 +59,8 @@ public class InstallTests
             install quiet | tail -n 1
             install quiet --restart | tail -n 1
             look 'in the end'
-            consul kv get kept
+            # install.sh doesn't wait for a leader, and an election can take longer than Consul holds a request.
+            for _ in {1..10}; do consul kv get kept 2>/dev/null && break; sleep 1; done
             """
         );
 

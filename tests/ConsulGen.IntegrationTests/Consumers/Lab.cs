@@ -33,7 +33,9 @@ internal static class Lab
             minutes: 90,
             environment: environment
         );
-        Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
+        // The end comes first, because summaries show only the start of a message.
+        var end = string.Join('\n', ran.Out.TrimEnd().Split('\n').TakeLast(12));
+        Assert.True(ran.ExitCode == 0, $"{end}\n{ran.Error}\nThe whole output:\n{ran.Out}");
         return ran.Out;
     }
 

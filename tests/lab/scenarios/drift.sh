@@ -22,7 +22,7 @@ on server3 'nft insert rule inet consul input accept; systemctl stop consul'
 repairs '-  rack = "x"' 'the directory /opt/consul needs another owner or mode' 'consul.service is disabled' \
     'consul is stopped' '/etc/consul.d/secrets.json' '/etc/consul.d/tls/agent.pem' \
     'server1: 0 files would be changed (the firewall has loaded other rules)' 'consul-backup.timer is stopped' \
-    'Consul also reads /etc/consul.d/foreign.json on server2'
+    'On server2, Consul also reads /etc/consul.d/foreign.json'
 
 title 'ACL objects, entries and services'
 api server1 "acl/policy/$(api server1 acl/policies | find_id ID '"Name":"service-web"')" -X DELETE >/dev/null

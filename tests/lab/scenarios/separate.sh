@@ -20,7 +20,7 @@ title 'each cluster has its own token, also while the other one is down'
 ask_with() { on "$1" 'curl -sf -H @- 127.0.0.1:8500/v1/acl/token/self' <<<"X-Consul-Token: $(<"$2")" >/dev/null; }
 on server1 'systemctl stop consul'
 succeeds playbook
-says 'server1: 1 file changed, consul started'
+says 'server1: 0 files changed, consul started'
 ask_with server1 "$HOME/secrets/dc1/management.token"
 ask_with far1 "$HOME/secrets/dc2/management.token"
 ! ask_with far1 "$HOME/secrets/dc1/management.token" || false
