@@ -204,7 +204,7 @@ list_secrets() { # as the cluster has them, with the IDs of nodes and what agent
     done
 }
 
-list_processes() { for host in "${hosts[@]}"; do processes "$host" | sed "s/^/$host /" || true; done; }
+list_processes() { for host in "${hosts[@]}"; do on "$host" 'pgrep -x consul' | sed "s/^/$host /" || true; done; }
 has_all_processes() { [[ $(list_processes | wc -l) == "$agents" ]]; }
 
 try_agent_without_unit() {
