@@ -60,7 +60,8 @@ public class InstallTests
             install quiet --restart | tail -n 1
             look 'in the end'
             # install.sh doesn't wait for a leader, and an election can take longer than Consul holds a request.
-            for _ in {1..10}; do consul kv get kept 2>/dev/null && break; sleep 1; done
+            for _ in {1..10}; do consul operator raft list-peers &>/dev/null && break; sleep 1; done
+            consul kv get kept
             """
         );
 
