@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager
 from dataclasses import replace
 from unittest import mock
 
 from simulator import commits
+from simulator.api import Refused
 from simulator.datacenter import Datacenter
+from simulator.store_api import StoreCall
 from test_stories import Case
 
 EVERYTHING = {"true"}
@@ -37,8 +40,21 @@ class Gates(Case):
         with mock.patch.object(Datacenter, "_may_register", lambda _, agent: agent.is_harmful):
             self.fails(self.story.deploy(commits.BAD_CHECK), "web1 fails the health check", "rolled back")
 
+    def test_a_client_without_an_api_is_named(self) -> None:
+        variants = [variant for variant in commits.VARIANTS if variant.has_slow_check and not variant.is_bad]
+        variant = next(variant for variant in variants if "web1" in variant.clients)
+        with self.reporting("ping", "summary can't ask its agent"):
+            outcomes = self.story.deploy(variant, prune=EVERYTHING, new_cluster=True)
+        self.succeeds(outcomes, "web1 has no API that root can use")
+
 
 class WaysOut(Case):
+    def test_a_survivor_that_was_installed_by_hand_is_recovered_by_hand(self) -> None:
+        self.story.fail("off", "server2")
+        self.story.fail("off", "server3")
+        self.story.find_machine("server1").units["consul"].installed.conf = {"data_dir": ["/opt/consul"]}
+        self.fails(self.story.recover(), "can't control server1", "Nothing was changed")
+
     def test_a_move_that_never_started_can_be_reverted(self) -> None:
         self.story.break_snapshots()
         self.fails(self.story.deploy(commits.MOVED_SERVER, prune=EVERYTHING), "can't save a snapshot")
@@ -53,7 +69,7 @@ class WaysOut(Case):
         self.story.fail("disk_lost", "server3")
         self.succeeds(self.story.recover())
         self.fails(self.story.deploy(), "server2 is not a member", "deploy again")
-        self.succeeds(self.story.deploy(), "Restart server1")
+        self.succeeds(self.story.deploy(), "Restart server1, the only server, with an outage")
 
     def test_a_survivor_that_works_restarts_only_after_the_others_have_joined(self) -> None:
         self.story.fail("stopped", "server1")
@@ -74,6 +90,42 @@ class WaysOut(Case):
 
 
 class Promises(Case):
+    def refusing(
+        self, path: str, status: int, text: str, once_installed: str = "web1"
+    ) -> AbstractContextManager[object]:
+        """All agents give this answer to requests for the path, as soon as that host exists."""
+        authorize = StoreCall.authorize
+
+        def refuse(call: StoreCall) -> None:
+            if "/".join(call.parts) == path and self.story.find_machine(once_installed):
+                raise Refused(status, text)
+            authorize(call)
+
+        return mock.patch.object(StoreCall, "authorize", refuse)
+
+    def test_a_rate_limit_is_no_answer(self) -> None:
+        with self.refusing("config/service-defaults/web", 429, "rate limit exceeded, try again later"):
+            self.fails(self.story.deploy())
+
+    def test_an_error_does_not_hide_a_restored_entry(self) -> None:
+        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune=EVERYTHING))
+        self.succeeds(self.story.deploy(prune=EVERYTHING))
+        with self.refusing("config/service-defaults/db", 500, "rpc error making call: i/o deadline reached"):
+            self.fails(self.story.deploy(), "service-defaults/db can't be read")
+        with self.refusing("config/service-defaults/db", 500, "invalid config entry kind: service-defaults"):
+            self.succeeds(self.story.deploy(), "nothing to do")
+
+    def test_no_run_succeeds_without_having_compared_the_acl_objects(self) -> None:
+        with self.refusing("acl/token/self", 500, "rpc error making call: i/o deadline reached", once_installed="web3"):
+            self.fails(self.story.deploy(commits.ONE_MORE_CLIENT), "doesn't accept the management token")
+
+    def test_a_run_for_changed_hosts_includes_one_that_needs_a_person(self) -> None:
+        with self.reporting("check", "broken its resolver doesn't find consul.service.consul"):
+            self.fails(self.story.deploy(), "web1: its resolver")
+            self.fails(self.story.deploy(changed=True), "web1: its resolver")
+        self.succeeds(self.story.deploy(changed=True))
+        self.succeeds(self.story.deploy(changed=True), "didn't check 2 hosts")
+
     def test_a_deleted_entry_that_a_restore_by_hand_brings_back_is_left_over(self) -> None:
         self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune=EVERYTHING))
         self.story.save_backup()

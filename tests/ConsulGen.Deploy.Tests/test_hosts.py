@@ -5,6 +5,7 @@ import http.server
 import json
 import os
 import shlex
+import socketserver
 import subprocess
 import sys
 import threading
@@ -170,6 +171,20 @@ class Relaying(Case):
         self.assertEqual(self.connect(api=url).send(requests), expected)
         self.assertEqual(DirectTransport(url, "", "dc1").send(requests), expected)
         self.assertEqual(self.connect().send(requests)[1].status, 0)
+
+    def test_a_socket_that_was_closed_is_opened_again(self):
+        class Handler(socketserver.StreamRequestHandler):
+            def handle(self):
+                while self.rfile.readline().strip():
+                    continue
+                self.wfile.write(b"HTTP/1.1 200 OK\r\nConnection: close\r\n\r\ntrue")
+
+        server = socketserver.UnixStreamServer(str(self.directory / "api"), Handler)
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        responses = self.connect(api=f"unix://{self.directory}/api").send([call("GET", "status/leader", token="t")] * 2)
+        self.assertEqual(responses, [Response(200, True)] * 2)
 
     def test_no_token_goes_over_plain_http_to_another_machine(self):
         with self.refuses("without encryption"):

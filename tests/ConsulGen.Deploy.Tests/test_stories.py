@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import os
 import unittest
+from contextlib import AbstractContextManager
 from pathlib import Path
+from unittest import mock
 
+from consulgen_deploy.hosts.machines import CommandResult
 from simulator import commits
 from simulator.history import Story
 from simulator.world import Outcomes
@@ -30,6 +33,17 @@ class Case(unittest.TestCase):
         self.assertFalse(outcomes.is_green, outcomes.text)
         for text in texts:
             self.assertIn(text, outcomes.text)
+
+    def reporting(self, subcommand: str, line: str) -> AbstractContextManager[object]:
+        """install.sh on web1 also prints this line."""
+        machine = self.story.find_machine("web1")
+        run_installer = machine.run_installer
+
+        def run(arguments: list[str], files: dict[str, bytes]) -> CommandResult:
+            result = run_installer(arguments, files)
+            return result._replace(output=f"{result.output}\n{line}") if arguments[0] == subcommand else result
+
+        return mock.patch.object(machine, "run_installer", run)
 
     def restart_without_data(self) -> None:
         """The data directories exist, but are empty."""

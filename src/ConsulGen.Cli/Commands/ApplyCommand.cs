@@ -108,7 +108,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             : options.Limit is not null ? $"The selected hosts of {workspace.Topology.Name} are up to date."
             : result.Pending.Count > 0 ? $"{workspace.Topology.Name} is up to date, except for what is pending."
             : $"{workspace.Topology.Name} is up to date.";
-        context.Note($"{state} {workspace.DescribeSaved()}".TrimEnd());
+        context.Note($"{state} {workspace.DescribeSaved(mayCommit: code == ExitCode.Ok)}".TrimEnd());
         if (code == ExitCode.Ok && WebUi.ListUrls(workspace.Topology).FirstOrDefault() is { } url)
             context.Note($"The web UI is at {url}");
         return code;

@@ -102,10 +102,11 @@ internal sealed class Workspace : IDisposable
     }
 
     /// <summary>What to do with the saved files, as sentences. Empty if nothing changes.</summary>
-    public string DescribeSaved()
+    public string DescribeSaved(bool mayCommit = true)
     {
         var paths = ChangedPaths.ToLookup(path => path == SecretsDirectory && Secrets is { IsEncrypted: false });
-        var commit = paths[false].Any() ? $" Commit {string.Join(", ", paths[false])}." : "";
+        var verb = mayCommit ? "Commit" : "This run has updated";
+        var commit = paths[false].Any() ? $" {verb} {string.Join(", ", paths[false])}." : "";
         return (commit + (paths[true].Any() ? $" Back up {SecretsDirectory}." : "")).TrimStart();
     }
 

@@ -107,7 +107,7 @@ internal static class ContractWriter
     {
         var (agent, identity) = (host as Agent, HostIdentity.FromHost(host));
         var server = agent is { IsServer: true } ? agent : null;
-        var services = agent?.Services.Where(s => Tenancy.IsDefault(s.Definition)).Select(s => s.Name).Distinct();
+        var services = agent?.ListedServiceNames;
         var isListed = agent is null || (Tenancy.PartitionOf(agent) is null && agent.Config["segment"] is null);
         return JsonLines.Map(
             ("datacenter", host.Datacenter),

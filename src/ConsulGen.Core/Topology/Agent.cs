@@ -29,6 +29,10 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
 
     public ImmutableArray<Service> Services { get; init; } = [];
 
+    /// <summary>The services that the catalog shows without a namespace or partition in the request.</summary>
+    internal IEnumerable<string> ListedServiceNames =>
+        Services.Where(s => Tenancy.IsDefault(s.Definition)).Select(s => s.Name).Distinct();
+
     /// <summary>In ordinal order of names.</summary>
     public ImmutableArray<App> Apps { get; init; } = [];
 

@@ -17,9 +17,6 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
     /// <summary>The name of the program, its package and its unit.</summary>
     public string Software => IsHaproxy ? "haproxy" : "nginx";
 
-    /// <summary>The services that must run on the host.</summary>
-    public IEnumerable<string> Units => Vip is null ? [Software] : [Software, "keepalived"];
-
     /// <summary>The IP address that it shares with other load balancers. Null if there is none.</summary>
     public ScalarValue? Vip { get; init; }
 

@@ -70,7 +70,7 @@ def list_server_differences(run: Deployment, host: Host, status: DatacenterStatu
 
 def describe_keyring(run: Deployment, datacenter: str) -> str:
     """Empty if it is right."""
-    key = run.secrets_of(datacenter).resolve(run.contract.cluster_of(datacenter).gossip_key)
+    key = run.gossip_key_of(datacenter)
     keyring = run.statuses[datacenter].keyring
     if key in keyring.keys and len(keyring.keys) > 1 and find_last_key_step(run, datacenter) < KeyStep.REMOVE_OLD:
         return ""  # The next step is pending.

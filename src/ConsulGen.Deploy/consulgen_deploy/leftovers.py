@@ -24,8 +24,7 @@ def find_old_hosts(run: Deployment) -> list[HostRecord]:
     """Recorded hosts that the bundle no longer has, and servers that it never had."""
     wanted = {identify(host) for host in run.contract.hosts.values()}
     unmanaged = {host.key for host in run.contract.unmanaged}
-    records = [record for datacenter in run.state.datacenters.values() for record in datacenter.hosts.values()]
-    old = [record for record in records if record.id not in wanted and record.key not in unmanaged]
+    old = [record for record in run.state.list_records() if record.id not in wanted and record.key not in unmanaged]
     for datacenter in run.statuses:
         if run.contract.servers_in(datacenter):
             old += find_foreign_servers(run, datacenter, old)

@@ -13,41 +13,14 @@ from .contract import Host
 from .deployment import Deployment
 from .errors import ApiError, DeployError, TimedOut, Unreachable
 from .health import HealthGate, list_tested_checks, note_health
-from .hosts.installer import Action, InstallOptions, Report, pack_host, pack_old_host, pack_settings, run_installer
-from .leftovers import list_machine_names
+from .hosts.installer import Action, InstallOptions, Report
+from .installing import run_on_host
 from .needs import compute_hash, create_install_options, find_repair, is_started_by_us, list_management_tokens
 from .options import FAILING_CHECKS
 from .quorum import await_quorum_without
 from .state import Attempt, HostRecord, identify
 
 ROLLBACK_GATE_SECONDS = 20
-
-
-def run_on_host(run: Deployment, host: Host, arguments: list[str], with_initial_token: bool = False) -> Report:
-    """Runs install.sh with the host's files and secrets. Raises DeployError."""
-    files = pack_host(run.bundle, host, run.secrets_of(host.datacenter), with_initial_token)
-    return run_installer(run.machine_of(host), host.name, arguments, files)
-
-
-def run_without_files(run: Deployment, host: Host, arguments: list[str]) -> Report:
-    """Runs a subcommand of install.sh that installs nothing. Raises DeployError."""
-    return run_installer(run.machine_of(host), host.name, arguments, pack_settings(run.bundle, host))
-
-
-def run_on_old_host(run: Deployment, record: HostRecord, arguments: list[str]) -> tuple[str, Report] | None:
-    """Runs install.sh where the host is installed. Returns the machine's name too. Raises DeployError."""
-    for number, name in enumerate(list_machine_names(run, record)):
-        is_reused = run.options.command != "destroy" and name in run.machine_names.values()
-        files = pack_old_host(run.contract.name, record, is_reused)
-        try:
-            report = run_installer(run.environment.machines.connect(name), record.name, arguments, files)
-        except Unreachable:
-            if number == 0:
-                raise
-            return None
-        if report.is_installed:
-            return name, report
-    return None
 
 
 def create_options(run: Deployment, host: Host, may_restart: bool, with_initial_token: bool = False) -> InstallOptions:
@@ -76,7 +49,8 @@ def change_hosts(run: Deployment, options: dict[Host, InstallOptions]) -> None:
     failures.update(await_proxies(run, [host for host in gated if host in reports and host not in failures]))
     for host in reports:
         if host not in failures and host not in unproven:
-            run.progress.proven_checks.update(list_tested_checks(run, host, run.state.find_attempt(host)))
+            tested = list_tested_checks(run, host, run.state.find_attempt(host))
+            run.progress.proven_checks.setdefault(host.datacenter, set()).update(tested)
             record_success(run, host)
     for host, outcome in run.for_each(list(failures), lambda host: roll_back(run, host)).items():
         errors.append(f"{failures[host]} {outcome}{suggest_way_out(run, host, failures[host])}")
@@ -146,10 +120,11 @@ def apply_files(run: Deployment, options: dict[Host, InstallOptions]) -> tuple[d
             record = run.state.find_record(host)
             if options[host].with_initial_token:
                 run.progress.with_initial_token.add(host.key)
-            elif record and outcome.action in (Action.START, Action.RESTART):
-                record.initial_token = ""
             if record and outcome.action in (Action.START, Action.RESTART):
                 record.must_restart = False
+                if not options[host].with_initial_token:
+                    record.initial_token = ""
+            record_open_tasks(run, host, outcome)
             show_change(run, host, outcome)
     return reports, errors
 
@@ -161,6 +136,12 @@ def show_change(run: Deployment, host: Host, report: Report) -> None:
     run.progress.changed.add(host.key)
     before = f" (before: {'; '.join(report.problems)})" if report.problems else ""
     run.show(f"{host.name}: {report.summary}{before}")
+
+
+def record_open_tasks(run: Deployment, host: Host, report: Report) -> None:
+    record = run.state.find_record(host)
+    if record:
+        record.has_open_tasks = bool(report.apps_without_user or report.manual_tasks or report.unrepairable)
 
 
 def record_success(run: Deployment, host: Host) -> None:

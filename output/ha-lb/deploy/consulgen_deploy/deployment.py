@@ -47,7 +47,8 @@ class Progress:
     changed: set[str] = field(default_factory=set)  # hosts on which anything has changed
     opened_firewalls: set[str] = field(default_factory=set)  # hosts whose new rules were loaded early
     with_initial_token: set[str] = field(default_factory=set)  # servers that have the management token in a file
-    proven_checks: set[str] = field(default_factory=set)  # services whose new checks have passed on a healthy host
+    # By datacenter: the services whose new checks have passed on a healthy host.
+    proven_checks: dict[str, set[str]] = field(default_factory=dict)
     reports: list[tuple[Host, Report]] = field(default_factory=list)  # of each change
     removed: list[HostRecord] = field(default_factory=list)
     consul_changes: int = 0
@@ -66,6 +67,7 @@ class Deployment:
         self.clock = environment.clock
         self.machine_names = match_machines(self.contract, environment.inventory)
         self.lock_holder = {} if options.is_check else create_lock_holder()
+        self.id = self.lock_holder.get("run", "")[:8]  # in the names of snapshots, so that no retry replaces one
         self._secrets = {
             cluster: Secrets(self.contract.name, cluster, options.secrets, environment.decrypt)
             for cluster in self.contract.clusters
@@ -126,6 +128,10 @@ class Deployment:
     def login_of(self, datacenter: str) -> Login:
         return self._logins[self.contract.cluster_of(datacenter)]
 
+    def gossip_key_of(self, datacenter: str) -> str:
+        """Empty without gossip encryption."""
+        return self.secrets_of(datacenter).resolve(self.contract.cluster_of(datacenter).gossip_key)
+
     def is_restoring(self, datacenter: str) -> bool:
         return self.snapshot is not None and self.snapshot.datacenter == datacenter
 
@@ -141,6 +147,9 @@ class Deployment:
         return text
 
     # --- Machines and agents ---
+
+    def list_reachable_servers(self, datacenter: str) -> list[Host]:
+        return [host for host in self.contract.servers_in(datacenter) if host.key in self.relays]
 
     def machine_of(self, host: Host) -> Machine:
         return self.environment.machines.connect(self.machine_names[host.key])

@@ -6,12 +6,13 @@ from typing import Any
 
 from .consul.api import call
 from .consul.members import Members, call_members, describe_membership, is_alive, parse_members
-from .consul.raft import find_peer, read_peers, write_probe
+from .consul.raft import find_peer, has_applied, read_peers, write_probe
 from .contract import Host
 from .deployment import Deployment
 from .errors import ApiError, DeployError, TimedOut
-from .hosts.installer import Action, Report, pack_settings, run_installer
+from .hosts.installer import Action, Report
 from .hosts.machines import NoPython
+from .installing import run_without_files
 from .needs import list_changed_checks
 from .options import FAILING_CHECKS
 from .state import Attempt
@@ -52,12 +53,12 @@ def was_healthy(check: Check, attempt: Attempt) -> bool:
     """A new check counts if its service was healthy, unless only the application can make it pass."""
     if f"check:{check['CheckID']}" in attempt.healthy:
         return True
-    return f"service:{check['ServiceName']}" in attempt.healthy and check["Type"] != "ttl"
+    return bool(attempt.select_healthy([check["ServiceName"]])) and check["Type"] != "ttl"
 
 
 def list_tested_checks(run: Deployment, host: Host, attempt: Attempt | None) -> set[str]:
     """The services whose changed checks the host's gate tests. One that failed before can't show a bad change."""
-    return {name for name in list_changed_checks(run, host) if attempt and f"service:{name}" in attempt.healthy}
+    return attempt.select_healthy(list_changed_checks(run, host)) if attempt else set()
 
 
 class HealthGate:
@@ -121,8 +122,7 @@ class HealthGate:
             return [f"{host.name} is not a healthy Raft peer"]
         if host.votes and not peer.is_voter:
             return [f"{host.name} is not a voter yet"]
-        [agent] = self._run.api_of(host).read(call("GET", "agent/self"))
-        if int(agent["Stats"]["raft"]["applied_index"]) < self._probe_index:
+        if not has_applied(self._run.api_of(host), self._probe_index):
             return [f"{host.name} is still catching up"]
         return []
 
@@ -148,15 +148,19 @@ class HealthGate:
     def _ping_servers(self, client: Host) -> str:
         """Returns the error. A client that only gossips stays alive, and the catalog keeps its last good checks."""
         run, attempt = self._run, self._run.state.find_attempt(client)
-        services = {name for name in client.checks if attempt and f"service:{name}" in attempt.healthy}
+        services = attempt.select_healthy(client.checks) if attempt else set()
         if services <= self._pinged:
             return ""
         try:
-            report = run_installer(run.machine_of(client), client.name, ["ping"], pack_settings(run.bundle, client))
+            report = run_without_files(run, client, ["ping"])
         except DeployError as error:
             return str(error)
         if report.summary == "reaches the servers":
             self._pinged |= services
+        else:
+            run.result.notes.append(
+                f"{client.name} has no API that root can use, so its health checks in the catalog may be out of date."
+            )
         return ""
 
     def _count_seconds_to_run(self, host: Host, has_new_entries: bool = False) -> int:
@@ -166,8 +170,7 @@ class HealthGate:
             return 0
         is_stale = self._reports[host].action is Action.RESTART and not has_new_entries
         names = list(host.checks) if is_stale else list_changed_checks(self._run, host)
-        names = [name for name in names if f"service:{name}" in attempt.healthy]
-        return max((host.checks[name]["seconds"] for name in names), default=0)
+        return max((host.checks[name]["seconds"] for name in attempt.select_healthy(names)), default=0)
 
     def _find_tls_obstacles(self, host: Host, members: Members) -> list[str]:
         """Open connections outlive a bad certificate. Clients need no Python, so one of them stands for all."""
@@ -178,7 +181,7 @@ class HealthGate:
         )
         if not settings.rpc_tls or not has_new_files or (self._has_probed_client and not host.is_server):
             return []
-        servers = [server for server in run.contract.servers_in(host.datacenter) if server.key in run.relays]
+        servers = run.list_reachable_servers(host.datacenter)
         servers = [server for server in servers if server.raft and is_alive(members, server.node)]
         other = next((server for server in servers if server is not host), host if host.is_server else None)
         if other is None:

@@ -11,7 +11,7 @@ from .consul.raft import find_ip
 from .contract import Host, fingerprint
 from .deployment import Deployment
 from .hosts.installer import Action, InstallOptions
-from .observations import TokenStatus
+from .observations import AgentStatus, TokenStatus
 from .state import HostRecord
 
 
@@ -107,13 +107,26 @@ def needs_initial_token(run: Deployment, host: Host) -> bool:
     """The first leader with ACLs creates the management token from a file, which the servers get for this one run."""
     if not host.is_server or host.key not in run.reports or host.key in run.progress.with_initial_token:
         return False
-    return run.settings_of(host).takes_initial_token and not has_working_acls(run, host.datacenter)
+    primary = run.contract.cluster_of(host.datacenter).primary_datacenter
+    return run.settings_of(host).takes_initial_token and not accepts_token(run, primary)
 
 
-def has_working_acls(run: Deployment, datacenter: str) -> bool:
-    primary = run.contract.cluster_of(datacenter).primary_datacenter
-    statuses = {agent.token for key, agent in run.agents.items() if key.startswith(f"{primary}/")}
+def list_agents(run: Deployment, datacenter: str) -> list[AgentStatus]:
+    return [agent for key, agent in run.agents.items() if key.startswith(f"{datacenter}/")]
+
+
+def accepts_token(run: Deployment, datacenter: str) -> bool:
+    """While ACLs are being turned on, only some servers have them."""
+    statuses = {agent.token for agent in list_agents(run, datacenter)}
     return TokenStatus.ACCEPTED in statuses and TokenStatus.ACLS_OFF not in statuses
+
+
+def list_token_obstacles(run: Deployment, datacenter: str) -> list[str]:
+    """Without the management token, a survey leaves out the ACL objects."""
+    has_acls = bool(run.bundle.read_acl(run.contract.cluster_of(datacenter)))
+    if has_acls and not run.is_limited and not accepts_token(run, datacenter):
+        return [f"{datacenter} doesn't accept the management token"]
+    return []
 
 
 def waits_for_operator(run: Deployment, datacenter: str) -> bool:
@@ -141,9 +154,8 @@ def compute_hash(run: Deployment, host: Host) -> str:
 
 def lacks_gossip_key(run: Deployment, datacenter: str) -> bool:
     """Whether the cluster's keyring still lacks the bundle's key."""
-    cluster = run.contract.cluster_of(datacenter)
-    status = run.statuses.get(cluster.primary_datacenter)
-    return status is not None and status.keyring.lacks(run.secrets_of(datacenter).resolve(cluster.gossip_key))
+    status = run.statuses.get(run.contract.cluster_of(datacenter).primary_datacenter)
+    return status is not None and status.keyring.lacks(run.gossip_key_of(datacenter))
 
 
 def create_install_options(run: Deployment, host: Host, admitted: Iterable[HostRecord]) -> InstallOptions:

@@ -113,17 +113,20 @@ class Secrets:
     def list_fingerprints(self) -> dict[str, str]:
         """16 hex digits for each value, by reference. They come from the index, so nothing is decrypted."""
         if not self._fingerprints:
-            for reference, entry in self._index.items():
-                public_hash = entry.get("sha256") or entry.get("salted", "")
-                digest = hmac.digest(self.cluster_id.encode(), public_hash.encode(), "sha256")
+            for reference in self._index:
+                digest = hmac.digest(self.cluster_id.encode(), self._find_hash(reference).encode(), "sha256")
                 self._fingerprints[reference] = digest.hex()[:16]
         return self._fingerprints
 
     def compute_version(self, references: list[str]) -> str:
         """As in the document that `consulgen secrets --show` prints for a pool."""
-        entries = [self._index.get(reference, {}) for reference in references]
-        hashes = "\n".join(entry.get("sha256") or entry.get("salted", "") for entry in entries)
+        hashes = "\n".join(self._find_hash(reference) for reference in references)
         return hashlib.sha256(hashes.encode()).hexdigest()[:12]
+
+    def _find_hash(self, reference: str) -> str:
+        """From the index. Empty if that lacks the reference."""
+        entry = self._index.get(reference, {})
+        return entry.get("sha256") or entry.get("salted", "")
 
     def _read_text(self, name: str) -> str:
         path = self._directory / name

@@ -9,6 +9,7 @@ from __future__ import annotations
 import base64
 import json
 import zlib
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from typing import Any
 
@@ -36,6 +37,7 @@ class HostRecord:
     must_restart: bool = False  # It has run since before a restore.
     fenced: list[str] = field(default_factory=list)  # the addresses of lost servers that it can't talk to
     admits_others: bool = False  # Its firewall may let addresses through that its files don't have.
+    has_open_tasks: bool = False  # It needs a person, so no run may skip it.
     # What it had when it last passed its health gate:
     hash: str = ""  # of its files and secrets
     unit: str = ""
@@ -75,6 +77,10 @@ class Attempt:
     healthy: list[str]  # what was healthy before: see health.list_healthy
     is_rolled_back: bool = False
     checks_index: int = 0  # the Raft index at which the catalog got the last of its health checks
+
+    def select_healthy(self, services: Iterable[str]) -> set[str]:
+        """Those that were healthy before the change."""
+        return {name for name in services if f"service:{name}" in self.healthy}
 
 
 @dataclass
@@ -134,6 +140,9 @@ class DeploymentState:
         if datacenter not in self.datacenters:
             self.datacenters[datacenter] = DatacenterState()
         return self.datacenters[datacenter]
+
+    def list_records(self) -> list[HostRecord]:
+        return [record for datacenter in self.datacenters.values() for record in datacenter.hosts.values()]
 
     def find_record(self, host: Host) -> HostRecord | None:
         return self[host.datacenter].hosts.get(identify(host))

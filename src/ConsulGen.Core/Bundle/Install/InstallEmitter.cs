@@ -70,15 +70,12 @@ internal static class InstallConf
 
         var secrets = hidden.Names.ConvertAll(name => agent.Secrets[name]);
         foreach (var path in FindSecretFiles(common.RequiredFiles, secrets, copies, files))
-            Set(
-                text,
-                "secret_file",
-                // The token of backups can read every other token, so the agent's user must not read it.
-                path == agent.ActiveBackup?.TokenFile && !secrets.Exists(s => s.Text == path)
-                    ? $"0600 root root reload {path}"
-                    : agent.Apps.Any(app => app.CaCopyOn(agent) == path) ? $"0644 root root none {path}"
-                    : $"0640 root {install.Group} reload {path}"
-            );
+        {
+            var (mode, group) = AgentPaths.AccessOfSecret(agent, path, secrets.Exists(s => s.Text == path));
+            var effect = mode == AgentPaths.PublicMode ? "none" : "reload";
+            Set(text, "secret_file", $"{mode} root {group} {effect} {path}");
+        }
+
         foreach (var secret in secrets)
             Set(text, "secret", secret.Source == SecretSource.File ? $"{secret.Name} {secret.Text}" : secret.Name);
         foreach (var name in hidden.RestartNames)

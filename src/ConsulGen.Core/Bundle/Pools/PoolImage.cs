@@ -80,7 +80,6 @@ internal sealed class PoolImage
             from directory in AgentPaths.Directories(_agent)
             where directory.Mode.Length > 0
             select Describe(directory.Path, directory.Mode, directory.Owner, directory.Group);
-        var services = _agent.Services.Where(s => Tenancy.IsDefault(s.Definition)).Select(s => s.Name);
         var pathsOfSecrets =
             from name in SecretsTemplate.For(_agent, _topology).Names
             where _agent.Secrets[name].Source == SecretSource.File
@@ -113,17 +112,15 @@ internal sealed class PoolImage
             ("api", Text(api?.Address)),
             ("api_ca", Text(api?.Ca)),
             ("api_client", ListValue.From(api?.Client is var (certificate, key) ? [certificate, key] : [])),
-            ("services", ListValue.From(services.Distinct().Where(name => !_pool.HasStandIns(name))))
+            ("services", ListValue.From(_agent.ListedServiceNames.Where(name => !_pool.HasStandIns(name))))
         );
     }
 
-    /// <summary>The token of backups can read every other token, so the agent's user must not read it.</summary>
     private IEnumerable<Value> ListSecretFiles() =>
         from copy in _topology.RequiredSecrets.For(_agent)
         where copy.Path is not null
-        select copy.Path == _agent.ActiveBackup?.TokenFile ? Describe(copy.Path!, "0600", "root", "root")
-        : _agent.Apps.Any(app => app.CaCopyOn(_agent) == copy.Path) ? Describe(copy.Path!, "0644", "root", "root")
-        : Describe(copy.Path!, "0640", "root", _agent.Install.Group);
+        let access = AgentPaths.AccessOfSecret(_agent, copy.Path!)
+        select Describe(copy.Path!, access.Mode, "root", access.Group);
 
     /// <summary><c>runcmd</c> becomes one shell script, which would go on after an error.</summary>
     private string WriteCloudInit()

@@ -65,9 +65,6 @@ public sealed record HttpApi
     public string? Socket =>
         Address.StartsWith(SocketScheme, StringComparison.Ordinal) ? Address[SocketScheme.Length..] : null;
 
-    /// <summary>For an HTTP client that also gets <see cref="Socket"/>.</summary>
-    public string Url => Socket is null ? Address : "http://localhost";
-
     private static HttpApi? Plain(Agent agent) =>
         agent.Ports.Http.IsOpen && At(agent, "http") is var (address, guessed)
             ? new HttpApi { Address = address, IsGuessed = guessed }

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple, Protocol
 from urllib.parse import quote
@@ -60,6 +60,10 @@ class Login:
     token: str
     is_outdated: bool = False  # It is from before a rotation.
 
+    def renew(self, token: str) -> None:
+        self.token = token
+        self.is_outdated = False
+
 
 class Api:
     """The API of one of several agents. If an agent fails, the next request goes to another one."""
@@ -111,22 +115,26 @@ class Api:
     def require(self, *requests: Request) -> list[Any]:
         """Returns the bodies. Raises ApiError for any error."""
         name = self.transport.name
-        return take_bodies(name, requests, self.send(*requests), accepted=(200,))
+        return take_bodies(name, requests, self.send(*requests), lambda response: response.ok)
 
     def read(self, *requests: Request) -> list[Any]:
         """Like require, but with any token that works. The body is None for something that doesn't exist."""
         name = self.transport.name
-        # Autopilot answers with 429 if a server is unhealthy.
-        return take_bodies(name, requests, self.send_with_any_token(*requests), accepted=(200, 404, 429))
+        return take_bodies(name, requests, self.send_with_any_token(*requests), is_answer)
 
 
 def take_bodies(
-    name: str, requests: Sequence[Request], responses: list[Response], accepted: tuple[int, ...]
+    name: str, requests: Sequence[Request], responses: list[Response], is_accepted: Callable[[Response], bool]
 ) -> list[Any]:
     for request, response in zip(requests, responses):
-        if response.status not in accepted:
+        if not is_accepted(response):
             raise ApiError(f"{name}: {request.method} {request.path} failed: {response}")
     return [None if response.status == 404 else response.body for response in responses]
+
+
+def is_answer(response: Response) -> bool:
+    """Autopilot answers with 429 and its verdicts if a server is unhealthy. A rate limit has 429 and a text."""
+    return response.status in (200, 404) or (response.status == 429 and isinstance(response.body, dict))
 
 
 def is_agent_failure(response: Response) -> bool:

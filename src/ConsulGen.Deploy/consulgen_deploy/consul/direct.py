@@ -37,7 +37,7 @@ class DirectTransport:
             raise DeployError(
                 f"{self.name} has no valid certificate of this cluster: {error.verify_message}."
             ) from None
-        except (OSError, ValueError, http.client.HTTPException) as error:
+        except relay.CONNECTION_ERRORS as error:
             while len(responses) < len(requests):
                 responses.append(Response(0, str(error)))
         finally:

@@ -12,6 +12,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..contract import fingerprint
+from ..errors import ApiError
 from .api import Api, Request, call
 from .changes import Change, Verb
 
@@ -42,15 +43,23 @@ def describe_entries(api: Api, entries: Json) -> Json:
 
 
 def read_create_indexes(api: Api, records: Json) -> dict[str, int]:
-    """Of the entries that exist. Consul can reject an old entry's kind or namespace, so errors count as absence."""
+    """Of the entries that exist. Raises ApiError unless Consul says of each one whether it does."""
     responses = api.send_with_any_token(*(call_entry("GET", name, one["tenancy"]) for name, one in records.items()))
-    return {name: response.body["CreateIndex"] for name, response in zip(records, responses) if response.ok}
+    indexes = {}
+    for name, response in zip(records, responses):
+        # Another version or edition can reject an old entry's kind or namespace.
+        is_absent = response.status in (400, 404) or "invalid config entry kind" in str(response.body)
+        if response.ok:
+            indexes[name] = response.body["CreateIndex"]
+        elif not is_absent:
+            raise ApiError(f"The configuration entry {name} can't be read: {response}")
+    return indexes
 
 
 def compare_entries(api: Api, entries: Json, recorded: Json, deleted: Json) -> list[Change]:
     changes = []
     for name, record in describe_entries(api, entries).items():
-        if record != recorded.get(name):
+        if record != recorded.get(name) or not record["stored"]:
             verb = Verb.UPDATE if record["stored"] else Verb.CREATE
             changes.append(Change(verb, "entry", name, call("PUT", "config", body=entries[name])))
     indexes = read_create_indexes(api, deleted)

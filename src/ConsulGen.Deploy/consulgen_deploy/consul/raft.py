@@ -79,6 +79,12 @@ def find_peer(peers: Iterable[Peer], server: Host | HostRecord) -> Peer | None:
     return next((peer for peer in peers if is_peer(server, peer)), None)
 
 
+def has_applied(api: Api, index: int) -> bool:
+    """Whether the API's server has applied the write with this Raft index."""
+    [agent] = api.read(call("GET", "agent/self"))
+    return int(agent["Stats"]["raft"]["applied_index"]) >= index
+
+
 def write_probe(api: Api, bundle_name: str) -> int:
     """Writes a key and deletes it again. Returns the Raft index of the write. Raises ApiError without a quorum."""
     key = f"consulgen/{bundle_name}/probe"

@@ -48,10 +48,6 @@ def decide_trial(run: Deployment) -> Iterator[Step]:
     yield TrySnapshot()
 
 
-def list_reachable_servers(run: Deployment, datacenter: str) -> list[Host]:
-    return [host for host in run.contract.servers_in(datacenter) if host.key in run.relays]
-
-
 def list_backups(run: Deployment, datacenter: str, with_copies: bool = False) -> list[Backup]:
     """Of the reachable servers, from the oldest to the newest."""
 
@@ -62,7 +58,7 @@ def list_backups(run: Deployment, datacenter: str, with_copies: bool = False) ->
             patterns += [f"{COPIES}/*Z-{datacenter}{end}.snap" for end in ("", "-stale", "-before-*")]
         return [Backup(server, *file) for file in run.relay_of(server).list_files(patterns)]
 
-    outcomes = run.for_each(list_reachable_servers(run, datacenter), ask).values()
+    outcomes = run.for_each(run.list_reachable_servers(datacenter), ask).values()
     backups = [backup for outcome in outcomes if isinstance(outcome, list) for backup in outcome]
     return sorted(backups, key=lambda backup: backup.age, reverse=True)
 
@@ -99,7 +95,7 @@ def choose_datacenter(run: Deployment) -> str:
 def choose_snapshot(run: Deployment) -> Snapshot:
     """Raises DeployError unless the options mean exactly one."""
     datacenter, name = choose_datacenter(run), run.options.snapshot
-    servers = list_reachable_servers(run, datacenter)
+    servers = run.list_reachable_servers(datacenter)
     if not servers:
         raise DeployError(f"No server of {datacenter} is reachable. If they are gone, put new ones into the inventory.")
     if os.path.isfile(name):

@@ -10,7 +10,7 @@ from ..consul.changes import Change
 from ..contract import Cluster
 from ..deployment import Deployment
 from ..leftovers import select_changes
-from ..needs import lacks_gossip_key, list_pool_tokens, waits_for_operator
+from ..needs import lacks_gossip_key, list_management_tokens, list_pool_tokens, waits_for_operator
 from ..options import STORE_HAS_BOTH_KEYS
 from ..pools import KeyStep, find_last_key_step, fingerprint_key
 from .objects import send_and_show
@@ -64,12 +64,11 @@ class CreateManagementToken(Step):
 
     def run(self, run: Deployment) -> None:
         api = run.apis[self.datacenter]
-        token = run.secrets_of(self.datacenter).resolve(run.contract.cluster_of(self.datacenter).management_token)
+        token = list_management_tokens(run, self.datacenter)[0]
         mark = acl.create_mark(run.contract.name)
         is_of_pool = api.login.token in list_pool_tokens(run)
         run.retry("the management token is created", lambda: acl.rotate_management_token(api, token, mark, is_of_pool))
-        api.login.token = token
-        api.login.is_outdated = False
+        api.login.renew(token)
         run.show_consul_change(self.datacenter, "created the new management token")
         # The token that the run has logged in with can be one to delete.
         run.retry("the management token works", lambda: update_acl_changes(run, self.datacenter))
@@ -86,7 +85,7 @@ class InstallGossipKey(Step):
 
     def run(self, run: Deployment) -> None:
         api, status = run.apis[self.datacenter], run.statuses[self.datacenter]
-        key = run.secrets_of(self.datacenter).resolve(run.contract.cluster_of(self.datacenter).gossip_key)
+        key = run.gossip_key_of(self.datacenter)
         if self.last_step is KeyStep.INSTALL:
             run.retry("all members have the gossip key", lambda: keyring.install_key(api, key))
         else:

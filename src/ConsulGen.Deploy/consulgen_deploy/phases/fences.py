@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 from ..contract import Host
 from ..deployment import Deployment
 from ..errors import DeployError, Unreachable, count, list_names
+from ..installing import run_on_old_host, run_without_files
 from ..lost import find_host, is_within_reach, list_fenced, list_hosts_with_wrong_fences, list_lost_servers
 from ..needs import list_addresses
 from ..options import NO_FENCE
-from ..rollout import run_on_old_host, run_without_files
 from ..state import HostRecord
 from .step import Step
 

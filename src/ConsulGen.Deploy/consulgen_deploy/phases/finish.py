@@ -10,9 +10,10 @@ from ..deployment import Deployment
 from ..differences import lacks_backup
 from ..errors import DeployError, count, list_names
 from ..hosts.installer import Action, Report, format_admit
+from ..installing import run_on_host
 from ..leftovers import may_remove
 from ..needs import create_install_options, is_started_by_us, list_admitted, needs_only_firewall, waits_for_operator
-from ..rollout import require_all, run_on_host
+from ..rollout import require_all
 from ..state import HostRecord
 from .step import Step
 

@@ -73,7 +73,7 @@ class RemoveGossipKeys(Step):
 
     def run(self, run: Deployment) -> None:
         api, secrets = run.apis[self.datacenter], run.secrets_of(self.datacenter)
-        key = secrets.resolve(run.contract.cluster_of(self.datacenter).gossip_key)
+        key = run.gossip_key_of(self.datacenter)
 
         def remove() -> None:
             keyring.use_key(api, key)  # A member can have joined since the key was installed.

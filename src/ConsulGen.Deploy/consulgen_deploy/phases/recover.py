@@ -16,9 +16,9 @@ from ..consul.raft import find_leader, write_probe
 from ..contract import Host
 from ..deployment import Deployment
 from ..errors import DeployError, list_names
+from ..installing import run_on_old_host, run_without_files
 from ..lost import find_host, list_fenced
 from ..observations import Recovery
-from ..rollout import run_on_old_host, run_without_files
 from .fences import UpdateFences
 from .record import record_host
 from .step import Step
@@ -100,8 +100,7 @@ class SaveStaleSnapshots(Step):
 
 
 def name_copy(run: Deployment, server: Host) -> str:
-    """Each run has its own, so that no retry pushes out the first copy."""
-    return f"{server.datacenter}-before-recovery-{run.lock_holder['run'][:8]}"
+    return f"{server.datacenter}-before-recovery-{run.id}"
 
 
 @dataclass
@@ -170,7 +169,8 @@ class Elect(Step):
         # An earlier run can have got this far, and its election can still be going on.
         if find_leader(api) != server.raft and (raft is None or raft.voters != {server.raft}):
             node_id = run.inspections[server.key].node_id or record_host(run, server).node_id
-            run_without_files(run, server, ["stop"])
+            if not run_without_files(run, server, ["stop"]).is_installed:
+                raise DeployError(f"{server.name} wasn't stopped, because its machine has another agent's files.")
             copy = relay.copy_data(name_copy(run, server))
             run.result.notes.append(f"The Raft data from before the recovery is in {server.name}:{copy}")
             relay.write_peers(node_id, server.raft)

@@ -12,14 +12,13 @@ from ..deployment import Deployment
 from ..errors import DeployError, list_names
 from ..hosts.installer import Action, Report
 from ..leftovers import list_leftovers, list_replaced, list_unknown_names, may_remove
-from ..needs import is_started_by_us, lacks_gossip_key
+from ..needs import is_started_by_us, lacks_gossip_key, list_agents
 from ..observations import TokenStatus
 from ..options import DATA_LOST, OLDER_SECRETS, STATE_LOST
 from ..secrets import list_public_keys
 from . import kv, leaderless, pools
 from .compare import check
 from .step import Step
-from .survey import list_agents
 
 # The key in Host.security and of `consulgen transition`, the name of the risk, and a title.
 PHASED_CHANGES = (
@@ -238,7 +237,7 @@ def find_closed_firewalls(run: Deployment) -> Iterator[str]:
     for datacenter, status in run.statuses.items() if run.is_limited else ():
         agents = [host for host in run.hosts if host.datacenter == datacenter and host.is_agent]
         joining = [host.name for host in agents if host.listed and host.node.lower() not in status.members]
-        servers = [host for host in run.contract.servers_in(datacenter) if host.key in run.relays]
+        servers = run.list_reachable_servers(datacenter)
         servers = [host for host in servers if host not in run.scope and run.settings_of(host).firewall]
         if not joining or not servers:
             continue

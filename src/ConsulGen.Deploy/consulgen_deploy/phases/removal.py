@@ -10,9 +10,9 @@ from ..consul.members import deregister_nodes, force_leave
 from ..consul.raft import find_peer
 from ..deployment import Deployment
 from ..errors import ApiError, Unreachable, list_names
+from ..installing import run_on_old_host
 from ..leftovers import EVERYTHING, list_names_for, list_replaced, may_remove
 from ..quorum import await_successors
-from ..rollout import run_on_old_host
 from ..state import DatacenterState, HostRecord
 from ..stores import DiskStore
 from .step import Step

@@ -46,8 +46,7 @@ def decide(run: Deployment, snapshot: Snapshot) -> Iterator[Step]:
         yield from servers.decide(run, datacenter)
     yield JoinClients(datacenter)
     if datacenter in run.statuses:
-        # Each run has its own name, so that no retry pushes out the first snapshot.
-        yield servers.TakeSnapshot(datacenter, f"{datacenter}-before-restore-{run.lock_holder['run'][:8]}")
+        yield servers.TakeSnapshot(datacenter, f"{datacenter}-before-restore-{run.id}")
         if datacenter in run.progress.snapshots:
             run.result.notes.append(f"The data from before the restore is in {run.progress.snapshots[datacenter]}.")
     yield RestoreSnapshot(snapshot)
@@ -132,7 +131,7 @@ class RestoreSnapshot(Step):
             run.retry("the snapshot is restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
         run.show_consul_change(datacenter, f"restored {self.snapshot}")
         # The snapshot can be older than the management token. The survey then finds one that it has.
-        api.login.token, api.login.is_outdated = list_management_tokens(run, datacenter)[0], False
+        api.login.renew(list_management_tokens(run, datacenter)[0])
         SurveyAgain(datacenter).run(run)
         self._require_restarts(run)
         state.unfinished = state.origin = ""

@@ -13,7 +13,7 @@ say. After one snapshot, `decide` orders the servers by Rank. For each, ChangeSe
 from __future__ import annotations
 
 import enum
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 
 from ..consul.api import call
@@ -23,11 +23,12 @@ from ..contract import Host
 from ..deployment import Deployment
 from ..errors import ApiError, DeployError, TimedOut
 from ..hosts.installer import Action
+from ..installing import run_on_host
 from ..leftovers import list_replaced, may_remove
 from ..needs import find_action, is_new, is_started_by_us, is_unproven, needs_change, needs_initial_token, stays_up
 from ..options import NO_SNAPSHOT
 from ..quorum import await_quorum_without
-from ..rollout import change_hosts, create_options, run_on_host
+from ..rollout import change_hosts, create_options
 from ..state import HostRecord
 from .catalog import decide_repairs
 from .record import record_node_id
@@ -79,7 +80,7 @@ def decide(run: Deployment, datacenter: str) -> Iterator[Step]:
     for host in changing:
         for record in replaced[host]:
             yield from decide_removal(run, [record])
-        yield ChangeServer(host, find_action(run, host), is_new(run, host))
+        yield ChangeServer(host, find_action(run, host), is_new(run, host), is_broken_and_alone(run, host))
     for record in others:
         yield from decide_removal(run, [record])
     primary = run.contract.cluster_of(datacenter).primary_datacenter
@@ -140,21 +141,13 @@ class TakeSnapshot(Step):
         return f"Take a snapshot of {self.datacenter}"
 
     def run(self, run: Deployment) -> None:
-        is_optional = NO_SNAPSHOT in run.options.accept
-        try:
-            run.retry("a snapshot is saved", lambda: self._save(run), seconds=1 if is_optional else 0)
-        except TimedOut as error:
-            if not is_optional:
-                raise DeployError(
-                    f"{error} To go on without one, add {run.options.spell_accept(NO_SNAPSHOT)}."
-                ) from None
-            run.result.notes.append(f"{self.datacenter} was changed without a snapshot. {error}")
+        take_snapshot(run, self.datacenter, lambda: self._save(run))
 
     def _save(self, run: Deployment) -> None:
         api = run.apis[self.datacenter]
         # With TLS, a follower sometimes loses the end of the leader's answer.
-        for host in run.contract.servers_in(self.datacenter):
-            if host.key in run.relays and is_leader(run, host) and run.agents[host.key].leader:
+        for host in run.list_reachable_servers(self.datacenter):
+            if is_leader(run, host) and run.agents[host.key].leader:
                 api.prefer(run.relays[host.key])
         # After a server has joined or left, Raft takes no snapshot until the next write.
         write_probe(api, run.contract.name)
@@ -166,6 +159,21 @@ class TakeSnapshot(Step):
         run.show(f"{self.datacenter}: saved a snapshot on {name} as {response.body}")
 
 
+def take_snapshot(run: Deployment, datacenter: str, save: Callable[[], None]) -> None:
+    """Calls `save` until it raises no ApiError. Raises DeployError if that takes too long."""
+    try:
+        run.retry("a snapshot is saved", save, seconds=1 if NO_SNAPSHOT in run.options.accept else 0)
+    except TimedOut as error:
+        go_on_without_snapshot(run, datacenter, str(error))
+
+
+def go_on_without_snapshot(run: Deployment, datacenter: str, cause: str) -> None:
+    """Raises DeployError unless the operator has accepted that."""
+    if NO_SNAPSHOT not in run.options.accept:
+        raise DeployError(f"{cause} To go on without a snapshot, add {run.options.spell_accept(NO_SNAPSHOT)}.")
+    run.result.notes.append(f"{datacenter} was changed without a snapshot. {cause}")
+
+
 @dataclass
 class ChangeServer(Step):
     """Stops a server only while the others prove a quorum. It must then vote and catch up, or it is rolled back."""
@@ -173,11 +181,14 @@ class ChangeServer(Step):
     server: Host
     action: Action
     is_new: bool
+    is_broken_and_alone: bool
 
     @property
     def title(self) -> str:
         verbs = {Action.START: "Add" if self.is_new else "Start", Action.RESTART: "Restart"}
-        return f"{verbs.get(self.action, 'Change')} {self.server.name}"
+        has_outage = self.is_broken_and_alone and self.action is Action.RESTART
+        outage = ", the only server, with an outage" if has_outage else ""
+        return f"{verbs.get(self.action, 'Change')} {self.server.name}{outage}"
 
     def run(self, run: Deployment) -> None:
         server = self.server
@@ -187,7 +198,7 @@ class ChangeServer(Step):
             action = run_on_host(run, server, ["check", *options.to_arguments()], options.with_initial_token).action
         run.apis[server.datacenter].avoid(run.relays[server.key])
         if action is Action.RESTART and is_started_by_us(run, server):
-            if not is_broken_and_alone(run, server):
+            if not self.is_broken_and_alone:
                 await_quorum_without(run, server)
             hand_over_leadership(run, server)
         else:

@@ -121,10 +121,16 @@ def find_obstacle(run: Deployment, recovery: Recovery) -> str:
             f"add {options.spell('lost', sorted({*options.lost, *unnamed}))}."
         )
     by_hand = [host.name for host in run.contract.unmanaged_servers_in(recovery.datacenter)]
-    by_hand += [host.name for host in survivors if not host.raft or not run.settings_of(host).has_service_manager]
+    by_hand += [host.name for host in survivors if not can_control(run, host)]
     if by_hand:
         return f"ConsulGen can't control {list_names(by_hand)}. Follow the steps by hand in its docs/recover.md."
     return describe_missing_fences(run, recovery)
+
+
+def can_control(run: Deployment, server: Host) -> bool:
+    """install.sh stops and starts only what it has installed."""
+    is_installed = bool(run.inspections[server.key].cluster)
+    return is_installed and bool(server.raft) and run.settings_of(server).has_service_manager
 
 
 def describe_quorum(servers: list[Server], statuses: dict[Host, RaftStatus | None]) -> str:

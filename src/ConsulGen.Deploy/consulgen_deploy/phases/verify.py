@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ..consul.api import call
+from ..consul.raft import has_applied
 from ..contract import Host
 from ..deployment import Deployment
 from ..differences import list_differences
 from ..errors import DeployError, TimedOut
 from ..hosts.installer import Action
-from ..needs import is_started_by_us, waits_for_operator
+from ..needs import is_started_by_us, list_token_obstacles, waits_for_operator
 from ..quorum import Proof
-from ..rollout import await_proxies
+from ..rollout import await_proxies, record_open_tasks
 from .compare import check
 from .step import Step
-from .survey import ask_agents, ask_datacenter
+from .survey import ask_datacenter, survey_with_token
 
 
 def decide(run: Deployment) -> Iterator[Step]:
@@ -35,16 +35,18 @@ class VerifyDatacenter(Step):
         servers = [host for host in servers if is_started_by_us(run, host)]
         proof = Proof(run, self.datacenter)
         # Without a change, the survey is still fresh.
-        is_fresh = not run.progress.has_started and not list_differences(run, self.datacenter)
+        is_fresh = not (
+            run.progress.has_started
+            or list_token_obstacles(run, self.datacenter)
+            or list_differences(run, self.datacenter)
+        )
 
         def find_obstacles() -> list[str]:
-            if servers:
-                unproven = self._list_unproven(run, proof, servers)
-                if unproven:
-                    return unproven
-            if not is_fresh:
-                ask_agents(run, self.datacenter)
-                ask_datacenter(run, self.datacenter)
+            obstacles = self._list_unproven(run, proof, servers) if servers else []
+            if not obstacles and not is_fresh:
+                obstacles = survey_with_token(run, self.datacenter)
+            if obstacles:
+                return obstacles
             primary = run.contract.cluster_of(self.datacenter).primary_datacenter
             if not is_fresh and primary != self.datacenter:
                 ask_datacenter(run, primary)
@@ -58,12 +60,7 @@ class VerifyDatacenter(Step):
     def _list_unproven(self, run: Deployment, proof: Proof, servers: list[Host]) -> list[str]:
         """Each server must have applied a write that was made just now. Asking them is faster than autopilot."""
         index = proof.write()
-
-        def has_applied(server: Host) -> bool:
-            [agent] = run.api_of(server).read(call("GET", "agent/self"))
-            return int(agent["Stats"]["raft"]["applied_index"]) >= index
-
-        outcomes = run.for_each(servers, has_applied)
+        outcomes = run.for_each(servers, lambda server: has_applied(run.api_of(server), index))
         return [
             f"{host.name} doesn't replicate new writes" for host, outcome in outcomes.items() if outcome is not True
         ]
@@ -89,3 +86,4 @@ class VerifyHosts(Step):
                 )
         for host, report in reports.items():
             run.result.errors += [f"{host.name}: {text}" for text in report.unrepairable]
+            record_open_tasks(run, host, report)

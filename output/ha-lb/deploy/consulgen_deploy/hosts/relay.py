@@ -25,6 +25,7 @@ LOCK_SECONDS = 30 * 60  # after the holder's last request
 COPIES_KEPT = 3  # of each kind in DIRECTORY/snapshots
 TIMEOUT_SECONDS = 30  # Without a leader, Consul holds a request for about ten.
 UPLOAD_SECONDS = 20 * 60  # Consul answers when it has restored the snapshot.
+CONNECTION_ERRORS = (OSError, EOFError, ValueError, http.client.HTTPException)
 RPC_TLS = b"\x03"  # the first byte of a connection that continues with TLS (agent/pool/conn.go of Consul)
 
 
@@ -74,7 +75,7 @@ def send_all(agent: Json, requests: List[Json]) -> List[List[Any]]:
         connection = connect(agent)
         for request in requests:
             responses.append(send(connection, request))
-    except (OSError, EOFError, ValueError, http.client.HTTPException) as error:
+    except CONNECTION_ERRORS as error:
         while len(responses) < len(requests):
             responses.append([0, "{}: {}".format(agent["api"], error)])
     return responses
@@ -106,14 +107,23 @@ OPERATIONS: Dict[str, Callable[..., Any]] = {
 # --- HTTP and TLS ---
 
 
+class UnixConnection(http.client.HTTPConnection):
+    """Without this, a connection that Consul has closed would be opened again with TCP."""
+
+    def __init__(self, path: str) -> None:
+        super().__init__("localhost", timeout=TIMEOUT_SECONDS)
+        self._path = path
+
+    def connect(self) -> None:
+        self.sock = socket.socket(socket.AF_UNIX)
+        self.sock.settimeout(self.timeout)
+        self.sock.connect(self._path)
+
+
 def connect(agent: Json) -> http.client.HTTPConnection:
     scheme, address = agent["api"].split("://", 1)
     if scheme == "unix":
-        connection = http.client.HTTPConnection("localhost")
-        connection.sock = socket.socket(socket.AF_UNIX)
-        connection.sock.settimeout(TIMEOUT_SECONDS)
-        connection.sock.connect(address)
-        return connection
+        return UnixConnection(address)
     if scheme == "http":
         return http.client.HTTPConnection(address, timeout=TIMEOUT_SECONDS)
     return http.client.HTTPSConnection(address, timeout=TIMEOUT_SECONDS, context=create_tls_context(agent))

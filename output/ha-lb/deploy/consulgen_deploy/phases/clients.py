@@ -116,10 +116,13 @@ class ChangeBatch(Step):
 
 
 def find_missing_canaries(run: Deployment, hosts: list[Host]) -> list[Host]:
-    """If a service was failing on the hosts before these, nothing has tested its new checks yet."""
-    tested = set(run.progress.proven_checks)
+    """If a service was failing on the hosts before these, nothing has tested its new checks yet.
+
+    Each datacenter needs its own proof, because its services can have other checks.
+    """
     canaries = []
     for datacenter in run.statuses:
+        tested = set(run.progress.proven_checks.get(datacenter, ()))
         own = [host for host in hosts if host.datacenter == datacenter and is_started_by_us(run, host)]
         own = [host for host in own if set(list_changed_checks(run, host)) - tested]
         for host, attempt in note_health(run, datacenter, own).items() if own else ():

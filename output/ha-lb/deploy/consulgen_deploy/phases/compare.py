@@ -9,9 +9,9 @@ from ..contract import Host
 from ..deployment import Deployment
 from ..errors import DeployError, Unreachable, count, list_names
 from ..hosts.installer import Report
+from ..installing import run_on_host
 from ..lost import list_fenced
 from ..needs import compute_hash, create_install_options
-from ..rollout import run_on_host
 from ..state import HostRecord
 from .step import Step
 
@@ -32,7 +32,9 @@ class SkipUnchangedHosts(Step):
             if (host.datacenter, host.node) in old_nodes:
                 return False
             record = run.state.find_record(host)
-            if host.key in run.relays or record is None or record.admits_others or run.state.find_attempt(host):
+            if host.key in run.relays or record is None or run.state.find_attempt(host):
+                return False
+            if record.admits_others or record.has_open_tasks:
                 return False
             return record.hash == compute_hash(run, host) and record.fenced == list_fenced(run, host)
 

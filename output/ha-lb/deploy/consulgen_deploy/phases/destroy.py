@@ -7,12 +7,13 @@ from dataclasses import dataclass
 
 from ..deployment import Deployment
 from ..errors import DeployError, Unreachable, count, list_names
-from ..rollout import run_on_old_host
+from ..installing import run_on_old_host
+from ..needs import list_agents
 from ..state import HostRecord
 from .record import record_host
 from .servers import TakeSnapshot
 from .step import Step
-from .survey import ask_agents, list_agents
+from .survey import ask_agents
 
 
 def decide_checks(run: Deployment) -> Iterator[Step]:
@@ -53,7 +54,7 @@ class FindInstalledHosts(Step):
                 run.result.pending.append(f"{record.name} is off. When it is back, destroy the cluster again.")
                 return False
 
-        records = [record for datacenter in run.state.datacenters.values() for record in datacenter.hosts.values()]
+        records = run.state.list_records()
         installed = run.environment.machines.in_parallel(is_installed, records)
         run.old_hosts = [record for record, is_there in zip(records, installed) if is_there]
         if run.options.is_check:

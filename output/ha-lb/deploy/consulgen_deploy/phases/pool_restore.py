@@ -10,14 +10,14 @@ from functools import partial
 from ..consul.api import call
 from ..consul.raft import write_probe
 from ..deployment import Deployment
-from ..errors import DeployError, TimedOut
+from ..errors import DeployError
 from ..hosts import relay_data
 from ..needs import list_management_tokens
-from ..options import NO_SNAPSHOT
 from .backups import check_content
 from .connect import merge_state
 from .pools import starts_empty
 from .restore import AwaitCatalog, list_removals
+from .servers import go_on_without_snapshot, take_snapshot
 from .step import Step
 from .survey import SurveyAgain, ask_agents
 
@@ -71,22 +71,19 @@ class SaveCurrentData(Step):
 
     def run(self, run: Deployment) -> None:
         api = run.apis[run.datacenters[0]]
-        path = os.path.abspath(f"{run.options.snapshot}.before-restore-{run.lock_holder['run'][:8]}")
+        path = os.path.abspath(f"{run.options.snapshot}.before-restore-{run.id}")
 
         def save() -> None:
             write_probe(api, run.contract.name)  # After a server has joined or left, Raft needs a write first.
             api.require(call("GET", "snapshot", snapshot_name=path))
+            run.result.notes.append(f"The data from before the restore is in {path}. It has all tokens.")
 
-        is_optional = NO_SNAPSHOT in run.options.accept
         try:
             os.close(os.open(path, os.O_CREAT | os.O_EXCL, 0o600))
-            run.retry("a snapshot is saved", save, seconds=1 if is_optional else 0)
-            run.result.notes.append(f"The data from before the restore is in {path}. It has all tokens.")
-        except (OSError, TimedOut) as error:
-            if not is_optional:
-                raise DeployError(
-                    f"{error} To go on without one, add {run.options.spell_accept(NO_SNAPSHOT)}."
-                ) from None
+        except OSError as error:
+            go_on_without_snapshot(run, run.datacenters[0], f"Can't create {path}: {error.strerror}.")
+        else:
+            take_snapshot(run, run.datacenters[0], save)
 
 
 @dataclass
@@ -102,7 +99,7 @@ class RestoreFile(Step):
         left_over, state = list_removals(run, datacenter), run.state.encode()
         run.retry("the snapshot is restored", lambda: api.require(call("PUT", "snapshot", upload=run.options.snapshot)))
         run.show_consul_change(datacenter, f"restored {run.options.snapshot}")
-        api.login.token, api.login.is_outdated = list_management_tokens(run, datacenter)[0], False
+        api.login.renew(list_management_tokens(run, datacenter)[0])
         run.retry(f"{datacenter} answers", lambda: self._join_clients(run))
 
         # The lock and the deployment state are now those of the snapshot. The newer of the two states wins.

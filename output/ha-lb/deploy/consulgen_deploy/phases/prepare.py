@@ -14,8 +14,9 @@ from ..deployment import Deployment
 from ..errors import Unreachable, count, list_names
 from ..hosts.binaries import find_binary, hash_file
 from ..hosts.installer import format_admit
+from ..installing import run_on_host, run_on_old_host
 from ..needs import compute_hash, is_new, list_addresses, list_admitted
-from ..rollout import require_all, run_on_host, run_on_old_host
+from ..rollout import require_all
 from ..state import MIXED_FILES, HostRecord
 from .step import Step
 

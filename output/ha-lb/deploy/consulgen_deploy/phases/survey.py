@@ -16,7 +16,7 @@ from ..consul.raft import parse_peers
 from ..deployment import Deployment
 from ..errors import ApiError, DeployError, TimedOut
 from ..leftovers import find_old_hosts
-from ..needs import list_pool_tokens
+from ..needs import accepts_token, list_pool_tokens, list_token_obstacles
 from ..observations import AgentStatus, DatacenterStatus, TokenStatus
 from ..pools import FILES_KEY
 from ..secrets import list_public_keys
@@ -46,10 +46,6 @@ class Survey(Step):
             # An agent can still name a leader that is gone.
             with contextlib.suppress(TimedOut):
                 run.retry(f"{self.datacenter} answers", lambda: ask_datacenter(run, self.datacenter), ELECTION_SECONDS)
-
-
-def list_agents(run: Deployment, datacenter: str) -> list[AgentStatus]:
-    return [agent for key, agent in run.agents.items() if key.startswith(f"{datacenter}/")]
 
 
 def ask_agents(run: Deployment, datacenter: str, waits_for_election: bool = False) -> list[AgentStatus]:
@@ -211,12 +207,6 @@ def compare_objects(run: Deployment, datacenter: str) -> list[Change]:
     return changes
 
 
-def accepts_token(run: Deployment, datacenter: str) -> bool:
-    """While ACLs are being turned on, only some servers have them."""
-    statuses = {agent.token for agent in list_agents(run, datacenter)}
-    return TokenStatus.ACCEPTED in statuses and TokenStatus.ACLS_OFF not in statuses
-
-
 def compare_autopilot(run: Deployment, datacenter: str) -> list[Change]:
     """A key that the inventory no longer sets goes back to its default."""
     pool = run.contract.server_pool
@@ -255,12 +245,13 @@ class SurveyAgain(Step):
     datacenter: str
 
     def run(self, run: Deployment) -> None:
-        def find_obstacles() -> list[str]:
-            ask_agents(run, self.datacenter)
-            has_acls = bool(run.bundle.read_acl(run.contract.cluster_of(self.datacenter)))
-            if has_acls and not run.is_limited and not accepts_token(run, self.datacenter):
-                return [f"{self.datacenter} doesn't accept the management token"]
-            ask_datacenter(run, self.datacenter)
-            return []
+        run.wait_until(f"{self.datacenter} answers", lambda: survey_with_token(run, self.datacenter))
 
-        run.wait_until(f"{self.datacenter} answers", find_obstacles)
+
+def survey_with_token(run: Deployment, datacenter: str) -> list[str]:
+    """Returns why the survey can't include the ACL objects yet. Raises ApiError without a leader."""
+    ask_agents(run, datacenter)
+    obstacles = list_token_obstacles(run, datacenter)
+    if not obstacles:
+        ask_datacenter(run, datacenter)
+    return obstacles
