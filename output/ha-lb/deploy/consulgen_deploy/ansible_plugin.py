@@ -36,7 +36,11 @@ def list_hosts(variables: Variables, kind: str) -> list[str]:
         machines = match_machines(load_bundle(variables).contract, map(str, variables["groups"]["all"]))
     except DeployError as error:
         raise AnsibleError(str(error)) from None
-    return list(dict.fromkeys(machines.values()))
+    names = list(dict.fromkeys(machines.values()))
+    # Ansible needs about 25 ms for each host of a play. Only --limit, earlier plays and the recap require all of them.
+    if variables.get("consulgen_launcher") and not context.CLIARGS.get("subset"):
+        return names[:1]
+    return names
 
 
 def run_task(action: Any, variables: Variables) -> dict[str, Any]:
