@@ -14,7 +14,7 @@ agent:                                # for every agent, with Consul's own keys
   primary_datacenter: dc1             # manages the ACLs of all datacenters
   translate_wan_addrs: true           # other datacenters get the public addresses of dc3
 
-# `consulgen secrets` creates the gossip key, the certificates and the tokens.
+# `consulgen apply` creates the gossip key, the certificates and the tokens.
 gossip: true
 tls: { https: true }
 acl: true

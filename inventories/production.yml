@@ -14,7 +14,7 @@ agent:                                # for every agent, with Consul's own keys
   domain: consul
   ui_config: { enabled: true }
 
-# `consulgen secrets` creates the gossip key, the certificates and the tokens.
+# `consulgen apply` creates the gossip key, the certificates and the tokens.
 gossip: true
 tls: { https: true }
 acl: true

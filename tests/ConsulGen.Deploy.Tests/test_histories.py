@@ -45,7 +45,7 @@ class Gates(Case):
         variant = next(variant for variant in variants if "web1" in variant.clients)
         with self.reporting("ping", "summary can't ask its agent"):
             outcomes = self.story.deploy(variant, prune=EVERYTHING, new_cluster=True)
-        self.succeeds(outcomes, "web1 has no API that root can use")
+        self.succeeds(outcomes, "Root can't use the API on web1")
 
 
 class WaysOut(Case):

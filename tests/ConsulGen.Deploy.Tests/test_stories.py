@@ -9,6 +9,7 @@ from pathlib import Path
 from unittest import mock
 
 from consulgen_deploy.hosts.machines import CommandResult
+from consulgen_deploy.state import DeploymentState
 from simulator import commits
 from simulator.history import Story
 from simulator.world import Outcomes
@@ -130,6 +131,19 @@ class Deployments(Case):
         self.fails(self.story.deploy(), "consulgen_accept=state-lost")
         self.succeeds(self.story.deploy(accept={"state-lost"}))
         self.succeeds(self.story.deploy(), "nothing to do")
+
+    def test_the_state_of_a_newer_engine_is_not_taken_for_a_lost_one(self) -> None:
+        for machine in self.story.world.machines.values():
+            state = DeploymentState.decode(machine.state)
+            if state:
+                vars(state)["newer_field"] = True
+                machine.state = state.encode()
+        self.fails(self.story.deploy(accept={"state-lost"}), "A newer ConsulGen", "Nothing was changed")
+
+    def test_a_limited_run_says_what_it_could_not_check(self) -> None:
+        self.assertNotIn("ACL objects", self.story.deploy(limit={"web1"}).text)
+        with mock.patch("consulgen_deploy.needs.accepts_token", return_value=False):
+            self.succeeds(self.story.deploy(limit={"web1"}), "The ACL objects of dc1 weren't checked")
 
     def test_old_servers_lead_while_the_only_one_that_stays_is_down(self) -> None:
         self.story.fail("stopped", "server3")

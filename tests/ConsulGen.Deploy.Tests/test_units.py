@@ -19,7 +19,7 @@ from consulgen_deploy.deployment import Deployment
 from consulgen_deploy.hosts import machines, relay_data
 from consulgen_deploy.observations import Snapshot
 from consulgen_deploy.options import Options, parse_options
-from consulgen_deploy.phases import backups
+from consulgen_deploy.phases import backups, pool_restore
 from consulgen_deploy.state import DeploymentState, HostRecord, SecretHistory
 from consulgen_deploy.stores import PART_LENGTH, KvStore
 from simulator import commits
@@ -183,6 +183,15 @@ class Snapshots(Case):
         self.deployment.options.accept = {"foreign-snapshot"}
         with self.refuses("none of this cluster's management tokens"):
             self.check(self.write(token="theirs"))
+
+    def test_a_snapshot_that_fails_before_the_restore_of_a_pool_leaves_no_file(self):
+        run = self.deployment
+        run.options.snapshot, run.options.accept = str(self.directory / "pool.snap"), {"no-snapshot"}
+        run.apis["dc1"] = mock.Mock()
+        with mock.patch.object(run, "retry", side_effect=errors.TimedOut("The disk is full.")):
+            pool_restore.SaveCurrentData().run(run)
+        self.assertEqual(run.result.notes, ["dc1 was changed without a snapshot. The disk is full."])
+        self.assertEqual(list(self.directory.glob("pool.snap*")), [])
 
 
 class LargeState(unittest.TestCase):

@@ -28,13 +28,13 @@ internal sealed class ApplyOptions : ChangeOptions
     [Option("new-cluster", HelpText = "Confirm the start of an empty datacenter, and create its secrets.")]
     public bool NewCluster { get; set; }
 
-    [Option("changed", HelpText = "Contact only hosts whose files or secrets have changed since the last deployment.")]
+    [Option("changed", HelpText = "Contact only hosts with changed files or secrets, or with pending work.")]
     public bool Changed { get; set; }
 
     [Option("limit", MetaValue = "PATTERN", HelpText = "Change only these hosts, as in Ansible.")]
     public string? Limit { get; set; }
 
-    [Option("binaries", MetaValue = "DIR", HelpText = "Has VERSION/ARCHITECTURE/consul, for `install: local`.")]
+    [Option("binaries", MetaValue = "DIR", HelpText = "Has VERSION/amd64/consul, and so on, for `install: local`.")]
     public string? Binaries { get; set; }
 
     [Option("mirror", MetaValue = "URL", HelpText = "Download Consul from here, and not from HashiCorp.")]
@@ -205,7 +205,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
     {
         var question = "Apply these changes?";
         if (preview.NewDatacenters.Count > 0)
-            question += $" This starts {HostNames.Short(preview.NewDatacenters)} without data.";
+            question += $" This starts {HostNames.Short(preview.NewDatacenters)} as new and empty.";
         if (workspace.HasFirstSecrets)
             question += $" This creates {workspace.SecretsDirectory}.";
         if (preview.Prune.Count > 0)

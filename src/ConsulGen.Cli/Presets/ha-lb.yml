@@ -12,7 +12,7 @@ agent:                                # settings of all agents, with Consul's ow
   # All clients of a load balancer share its address.
   limits: { http_max_conns_per_client: 1000 }
 
-# `consulgen secrets` creates the gossip key, the certificates and the tokens.
+# `consulgen apply` creates the gossip key, the certificates and the tokens.
 gossip: true
 tls: { https: true }
 acl: true

@@ -11,7 +11,7 @@ agent:                                # settings of all agents, with Consul's ow
   primary_datacenter: dc1             # stores ACLs for all datacenters
   translate_wan_addrs: true           # lookups from other datacenters return WAN addresses
 
-# `consulgen secrets` creates the gossip key, the certificates and the tokens.
+# `consulgen apply` creates the gossip key, the certificates and the tokens.
 gossip: true
 tls: true
 acl: true

@@ -11,7 +11,7 @@ consul:                               # each agent needs its own paths
 agent:                                # settings of all agents, with Consul's own keys
   data_dir: /opt/consul-${index}
 
-# `consulgen secrets` creates the gossip key, the certificates and the tokens.
+# `consulgen apply` creates the gossip key, the certificates and the tokens.
 gossip: true
 tls: true
 acl: true

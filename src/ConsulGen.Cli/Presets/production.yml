@@ -10,7 +10,7 @@ agent:                                # settings of all agents, with Consul's ow
   data_dir: /opt/consul
   client_addr: 0.0.0.0                # for HTTPS and DNS; plain HTTP stays local
 
-# `consulgen secrets` creates the gossip key, the certificates and the tokens.
+# `consulgen apply` creates the gossip key, the certificates and the tokens.
 gossip: true
 tls: { https: true }
 acl: true

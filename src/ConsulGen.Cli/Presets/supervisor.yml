@@ -15,7 +15,7 @@ supervisor:                           # supervisor's own settings
 agent:                                # settings of all agents, with Consul's own keys
   data_dir: /opt/consul
 
-# `consulgen secrets` creates the gossip key, the certificates and the tokens.
+# `consulgen apply` creates the gossip key, the certificates and the tokens.
 gossip: true
 tls: true
 acl: true

@@ -3,9 +3,6 @@ namespace ConsulGen.Core;
 /// <summary>An agent's directories on its host, and their owners.</summary>
 internal static class AgentPaths
 {
-    /// <summary>Of an app's copy of the CA, which the agent doesn't read.</summary>
-    public const string PublicMode = "0644";
-
     public static ImmutableArray<HostDirectory> Directories(Agent agent)
     {
         var install = agent.Install;
@@ -33,10 +30,14 @@ internal static class AgentPaths
     }
 
     /// <summary>Root owns the file. The token of backups can read all tokens, so the agent must not read it.</summary>
-    public static (string Mode, string Group) AccessOfSecret(Agent agent, string path, bool isInConfig = false) =>
-        path == agent.ActiveBackup?.TokenFile && !isInConfig ? ("0600", "root")
-        : agent.Apps.Any(app => app.CaCopyOn(agent) == path) ? (PublicMode, "root")
-        : ("0640", agent.Install.Group);
+    public static (string Mode, string Group, bool IsForApp) AccessOfSecret(
+        Agent agent,
+        string path,
+        bool isInConfig = false
+    ) =>
+        path == agent.ActiveBackup?.TokenFile && !isInConfig ? ("0600", "root", false)
+        : agent.Apps.Any(app => app.CaCopyOn(agent) == path) ? ("0644", "root", true)
+        : ("0640", agent.Install.Group, false);
 
     /// <summary>The directories that the agent writes to, in ordinal order.</summary>
     public static ImmutableArray<string> WritableDirectories(Agent agent)

@@ -121,10 +121,14 @@ def accepts_token(run: Deployment, datacenter: str) -> bool:
     return TokenStatus.ACCEPTED in statuses and TokenStatus.ACLS_OFF not in statuses
 
 
+def skips_acl_objects(run: Deployment, datacenter: str) -> bool:
+    """Without the management token, a survey leaves them out."""
+    return bool(run.bundle.read_acl(run.contract.cluster_of(datacenter))) and not accepts_token(run, datacenter)
+
+
 def list_token_obstacles(run: Deployment, datacenter: str) -> list[str]:
-    """Without the management token, a survey leaves out the ACL objects."""
-    has_acls = bool(run.bundle.read_acl(run.contract.cluster_of(datacenter)))
-    if has_acls and not run.is_limited and not accepts_token(run, datacenter):
+    """A limited run may leave servers without ACLs, so it can't wait for the token."""
+    if not run.is_limited and skips_acl_objects(run, datacenter):
         return [f"{datacenter} doesn't accept the management token"]
     return []
 

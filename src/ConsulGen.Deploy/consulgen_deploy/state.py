@@ -14,6 +14,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from .contract import LOAD_BALANCER, SERVER, Host
+from .errors import DeployError
 
 MIXED_FILES = "mixed"  # in place of the hash of a host that has files of two bundles
 
@@ -180,13 +181,18 @@ class DeploymentState:
 
     @classmethod
     def decode(cls, text: str) -> DeploymentState | None:
-        """None if the text is empty or damaged."""
+        """None if the text is empty or damaged. Raises DeployError if it is intact, but has unknown fields."""
         try:
             data = json.loads(zlib.decompress(base64.b64decode(text)))
+        except (ValueError, zlib.error):
+            return None
+        try:
             data["datacenters"] = {name: DatacenterState.from_json(item) for name, item in data["datacenters"].items()}
             return cls(**data)
-        except (ValueError, KeyError, TypeError, zlib.error):
-            return None
+        except (KeyError, TypeError):
+            raise DeployError(
+                "A newer ConsulGen has deployed this cluster. Use that version to build and deploy the bundle."
+            ) from None
 
 
 def to_json(value: object) -> str:

@@ -29,6 +29,10 @@ title 'no Vault password'
 fails "Can't decrypt" run
 export ANSIBLE_VAULT_PASSWORD_FILE=$HOME/password
 
+title 'no directory with Consul'
+fails consulgen_binaries= run -e consulgen_new_cluster=true -e consulgen_binaries=
+says 'Nothing was changed'
+
 title 'first start'
 succeeds run -e consulgen_new_cluster=true --tags consul --diff -vvvv
 never_says greetings

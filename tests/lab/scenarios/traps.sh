@@ -32,8 +32,10 @@ fails 'name constraints' consulgen secrets "$INVENTORY" -o "$HOME/secrets" --rot
 change 'the secrets are as before'
 says 'nothing to do'
 
-title "ca_file names the system's trust store, and the commit is reverted"
-store=/etc/ssl/certs/ca-certificates.crt
+title "ca_file names another program's file, and the commit is reverted"
+# Not the system's trust store, because some sandboxes keep adding their own CA to that.
+store=/etc/ssl/company-ca.pem
+for host in server1 server2 server3 web1; do on $host "cat >$store" <"$HOME/company/ca.pem"; done
 before=$(on web1 "sha256sum $store")
 edit "s|^agent:|&\n  tls: { https: { ca_file: $store } }|"
 succeeds deploy

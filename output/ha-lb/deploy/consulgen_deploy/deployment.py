@@ -50,6 +50,7 @@ class Progress:
     # By datacenter: the services whose new checks have passed on a healthy host.
     proven_checks: dict[str, set[str]] = field(default_factory=dict)
     reports: list[tuple[Host, Report]] = field(default_factory=list)  # of each change
+    clients_without_api: list[str] = field(default_factory=list)  # the names of those that a gate couldn't ask
     removed: list[HostRecord] = field(default_factory=list)
     consul_changes: int = 0
     repaired: set[str] = field(default_factory=set)  # datacenters that had no leader, and have one now

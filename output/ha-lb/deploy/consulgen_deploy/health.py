@@ -158,9 +158,7 @@ class HealthGate:
         if report.summary == "reaches the servers":
             self._pinged |= services
         else:
-            run.result.notes.append(
-                f"{client.name} has no API that root can use, so its health checks in the catalog may be out of date."
-            )
+            run.progress.clients_without_api.append(client.name)
         return ""
 
     def _count_seconds_to_run(self, host: Host, has_new_entries: bool = False) -> int:

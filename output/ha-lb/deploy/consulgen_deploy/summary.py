@@ -9,14 +9,14 @@ from .deployment import Deployment
 from .differences import describe_keyring, list_unstarted
 from .errors import count, list_names
 from .leftovers import list_leftovers
-from .needs import waits_for_operator
+from .needs import skips_acl_objects, waits_for_operator
 from .pools import list_pending, list_unknown_members
 
 
 def summarize(run: Deployment, is_complete: bool) -> str:
     """Adds to the run's result, and returns its last line. is_complete: all phases have run."""
     result, progress = run.result, run.progress
-    result.notes += [*list_file_notes(run), *list_foreign_members(run)]
+    result.notes += [*list_host_notes(run), *list_foreign_members(run)]
     result.pending += list_pending_on_hosts(run)
     if is_complete:
         report_leftovers(run)
@@ -48,6 +48,7 @@ def report_leftovers(run: Deployment) -> None:
     if run.is_limited:
         if any(describe_keyring(run, name) for name in run.statuses):
             texts.append("The gossip keyring isn't rotated")
+        texts += [f"The ACL objects of {name} weren't checked" for name in run.statuses if skips_acl_objects(run, name)]
         run.result.notes += [f"{text}, because of --limit." for text in texts]
     elif leftovers:
         option = run.options.spell("prune", dict.fromkeys(leftover.name for leftover in leftovers))
@@ -62,8 +63,9 @@ def group_hosts(sentences: Iterable[tuple[str, str]]) -> list[str]:
     return [sentence.replace("HOSTS", list_names(names), 1) for sentence, names in groups.items()]
 
 
-def list_file_notes(run: Deployment) -> list[str]:
-    sentences = []
+def list_host_notes(run: Deployment) -> list[str]:
+    unasked = "Root can't use the API on HOSTS, so the catalog may have outdated health checks."
+    sentences = [(name, unasked) for name in run.progress.clients_without_api]
     for host, report in run.progress.reports:
         if report.old_files_archive:
             sentences.append(

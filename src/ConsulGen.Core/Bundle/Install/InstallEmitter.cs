@@ -71,8 +71,8 @@ internal static class InstallConf
         var secrets = hidden.Names.ConvertAll(name => agent.Secrets[name]);
         foreach (var path in FindSecretFiles(common.RequiredFiles, secrets, copies, files))
         {
-            var (mode, group) = AgentPaths.AccessOfSecret(agent, path, secrets.Exists(s => s.Text == path));
-            var effect = mode == AgentPaths.PublicMode ? "none" : "reload";
+            var (mode, group, isForApp) = AgentPaths.AccessOfSecret(agent, path, secrets.Exists(s => s.Text == path));
+            var effect = isForApp ? "none" : "reload";
             Set(text, "secret_file", $"{mode} root {group} {effect} {path}");
         }
 

@@ -76,14 +76,19 @@ class SaveCurrentData(Step):
         def save() -> None:
             write_probe(api, run.contract.name)  # After a server has joined or left, Raft needs a write first.
             api.require(call("GET", "snapshot", snapshot_name=path))
+            run.progress.snapshots[run.datacenters[0]] = path
             run.result.notes.append(f"The data from before the restore is in {path}. It has all tokens.")
 
         try:
             os.close(os.open(path, os.O_CREAT | os.O_EXCL, 0o600))
         except OSError as error:
             go_on_without_snapshot(run, run.datacenters[0], f"Can't create {path}: {error.strerror}.")
-        else:
+            return
+        try:
             take_snapshot(run, run.datacenters[0], save)
+        finally:
+            if run.datacenters[0] not in run.progress.snapshots:
+                os.remove(path)  # It would look like a backup.
 
 
 @dataclass
