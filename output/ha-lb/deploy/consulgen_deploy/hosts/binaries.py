@@ -51,8 +51,6 @@ def find_binary(host: Host, settings: HostSettings, host_type: str, options: Opt
 
 
 def find_local(version: str, architecture: str, options: Options) -> Path:
-    if not options.binaries:
-        raise DeployError(f"The inventory has `consul.install: local`. Add {options.spell('binaries', ['DIRECTORY'])}.")
     paths = [Path(options.binaries, version, architecture, "consul"), Path(options.binaries, version, "consul")]
     for path in paths:
         if path.is_file():

@@ -71,6 +71,9 @@ def find_missing_confirmations(run: Deployment) -> Iterator[str]:
     for datacenter in run.datacenters:
         yield from leaderless.find_missing_confirmation(run, datacenter)
         yield from pools.find_missing_confirmation(run, datacenter)
+    without_binary = [host for host in run.hosts if run.reports[host.key].needed_binary]
+    if not run.options.binaries and any(run.settings_of(host).install == "local" for host in without_binary):
+        yield f"The inventory has `consul.install: local`. Add {run.options.spell('binaries', ['DIRECTORY'])}."
     # An old commit must not get halfway. The playbook applies the rest, so that a forgotten removal blocks no repair.
     hosts = [record.name for record in run.old_hosts if not may_remove(run, record)]
     if hosts and run.options.launcher and not run.is_limited:
