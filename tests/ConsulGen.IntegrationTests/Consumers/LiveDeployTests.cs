@@ -35,7 +35,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4", "survivors")]
     public void other_disasters_end_well(string version, string scenario) => Run(scenario, version);
 
-    [LabTheory("chromium", "node")]
+    [LabTheory("chromium", "node", "certutil")]
     [ConsulSince("1.21.4")]
     public void the_web_ui_opens_after_a_login(string version) => Run("ui", version, inventoryName: "ui");
 
