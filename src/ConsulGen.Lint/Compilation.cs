@@ -241,9 +241,21 @@ public sealed record Compilation
     public Bundle? Build() => Topology is null || HasErrors ? null : BundleBuilder.Build(Topology, Source);
 
     /// <summary>Resolves the <c>deploy/source.json</c> of an earlier deployment. Null if it can't be read.</summary>
-    public Compilation? CompileDeployed(string source) =>
-        Source?.ParseEarlier(source) is var (inventory, reader)
-        && Run([inventory], DefaultName, read: reader, lint: false) is { Topology: not null } deployed
-            ? deployed
-            : null;
+    /// <remarks>
+    /// It is only linted if this inventory has a warning, which could be new. Errors of <c>lint</c> are left out,
+    /// because the source lacks the comments that suppress them.
+    /// </remarks>
+    public Compilation? CompileDeployed(string source)
+    {
+        if (Source?.ParseEarlier(source) is not var (inventory, reader))
+            return null;
+        var deployed = Run([inventory], DefaultName, read: reader, lint: false);
+        if (deployed.Topology is null)
+            return null;
+        var linted = Findings.Any(IsWarning) ? Run([inventory], DefaultName, read: reader) : deployed;
+        var findings = deployed.Findings.RemoveAll(IsWarning).AddRange(linted.Findings.Where(IsWarning));
+        return deployed with { Findings = findings };
+
+        static bool IsWarning(Finding finding) => finding.Severity == Severity.Warning;
+    }
 }

@@ -138,7 +138,7 @@ class Deployments(Case):
             if state:
                 vars(state)["newer_field"] = True
                 machine.state = state.encode()
-        self.fails(self.story.deploy(accept={"state-lost"}), "A newer ConsulGen", "Nothing was changed")
+        self.fails(self.story.deploy(accept={"state-lost"}), "Another version", "Nothing was changed")
 
     def test_a_limited_run_says_what_it_could_not_check(self) -> None:
         self.assertNotIn("ACL objects", self.story.deploy(limit={"web1"}).text)

@@ -99,7 +99,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         _launcher.Confirm = Confirm;
         var result = _launcher.Run("deploy", arguments);
         var code = _launcher.Report(result);
-        if (_outcome == Outcome.NotCompared && workspace.HasFirstSecrets)
+        var isAboutSecrets = result.Errors.Exists(error => error.Contains("secrets", StringComparison.Ordinal));
+        if (_outcome == Outcome.NotCompared && workspace.HasFirstSecrets && isAboutSecrets)
             context.Note($"If this cluster already runs, restore its secrets in {workspace.SecretsDirectory}.");
         if (_outcome is Outcome.NotCompared or Outcome.Refused)
             return ExitCode.GateFails;
@@ -149,6 +150,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             format.WritePreview(plan, others, options.Check ? preview.Steps : []);
         }
 
+        if (plan is not null && options.Limit is not null)
+            context.Out.WriteLine("\nThis is the plan for all hosts. With --limit, only the selected ones change.");
         foreach (var host in preview.Hosts.Where(host => host.Diff is [_, ..]))
             context.Out.Write($"\n{host.Name}:\n{string.Join('\n', host.Diff!)}\n");
         var hasWork = preview.Steps.Count + preview.Hosts.Count + preview.Differences.Count > 0;
@@ -195,9 +198,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             HarmlessRisks = [.. preview.HarmlessRisks],
             Today = context.Clock.GetUtcNow().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
         };
-        // The deployed inventory wasn't linted, so all warnings would look new.
-        var next = deployed is null ? inventory : inventory with { Findings = [] };
-        var plan = Planner.CreatePlan(deployed, next, settings);
+        var plan = Planner.CreatePlan(deployed, inventory, settings);
         return plan is { Verdict: Verdict.NoChange } ? null : plan;
     }
 

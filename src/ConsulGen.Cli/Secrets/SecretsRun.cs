@@ -6,6 +6,9 @@ namespace ConsulGen.Cli;
 internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, Topology topology, CliContext context)
     : IDisposable
 {
+    private const string IgnoreFile = ".gitignore";
+    private const string IgnoreAll = "# Plain secrets. ConsulGen deletes this file when it encrypts them.\n*\n";
+
     private SecretsDirectory? _locked;
 
     /// <param name="Cluster">The directory of a separate cluster; otherwise empty.</param>
@@ -147,7 +150,7 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
         foreach (var cluster in Clusters)
             Try(cluster.Update);
         if (Problems.Count == 0)
-            Files.AddRange(Clusters.SelectMany(Finish));
+            Files.AddRange([.. Clusters.SelectMany(Finish), .. ChangeIgnoreFile()]);
     }
 
     /// <summary>Writes what <see cref="Update"/> has decided, unless there are problems.</summary>
@@ -205,6 +208,16 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
             Servers = HasDefaultName ? [.. ServersOf(required)] : null,
         };
         return store.Finish(index).Select(f => (cluster.Qualify(f.Key), f.Value));
+    }
+
+    /// <summary>Hides a new directory of plain secrets from Git, until they are encrypted.</summary>
+    private IEnumerable<(string Path, string? Text)> ChangeIgnoreFile()
+    {
+        var path = Path.Join(DirectoryPath, IgnoreFile);
+        if (!IsEncrypted && _locked is null)
+            yield return (IgnoreFile, IgnoreAll);
+        else if (IsEncrypted && File.Exists(path) && File.ReadAllText(path) == IgnoreAll)
+            yield return (IgnoreFile, null);
     }
 
     private bool HasDefaultName => topology.Name == Path.GetFileNameWithoutExtension(InventoryInput.DefaultPath);

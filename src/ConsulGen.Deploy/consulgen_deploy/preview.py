@@ -81,7 +81,7 @@ def describe_host(run: Deployment, host: Host) -> dict[str, Any]:
 def list_all_differences(run: Deployment) -> list[str]:
     """Those that aren't in a host's files."""
     differences = [text for datacenter in run.apis for text in list_differences(run, datacenter)]
-    differences += [f"The backup of {name} needs a test run" for name in run.datacenters if lacks_backup(run, name)]
+    differences += [f"The backup of {name} hasn't been tested" for name in run.datacenters if lacks_backup(run, name)]
     for host in run.hosts:
         differences += [f"{host.name}: {text}" for text in run.reports[host.key].unrepairable]
         if is_unproven(run, host):

@@ -116,15 +116,23 @@ public static class PlanText
                 + "]`";
         if (plan.Deployment is null || plan.Change.Old.Datacenters.IsEmpty)
             return null;
-        var upgrades = plan.Change.Datacenters.SelectMany(ServerUpgrades.OfServers).Select(g => g.Key).ToList();
+        if (DescribeIrreversible(plan) is { } irreversible)
+            return irreversible;
+        return plan.Change.Datacenters.SelectMany(ServerUpgrades.OfServers).Any()
+            ? "To roll back, revert the commit, accept the risk `version-downgraded`, and apply that plan."
+            : "To roll back, revert the commit and apply that plan.";
+    }
+
+    /// <summary>Why reverting the commit doesn't undo the plan. Null if it does.</summary>
+    public static string? DescribeIrreversible(ChangePlan plan)
+    {
+        var upgrades = plan.Change.Datacenters.SelectMany(ServerUpgrades.OfServers).Select(g => g.Key);
         if (upgrades.Where(u => UpgradePath.MinorsAhead(u.New, u.Old) > 0).ToList() is [var upgrade, ..])
             return "Reverting the commit can't roll this back, because servers can't be downgraded. Restore the "
                 + $"snapshot on empty servers with Consul {upgrade.Old}.";
-        if (plan.Change.Datacenters.FirstOrDefault(d => d is { IsLive: true, New: null }) is { } removed)
-            return $"Reverting the commit starts an empty {removed.Name}. To get its data back, save a snapshot first.";
-        return upgrades.Count > 0
-            ? "To roll back, revert the commit, accept the risk `version-downgraded`, and apply that plan."
-            : "To roll back, revert the commit and apply that plan.";
+        return plan.Change.Datacenters.FirstOrDefault(d => d is { IsLive: true, New: null }) is { } removed
+            ? $"Reverting the commit starts an empty {removed.Name}. To get its data back, save a snapshot first."
+            : null;
     }
 
     /// <summary>Such as <c>web[1:3]</c>, <c>web1 in dc2</c> or <c>60 clients in dc[1:3]</c>.</summary>

@@ -89,6 +89,44 @@ public sealed class LauncherTests : IDisposable
     }
 
     [ConsumerFact("python3")]
+    public void shows_the_warnings_that_the_deployed_inventory_lacks()
+    {
+        const string Warned = Inventory + "prometheus: { scrape_agents: true }\n";
+        Apply(FirstStart, "--yes", "--new-cluster");
+        File.Copy(_scratch["output/prod/deploy/source.json"], _scratch["deployed.json"]);
+        _scratch.Write("prod.yml", Warned);
+
+        var first = Apply(Change, "--yes");
+        Assert.Contains("Read the warnings first.", first.Out, StringComparison.Ordinal);
+        Assert.Contains("warning scrape-unreachable-agent", first.Out, StringComparison.Ordinal);
+
+        File.Copy(_scratch["output/prod/deploy/source.json"], _scratch["deployed.json"], overwrite: true);
+        _scratch.Write("prod.yml", Warned + "agent: { log_level: WARN }\n");
+        Assert.DoesNotContain("warning", Apply(Change, "--yes").Out, StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("python3")]
+    public void says_that_an_upgrade_is_irreversible()
+    {
+        _scratch.Write("prod.yml", Inventory.Replace("1.21.4", "1.20.2", StringComparison.Ordinal));
+        Apply(FirstStart, "--yes", "--new-cluster");
+        File.Copy(_scratch["output/prod/deploy/source.json"], _scratch["deployed.json"]);
+        _scratch.Write("prod.yml", Inventory);
+
+        Assert.Contains("can't roll this back", Apply(Change, "--check").Out, StringComparison.Ordinal);
+    }
+
+    [ConsumerTheory("python3")]
+    [InlineData("These secrets belong to another cluster than s1.", true)]
+    [InlineData("s1 is unreachable.", false)]
+    public void mentions_missing_secrets_only_if_the_engine_has_rejected_the_new_ones(string error, bool isMentioned)
+    {
+        var engine = $"""connection.connect(variables["consulgen_launcher"]); send("result", errors=["{error}"])""";
+        var ran = Apply(engine, "--yes", "--new-cluster");
+        Assert.Equal(isMentioned, ran.Error.Contains("restore its secrets", StringComparison.Ordinal));
+    }
+
+    [ConsumerFact("python3")]
     public void lists_an_object_once_that_both_the_plan_and_the_engine_name()
     {
         _scratch.Write("prod.yml", Inventory + "config_entries: [{ kind: service-defaults, name: web }]\n");

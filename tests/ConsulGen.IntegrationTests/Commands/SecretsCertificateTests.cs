@@ -190,7 +190,7 @@ public sealed class SecretsCertificateTests : SecretsFixture
                 .Select(f => f.Key),
         ]);
         var files = Files();
-        Assert.Equal(5, files.Count);
+        Assert.Equal(6, files.Count);
         Succeed(Secured, "--check");
         Assert.Equal(files, Files());
         var more = Fail(Edit(Secured, "[1:2]", "[1:3]"), "--check");

@@ -361,14 +361,16 @@ public sealed class SecretsTests : SecretsFixture
     public void the_directory_can_live_in_git()
     {
         Assert.Equal(0, Run.Program("git", ["init", "-q", Scratch.Path]).ExitCode);
-        Says("warning: Git would commit 7 files with plain", Succeed(Secured, "--new-cluster", "--quiet").Error);
-        Scratch.Write(".gitignore", "keys/\n");
-        Assert.Equal("", Succeed(Secured, "--quiet").Error);
-        File.Delete(Scratch[".gitignore"]);
+        Assert.Equal("", Succeed(Secured, "--new-cluster", "--quiet").Error);
+        Assert.Equal("", ListUntracked());
+        File.Move(Keys + "/.gitignore", Scratch["ignore"]);
+        Says("warning: Git would commit 7 files with plain", Succeed(Secured, "--quiet").Error);
+        File.Move(Scratch["ignore"], Keys + "/.gitignore");
 
         string[] vault = ["--vault-password-file", Scratch.Write("password", "correct horse\n"), "--quiet"];
         var key = Read("gossip.key");
         Assert.Equal(new ProgramResult(0, "encrypted   7 files\n", ""), Succeed(Secured, vault));
+        Says("gossip.key", ListUntracked());
         var files = Files();
         Assert.All(files.Where(f => f.Key != "index.json"), f => Assert.DoesNotMatch(SecretValue(), f.Value));
         Assert.Equal(key + "\n", Run.Program("ansible-vault", ["view", .. vault[..2], Keys + "/gossip.key"]).Out);
@@ -388,5 +390,8 @@ public sealed class SecretsTests : SecretsFixture
         Assert.DoesNotContain(ChangedSince(files), f => f.EndsWith("-key.pem", StringComparison.Ordinal));
         Scratch.Write("password", "wrong\n");
         Says("The Vault password is wrong", Fail(more, vault[..2]));
+
+        string ListUntracked() =>
+            Run.Program("git", ["-C", Keys, "ls-files", "--others", "--exclude-standard"]).Out;
     }
 }

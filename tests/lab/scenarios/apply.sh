@@ -38,9 +38,16 @@ succeeds answer y bash -c 'launch apply'
 says '✓ Restart'
 check_promise
 
+title '--limit changes only the selected host'
+has_rack() { api "$1" agent/self | grep -q "\"rack\": *\"$2\""; }
+edit 's/rack: a/rack: limited/'
+succeeds launch apply --yes --limit web2
+says 'only the selected ones change'
+has_rack web2 limited && has_rack web1 a || exit 1
+
 title 'only an optional host may be off'
 stop web2
-edit 's/rack: a/rack: b/'
+edit 's/rack: limited/rack: b/'
 # From within the bundle, which this run changes.
 succeeds consulgen apply "$INVENTORY" -o .. --secrets "$HOME/secrets" --yes -- -i "$HOME/hosts.ini"
 says 'Pending: web2'

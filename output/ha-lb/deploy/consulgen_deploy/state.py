@@ -191,7 +191,7 @@ class DeploymentState:
             return cls(**data)
         except (KeyError, TypeError):
             raise DeployError(
-                "A newer ConsulGen has deployed this cluster. Use that version to build and deploy the bundle."
+                "Another version of ConsulGen has deployed this cluster. Use it to build and deploy the bundle."
             ) from None
 
 

@@ -56,6 +56,8 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
         WriteSection("Before", plan?.Before ?? []);
         WriteSection("Order", steps.Select((step, i) => $"{i + 1}. {step}"));
         WriteSection("After", plan?.After ?? []);
+        if (plan is not null && PlanText.DescribeIrreversible(plan) is { } irreversible)
+            output.Write($"\n{SafeText.Sanitize(irreversible)}\n");
     }
 
     private void WriteVerdict(ChangePlan plan, string sentence)

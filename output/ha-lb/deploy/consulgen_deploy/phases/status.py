@@ -60,7 +60,7 @@ def describe_datacenter(run: Deployment, datacenter: str) -> Json:
         problems.append(f"`{state.unfinished}` hasn't finished. Run {run.options.spell_command(state.unfinished)}.")
     lost = [host.name for host in run.contract.servers_in(datacenter) if run.state.is_lost(host)]
     if lost:
-        problems.append(f"A recovery has given up {list_names(lost)}. Deploy to add or replace these servers.")
+        problems.append(f"A recovery has given up {list_names(lost)}. Run `consulgen apply` to add or replace them.")
     try:
         if any(agent.leader for agent in agents):
             data.update(describe_raft(run, datacenter), failing_checks=list_failing_checks(run, datacenter))
@@ -142,7 +142,7 @@ def list_outdated(run: Deployment, datacenter: str) -> list[str]:
             outdated.append(host)
     required = [host.name for host in outdated if not host.optional]
     if required and run.state[datacenter].serial:
-        run.result.errors.append(f"The bundle has newer files than {list_names(required)}. Deploy it.")
+        run.result.errors.append(f"The bundle has newer files than {list_names(required)}. Run `consulgen apply`.")
     elif required:
         run.result.errors.append(f"No deployment state of {datacenter} was found.")
     return [host.name for host in outdated]
