@@ -23,8 +23,9 @@ fails 'add --yes' launch apply
 
 title 'Ctrl-C stops after the current step, and releases the lock'
 # Job control gives the command a process group of its own, as on a terminal.
+# If a script has started the lab in the background, all its processes ignore the signal.
 set -m
-{ launch apply --yes || :; } &>"$output" &
+{ env --default-signal=INT bash -c 'launch apply --yes' || :; } &>"$output" &
 job=$!
 set +m
 eventually has_line '^Restart'
