@@ -44,7 +44,7 @@ public class NamesConsumerTests
         );
 
     /// <summary>By default, unbound doesn't ask again for more than 5 minutes.</summary>
-    [NamespaceTheory("unbound", "dig")]
+    [NamespaceTheory("unbound", "unbound-checkconf", "dig")]
     [ConsulSince("1.10.11")]
     public void unbound_soon_asks_an_agent_that_was_off(string version)
     {
