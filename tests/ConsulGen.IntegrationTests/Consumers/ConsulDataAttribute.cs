@@ -4,15 +4,13 @@ using Xunit.Sdk;
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>
-/// The hosts or bundles whose Consul release is installed, as data of a theory. Those without one are in <see
+/// The hosts whose Consul release is installed, as data of a theory. Those without one are in <see
 /// cref="Missing"/>, so that they count as skipped.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
 internal sealed class ConsulDataAttribute : DataAttribute
 {
     private bool _missing;
-
-    public bool Bundles { get; init; }
 
     public bool Missing
     {
@@ -29,9 +27,7 @@ internal sealed class ConsulDataAttribute : DataAttribute
         ConsulBinaries.OfMinor(FormattableString.Invariant($"{agent.Version.Major}.{agent.Version.Minor}"));
 
     public override IEnumerable<object[]> GetData(MethodInfo testMethod) =>
-        from host in Bundles ? BundleHost.All : BundleHost.Samples
-        where host.Agent is not null
-        group host by Bundles ? host.Bundle : host.Key into rows
-        where rows.Any(h => h.Agent is { } agent && Binary(agent) is null) == Missing
-        select new object[] { rows.Key };
+        from host in BundleHost.Samples
+        where host.Agent is { } agent && (Binary(agent) is null) == Missing
+        select new object[] { host.Key };
 }

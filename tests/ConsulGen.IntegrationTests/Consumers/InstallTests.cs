@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary><c>install.sh</c> with a real Consul, under systemd and under supervisor.</summary>
-[Collection(nameof(ClusterConsumerTests))]
+[Collection(nameof(OneAtATime))]
 public class InstallTests
 {
     private const string Functions = """

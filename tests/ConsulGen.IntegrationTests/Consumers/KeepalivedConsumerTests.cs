@@ -103,8 +103,8 @@ public class KeepalivedConsumerTests
                 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout $scratch/key \
                     -out $scratch/cert 2>/dev/null
                 answer="ssl_certificate $scratch/cert; ssl_certificate_key $scratch/key;"
-                answer+=" return 'HTTP/1.0 200 OK\r\n\r\n\$remote_addr';"
-                echo "$module pid $scratch/servers/pid; stream { server { listen 8501 ssl; $answer } }" \
+                answer+=" access_log off; return 200 \$remote_addr;"
+                echo "$module pid $scratch/servers/pid; http { server { listen 8501 ssl; $answer } }" \
                     >$scratch/nginx.conf
                 on servers nginx -c $scratch/nginx.conf -e stderr >$scratch/servers/log 2>&1 &
                 balance lb1 10.0.0.11
@@ -125,7 +125,7 @@ public class KeepalivedConsumerTests
         var lost = machines.Do(
             """
             end=$((SECONDS + 40))
-            while ((SECONDS < end)); do ask >/dev/null || echo lost; sleep 0.5; done
+            while ((SECONDS < end)); do ask >/dev/null || echo "curl: $?"; sleep 0.5; done
             """
         );
         Assert.Equal("", lost);

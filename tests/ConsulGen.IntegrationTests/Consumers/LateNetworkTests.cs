@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Machines whose network is late at boot, as after a power failure.</summary>
-[Collection(nameof(ClusterConsumerTests))]
+[Collection(nameof(OneAtATime))]
 public class LateNetworkTests
 {
     [NamespaceTheory("nsenter", "chroot", "mount", "curl", "ip")]

@@ -6,7 +6,7 @@ namespace ConsulGen.Tests.Consumers;
 /// Prometheus evaluates a bundle's alerts while servers stop. Each release takes six minutes, because alerts have a
 /// delay.
 /// </summary>
-[Collection(nameof(ClusterConsumerTests))]
+[Collection(nameof(OneAtATime))]
 public class LiveAlertTests
 {
     private const string NoLeader = "ConsulNoLeader";

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Runs the scenarios of <c>tests/lab/scenarios</c>, which say what they check.</summary>
-[Collection(nameof(ClusterConsumerTests))]
+[Collection(nameof(OneAtATime))]
 public sealed class LiveDeployTests(ITestOutputHelper log)
 {
     [LabTheory]

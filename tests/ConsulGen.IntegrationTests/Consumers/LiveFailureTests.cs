@@ -6,7 +6,7 @@ namespace ConsulGen.Tests.Consumers;
 /// What users notice when something fails. Through the shared address of two load balancers, one program writes and one
 /// waits for changes. Another one looks up a service. Each line with "during" is a scenario.
 /// </summary>
-[Collection(nameof(ClusterConsumerTests))]
+[Collection(nameof(OneAtATime))]
 public sealed class LiveFailureTests(ITestOutputHelper log)
 {
     /// <summary>

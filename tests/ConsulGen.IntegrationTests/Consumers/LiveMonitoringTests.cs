@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>A bundle's monitoring shows what is wrong with a cluster, and nothing else.</summary>
-[Collection(nameof(ClusterConsumerTests))]
+[Collection(nameof(OneAtATime))]
 public sealed class LiveMonitoringTests
 {
     [NamespaceTheory(Lab.Ssh, Lab.Systemd, "prometheus", "nft", "curl", "python3", OfRoot = true)]

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>What plans and guides say about a change is true on real machines.</summary>
-[Collection(nameof(ClusterConsumerTests))]
+[Collection(nameof(OneAtATime))]
 public sealed class LivePlanTests(ITestOutputHelper log)
 {
     [LabTheory]

@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Consumers;
 
 /// <summary>Follows a bundle's README word for word on new machines.</summary>
-[Collection(nameof(ClusterConsumerTests))]
+[Collection(nameof(OneAtATime))]
 public sealed class LiveReadmeTests
 {
     /// <summary>The README assumes the usual names of the inventory and the bundle's directory.</summary>

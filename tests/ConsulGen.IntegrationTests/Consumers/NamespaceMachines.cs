@@ -9,7 +9,7 @@ namespace ConsulGen.Tests.Consumers;
 internal sealed class NamespaceMachines : IDisposable
 {
     /// <summary>Functions for a bash in its own namespaces. Its first argument is the machines' directory.</summary>
-    public const string Functions = """
+    private const string Functions = """
         set -u
         scratch=$1
         declare -A nets=() agents=()

@@ -3,7 +3,7 @@ namespace ConsulGen.Tests.Consumers;
 /// <summary>
 /// Installs a bundle's host on a machine with systemd, and runs its units with all their restrictions.
 /// </summary>
-[Collection(nameof(ClusterConsumerTests))]
+[Collection(nameof(OneAtATime))]
 public class SystemdMachineTests
 {
     /// <summary>Loses the data after the timer's unit has saved it, and restores it.</summary>
