@@ -61,6 +61,9 @@ internal static class Lab
         var inventory = File.ReadAllText(Repository.PathOf($"inventories/{name}.yml"));
         var pinned = Regex.Match(inventory, "version: [0-9.]+").Value;
         inventory = inventory.Replace(pinned, "version: " + version, StringComparison.Ordinal);
+        // Since 1.14, servers open one more port, and those on one machine can't share it.
+        if (ConsulVersion.Parse(version) >= ConsulVersion.Parse("1.14.0"))
+            inventory = Regex.Replace(inventory, "grpc: ([0-9]?)8400", "$0, grpc_tls: ${1}8503");
         // Releases before 1.9 have only the old key.
         return ConsulVersion.Parse(version) < ConsulVersion.Parse("1.9.0")
             ? inventory.Replace("ui_config: { enabled: true }", "ui: true", StringComparison.Ordinal)
