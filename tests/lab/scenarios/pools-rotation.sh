@@ -36,6 +36,13 @@ store_secrets servers workers
 boot_one
 [[ $(count_keys) == 2 ]]
 
+title 'the servers reboot with only the new key, while a client still sends with the old one'
+for name in s1 s2 s3; do stop "$name"; done
+for name in s1 s2 s3; do boot "$name" || false; done
+await_ready s1 s2 s3
+WITHIN=240 eventually on "w$((last - 1))" 'journalctl -u consul-rejoin | grep "knows no server"'
+await_ready "w$((last - 1))" "w$last"
+
 title 'remove the old one'
 apply --accept store-has-only-new-key
 never_says Pending

@@ -34,6 +34,8 @@ internal sealed class RejoinModel(Agent agent, HttpApi api)
 
     public string Script => $"{agent.ScriptDir}/{Unit}-rejoin";
 
+    public bool IsPool => agent.Pool is not null;
+
     /// <inheritdoc cref="Pool.ReusesNames"/>
     public bool ReusesName => agent.Pool is { ReusesNames: true };
 
