@@ -2,15 +2,22 @@
 
 from __future__ import annotations
 
+import random
+import re
+from dataclasses import replace
 from typing import Any
 from unittest import mock
 
-from simulator import commits
-from simulator.pools import PoolStory
+from simulator import commits, history
+from simulator.pools import PoolStory, invent_events
+from simulator.store_api import StoreCall
 from test_keys import KeyCase
 from test_stories import DIRECTORY, Case
 
+from consulgen_deploy.consul.members import Member
 from consulgen_deploy.model.bundle import Bundle
+from consulgen_deploy.model.contract import Host
+from consulgen_deploy.policy.pool_refusals import find_early_upgrade
 
 
 class PoolOfServers(Case):
@@ -53,9 +60,24 @@ class PoolOfServers(Case):
         self.succeeds(self.story.restore_pool())
         self.assertIn("newest", self.story.data.kv)
 
+    def test_hosts_are_not_upgraded_before_the_servers(self) -> None:
+        server = Member("servers-1", "10.0.0.1", "alive", "1.21.4", "", True, "8300")
+        hosts = [Host("dc1", name, name, "client", "", "", version="2.0.4") for name in ("old", "done")]
+        facts = mock.Mock(hosts=hosts, statuses={"dc1": mock.Mock(members={"servers-1": server})})
+        facts.reports = {"dc1/old": mock.Mock(running_version="1.21.4"), "dc1/done": mock.Mock(running_version="2.0.4")}
+        pool = self.story.bundle.contract.server_pool
+        self.assertRegex("".join(find_early_upgrade(facts, pool)), "^old would get a newer Consul")
+        facts.statuses["dc1"].members = {"servers-1": replace(server, version="2.0.1")}
+        self.assertEqual(list(find_early_upgrade(facts, pool)), [])
+
     def test_a_restore_deletes_what_was_pruned_since(self) -> None:
         self.succeeds(self.story.apply(commit=2))
         self.succeeds(self.story.restore_pool(), "deleted key app/maintenance", "deleted query web")
+
+    def test_a_seed_always_gives_the_same_history(self) -> None:
+        stories = [history.play(DIRECTORY, 102, list(invent_events(random.Random(102))), PoolStory)[0] for _ in "12"]
+        first, second = (re.sub(r"/\S+/", "", "\n".join(story.log)) for story in stories)  # without directories
+        self.assertEqual(first, second)
 
     def test_status_knows_an_unfinished_restore(self) -> None:
         self.succeeds(self.story.apply(commit=2))
@@ -81,6 +103,44 @@ class PoolOfClients(Case):
         lost, accept = {"server2", "server3"}, {"data-lost", "lost-servers-stay-off"}
         self.fails(self.story.recover_pool(lost=lost, accept={"data-lost"}), "the pool workers", "Nothing was changed")
         self.succeeds(self.story.recover_pool(lost=lost, accept=accept), "Keep the other servers off")
+
+    def test_a_plan_also_starts_from_the_inventory_of_old_machines(self) -> None:
+        oldest = self.story.bundle.read_source()
+        self.succeeds(self.story.apply(commit=1))
+        self.story.sources.remove(oldest)  # No plan from there is approved.
+        self.succeeds(self.story.apply(commit=2))  # The pool's files stay the same.
+        [pool] = self.story.bundle.contract.pools
+        with mock.patch.object(pool, "files", "newer"):
+            self.fails(self.story.apply(), "no plan has approved", "2 of 2 machines in workers run old files")
+        self.story.roll_out("workers")
+        with mock.patch.object(pool, "files", "newer"):
+            self.succeeds(self.story.apply(settles=30))
+
+    def test_a_removed_pool_keeps_its_token_while_its_machines_run(self) -> None:
+        bundle = self.story.bundle
+        acl = bundle.read_acl(bundle.contract.clusters[0])
+        tokens = {name: token for name, token in acl["tokens"].items() if "workers" not in name}
+        self.succeeds(self.story.apply())
+        with mock.patch.object(bundle.contract, "pools", []), mock.patch.dict(acl, tokens=tokens):
+            self.fails(self.story.apply(), "no longer has the pool of workers-", "token dc1.workers.agent")
+            self.story.retire("workers")
+            self.story.retire("workers")
+            self.succeeds(self.story.apply(settles=30), "deleted token dc1.workers.agent")
+
+    def test_new_servers_join_the_machines_of_the_snapshot(self) -> None:
+        server, _, path = self.story.run_backup().partition(":")
+        machine = self.story.find_machine(server)
+        snapshot = machine.snapshots[path]
+        for name in ("server1", "server2", "server3"):
+            self.story.fail("disk_lost", name)
+        self.story.heal()
+        self.story.allow_loss()
+        machine.snapshots[path] = snapshot
+        with mock.patch.object(StoreCall, "answer", autospec=True, side_effect=StoreCall.answer) as answer:
+            self.succeeds(self.story.restore_pool(snapshot=f"{server}:{path}"))
+        joined = {call.args[0].parts[2] for call in answer.mock_calls if call.args[0].parts[:2] == ["agent", "join"]}
+        self.assertTrue(joined)
+        self.assertLessEqual(joined, {one.address for one in self.story.cloud.machines})
 
     def test_a_host_that_starts_empty_during_a_rotation_accepts_both_keys(self) -> None:
         for _ in range(2):

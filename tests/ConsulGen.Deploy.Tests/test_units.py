@@ -191,7 +191,7 @@ class Snapshots(Case):
         run.options = Options(snapshot=str(self.directory / "pool.snap"), accept={"no-snapshot"})
         run.apis["dc1"] = mock.Mock()
         with mock.patch.object(run, "retry", side_effect=errors.TimedOut("The disk is full.")):
-            pool_restore.SaveCurrentData().execute(run)
+            pool_restore.SaveCurrentData("dc1").execute(run)
         self.assertEqual(run.result.notes, ["dc1 was changed without a snapshot. The disk is full."])
         self.assertEqual(list(self.directory.glob("pool.snap*")), [])
 

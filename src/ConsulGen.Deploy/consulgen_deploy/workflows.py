@@ -105,7 +105,7 @@ RESTORE = Workflow(
 
 RESTORE_POOL = Workflow(
     inspect=[pool_restore.CheckFile(), *DEPLOY.inspect],
-    change=[pool_restore.decide, *DEPLOY.change, pool_restore.decide_result],
+    change=[pool_restore.decide, *DEPLOY.change],
     confirm=pool_restore.confirm,
     deploys=True,
 )

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from consulgen_deploy.consul.api import Request, Response
 from consulgen_deploy.model.bundle import Bundle
-from consulgen_deploy.model.contract import CLIENT, FILES_KEY, SECRETS_KEY, SERVER, Host, Pool
+from consulgen_deploy.model.contract import CLIENT, FILES_KEY, POOL_KEY, SECRETS_KEY, SERVER, Host, Pool
 from consulgen_deploy.model.secrets import Secrets
 
 from .machine import Machine, Unit
@@ -61,6 +61,7 @@ class PoolMachine(Machine):
             new.agent_token = store.get(f"tokens.json#dc1.{self.pool.name}.agent")
             new.configured_token = store.resolve(self.pool.management_token)
             new.meta = {FILES_KEY: self.pool.files, SECRETS_KEY: store.compute_version(self.pool.secrets)}
+            new.meta[POOL_KEY] = self.pool.name
         self.start(self.unit)
 
     def shut_down(self) -> None:

@@ -6,10 +6,12 @@ import itertools
 import random
 import re
 import traceback
+import uuid
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 from consulgen_deploy.hosts import relay
 from consulgen_deploy.model.bundle import Bundle
@@ -462,11 +464,12 @@ def invent_federation_fault(generator: random.Random, servers: list[str]) -> Ite
 
 def play(directory: Path, seed: int, events: list[Event], kind: type[Story] = Story) -> tuple[Story, str]:
     """Returns the story, and the promise that was broken, if any."""
-    story = kind(directory, seed)
+    story, ids = kind(directory, seed), random.Random(seed)
     try:
-        for event in events:
-            story.log.append(f"--- {event}")
-            getattr(story, event.kind)(**event.arguments)
+        with mock.patch.object(uuid, "uuid4", lambda: uuid.UUID(int=ids.getrandbits(128))):
+            for event in events:
+                story.log.append(f"--- {event}")
+                getattr(story, event.kind)(**event.arguments)
     except BrokenPromise as error:
         story.log.append(str(error))
         return story, str(error).partition("\n")[0]
@@ -502,7 +505,8 @@ def simulate(
         events = list(invent(random.Random(seed)))
         story, broken = play(directory, seed, events, kind)
         if broken:
-            shortest, broken = play(directory, seed, shrink(directory, seed, events, kind), kind)
+            shortest, again = play(directory, seed, shrink(directory, seed, events, kind), kind)
+            shortest, broken = (shortest, again) if again else (story, f"{broken}, but only in the first try")
             yield seed, "\n".join([f"Seed {seed}: {broken}", *shortest.log])
         deployments -= story.deployments
         seed += 1

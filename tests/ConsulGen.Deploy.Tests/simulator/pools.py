@@ -18,7 +18,7 @@ from unittest import mock
 
 from consulgen_deploy.hosts import relay_data
 from consulgen_deploy.model.bundle import Bundle
-from consulgen_deploy.model.contract import FILES_KEY, SECRETS_KEY
+from consulgen_deploy.model.contract import FILES_KEY, POOL_KEY, SECRETS_KEY
 from consulgen_deploy.model.options import Options
 from consulgen_deploy.model.secrets import Secrets, decrypt_with_command
 from consulgen_deploy.phases import connect
@@ -205,8 +205,7 @@ class PoolStory(Story):
             **values,
         )
         self.world.interruptions = {
-            number: functools.partial(getattr(self, event.kind), **event.arguments)
-            for number, event in (interruptions or {}).items()
+            number: functools.partial(self._interrupt, event) for number, event in (interruptions or {}).items()
         }
         self.touched, objects = set(), self._list_objects()
         with contextlib.ExitStack() as stack:
@@ -219,6 +218,18 @@ class PoolStory(Story):
         self.log.append(outcomes.text)
         self.orphans |= set() if outcomes.is_green else self._list_objects() - objects
         return outcomes
+
+    def _interrupt(self, event: Event) -> None:
+        """Servers that boot with only the new gossip key can't read a machine that still sends with the old one. That
+        machine needs consul-rejoin, which the lab's pools-rotation.sh tries."""
+        getattr(self, event.kind)(**event.arguments)
+        stored = load_secrets(self.directory, STAGES[self.stage].store)
+        key = self.bundle.contract.clusters[0].gossip_key
+        for machine in self.cloud.machines:
+            agent = machine.agent
+            if agent and agent.data.keyring[0] not in (stored.resolve(key), stored.find_previous(key)):
+                others = [server for server in self.datacenter.servers if server is not agent]
+                self.touched.update([] if all(map(agent.can_gossip, others)) else [machine])
 
     def _list_objects(self) -> set[str]:
         """The names of keys and queries."""
@@ -277,7 +288,8 @@ class PoolStory(Story):
         working = self.world.list_working_agents()
         for pool in self.bundle.contract.pools:
             metas = [one.unit.installed.meta for one in self.cloud.list_machines(pool.name) if one.agent in working]
-            wanted = {FILES_KEY: pool.files, SECRETS_KEY: self.secrets.compute_version(pool.secrets)}
+            version = self.secrets.compute_version(pool.secrets)
+            wanted = {POOL_KEY: pool.name, FILES_KEY: pool.files, SECRETS_KEY: version}
             if not metas or any(meta != wanted for meta in metas):
                 yield f"{pool.name} has no machine that works, or an old one"
 

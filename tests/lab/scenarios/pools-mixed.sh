@@ -24,6 +24,16 @@ fails '3 machines, 2 with old files' launch status
 for name in w1 w2; do on "$name" consul-retire && delete "$name"; done
 eventually launch status
 
+title 'a plan also starts from the inventory of old machines'
+cp "$INVENTORY" deployed.yml
+edit 's/^agent: { /&encrypt_verify_incoming: false, /'
+apply
+edit 's/^agent: { /&encrypt_verify_outgoing: false, /' # w3 would drop the servers' gossip.
+fails gossip-encryption-changed launch apply --yes
+says '1 of 1 machine in workers run old files'
+cp deployed.yml "$INVENTORY"
+apply
+
 title 'a CA rotation waits for the machines'
 rotate --rotate ca
 apply
@@ -46,7 +56,8 @@ await_ready w4
 title "members that the inventory doesn't list"
 edit '/^    clients:/,$d' 's/^    servers:/&\n      agent: { auto_encrypt: { allow_tls: true } }/' # w4 still runs.
 rotate --rotate gossip.key
-apply --prune-all
+fails 'no longer has the pool of workers-' launch apply --yes --prune-all
+apply --prune-all --accept old-machines-fail
 says "members that aren't in the inventory" '--accept store-has-both-keys'
 [[ $(on server1 'grep -o = /opt/consul/serf/local.keyring' | wc -l) == 2 ]]
 title 'done'

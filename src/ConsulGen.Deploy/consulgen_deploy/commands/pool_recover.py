@@ -2,8 +2,8 @@
 
 import os
 
-from ..consul.api import call
 from ..model.errors import ApiError, DeployError
+from ..rollout.snapshots import download_snapshot
 from ..rollout.step import Step
 from ..rollout.survey import ask_agents
 from ..run.deployment import Deployment
@@ -38,13 +38,10 @@ class SaveStaleSnapshot(Step):
         path = os.path.abspath(f"{deployment.contract.name}-{datacenter}-stale-{deployment.lock.run_id}.snap")
         text = f"{datacenter} has no leader. If the lost servers still have their disks, start them: nothing is lost."
         try:
-            os.close(os.open(path, os.O_CREAT | os.O_EXCL, 0o600))
+            download_snapshot(deployment.apis[datacenter], "snapshot?stale", path)
         except OSError as error:
             raise DeployError(f"Can't create {path}: {error.strerror}. Use another directory.") from None
-        try:
-            deployment.apis[datacenter].require(call("GET", "snapshot?stale", snapshot_name=path))
         except ApiError as error:
-            os.remove(path)  # It would look like a backup.
             raise DeployError(
                 f"{text} The server that answers can't save a snapshot: {error}. If another one is left, make "
                 "`deploy.api` reach that one. Otherwise copy its `data_dir`, replace all servers, and run "

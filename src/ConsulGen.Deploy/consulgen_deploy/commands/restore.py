@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from ..consul.api import call
+from ..consul.api import Api, call
 from ..consul.members import call_members, is_alive, parse_members
 from ..model.contract import SERVER, Host
 from ..model.errors import DeployError, list_names
@@ -18,17 +18,19 @@ from ..policy.leaderless import has_lost_all_data, is_new_datacenter, list_lost
 from ..policy.leftovers import find_owner
 from ..policy.lost import describe_missing_fences, is_within_reach, list_lost_servers
 from ..policy.observations import Snapshot
+from ..policy.pools import list_pools
 from ..rollout.contacts import ignore_lost_servers
 from ..rollout.installing import check_host
 from ..rollout.objects import create_scope
 from ..rollout.records import record_host
 from ..rollout.snapshots import TakeSnapshot
 from ..rollout.step import Phase, Step
-from ..rollout.survey import SurveyAgain
+from ..rollout.survey import SurveyAgain, ask_agents
 from ..run.deployment import Deployment
 from .backups import check_snapshot, choose_snapshot, provide_on_server
 
 CLIENTS_JOINED = 5  # They tell the other clients.
+CLIENTS_TRIED = 10  # of a snapshot. Each one that is gone takes ten seconds.
 
 
 def decide_primary(deployment: Deployment) -> Iterator[Step]:
@@ -55,8 +57,7 @@ def decide_end(deployment: Deployment) -> Iterator[Step]:
 
 
 def decide_result(deployment: Deployment) -> Iterator[Step]:
-    if deployment.snapshot:
-        yield AwaitCatalog(deployment.snapshot.datacenter)
+    return (AwaitCatalog(name) for name in deployment.datacenters if deployment.is_restoring(name))
 
 
 class ChooseSnapshot(Step):
@@ -144,20 +145,16 @@ class RestoreSnapshot(Step):
         return [host for name in running for host in contract.servers_in(name)]
 
     def execute(self, deployment: Deployment) -> None:
-        datacenter, api = self.snapshot.datacenter, deployment.api_of(self.snapshot.server)
-        state = deployment.state[datacenter]
+        datacenter = self.snapshot.datacenter
         if datacenter in deployment.progress.snapshots:
             deployment.result.notes.append(
                 f"The data from before the restore is in {deployment.progress.snapshots[datacenter]}."
             )
         left_over = list_removals(deployment, datacenter)
-        state.unfinished = "restore"
+        deployment.state[datacenter].unfinished = "restore"
         deployment.save_state()
         with provide_on_server(deployment, self.snapshot) as path:
-            deployment.retry("the snapshot is restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
-        deployment.show_consul_change(datacenter, f"restored {self.snapshot}")
-        # The snapshot can be older than the management token. The survey then finds one that it has.
-        api.login.renew(list_management_tokens(deployment, datacenter)[0])
+            upload_snapshot(deployment, datacenter, deployment.api_of(self.snapshot.server), path, str(self.snapshot))
         SurveyAgain(datacenter).execute(deployment)
         self._require_restarts(deployment)
         adopt_restored_data(deployment, datacenter, left_over)
@@ -172,6 +169,32 @@ class RestoreSnapshot(Step):
                 deployment.reports[server.key] = check_host(deployment, server, deployment.old_hosts)
                 deployment.inspections[server.key] = deployment.relay_of(server).inspect()
             record_host(deployment, server).must_restart = is_managed_agent(deployment, server)
+
+
+def upload_snapshot(deployment: Deployment, datacenter: str, api: Api, path: str, name: str) -> None:
+    """path: on the machine that sends the requests of this API."""
+    deployment.retry("the snapshot is restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
+    deployment.show_consul_change(datacenter, f"restored {name}")
+    # The snapshot can be older than the management token. The survey then finds one that it has.
+    api.login.renew(list_management_tokens(deployment, datacenter)[0])
+    may_be_new = deployment.contract.server_pool or datacenter in deployment.progress.repaired
+    if may_be_new and list_pools(deployment, datacenter):
+        deployment.retry(f"{datacenter} answers", lambda: join_restored_clients(deployment, datacenter))
+
+
+def join_restored_clients(deployment: Deployment, datacenter: str) -> None:
+    """Only the catalog has the addresses of a pool's machines, until the leader cleans it up."""
+    ask_agents(deployment, datacenter)  # finds the management token that works
+    api = deployment.apis[datacenter]
+    instances, nodes = api.read(
+        call("GET", "catalog/service/consul", fields=("Node",)),
+        call("GET", "catalog/nodes", fields=("Node", "Address", "ModifyIndex")),
+    )
+    server_names = {instance["Node"] for instance in instances or []}
+    clients = [node for node in nodes if node["Node"] not in server_names]
+    for node in sorted(clients, key=lambda node: -node["ModifyIndex"])[:CLIENTS_TRIED]:
+        if api.send(call("PUT", "agent/join/{}", node["Address"]))[0].ok:
+            return  # It tells the others.
 
 
 def adopt_restored_data(deployment: Deployment, datacenter: str, left_over: set[str]) -> None:

@@ -15,6 +15,7 @@ CLIENT = "client"
 LOAD_BALANCER = "load_balancer"
 FILES_KEY = "consulgen-files"  # of node_meta
 SECRETS_KEY = "consulgen-secrets"
+POOL_KEY = "consulgen-pool"
 
 
 class SecretLocation(TypedDict, total=False):
@@ -32,11 +33,29 @@ class ServiceChecks(TypedDict):
 
 
 @dataclass(eq=False)
-class Host:
+class NamedHost:
+    """What the contract and the deployment state both say about a host."""
+
     datacenter: str
     name: str
     identity: str  # If it changes, a new host replaces the old one.
     role: str
+
+    @property
+    def key(self) -> str:
+        return f"{self.datacenter}/{self.name}"
+
+    @property
+    def is_server(self) -> bool:
+        return self.role == SERVER
+
+    @property
+    def is_agent(self) -> bool:
+        return self.role != LOAD_BALANCER
+
+
+@dataclass(eq=False)
+class Host(NamedHost):
     address: str
     machine: str  # the same for hosts that share an operating system
     node: str = ""  # empty for a load balancer
@@ -53,18 +72,6 @@ class Host:
     rejoin_seconds: int = 0  # After a longer stop, a server refuses to start. 0 if its version has no such limit.
     services: list[str] = field(default_factory=list)
     checks: dict[str, ServiceChecks] = field(default_factory=dict)  # by service, or "" for the node's own
-
-    @property
-    def key(self) -> str:
-        return f"{self.datacenter}/{self.name}"
-
-    @property
-    def is_server(self) -> bool:
-        return self.role == SERVER
-
-    @property
-    def is_agent(self) -> bool:
-        return self.role != LOAD_BALANCER
 
 
 @dataclass(eq=False)

@@ -16,7 +16,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from .contract import LOAD_BALANCER, SERVER, Host
+from .contract import Host, NamedHost
 from .errors import DeployError
 
 # A copy of the state: "serial", "run" and "data" for each datacenter.
@@ -26,13 +26,9 @@ MIXED_FILES = "mixed"  # in place of the hash of a host that has files of two bu
 
 
 @dataclass
-class HostRecord:
+class HostRecord(NamedHost):
     """A host that a run has installed, or was about to install."""
 
-    datacenter: str
-    name: str
-    identity: str
-    role: str
     node: str
     address: str
     raft: str = ""
@@ -58,24 +54,12 @@ class HostRecord:
     expires: str = ""  # when its first certificate expires
 
     @property
-    def key(self) -> str:
-        return f"{self.datacenter}/{self.name}"
-
-    @property
     def id(self) -> str:
         """An old and a new agent with one name have different records."""
         return identify(self)
 
-    @property
-    def is_server(self) -> bool:
-        return self.role == SERVER
 
-    @property
-    def is_agent(self) -> bool:
-        return self.role != LOAD_BALANCER
-
-
-def identify(host: Host | HostRecord) -> str:
+def identify(host: NamedHost) -> str:
     """As install.sh reports an occupant."""
     return f"{host.key} {host.identity}"
 
@@ -126,6 +110,7 @@ class DatacenterState:
     origin: str = ""  # the ID of the datacenter's data: see consul/origin.py
     gossip_key: str = ""  # the fingerprint of the key that the last rotation has made the primary one
     pools: dict[str, dict[str, str]] = field(default_factory=dict)  # by name: the versions of "secrets" and "ca"
+    images: dict[str, str] = field(default_factory=dict)  # the source of the files of pools, by their hash
 
     def encode(self) -> dict[str, Any]:
         """Its part. The data is JSON, compressed with zlib, in Base64."""

@@ -45,7 +45,9 @@ def add_remaining_work(deployment: Deployment, is_complete: bool) -> None:
         report_leftovers(deployment)
         result.pending += [*list_pending_starts(deployment), *list_pending_in_omitted(deployment)]
     if is_complete or deployment.options.is_check:
-        result.pending += [*list_ignored_settings(deployment), *list_pending(deployment)]
+        result.pending += list_ignored_settings(deployment)
+    if is_complete or not deployment.progress.has_started:  # Old machines of a pool can be why a plan is blocked.
+        result.pending += list_pending(deployment)
     if is_complete and deployment.progress.has_started and not deployment.options.launcher:
         result.lines += [f"The web UI is at {url}" for url in deployment.contract.ui_urls]
 

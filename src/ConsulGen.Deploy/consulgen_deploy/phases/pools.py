@@ -1,4 +1,4 @@
-"""Keeps the cluster open to the machines of pools, and remembers which secrets they should have."""
+"""Keeps the cluster open to the machines of pools, and remembers which files and secrets they should have."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -9,6 +9,7 @@ from ..policy.pools import (
     compute_ca_version,
     compute_secrets_version,
     describe_store_update,
+    find_running_images,
     list_pools,
     list_surveyed_meta,
 )
@@ -26,8 +27,7 @@ def decide_result(deployment: Deployment) -> Iterator[Step]:
             keys = deployment.statuses[datacenter].keyring
             if starts_empty or keys.lacks(key) or not keys.is_complete:
                 yield InstallPreviousKey(datacenter, key)
-    if deployment.contract.pools:
-        yield RecordPools()
+    yield RecordPools()
 
 
 @dataclass
@@ -47,14 +47,16 @@ class InstallPreviousKey(Step):
 class RecordPools(Step):
     def execute(self, deployment: Deployment) -> None:
         for datacenter in deployment.statuses:
-            earlier = deployment.state[datacenter].pools
-            deployment.state[datacenter].pools = {}
-            for pool in list_pools(deployment, datacenter):
+            state, pools = deployment.state[datacenter], list_pools(deployment, datacenter)
+            running = dict(item for pool in pools for item in find_running_images(deployment, pool).items())
+            state.images = {**running, **{pool.files: deployment.bundle.read_source() for pool in pools}}
+            earlier, state.pools = state.pools, {}
+            for pool in pools:
                 versions = {
                     "secrets": compute_secrets_version(deployment, pool),
                     "ca": compute_ca_version(deployment, pool),
                 }
-                deployment.state[datacenter].pools[pool.name] = versions
+                state.pools[pool.name] = versions
                 # Running machines show what the store had. Without any, only this run can tell.
                 if pool.secrets and versions != earlier.get(pool.name) and not list_surveyed_meta(deployment, pool):
                     deployment.result.pending.append(f"{describe_store_update(pool)}, before a machine boots.")

@@ -22,6 +22,8 @@ class ReportWeakServers(Step):
     def execute(self, deployment: Deployment) -> None:
         notes = deployment.result.notes
         for datacenter in deployment.datacenters if deployment.options.is_check else []:
+            if deployment.contract.server_pool:
+                notes.append(f"The free space on the servers of {datacenter} is unknown, because they are a pool.")
             for host in deployment.list_reachable_servers(datacenter):
                 free = deployment.inspections[host.key].free_bytes
                 if free is not None and free < LOW_BYTES:

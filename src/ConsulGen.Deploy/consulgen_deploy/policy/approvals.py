@@ -11,6 +11,7 @@ from ..model.options import UNKNOWN_INVENTORY
 from ..model.state import abbreviate_source
 from .facts import Facts
 from .leaderless import is_new_datacenter
+from .pools import list_image_sources, list_pools
 
 
 def hash_text(text: str) -> str:
@@ -28,9 +29,11 @@ def is_unused(facts: Facts, datacenter: str) -> bool:
 
 
 def list_deployed_sources(facts: Facts) -> list[str]:
-    """The inventories that hosts of this run's datacenters may have, the oldest first."""
+    """The inventories that hosts of this run's datacenters may have, the oldest first, and then those of pools."""
     names = [name for name in facts.datacenters if not is_unused(facts, name)]
-    return list(dict.fromkeys(source for name in names for source in facts.state[name].sources))
+    sources = [source for name in names for source in facts.state[name].sources]
+    pools = [pool for name in names for pool in list_pools(facts, name)]
+    return list(dict.fromkeys(sources + [source for pool in pools for source in list_image_sources(facts, pool)]))
 
 
 def find_missing_approvals(facts: Facts) -> Iterator[str]:

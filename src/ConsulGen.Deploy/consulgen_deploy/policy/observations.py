@@ -52,7 +52,7 @@ class DatacenterStatus:
     keyring: Keyring  # empty in a secondary datacenter, unless the primary one had no status
     ignored_ca_keys: list[str]  # of `connect`, which Consul reads only at its first start
     origin: Origin | None  # None if the KV store lacks it
-    node_meta: dict[str, dict[str, str]]  # by node name in lower case. Empty without pools.
+    node_meta: dict[str, dict[str, str]]  # by node name in lower case
 
     def list_missing_services(self, host: Host) -> list[str]:
         return [name for name in host.services if (host.node.lower(), name) not in self.services]

@@ -2,7 +2,8 @@
 
 from collections.abc import Iterator
 
-from ..model.contract import SECRETS_KEY, Pool
+from ..consul.members import ALIVE, is_alive
+from ..model.contract import POOL_KEY, SECRETS_KEY, Pool, parse_version
 from ..model.errors import count, list_names
 from ..model.options import OLD_MACHINES, STORE_HAS_BOTH_KEYS, STORE_HAS_NEW_KEY
 from ..objects.changes import Verb
@@ -43,6 +44,8 @@ def find_pool_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
         )
     for pool in pools if OLD_MACHINES not in facts.options.accept else []:
         yield from find_old_machines(facts, pool)
+        if pool.size and datacenter in facts.statuses:
+            yield from find_early_upgrade(facts, pool)
     if facts.contract.is_primary(datacenter) and datacenter in facts.statuses:
         yield from find_early_key_step(facts, datacenter)
 
@@ -70,6 +73,29 @@ def find_old_machines(facts: Facts, pool: Pool) -> Iterator[str]:
             f"{pool.name} has {count(old, 'machine')} with old secrets, and this run {change}. Replace them first. To "
             f"go on anyway, add {facts.options.spell_accept(OLD_MACHINES)}."
         )
+
+
+def find_early_upgrade(facts: Facts, servers: Pool) -> Iterator[str]:
+    """Servers must be upgraded before their clients, and a run can't do that for a pool."""
+    members = facts.statuses[servers.datacenter].members.values()
+    running = [parse_version(member.version)[:2] for member in members if member.is_server and member.status == ALIVE]
+    changing = [host for host in facts.hosts if facts.reports[host.key].running_version not in ("", host.version)]
+    names = [host.name for host in changing if any(parse_version(host.version)[:2] > one for one in running)]
+    if names:
+        yield (
+            f"{list_names(names)} would get a newer Consul than the machines of {servers.name} run. Replace those "
+            f"first. To go on anyway, add {facts.options.spell_accept(OLD_MACHINES)}."
+        )
+
+
+def list_machines_of_removed_pools(facts: Facts) -> list[str]:
+    """Those that are alive. No run can stop them."""
+    names = []
+    for datacenter, status in facts.statuses.items():
+        removed = set(facts.state[datacenter].pools) - {pool.name for pool in list_pools(facts, datacenter)}
+        machines = [name for name, meta in status.node_meta.items() if meta.get(POOL_KEY) in removed]
+        names += [name for name in machines if is_alive(status.members, name)]
+    return names
 
 
 def find_early_key_step(facts: Facts, datacenter: str) -> Iterator[str]:

@@ -55,6 +55,18 @@ def list_surveyed_meta(facts: Facts, pool: Pool) -> list[dict[str, str]]:
     return list_meta(pool, status.members, status.node_meta) if status else []
 
 
+def find_running_images(facts: Facts, pool: Pool) -> dict[str, str]:
+    """Those of DatacenterState.images that its machines run."""
+    hashes = {meta.get(FILES_KEY) for meta in list_surveyed_meta(facts, pool)}
+    return {files: source for files, source in facts.state[pool.datacenter].images.items() if files in hashes}
+
+
+def list_image_sources(facts: Facts, pool: Pool) -> list[str]:
+    """If the bundle has new files for the pool: the inventories of its machines, which no deployment has changed."""
+    is_new = pool.files not in facts.state[pool.datacenter].images
+    return list(find_running_images(facts, pool).values()) if is_new else []
+
+
 def describe_tasks(pool: Pool, status: PoolStatus) -> Iterator[str]:
     of_all = f"of {count(status.machines, 'machine')} in {pool.name}"
     if status.machines < pool.size:

@@ -28,7 +28,7 @@ from .host_actions import is_managed_agent, lacks_gossip_key, list_agents, list_
 from .leftovers import describe_leftovers, list_leftovers, list_replaced, list_unknown_names, may_delete, select_changes
 from .lost import find_unfenced_servers
 from .observations import TokenStatus
-from .pool_refusals import find_missing_pool_confirmation, find_pool_refusals
+from .pool_refusals import find_missing_pool_confirmation, find_pool_refusals, list_machines_of_removed_pools
 
 # The key in Host.security and of `consulgen transition`, the name of the risk, and a title.
 PHASED_CHANGES = (
@@ -277,6 +277,13 @@ def find_tokens_in_use(facts: Facts) -> Iterator[str]:
             f"This run can't reach {list_names(host.name for host in hosts)}, and would delete what may still be in "
             f"use there: the token {list_names(tokens)}. Make the hosts reachable, or remove them from the inventory. "
             f"To delete the tokens anyway, add {facts.options.spell_accept(OLD_MACHINES)}."
+        )
+    machines = list_machines_of_removed_pools(facts)
+    if machines:
+        yield (
+            f"The inventory no longer has the pool of {list_names(machines, 3)}, and this run would delete the token "
+            f"{list_names(names.values())}. Keep the pool until its machines have retired. To go on anyway, add "
+            f"{facts.options.spell_accept(OLD_MACHINES)}."
         )
 
 

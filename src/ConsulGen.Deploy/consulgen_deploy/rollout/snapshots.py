@@ -1,9 +1,10 @@
 """Saves a snapshot before servers change."""
 
+import os
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from ..consul.api import call
+from ..consul.api import Api, call
 from ..consul.raft import write_probe
 from ..model.errors import ApiError, DeployError, TimedOut
 from ..model.options import NO_SNAPSHOT
@@ -45,6 +46,16 @@ class TakeSnapshot(Step):
         if not self.name and not state.first_snapshot:
             state.first_snapshot = deployment.progress.snapshots[self.datacenter]
         deployment.show(f"{self.datacenter}: saved a snapshot on {name} as {response.body}")
+
+
+def download_snapshot(api: Api, endpoint: str, path: str) -> None:
+    """Through `deploy.api`, into a new file that only its owner can read. Raises OSError or ApiError."""
+    os.close(os.open(path, os.O_CREAT | os.O_EXCL, 0o600))
+    try:
+        api.require(call("GET", endpoint, snapshot_name=path))
+    except BaseException:
+        os.remove(path)  # It would look like a backup.
+        raise
 
 
 def take_snapshot(deployment: Deployment, datacenter: str, save: Callable[[], None]) -> None:

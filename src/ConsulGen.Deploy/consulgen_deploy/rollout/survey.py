@@ -147,7 +147,7 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
         call_members(),
         call_members(wan=has_servers),
         call("GET", "operator/raft/configuration?consistent"),
-        call("GET", "catalog/nodes", fields=("Node", "ID", "Meta") if deployment.contract.pools else ("Node", "ID")),
+        call("GET", "catalog/nodes", fields=("Node", "ID", "Meta")),
         call_origin(deployment.contract.name),
         *(call("GET", "catalog/service/{}", name, fields=("Node",)) for name in names),
     )
