@@ -26,7 +26,6 @@ internal static class ManualTasks
             .. ForExternalBinaries(change).Select(text => (Timing.Before, text)),
             .. ForUnmanagedHosts(change),
             .. ForPools(change),
-            .. ForAgentsWithoutService(change),
             .. ForDatacenters(change).Select(text => (Timing.After, text)),
             .. (canBuild ? ForApps(change) : []).Select(text => (Timing.After, text)),
             .. (canBuild ? ForPrometheus(change) : []).Select(text => (Timing.After, text)),
@@ -100,25 +99,6 @@ internal static class ManualTasks
                 _ => $"Build a new image for {name}, and replace its machines. Wait for `consul-ready` on each new "
                     + "one, and run `consul-retire` on each old one.",
             }
-        );
-
-    /// <summary>With <c>service_manager: none</c>, the deployment only installs and removes files.</summary>
-    private static IEnumerable<(Timing, string)> ForAgentsWithoutService(TopologyChange change) =>
-        from agent in change.Agents
-        where agent is { Update: > HostUpdate.Files, Agent: { IsManaged: true, Install.HasService: false } }
-        from task in agent.Update switch
-        {
-            HostUpdate.Add => ["Start"],
-            HostUpdate.Remove => ["Stop"],
-            HostUpdate.Replace => ["Stop", "Start"],
-            _ => (string[])["Restart"],
-        }
-        group agent.Name by (Task: task, agent.Agent.IsServer) into agents
-        select (
-            agents.Key.Task == "Stop" ? Timing.Before : Timing.After,
-            $"{agents.Key.Task} Consul on {HostNames.Short(agents)}"
-                + (agents.Key is { IsServer: true, Task: not "Start" } && agents.Count() > 1 ? ", one at a time" : "")
-                + " (`service_manager: none`)."
         );
 
     private static IEnumerable<string> ForDatacenters(TopologyChange change)

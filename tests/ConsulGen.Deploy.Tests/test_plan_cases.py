@@ -63,7 +63,7 @@ class Case:
         self.world.use(bundle)
         self.run_unmanaged_agents(bundle, secrets)
         outcomes = self.world.run(bundle, Options(secrets=secrets, **options))
-        self.start_agents_by_hand()
+        self.world.sleep(60)
         return outcomes
 
     def run_unmanaged_agents(self, bundle: Bundle, directory: str) -> None:
@@ -99,16 +99,8 @@ class Case:
             installation.configured_token = secrets.resolve(cluster.management_token)
         return installation
 
-    def start_agents_by_hand(self) -> None:
-        for machine in self.world.machines.values():
-            for unit in machine.units.values():
-                if unit.installed.get("service_manager") == "none" and unit.agent is None:
-                    machine.start(unit)
-        self.world.sleep(60)
-
     def find_disagreement(self) -> str:
-        for _ in range(2):  # Agents without a service manager start in between.
-            first = self.deploy("old", new_cluster=True)
+        first = self.deploy("old", new_cluster=True)
         if not first.is_green:
             return f"The old inventory doesn't deploy.\n{first.text}"
         confirmations = {"prune": set(self.plan["prune"]), "new_cluster": self.plan["new_cluster"]}
@@ -126,11 +118,11 @@ class Case:
         return problem and f"{problem}\n{self.plan['order']} {self.plan['prune']}\n{outcomes.text}"
 
     def has_service(self, key: str) -> bool:
-        """False if a person starts it, or if it is a load balancer in the proxy of another one."""
+        """False for a load balancer in the proxy of another one."""
         bundle = Bundle(next((self.directory / "new").iterdir()))
         host = bundle.contract.hosts[key]
         proxies = [one for one in bundle.contract.hosts.values() if one.machine == host.machine and not one.is_agent]
-        return bundle.settings_of(host).has_service_manager and host not in proxies[1:]
+        return host not in proxies[1:]
 
     def compare_steps(self, output: str) -> str:
         done = re.findall(

@@ -109,6 +109,8 @@ def check_units(host):
     units = [unit for unit in units if "firewall" not in unit or host.firewall == "nftables"]
     if host.service_manager == "supervisor":
         pid = on(host.machine, f"supervisorctl pid {service}")
+    elif host.service_manager == "commands":
+        pid = on(host.machine, host.pid_command)
     else:
         units.append(service)
         pid = on(host.machine, f"systemctl show -p MainPID --value {service}")

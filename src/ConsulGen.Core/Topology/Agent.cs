@@ -152,14 +152,18 @@ public sealed record ConsulInstall(ConsulVersion Version)
 
     public string Group { get; init; } = "consul";
 
-    /// <summary><c>systemd</c>, <c>supervisor</c>, or <c>none</c> for a host that gets only its files.</summary>
+    /// <summary><c>systemd</c>, <c>supervisor</c>, or <c>commands</c>.</summary>
     public string ServiceManager { get; init; } = "systemd";
 
     public bool Systemd => ServiceManager == "systemd";
 
     public bool Supervisor => ServiceManager == "supervisor";
 
-    public bool HasService => Systemd || Supervisor;
+    /// <summary>The lines for a shell that control the service, by their key, such as <c>start</c>.</summary>
+    public IEnumerable<(string Name, string Line)> ServiceCommands =>
+        from entry in Source.Map("service_manager").Entries
+        where entry.Value is ListValue { Items.IsEmpty: false }
+        select (entry.Key, Shell.Line(entry.Value.Texts()));
 
     /// <summary>Where the binary comes from: <c>download</c>, <c>local</c> or <see cref="External"/>.</summary>
     public string Method => Source.Text("install") ?? "download";

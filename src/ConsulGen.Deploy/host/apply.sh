@@ -115,9 +115,10 @@ write_record() { # [NAME=VALUE...]
             unit_hash firewall firewall_name api ca cert key; do
             echo "$name=${conf[$name]-}"
         done
+        grep -E '^(start|stop|pid|log)_command=' "$host_dir/install.conf" || true
         printf '%s\n' "cluster_id=${packed[cluster_id]-${installed[cluster_id]-}}" "process=$process" \
             "has_gossip_key=${conf[gossip_key]+1}${conf[gossip_secret]+1}" "binary_checksum=$binary_checksum" "$@"
-        if [[ $binary && ! $root && $service_manager != none ]]; then echo "binary_stamp=$(stamp_of "$binary")"; fi
+        if [[ $binary && ! $root ]]; then echo "binary_stamp=$(stamp_of "$binary")"; fi
         if [[ ${installed[had_data]-} ]] || has_raft_data "$data_dir"; then echo had_data=yes; fi
         grep -e ^extra_unit= -e ^backup_metric= "$host_dir/install.conf" || true
         for path in "${paths[@]}"; do
@@ -136,7 +137,7 @@ must_stop() { is_moving || [[ ${option[keyring]} == reset ]]; }
 change_files() {
     local path dropped_units
     dropped_units=$(list_other_units "${installed[extra_unit]-}" "${conf[extra_unit]-}")
-    if must_stop && [[ $has_service_manager && $old_service_manager != @(nginx|none) ]]; then
+    if must_stop && [[ $has_service_manager && $old_service_manager != nginx ]]; then
         with_old_service control disable &>/dev/null || true
     fi
     if [[ $old_data_dir != "$data_dir" ]]; then move_data "$old_data_dir" "$data_dir"; fi
@@ -208,7 +209,7 @@ stop_service() { # also for the next boot
         [[ ! $process ]] || fail "$service did not stop"
     fi
     # A service manager that doesn't answer says nothing about its agent. That keeps a file of its data open.
-    [[ $old_data_dir && ! $root && $service_manager != none && -d $old_data_dir/serf ]] || return 0
+    [[ $old_data_dir && ! $root && -d $old_data_dir/serf ]] || return 0
     if [[ $(find /proc/[0-9]*/fd -lname "$(realpath "$old_data_dir")/serf/*" -print -quit 2>/dev/null) ]]; then
         fail "Consul still runs with $old_data_dir, and $service_manager doesn't stop it. Stop it yourself."
     fi

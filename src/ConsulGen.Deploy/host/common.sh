@@ -16,7 +16,7 @@ state_dir='' work_dir='' record='' old_record='' undo=''
 
 # What runs Consul or the proxy, after this run and before it.
 service_manager='' service='' old_service_manager='' old_service='' old_data_dir=''
-has_service_manager='' # empty in an image, and with `service_manager: none`
+has_service_manager='' # empty in an image
 process=''             # "PID:START" of the service, if it runs
 is_takeover=''         # an agent ran here before ConsulGen
 is_occupied=''         # another agent of ConsulGen has the unit

@@ -101,6 +101,11 @@ compare_service() {
     if [[ ${option[repair]-} ]]; then require "${option[repair]}"; fi
     if [[ ${installed[pending]-} == "$process "* ]]; then require "${installed[pending]#* }"; fi
     if is_moving; then require restart; fi
+    for name in start stop pid log; do
+        if [[ ${installed[${name}_command]-} != "${conf[${name}_command]-}" ]]; then
+            add_problem "gets another $name command"
+        fi
+    done
     for name in restart_hash unit_hash; do
         if [[ ${installed[$name]-} != "${conf[$name]-}" ]]; then require restart; fi
     done

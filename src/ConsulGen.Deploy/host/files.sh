@@ -108,7 +108,7 @@ verify_binary() {
 # BINARY becomes a link to BINARY-VERSION, unless it has the right version.
 list_binary() {
     local next=$binary-$version found
-    [[ $binary && $service_manager != none ]] || return 0
+    [[ $binary ]] || return 0
     if [[ $root ]]; then # An image can be for another architecture.
         if [[ -x $root$next ]]; then add_path link "${next##*/}" 777 root root restart "$binary"; fi
         return 0

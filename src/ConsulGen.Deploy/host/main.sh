@@ -11,11 +11,9 @@ run_apply() { # [preview]
     for path in "${foreign[@]}"; do report foreign "$path"; done
 
     # action is what the service is told, and pending is what it would have to be told.
-    if [[ ! $has_service_manager ]]; then
-        if [[ ! $root && ! ${conf[pool]-} && ${changed[*]}${removed[*]} ]]; then pending=restart; fi
-    elif [[ $process ]]; then
+    if [[ $process ]]; then
         action=${required_action#none}
-    elif [[ ! ${option[no-start]-} ]]; then
+    elif [[ $has_service_manager && ! ${option[no-start]-} ]]; then
         action=start
     fi
     if [[ ${option[no-start]-} && $process ]]; then
@@ -221,8 +219,9 @@ find_current_state() {
     fi
     if [[ $has_service_manager && $is_takeover ]]; then
         find_old_service
-    elif [[ $has_service_manager && $old_service_manager != none ]]; then
+    elif [[ $has_service_manager ]]; then
         with_old_service find_process
+        if [[ $old_service_manager == commands ]]; then check_pid_command; fi
     fi
     [[ $old_data_dir ]] || return 0
     if has_raft_data "$old_data_dir" || [[ $role != server && -e $root$old_data_dir/serf ]]; then

@@ -76,14 +76,14 @@ list_wrong_envoy() { # The agent sends an older one no configuration, and `consu
 list_missing() {
     list_missing_programs
     [[ $subcommand == check || $subcommand == apply ]] || return 0
-    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-}${conf[pool]-} && $service_manager != none ]]; then
+    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-}${conf[pool]-} ]]; then
         echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
     fi
     list_missing_units
     list_wrong_family
     list_missing_nginx_parts
     list_wrong_envoy
-    if [[ ${conf[install]-} == external && ! $root && $service_manager != none && ! -e $binary ]]; then
+    if [[ ${conf[install]-} == external && ! $root && ! -e $binary ]]; then
         echo "$binary. Install Consul $version, because the inventory has consul.install: external."
     fi
 }

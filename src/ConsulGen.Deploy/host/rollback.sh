@@ -94,6 +94,8 @@ roll_back() { # to the old files, and to the service as it was with them. False 
             control disable &>/dev/null || true
         elif [[ ${saved[data_dir]} != "${saved[new_data_dir]}" || ${saved[keyring]} == reset ]]; then
             control stop &>/dev/null || true
+        elif [[ $service_manager == commands ]] && find_process && [[ $process != "${saved[process]}" ]]; then
+            control stop &>/dev/null || true # It may start the agent again and again, also with half of the old files.
         fi
         release_units dedicated "${saved[new_unit]-}"
     fi

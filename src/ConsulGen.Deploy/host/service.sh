@@ -11,6 +11,10 @@ control() { # pid|stop|disable|reload|restart, or: log SECONDS
             supervisorctl update "$service"
             supervisorctl start "$service" || true
             ;;
+        commands:pid | commands:log) run_service_command "$1" ;;
+        commands:stop | commands:disable) stop_with_command ;;
+        commands:reload) find_process && kill -HUP "${process%:*}" ;;
+        commands:restart) stop_with_command && run_service_command start ;;
         *:pid) systemctl show -p MainPID --value "$service" ;;
         *:log) journalctl -u "$service" --since "-$2s" -o cat --no-pager ;;
         # A server exits with 1 when it is stopped. systemd would list it as failed even after its unit is gone.
@@ -18,6 +22,26 @@ control() { # pid|stop|disable|reload|restart, or: log SECONDS
         *:restart) enable_service && systemctl restart "$service" ;;
         *) systemctl "$1" "$service" ;;
     esac
+}
+
+run_service_command() { # start|stop|pid|log. A host that leaves or gets another service manager has it in its record.
+    local -A recorded=()
+    read_settings "$old_record" recorded
+    # A daemon must inherit neither our lock, nor our umask, nor our session.
+    (umask 022 && cd / && setsid -w timeout 120 bash -c "${conf[$1_command]-${recorded[$1_command]-}}") \
+        </dev/null 3>&- 9<&-
+}
+
+stop_with_command() { # It can end before the agent has left the cluster, and then it may fail.
+    local process deadline=$((SECONDS + 30))
+    find_process
+    run_service_command stop || true
+    while [[ $process && -e /proc/${process%:*}/exe ]]; do
+        ((SECONDS < deadline + 10)) || return 1
+        # As systemd does. An agent can hang if it is stopped while it starts.
+        if ((SECONDS >= deadline)); then kill -KILL "${process%:*}" || true; fi
+        sleep 0.2
+    done
 }
 
 with_old_service() { service_manager=$old_service_manager service=$old_service "$@"; } # COMMAND...
@@ -39,6 +63,7 @@ find_service_manager() {
     has_service_manager=''
     [[ ! $root && ! ${conf[pool]-} ]] || return 0
     case $service_manager in
+        commands) has_service_manager=1 ;;
         supervisor) if supervisorctl pid &>/dev/null; then has_service_manager=1; fi ;;
         systemd | nginx | haproxy) if [[ -d /run/systemd/system ]]; then has_service_manager=1; fi ;;
     esac
@@ -90,6 +115,10 @@ reload_or_restart() { # reload|restart: false if the service doesn't run well af
     rejection=$(last_rejection)
     control "$1" &>/dev/null || return 1
     find_process
+    while [[ ! $process && $service_manager == commands ]] && ((SECONDS < deadline)); do
+        sleep 0.2 # The command can end before the agent starts.
+        find_process
+    done
     started=$process
     while [[ $started && -d /proc/${started%:*} ]] && ! is_listening; do
         if ((SECONDS < deadline)); then

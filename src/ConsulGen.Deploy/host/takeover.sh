@@ -12,6 +12,16 @@ find_old_pid() { # prints the process that has our data_dir open
     done
 }
 
+check_pid_command() { # With a wrong one, a server that runs would count as stopped, and no gate would protect it.
+    local pid
+    pid=$(data_dir=$old_data_dir find_old_pid)
+    if [[ $pid && $pid != "${process%:*}" ]]; then
+        fail "Consul runs as process $pid, but \`consul.service_manager.pid\` doesn't print that. Correct the command."
+    elif [[ $process ]] && ! grep -qszx agent "/proc/${process%:*}/cmdline"; then
+        fail "\`consul.service_manager.pid\` prints ${process%:*}, which isn't a Consul agent. Remove old PID files."
+    fi
+}
+
 find_stopped_service() { # Its unit would start it at the next boot.
     local file command configs
     for file in /etc/systemd/system/*.wants/*.service; do
@@ -33,6 +43,7 @@ find_old_service() { # sets old_service_manager, old_service and process to what
         return
     fi
     find_process "$pid"
+    if [[ $service_manager == commands && $(control pid 2>/dev/null) == "$pid" ]]; then return; fi
     old_service_manager=supervisor
     old_service=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^SUPERVISOR_GROUP_NAME=//p')
     if [[ ! $old_service ]]; then
@@ -43,7 +54,8 @@ find_old_service() { # sets old_service_manager, old_service and process to what
     [[ $old_service != @(*consul*|"$service") ]] || return 0
     # An agent that somebody started by hand can be in the unit of sshd or cron.
     if [[ $old_service == @(|rc-local) || $(with_old_service control pid) != "$pid" ]]; then
-        fail "Consul (process $pid) has no unit or supervisor program of its own. Stop it, then deploy this host."
+        fail "Consul (process $pid) has no unit or supervisor program of its own. Stop it, then deploy this host.
+If another service manager runs it, put its commands into \`consul.service_manager\`."
     fi
 }
 
@@ -66,7 +78,7 @@ list_old_service_files() { # its unit and drop-ins, or the file of its program
 
 list_old_files() { # Consul would merge them with ours, or they would start it in the old way.
     local path files=() old=()
-    if [[ $has_service_manager ]]; then
+    if [[ $has_service_manager && $old_service_manager != commands ]]; then
         mapfile -t files < <(list_old_service_files)
         if [[ ! ${files[*]} && $process && $old_service_manager != systemd ]]; then
             fail "no file has [program:$old_service]."

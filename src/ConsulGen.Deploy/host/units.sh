@@ -75,7 +75,7 @@ compare_units() {
     local names=() name kind key value loaded
     local -A state=()
     [[ $has_service_manager && ${installed[node]-} ]] || return 0
-    if [[ $service_manager != supervisor ]]; then names=("$service.service"); fi
+    if [[ $service_manager != @(supervisor|commands) ]]; then names=("$service.service"); fi
     while read -r name kind; do
         if [[ $name && $kind != oneshot && ! ${stale_units[$name]-} ]]; then names+=("$name"); fi
     done <<<"${conf[extra_unit]-}"
@@ -144,13 +144,13 @@ changes_backup() { # Its script, its token or the agent's sandbox can make snaps
 
 is_backup_proven() {
     [[ -e $state_dir/$unit.backup ]] || return 1
-    [[ $service_manager == supervisor ]] || ! systemctl is-failed --quiet "$unit-backup.service"
+    [[ $service_manager != systemd ]] || ! systemctl is-failed --quiet "$unit-backup.service"
 }
 
 prove_backup() { # A server that isn't the leader may succeed without saving anything.
     local output
     rm -f "$state_dir/$unit.backup"
-    if [[ $service_manager == supervisor ]]; then
+    if [[ $service_manager != systemd ]]; then
         output=$("${conf[backup]}" 2>&1) || fail "the backup failed: $output"
     else
         systemctl start "$unit-backup.service" 2>/dev/null || fail "$(describe_unit_failure "$unit-backup.service")"

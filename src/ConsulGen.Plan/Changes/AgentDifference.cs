@@ -269,17 +269,18 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             new (string Key, string? Text)[]
             {
                 ("binary", install.Binary),
+                ("commands", string.Join("; ", install.ServiceCommands.Select(c => c.Line))),
                 ("config_dir", install.ConfigDir),
                 ("config_format", install.Json ? "json" : "hcl"),
                 ("group", install.Group),
-                ("sandbox", install.HasSandbox || install.Supervisor ? null : "false"),
+                ("sandbox", install.HasSandbox || !install.Systemd ? null : "false"),
                 ("service_manager", install.ServiceManager),
                 ("unit", install.Unit),
                 ("unit_dir", install.UnitDir),
                 ("user", install.User),
                 ("version", install.Version.ToString()),
             }
-                .Where(k => k.Text is not null)
+                .Where(k => k.Text is not (null or ""))
                 .Select(k =>
                     (
                         k.Key,

@@ -33,6 +33,7 @@ public static class KeyEffects
         ("config_entries.bootstrap", ChangeClass.NoEffect, ChangeClass.NoEffect, "the leader skips entries that exist"),
         ("connect.ca_config", ChangeClass.Restart, ChangeClass.NoEffect, CaInRaft),
         ("connect.ca_provider", ChangeClass.Restart, ChangeClass.NoEffect, CaInRaft),
+        ("consul.commands", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment runs them"),
         ("consul.config_format", ChangeClass.NoEffect, ChangeClass.NoEffect, "the same settings in another format"),
         (
             "consul.service_manager",

@@ -146,8 +146,6 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
                 Add(new Stage(action, [balancer.Balancer]));
     }
 
-    private static bool GetsOnlyFiles(Host host) => host is Agent { Install.HasService: false };
-
     private void AddIf(bool isNeeded, StageAction action)
     {
         if (isNeeded)
@@ -161,12 +159,6 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
     private void Add(Stage stage)
     {
         stage = stage with { Hosts = stage.Hosts.RemoveAll(h => !h.IsDeployed) };
-        if (stage.Action is StageAction.Reload or StageAction.Restart && stage.Hosts.Any(GetsOnlyFiles))
-        {
-            Add(new Stage(StageAction.UpdateFiles, [.. stage.Hosts.Where(GetsOnlyFiles)]));
-            stage = stage with { Hosts = stage.Hosts.RemoveAll(GetsOnlyFiles) };
-        }
-
         if (stage.Hosts is not [var first, ..])
             return;
         var isSame =

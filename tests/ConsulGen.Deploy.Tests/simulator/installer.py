@@ -135,10 +135,7 @@ class SimulatedMachine(Machine):
         action = self._compare_service(request, unit, changed + removed) if unit else "start"
         if unit:
             self._describe_unit(request, unit, changed, is_alone=not removed and not action)
-        if wanted.get("service_manager") == "none":
-            action = ""
-            lines += ["pending restart"] if changed or removed else []
-        elif action == "restart" and wanted.host.is_server and "restart" not in request.options:
+        if action == "restart" and wanted.host.is_server and "restart" not in request.options:
             lines += ["pending restart", "action files", "summary needs a restart"]
             return ""
         has_problems = any(line.startswith("problem") for line in lines)
@@ -155,7 +152,7 @@ class SimulatedMachine(Machine):
             lines.append("had_data yes")
         if unit.agent:
             lines.append(f"running {unit.agent.host.version}")
-        elif wanted.host.is_agent and wanted.get("service_manager") != "none":
+        elif wanted.host.is_agent:
             lines += [f"{key} {wanted.get('unit')} is stopped" for key in ("problem", "drift")]
         if installed.initial_token:
             lines.append("initial_token yes")

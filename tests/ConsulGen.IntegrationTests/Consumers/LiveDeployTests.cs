@@ -59,6 +59,10 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.7.3")]
     public void expired_certificates_are_replaced(string version) => Run("expired", version);
 
+    [LabTheory("runsvdir")]
+    [ConsulSince("1.21.4")]
+    public void runit_has_the_same_gates(string version) => Run("runit", version);
+
     [LabTheory("ufw")]
     [ConsulSince("1.7.3")]
     public void ufw_follows_the_members(string version) => Run("ufw", version);

@@ -21,7 +21,7 @@ internal sealed class BackupEmitter : IAgentEmitter
                 ExtraUnit = new($"{model.Unit}-backup.timer", ExtraUnitKind.Dedicated),
             };
         }
-        else if (agent.Install.Supervisor && model.CronTimes is not null)
+        else if (model.CronTimes is not null)
         {
             // cron ignores files with a dot in their name.
             var path = $"/etc/cron.d/{model.Unit.Replace('.', '_')}-backup";

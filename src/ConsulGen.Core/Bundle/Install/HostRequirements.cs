@@ -11,9 +11,8 @@ internal static class HostRequirements
             || agent?.Resolver == "unbound"
             || (agent is { Install.Supervisor: true } && agent.Supervisor["conf_dir"] is null);
         yield return ("os_family", host.OsFamily ?? (hasLayout ? "debian" : null));
-        if (agent is not { Install.HasService: false })
-            foreach (var program in ListPrograms(host, files))
-                yield return ("program", program);
+        foreach (var program in ListPrograms(host, files))
+            yield return ("program", program);
         foreach (var app in agent?.Apps.Where(app => app.Preset == AppPreset.Envoy) ?? [])
             yield return ("proxy", $"{app.UnitOn(agent!)!.Name} {app.Settings.Number("port")}");
         if (RunsEnvoy(agent) && EnvoyVersions.For(agent!.Version) is { } envoy)
@@ -42,7 +41,7 @@ internal static class HostRequirements
         var units = files.Select(f => f.ExtraUnit).OfType<ExtraUnit>().ToHashSet();
         if (agent is { Install.Supervisor: true })
             yield return "supervisorctl supervisor";
-        if (agent is not { Install.Supervisor: true } || units.Count > 0)
+        if (agent is not { Install.Systemd: false } || units.Count > 0)
         {
             yield return "systemctl systemd";
             yield return "journalctl systemd";
@@ -53,7 +52,7 @@ internal static class HostRequirements
         yield return units.Contains(ExtraUnit.Dnsmasq) ? "dnsmasq dnsmasq" : null;
         yield return units.Contains(ExtraUnit.Unbound) ? "unbound unbound" : null;
         yield return agent?.Resolver == HostTools.Resolved ? "resolvectl systemd-resolved" : null;
-        yield return agent is { Install.Supervisor: true, ActiveBackup: not null } ? "crontab cron or cronie" : null;
+        yield return agent is { Install.Systemd: false, ActiveBackup: not null } ? "crontab cron or cronie" : null;
         yield return agent?.ActiveBackup is null ? null : "gzip gzip";
         yield return RunsEnvoy(agent) ? "envoy envoy" : null;
         yield return host.Firewall?.Tool switch

@@ -203,6 +203,8 @@ internal static class InstallConf
         public CommonLines(Agent agent)
         {
             var install = agent.Install;
+            foreach (var (name, line) in install.ServiceCommands)
+                Set(Installation, $"{name}_command", line);
             Set(Installation, "binary", install.Binary);
             Set(Installation, "version", install.Version.ToString());
             Set(Installation, "install", install.Method);

@@ -30,13 +30,26 @@ internal sealed class InstallReader(FindingBag findings)
             Json = consul.Text("config_format") == "json",
             User = user,
             Group = Word(consul, "group", user, NamePatterns.IsUser, NamePatterns.UserHelp),
-            ServiceManager = consul.Text("service_manager") is "supervisor" or "none"
-                ? consul.Text("service_manager")!
-                : "systemd",
+            ServiceManager = ServiceManager(consul),
             Unit = Unit(consul),
             UnitDir = Path(consul, "unit_dir", "/etc/systemd/system"),
             Source = consul,
         };
+    }
+
+    private string ServiceManager(MapValue consul)
+    {
+        if (consul["service_manager"] is not MapValue commands)
+            return consul.Text("service_manager") is "supervisor" ? "supervisor" : "systemd";
+        foreach (var name in (string[])["start", "stop", "pid"])
+            if (commands[name] is not ListValue { Items.IsEmpty: false })
+                findings.Add(
+                    "missing-key",
+                    commands.Span,
+                    $"`service_manager` has no `{name}` command.",
+                    "Set `start`, `stop` and `pid`, each to a list such as `[sv, start, consul]`."
+                );
+        return "commands";
     }
 
     private ConsulVersion Version(MapValue consul)

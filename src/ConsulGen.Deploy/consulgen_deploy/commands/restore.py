@@ -13,7 +13,7 @@ from ..output.preview import confirm_loss, describe_for_planner
 from ..phases import servers
 from ..policy.facts import Facts
 from ..policy.federation import describe_losses
-from ..policy.host_actions import is_managed_agent, is_up, list_addresses, list_management_tokens
+from ..policy.host_actions import is_up, list_addresses, list_management_tokens
 from ..policy.leaderless import has_lost_all_data, is_new_datacenter, list_lost
 from ..policy.leftovers import find_owner
 from ..policy.lost import describe_missing_fences, is_within_reach, list_lost_servers
@@ -168,7 +168,7 @@ class RestoreSnapshot(Step):
                 deployment.progress.applied.remove(server.key)
                 deployment.reports[server.key] = check_host(deployment, server, deployment.old_hosts)
                 deployment.inspections[server.key] = deployment.relay_of(server).inspect()
-            record_host(deployment, server).must_restart = is_managed_agent(deployment, server)
+            record_host(deployment, server).must_restart = True
 
 
 def upload_snapshot(deployment: Deployment, datacenter: str, api: Api, path: str, name: str) -> None:

@@ -179,7 +179,7 @@ def describe_unstoppable(options: Options, names: list[str]) -> str:
 def can_control(facts: Facts, server: Host) -> bool:
     """install.sh stops and starts only what it has installed."""
     is_installed = bool(facts.inspections[server.key].cluster)
-    return is_installed and bool(server.raft) and facts.settings_of(server).has_service_manager
+    return is_installed and bool(server.raft)
 
 
 def describe_quorum(servers: list[Server], statuses: dict[Host, RaftStatus | None]) -> str:

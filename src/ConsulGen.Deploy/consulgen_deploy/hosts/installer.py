@@ -148,7 +148,7 @@ def pack_old_host(bundle_name: str, record: HostRecord, is_reused: bool) -> dict
         "identity": record.identity,
         "role": record.role,
         "unit": record.unit,
-        "service_manager": "none",
+        "service_manager": "",  # The host's record has it.
         "is_reused": "yes" if is_reused else "",
     }
     return {"install.sh": INSTALL_SCRIPT.read_bytes(), "install.conf": format_settings(settings)}

@@ -24,6 +24,7 @@ class HostSettings:
     unit: str
     user: str  # of the agent
     service_manager: str
+    has_log: bool  # install.sh can read the agent's log.
     binary: str  # its path
     install: str  # download, local or external
     checksums: dict[str, str]  # of Consul's zip file, by architecture
@@ -40,10 +41,6 @@ class HostSettings:
     apps: list[str]  # their names
     has_proxies: bool  # units that run Envoy
     sources: dict[str, str]  # the reference of each secret, by its path in the archive for install.sh
-
-    @property
-    def has_service_manager(self) -> bool:
-        return self.service_manager != "none"
 
     @classmethod
     def parse(cls, text: str) -> HostSettings:
@@ -62,6 +59,7 @@ class HostSettings:
             unit=get("unit"),
             user=get("user"),
             service_manager=get("service_manager"),
+            has_log=get("service_manager") != "commands" or bool(get("log_command")),
             binary=get("binary"),
             install=get("install"),
             checksums=dict(get_pairs("sha256")),

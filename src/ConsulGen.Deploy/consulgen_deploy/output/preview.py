@@ -8,7 +8,7 @@ from ..model.contract import Host
 from ..model.errors import DeployError, count
 from ..model.options import DATA_LOST
 from ..policy.approvals import list_deployed_sources
-from ..policy.differences import lacks_backup, list_differences, list_unstarted
+from ..policy.differences import lacks_backup, list_differences
 from ..policy.facts import Facts
 from ..policy.federation import describe_federation, describe_losses
 from ..policy.host_actions import compute_hash, find_action, is_new, is_unproven
@@ -127,7 +127,7 @@ def list_all_differences(facts: Facts) -> list[Difference]:
         if host in wrong_fences:
             texts.append(f"{host.name} needs other fences against lost servers")
         differences += [Difference(DifferenceKind.DRIFT, host.key, text) for text in texts]
-    return differences + list_unstarted(facts)
+    return differences
 
 
 def report_differences(deployment: Deployment, preview: dict[str, Any]) -> None:

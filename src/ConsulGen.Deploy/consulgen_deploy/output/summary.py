@@ -3,11 +3,12 @@
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from ..hosts.installer import Action
 from ..model.errors import count, list_names
-from ..policy.differences import describe_keyring, list_unstarted
+from ..policy.differences import describe_keyring
 from ..policy.facts import Facts
 from ..policy.federation import describe_losses, describe_unexpected_datacenters
-from ..policy.host_actions import lacks_gossip_key, skips_acl_objects, waits_for_operator
+from ..policy.host_actions import lacks_gossip_key, skips_acl_objects
 from ..policy.leftovers import describe_leftovers, list_leftovers
 from ..policy.pools import list_pending, list_unknown_members
 from ..run.deployment import Deployment
@@ -43,7 +44,7 @@ def add_remaining_work(deployment: Deployment, is_complete: bool) -> None:
     result.pending += list_pending_on_hosts(deployment)
     if is_complete:
         report_leftovers(deployment)
-        result.pending += [*list_pending_starts(deployment), *list_pending_in_omitted(deployment)]
+        result.pending += [*deployment.progress.waiting_objects.values(), *list_pending_in_omitted(deployment)]
     if is_complete or deployment.options.is_check:
         result.pending += list_ignored_settings(deployment)
     if is_complete or not deployment.progress.has_started:  # Old machines of a pool can be why a plan is blocked.
@@ -109,6 +110,9 @@ def group_hosts(sentences: Iterable[tuple[str, str]]) -> list[str]:
 def list_host_notes(facts: Facts) -> list[str]:
     sentences = list(facts.progress.unverified)
     for host, report in facts.progress.reports:
+        if report.action is Action.RELOAD and not facts.settings_of(host).has_log:
+            text = "Only its log shows whether Consul on HOSTS has accepted the reload. Set `service_manager.log`."
+            sentences.append((host.name, text))
         if report.old_files_archive:
             sentences.append(
                 (host.name, f"The files from before ConsulGen are on HOSTS in {report.old_files_archive}.")
@@ -141,8 +145,6 @@ def list_pending_on_hosts(facts: Facts) -> list[str]:
             sentences += [(host.name, f"On HOSTS: {text}") for text in report.manual_tasks]
     for host, report in facts.progress.reports:
         sentences += [(host.name, f"On HOSTS: {text}") for text in report.manual_tasks]
-        if report.is_pending:
-            sentences.append((host.name, "Start or restart Consul on HOSTS."))
         for line in report.apps:
             need, _, app = line.partition(" ")
             if need == "restart":
@@ -150,15 +152,6 @@ def list_pending_on_hosts(facts: Facts) -> list[str]:
             elif f"restart {app}" not in report.apps:
                 sentences.append((host.name, f"Reload {app} on HOSTS, because its files have changed."))
     return group_hosts(sentences)
-
-
-def list_pending_starts(facts: Facts) -> Iterator[str]:
-    for datacenter in facts.connected:
-        if waits_for_operator(facts, datacenter):
-            yield f"Start the servers of {datacenter}, and deploy again."
-    for difference in list_unstarted(facts):
-        yield f"{difference.text}. Start or restart Consul there."
-    yield from facts.progress.waiting_objects.values()
 
 
 def list_pending_in_omitted(facts: Facts) -> Iterator[str]:

@@ -9,7 +9,6 @@ from ..model.errors import list_names
 from ..policy.facts import Facts
 from ..policy.host_actions import (
     find_action,
-    is_managed_agent,
     is_new,
     list_changed_checks,
     needs_change,
@@ -142,7 +141,7 @@ def find_missing_canaries(deployment: Deployment, hosts: list[Host]) -> list[Hos
     canaries = []
     for datacenter in deployment.statuses:
         tested = set(deployment.progress.proven_checks.get(datacenter, ()))
-        own = [host for host in hosts if host.datacenter == datacenter and is_managed_agent(deployment, host)]
+        own = [host for host in hosts if host.datacenter == datacenter and host.is_agent]
         own = [host for host in own if set(list_changed_checks(deployment, host)) - tested]
         for host, attempt in note_health(deployment, datacenter, own).items() if own else ():
             services = list_tested_checks(deployment, host, attempt)

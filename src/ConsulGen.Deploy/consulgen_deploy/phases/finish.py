@@ -11,12 +11,10 @@ from ..policy.differences import lacks_backup
 from ..policy.facts import Facts
 from ..policy.host_actions import (
     create_install_options,
-    is_managed_agent,
     list_admitted,
     needs_change,
     needs_initial_token,
     needs_only_firewall,
-    waits_for_operator,
 )
 from ..policy.leftovers import may_remove
 from ..rollout.host_changes import require_all
@@ -47,12 +45,11 @@ def is_changed(facts: Facts, host: Host) -> bool:
 
 
 def gets_initial_token(facts: Facts, host: Host) -> bool:
-    gets_token = host.key in facts.progress.with_initial_token or needs_initial_token(facts, host)
-    return gets_token and not waits_for_operator(facts, host.datacenter)
+    return host.key in facts.progress.with_initial_token or needs_initial_token(facts, host)
 
 
 def needs_backup_test(facts: Facts, host: Host) -> bool:
-    if not host.is_server or not facts.settings_of(host).backup_dir or not is_managed_agent(facts, host):
+    if not host.is_server or not facts.settings_of(host).backup_dir:
         return False
     return is_changed(facts, host) or lacks_backup(facts, host.datacenter)
 
@@ -61,7 +58,7 @@ def needs_final_rules(facts: Facts, host: Host) -> bool:
     if not is_changed(facts, host) and host.key not in facts.progress.opened_firewalls:
         return needs_only_firewall(facts, host)
     removed = facts.progress.removed + [record for record in facts.old_hosts if may_remove(facts, record)]
-    return bool(list_admitted(facts, host, removed)) and facts.settings_of(host).has_service_manager
+    return bool(list_admitted(facts, host, removed))
 
 
 @dataclass

@@ -11,7 +11,7 @@ from ..model.errors import DeployError, TimedOut, list_names
 from ..model.options import LONG_OUTAGE
 from ..policy import refusals
 from ..policy.approvals import find_missing_approvals
-from ..policy.host_actions import find_action, is_unproven, needs_initial_token, stays_up, waits_for_operator
+from ..policy.host_actions import find_action, is_unproven, needs_initial_token, stays_up
 from ..policy.leaderless import is_leaderless, is_new_datacenter, list_expired_servers, starts_empty
 from ..policy.leftovers import list_replaced
 from ..policy.voters import has_data
@@ -41,7 +41,7 @@ def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
         return
     contacts = [host for host in deployment.hosts if host.datacenter == datacenter and host.key in deployment.relays]
     is_new = is_leaderless(deployment, datacenter) and starts_empty(deployment, datacenter)
-    if is_new or waits_for_operator(deployment, datacenter):
+    if is_new:
         yield from decide_start(deployment, contacts, is_new)
     elif not deployment.contract.servers_in(datacenter):
         yield from decide_start(deployment, contacts[:1])  # One client is enough to reach the servers.
@@ -52,9 +52,8 @@ def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
         )
     else:
         yield from decide_start(deployment, [host for host in contacts if stays_up(deployment, host)])
-    if not waits_for_operator(deployment, datacenter):
-        yield AwaitLeader(datacenter, [host for host in contacts if is_new and host.votes])
-        yield RecordIntent()
+    yield AwaitLeader(datacenter, [host for host in contacts if is_new and host.votes])
+    yield RecordIntent()
 
 
 def decide_repair(deployment: Deployment, datacenter: str, servers: list[Host]) -> Iterator[Step]:

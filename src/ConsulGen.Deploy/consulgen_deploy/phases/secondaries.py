@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from ..consul.api import Login
 from ..model.errors import list_names
 from ..policy.federation import describe_federation, list_unsaved_secondaries, names_leader
-from ..policy.host_actions import accepts_token, is_managed_agent
+from ..policy.host_actions import accepts_token
 from ..rollout.federation import list_foreign_objects, list_missing_tokens, survey_federation
 from ..rollout.records import record_host
 from ..rollout.snapshots import TakeSnapshot
@@ -62,7 +62,7 @@ class SaveSecondary(TakeSnapshot):
         super().execute(deployment)
         api.login = deployment.login_of(name)
         for server in deployment.contract.servers_in(name):
-            record_host(deployment, server).must_restart = is_managed_agent(deployment, server)
+            record_host(deployment, server).must_restart = True
         primary = deployment.contract.cluster_of(name).primary_datacenter
         deployment.state[primary].unsaved_secondaries.remove(name)
         deployment.save_state()

@@ -24,7 +24,6 @@ from ..policy.federation import needs_primary_for_election
 from ..policy.host_actions import (
     find_action,
     is_leader,
-    is_managed_agent,
     is_new,
     is_unproven,
     is_up,
@@ -165,7 +164,7 @@ class ChangeServer(Step):
                 deployment, server, ["check", *options.to_arguments()], options.with_initial_token
             ).action
         deployment.apis[server.datacenter].avoid(deployment.relays[server.key])
-        if action is Action.RESTART and is_managed_agent(deployment, server):
+        if action is Action.RESTART:
             if needs_primary_for_election(deployment, server.datacenter) and leads_now(deployment, server):
                 await_primary(deployment, server.datacenter)
             if not self.is_broken_and_alone:

@@ -9,7 +9,7 @@ from ..model.contract import Cluster, Host
 from ..model.errors import DeployError, Problem, TimedOut
 from ..policy.differences import list_differences
 from ..policy.federation import describe_federation
-from ..policy.host_actions import is_managed_agent, list_token_obstacles, waits_for_operator
+from ..policy.host_actions import list_token_obstacles
 from ..rollout.federation import ask_federation
 from ..rollout.host_changes import await_proxies, record_open_tasks
 from ..rollout.installing import check_host
@@ -24,8 +24,7 @@ def decide(deployment: Deployment) -> Iterator[Step]:
         if cluster.federated and (deployment.progress.has_started or describe_federation(deployment, cluster)):
             yield VerifyFederation(cluster)
     for datacenter in deployment.apis:
-        if not waits_for_operator(deployment, datacenter):
-            yield VerifyDatacenter(datacenter)
+        yield VerifyDatacenter(datacenter)
     yield VerifyHosts()
 
 
@@ -35,7 +34,6 @@ class VerifyDatacenter(Step):
 
     def execute(self, deployment: Deployment) -> None:
         servers = [host for host in deployment.contract.servers_in(self.datacenter) if host.key in deployment.reports]
-        servers = [host for host in servers if is_managed_agent(deployment, host)]
         proof = Proof(deployment, self.datacenter)
         # Without a change, the survey is still fresh.
         is_fresh = not (
@@ -100,7 +98,7 @@ class VerifyHosts(Step):
             if isinstance(outcome, DeployError):
                 raise outcome
             reports[host] = outcome
-            if outcome.action is not Action.NONE and deployment.settings_of(host).has_service_manager:
+            if outcome.action is not Action.NONE:
                 details = "; ".join([*outcome.changed_files, *outcome.removed_files, *outcome.problems])
                 raise DeployError(
                     f"{host.name} differs from the bundle again: {details or outcome.summary}. Deploy again."

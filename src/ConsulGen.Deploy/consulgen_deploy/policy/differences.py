@@ -8,20 +8,18 @@ from ..consul.raft import find_peer
 from ..model.contract import Host
 from .facts import Facts
 from .federation import covers_keyring, list_cut_off
-from .host_actions import is_managed_agent, waits_for_operator
 from .observations import DatacenterStatus, Difference, DifferenceKind, describe_change
 from .pools import KeyStep, find_last_key_step
 
 
 def list_differences(facts: Facts, datacenter: str) -> list[Difference]:
-    """Hosts outside of the limit don't count, and neither do agents that only a person can start."""
+    """Hosts outside of the limit don't count."""
     status = facts.statuses.get(datacenter)
     if status is None:
-        no_leader = Difference(DifferenceKind.OUTDATED, datacenter, f"{datacenter} has no leader")
-        return [] if waits_for_operator(facts, datacenter) else [no_leader]
+        return [Difference(DifferenceKind.OUTDATED, datacenter, f"{datacenter} has no leader")]
     differences = []
     for host in facts.hosts:
-        if host.datacenter == datacenter and is_managed_agent(facts, host):
+        if host.datacenter == datacenter and host.is_agent:
             differences += list_agent_differences(facts, host, status)
     for change in status.changes:
         if not change.is_removal and (datacenter, change.prune_name) not in facts.progress.waiting_objects:
@@ -84,19 +82,9 @@ def describe_keyring(facts: Facts, datacenter: str) -> str:
     return keyring.describe_difference(key)
 
 
-def list_unstarted(facts: Facts) -> list[Difference]:
-    """How agents with `service_manager: none` differ."""
-    differences = []
-    for host in facts.hosts:
-        if host.is_agent and not is_managed_agent(facts, host) and host.datacenter in facts.statuses:
-            differences += list_agent_differences(facts, host, facts.statuses[host.datacenter])
-    return differences
-
-
 def lacks_backup(facts: Facts, datacenter: str) -> bool:
     """Whether a server's backup has never worked with its files, or no server that stays has saved one."""
-    servers = [host for host in facts.contract.servers_in(datacenter) if is_managed_agent(facts, host)]
-    servers = [host for host in servers if facts.settings_of(host).backup_dir]
+    servers = [host for host in facts.contract.servers_in(datacenter) if facts.settings_of(host).backup_dir]
     if not servers or any(host.key not in facts.reports for host in servers):
         return False
     reports = [facts.reports[host.key] for host in servers]

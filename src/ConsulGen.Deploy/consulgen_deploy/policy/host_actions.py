@@ -28,7 +28,7 @@ def find_action(facts: Facts, host: Host) -> Action:
 
 def find_repair(facts: Facts, host: Host) -> Action:
     """What helps an agent whose files may be right, but that doesn't work as they say."""
-    if not is_managed_agent(facts, host) or host.key in facts.progress.applied:
+    if not host.is_agent or host.key in facts.progress.applied:
         return Action.NONE
     report = facts.reports[host.key]
     agent = facts.agents.get(host.key)
@@ -70,11 +70,6 @@ def list_pool_tokens(facts: Facts) -> list[str]:
         return []
     secrets = facts.secrets_of(pool.datacenter)
     return [secrets.resolve(pool.management_token), secrets.find_previous(pool.management_token)]
-
-
-def is_managed_agent(facts: Facts, host: Host) -> bool:
-    """False for a load balancer, and for an agent with `service_manager: none`."""
-    return host.is_agent and facts.settings_of(host).has_service_manager
 
 
 def is_new(facts: Facts, host: Host) -> bool:
@@ -132,14 +127,6 @@ def list_token_obstacles(facts: Facts, datacenter: str) -> list[str]:
     if not facts.is_limited and skips_acl_objects(facts, datacenter):
         return [f"{datacenter} doesn't accept the management token"]
     return []
-
-
-def waits_for_operator(facts: Facts, datacenter: str) -> bool:
-    """Only a person can start agents that have `service_manager: none`."""
-    if datacenter in facts.statuses:
-        return False
-    contacts = [host for host in facts.scope if host.datacenter == datacenter and host.key in facts.inspections]
-    return any(not facts.settings_of(host).has_service_manager for host in contacts)
 
 
 def list_changed_checks(facts: Facts, host: Host) -> list[str]:

@@ -12,7 +12,6 @@ from ..model.errors import count, list_names
 from ..model.options import DATA_LOST, LONG_OUTAGE
 from ..model.state import HostRecord
 from .facts import Facts
-from .host_actions import waits_for_operator
 from .pools import is_new_pool_cluster
 from .voters import had_data, has_data, list_expected_voters
 
@@ -20,7 +19,7 @@ from .voters import had_data, has_data, list_expected_voters
 def is_leaderless(facts: Facts, datacenter: str) -> bool:
     """False if a leader exists, even if it rejects the token until the primary datacenter is repaired."""
     servers = facts.contract.servers_in(datacenter)
-    if not servers or datacenter in facts.statuses or waits_for_operator(facts, datacenter):
+    if not servers or datacenter in facts.statuses:
         return False
     return not any(
         facts.agents[host.key].leader and facts.agents[host.key].is_denied

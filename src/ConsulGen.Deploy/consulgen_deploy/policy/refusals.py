@@ -24,7 +24,7 @@ from ..model.state import abbreviate_accessor
 from ..objects.changes import Change
 from . import federation, leaderless
 from .facts import Facts
-from .host_actions import is_managed_agent, lacks_gossip_key, list_agents, list_changed_checks, list_server_addresses
+from .host_actions import lacks_gossip_key, list_agents, list_changed_checks, list_server_addresses
 from .leftovers import describe_leftovers, list_leftovers, list_replaced, list_unknown_names, may_delete, select_changes
 from .lost import find_unfenced_servers
 from .observations import TokenStatus
@@ -95,7 +95,7 @@ def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
         agent, report = facts.agents.get(host.key), facts.reports[host.key]
         if host.datacenter != datacenter or agent is None:
             continue
-        runs = is_managed_agent(facts, host) and report.action is not Action.START
+        runs = host.is_agent and report.action is not Action.START
         if runs and agent.error and not facts.inspections[host.key].cluster:
             yield f"{host.name} runs, but its API doesn't answer: {agent.error}. Set the `ports` that it uses."
         if agent.leader and not report.has_data and not report.occupant:
@@ -317,7 +317,7 @@ def find_clients_without_api(facts: Facts) -> Iterator[str]:
     """The health gate asks a client whether it reaches the servers. Otherwise, its checks may only look healthy."""
     names = []
     for host in facts.hosts if facts.options.accept.isdisjoint([UNKNOWN_HEALTH, FAILING_CHECKS]) else []:
-        if host.is_server or not is_managed_agent(facts, host) or facts.settings_of(host).api["api"]:
+        if host.is_server or not host.is_agent or facts.settings_of(host).api["api"]:
             continue
         record = facts.state.find_record(host)
         if record and set(list_changed_checks(facts, host)) & set(record.services):

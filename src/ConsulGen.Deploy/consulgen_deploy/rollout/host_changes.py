@@ -18,7 +18,6 @@ from ..policy.host_actions import (
     compute_hash,
     create_install_options,
     find_repair,
-    is_managed_agent,
     list_management_tokens,
     list_server_addresses,
     list_token_accessors,
@@ -42,7 +41,7 @@ def create_options(
 
 def change_hosts(deployment: Deployment, options: dict[Host, InstallOptions]) -> None:
     """The hosts change at the same time. Raises DeployError if one fails, after rolling it back."""
-    gated = [host for host in options if is_managed_agent(deployment, host) and host.datacenter in deployment.statuses]
+    gated = [host for host in options if host.is_agent and host.datacenter in deployment.statuses]
     datacenters = dict.fromkeys(host.datacenter for host in gated)
     for datacenter in datacenters:
         record_attempts(deployment, datacenter, [host for host in gated if host.datacenter == datacenter])
@@ -135,7 +134,7 @@ def record_attempts(deployment: Deployment, datacenter: str, hosts: list[Host]) 
 
 def record_ungated_attempts(deployment: Deployment, hosts: list[Host]) -> list[Host]:
     """Without a leader, there is no gate. Returns the servers with data and new files. They stay unproven."""
-    servers = [host for host in hosts if host.is_server and is_managed_agent(deployment, host)]
+    servers = [host for host in hosts if host.is_server]
     servers = [
         host for host in servers if deployment.reports[host.key].has_data and deployment.reports[host.key].changed_files
     ]
@@ -161,7 +160,7 @@ def apply_files(
             attempt = deployment.state.find_attempt(host)
             if attempt and not isinstance(outcome, Unreachable):
                 attempt.is_rolled_back = True  # by install.sh
-        elif outcome.is_pending and deployment.settings_of(host).has_service_manager:
+        elif outcome.is_pending:
             text = f"{host.name} has changed during this run, and now needs a restart. Deploy again."
             errors.append(Problem(text, subject=host.key))
         else:

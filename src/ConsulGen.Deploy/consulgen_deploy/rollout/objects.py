@@ -6,7 +6,7 @@ from ..model.errors import DeployError, list_names
 from ..objects.changes import Change, Verb, WriteResult
 from ..objects.kind import ObjectKind, Scope
 from ..objects.table import OBJECT_KINDS
-from ..policy.host_actions import accepts_token, waits_for_operator
+from ..policy.host_actions import accepts_token
 from ..policy.leftovers import select_changes
 from ..policy.refusals import describe_foreign_values, describe_locks
 from ..run.deployment import Deployment
@@ -39,8 +39,6 @@ def compare_objects(deployment: Deployment, datacenter: str) -> list[Change]:
 
 
 def needs_write(deployment: Deployment, kind: ObjectKind, datacenter: str) -> bool:
-    if waits_for_operator(deployment, datacenter):
-        return False
     scope, status = create_scope(deployment, datacenter), deployment.statuses.get(datacenter)
     if status is None:  # in a preview
         return kind.is_wanted(scope)

@@ -81,7 +81,7 @@ def record_peers(deployment: Deployment, datacenter: str) -> None:
 def record_node_id(deployment: Deployment, server: Host) -> None:
     """For a server that has just become a peer."""
     record = deployment.state.find_record(server)
-    if record and deployment.settings_of(server).has_service_manager:
+    if record:
         api = deployment.api_of(server)
         [agent] = deployment.retry(f"{server.name} answers", lambda: api.read(call("GET", "agent/self")))
         record.node_id = agent["Config"]["NodeID"]

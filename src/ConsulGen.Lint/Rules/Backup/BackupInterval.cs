@@ -5,7 +5,7 @@ internal sealed class BackupInterval()
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var server in topology.Agents.Where(a => a is { IsServer: true, Install.Supervisor: true }))
+        foreach (var server in topology.Agents.Where(a => a is { IsServer: true, Install.Systemd: false }))
             if (server.Backup is { } backup && CronTime.FromMinutes(backup.EveryMinutes) is null)
                 report(
                     backup.SpanOf("every"),
