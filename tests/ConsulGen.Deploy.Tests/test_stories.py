@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
+import datetime
 import os
+import ssl
 import unittest
 from contextlib import AbstractContextManager
 from pathlib import Path
 from unittest import mock
 
 from simulator import commits
+from simulator.api import Answer
 from simulator.history import Story
+from simulator.store_api import StoreCall
 from simulator.world import Outcomes
 
+from consulgen_deploy.commands import history
 from consulgen_deploy.hosts.machines import CommandResult
+from consulgen_deploy.model.secrets import parse_certificates
 from consulgen_deploy.model.state import DatacenterState
 
 DIRECTORY = Path(os.environ["ENGINE_FIXTURES"], "simulator")
@@ -195,6 +201,76 @@ class Status(Case):
         self.story.fail("stopped", "server1")
         self.story.fail("stopped", "server2")
         self.fails(self.story.deploy(command="status"), "server1 doesn't answer", "dc1 has no leader")
+
+    def test_it_reads_the_certificate_that_is_served_and_not_the_file(self) -> None:
+        self.succeeds(self.story.deploy(command="status"), "valid until", "doesn't cover files")
+        pem = (DIRECTORY / "secrets0/hosts/dc1/server2.pem").read_text()
+        der = ssl.PEM_cert_to_DER_cert(pem[: pem.index("-----END")] + "-----END CERTIFICATE-----")
+        end = parse_certificates(pem)[0].expires[2:10].replace("-", "")
+        soon = datetime.date.today() + datetime.timedelta(days=3)
+        changed = der.replace(end.encode(), soon.strftime("%y%m%d").encode())
+        self.story.find_machine("server2").served_certificate = ssl.DER_cert_to_PEM_cert(changed)
+        self.fails(self.story.deploy(command="status"), f"the first on {soon}: RPC of server2.")
+
+    def test_a_mesh_ca_that_signs_nothing_needs_attention(self) -> None:
+        self.succeeds(self.story.deploy(command="status"), "mesh CA         signs")
+        with mock.patch.object(self.story.world.datacenters["dc1"], "can_sign", return_value=False):
+            self.fails(self.story.deploy(command="status"), "CA signs no certificate")
+
+    def test_a_deleted_token_of_an_agent_needs_attention(self) -> None:
+        store = self.story.world.datacenters["dc1"].log.store
+        token = store.find_token(self.story.find_machine("web1").units["consul"].installed.agent_token)
+        del store.tokens[token["AccessorID"]]
+        self.fails(self.story.deploy(command="status"), "The token dc1.web1.agent is missing")
+
+    def test_a_full_disk_needs_attention(self) -> None:
+        self.story.find_machine("server3").free_bytes = 5 * 10**6
+        self.fails(self.story.deploy(command="status"), "server3 has only 5 MB")
+
+    def test_a_leader_that_answers_no_consistent_read_is_not_taken_for_one(self) -> None:
+        answer = StoreCall.answer
+
+        def stall(call: StoreCall) -> Answer:
+            return (0, "timed out") if "consistent" in call.query else answer(call)
+
+        with mock.patch.object(StoreCall, "answer", stall):
+            self.fails(self.story.deploy(command="status"), "answers a consistent read", "leader          unknown")
+
+
+class History(Case):
+    def list_runs(self, *fields: str) -> list[tuple[object, ...]]:
+        outcomes = self.story.deploy(command="status", history=True)
+        self.succeeds(outcomes)
+        return [tuple(run[name] for name in fields) for run in outcomes.result.data["runs"]]
+
+    def test_it_has_failed_and_killed_runs_and_none_that_had_nothing_to_do(self) -> None:
+        self.succeeds(self.story.deploy())
+        self.story.deploy(commits.RESTART, killed_after=60, commit="abc-dirty")
+        self.assertEqual(self.list_runs("result"), [("succeeded",), ("unfinished",)])
+        self.story.fail("start_fails", "web2")
+        self.fails(self.story.deploy(commits.RESTART, commit="abc", accept={"no-snapshot"}))
+        self.assertEqual(
+            self.list_runs("command", "result", "commit", "is_clean", "accepted"),
+            [
+                ("apply", "succeeded", None, None, []),
+                ("apply", "killed", "abc", False, []),
+                ("apply", "failed", "abc", True, ["no-snapshot"]),
+            ],
+        )
+        self.assertIn("web2: consul did not start", self.list_runs("error")[2][0])
+
+    def test_it_keeps_the_newest_runs_and_outlives_a_restore(self) -> None:
+        self.story.run_backup()
+        with mock.patch.object(history, "RUNS_KEPT", 2):
+            self.succeeds(self.story.deploy(commits.RESTART))
+            self.succeeds(self.story.restore(commits.RESTART))
+        self.assertEqual(self.list_runs("command", "result"), [("apply", "succeeded"), ("restore", "succeeded")])
+
+    def test_it_says_that_a_minority_of_the_servers_can_lack_runs(self) -> None:
+        self.story.fail("off", "server1")
+        self.assertEqual(len(self.list_runs()), 1)
+        self.story.fail("off", "server2")
+        self.fails(self.story.deploy(command="status", history=True), "Runs can be missing", "apply  succeeded")
 
 
 class Recoveries(Case):

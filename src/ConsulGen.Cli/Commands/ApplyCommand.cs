@@ -144,8 +144,21 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             format.WritePreview(plan, others, preview.IsCheck || !options.Yes ? preview.Steps : []);
         }
 
+        _launcher.Change = string.Join("; ", (plan?.Changes ?? []).Concat(others).Select(Summarize));
         foreach (var host in preview.Hosts.Where(host => host.Diff is [_, ..]))
             context.Out.Write($"\n{host.Name}:\n{string.Join('\n', host.Diff!)}\n");
+    }
+
+    /// <summary>Has the names of changed keys, and none of their values.</summary>
+    private static string Summarize(Change change)
+    {
+        var what = change.Details.IsEmpty ? change.Effect : string.Join(", ", change.Details.Select(d => d.Key));
+        return change.Kind switch
+        {
+            DifferenceKind.Added => $"add {change.Title}",
+            DifferenceKind.Removed => $"remove {change.Title}",
+            _ => what.Length == 0 ? change.Title : $"{change.Title}: {what}",
+        };
     }
 
     private bool IsConfirmed(EngineMessage preview)

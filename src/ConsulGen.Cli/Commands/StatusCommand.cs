@@ -4,6 +4,7 @@ namespace ConsulGen.Cli;
 
 [Example("consulgen status prod.yml")]
 [Example("consulgen status prod.yml --format json")]
+[Example("consulgen status prod.yml --history")]
 [CommandGroup("Run a cluster")]
 [Verb("status", HelpText = "Show how the cluster is doing. Exit with 1 if something needs attention.")]
 internal sealed class StatusOptions : LauncherOptions
@@ -15,8 +16,15 @@ internal sealed class StatusOptions : LauncherOptions
     [Option("datacenter", MetaValue = "NAMES", HelpText = "Ask only these datacenters.")]
     public string? Datacenter { get; set; }
 
+    [Option("history", HelpText = "List the last 100 runs that have changed the cluster.")]
+    public bool History { get; set; }
+
     public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
-        [.. base.ListVariables(), ("datacenter", Datacenter)];
+        [.. base.ListVariables(), ("datacenter", Datacenter), ("history", History)];
+
+    /// <summary>Waits for all servers at once, and not for long.</summary>
+    public override IEnumerable<(string Name, string Value)> ListAnsibleDefaults() =>
+        [("ANSIBLE_TIMEOUT", "5"), ("ANSIBLE_FORKS", "25")];
 }
 
 internal static class StatusCommand
@@ -35,6 +43,10 @@ internal static class StatusCommand
                 JsonText.Write(context.Out, json => data.WriteTo(json));
         }
 
-        return launcher.Report(result);
+        var text = new LocationText(FindingReport.UseColor(options.Color, context));
+        result.Lines = result.Lines.ConvertAll(line => line.StartsWith(' ') ? line : text.Paint(line, "1"));
+        var code = launcher.Report(result);
+        context.Note(launcher.Paint(result.Summary, result.HasSucceeded ? "32;1" : "31;1"));
+        return code;
     }
 }

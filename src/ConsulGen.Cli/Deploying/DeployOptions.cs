@@ -32,6 +32,9 @@ internal abstract class LauncherOptions : WorkspaceOptions
     /// <summary>The engine's variables for these options, without their prefix. It skips null and false.</summary>
     public virtual IEnumerable<(string Name, JsonNode? Value)> ListVariables() => [];
 
+    /// <summary>Environment variables for Ansible, unless the user has set them.</summary>
+    public virtual IEnumerable<(string Name, string Value)> ListAnsibleDefaults() => [];
+
     protected static ImmutableArray<string> SplitNames(string? names) =>
         [.. names?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? []];
 }

@@ -47,10 +47,13 @@ internal sealed class EngineProcess : IDisposable
             ("secrets", topology.RequiredSecrets.IsEmpty ? null : Path.GetFullPath(workspace.SecretsDirectory)),
             ("api", topology.Deploy.Api),
             ("launcher", PathOf("socket")),
+            ("commit", options is ChangeOptions ? GitRevision.DescribeHead(options.Inventory) : null),
         ]);
         var start = topology.DeployedHosts.Any()
             ? CreateAnsibleCommand(topology, bundle, [.. arguments, .. options.AnsibleArguments])
             : new ProcessStartInfo("python3", [PathOf("engine/deploy/run.py"), PathOf("variables.json")]);
+        foreach (var (name, value) in options.ListAnsibleDefaults())
+            start.Environment.TryAdd(name, value);
         Start(AnsibleVault.WithPassword(start, options.VaultPasswordFile));
     }
 
@@ -70,11 +73,13 @@ internal sealed class EngineProcess : IDisposable
         }
     }
 
-    public void Send(string name, JsonNode? value)
+    public void Send(string name, JsonNode? value) => Send(new JsonObject { [name] = value });
+
+    public void Send(JsonObject message)
     {
         try
         {
-            _connection?.Write(Encoding.UTF8.GetBytes(new JsonObject { [name] = value }.ToJsonString() + "\n"));
+            _connection?.Write(Encoding.UTF8.GetBytes(message.ToJsonString() + "\n"));
         }
         catch (IOException)
         {

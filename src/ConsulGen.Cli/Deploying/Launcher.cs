@@ -19,6 +19,9 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     /// <summary>Returns the approvals for what the engine's preview shows, or null to decline it.</summary>
     public Func<EngineMessage, ImmutableArray<string>?> Confirm { get; set; } = _ => null;
 
+    /// <summary>For the history: what the confirmed plan changes, in a line. Empty if only its steps say.</summary>
+    public string Change { get; set; } = "";
+
     /// <summary>Whether the first steps only read, and aren't shown. That ends with a preview.</summary>
     public bool StartsQuietly { get; init; } = true;
 
@@ -76,10 +79,18 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         foreach (var note in result.Notes)
             context.Note("Note: " + note);
         foreach (var task in result.Pending)
-            context.Error.Write($"Pending: {task}\n");
+            context.Error.Write($"{Paint("Pending:", "33;1")} {task}\n");
         foreach (var error in result.Errors)
-            context.Error.Write($"Error: {error.Text}\n");
+            context.Error.Write($"{Paint("Error:", "31;1")} {error.Text}\n");
         return result.HasSucceeded ? ExitCode.Ok : ExitCode.GateFails;
+    }
+
+    /// <summary>Colors a text for standard error.</summary>
+    /// <param name="tone">ANSI codes.</param>
+    public string Paint(string text, string tone)
+    {
+        var isLog = options.Color == ColorMode.Auto && context.TerminalWidth is null;
+        return new LocationText(!isLog && FindingReport.UseColor(options.Color, context)).Paint(text, tone);
     }
 
     /// <summary>Runs a command whose logic and text are all in the engine.</summary>
@@ -126,7 +137,13 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
                     _steps.Finish(hasFailed: false);
                     _steps.IsComparing = false;
                     var approvals = _interrupts == 0 ? Confirm(message) : null;
-                    engine.Send("approvals", approvals is { } list ? JsonText.List(list) : null);
+                    engine.Send(
+                        new JsonObject
+                        {
+                            ["approvals"] = approvals is { } list ? JsonText.List(list) : null,
+                            ["change"] = Change,
+                        }
+                    );
                     break;
                 case "decrypt":
                     Decrypt(engine, message);

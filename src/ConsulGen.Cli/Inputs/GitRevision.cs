@@ -32,6 +32,19 @@ internal sealed class GitRevision(string revision)
     /// <summary>The start of the commit's hash, in the repository of a path that was compiled.</summary>
     public string Abbreviate(string path) => _commits[RootOf(path)][..7];
 
+    /// <summary>The current commit at a path, with <c>-dirty</c> if files differ from it. Null without one.</summary>
+    public static string? DescribeHead(string path)
+    {
+        const string Head = "# branch.oid ";
+        if (LinkPolicy.WorkTreeOf(path) is not { } root)
+            return null;
+        string[] arguments = ["-C", root, "--no-optional-locks", "status", "--porcelain=v2", "--branch"];
+        var lines = ExternalProgram.Run(new ProcessStartInfo("git", arguments), "").Output.TrimEnd().Split('\n');
+        if (!lines[0].StartsWith(Head, StringComparison.Ordinal) || lines[0] == Head + "(initial)")
+            return null;
+        return lines[0][Head.Length..] + (lines.All(line => line.StartsWith('#')) ? "" : "-dirty");
+    }
+
     public static bool IsPattern(string path) => path.AsSpan().ContainsAny('*', '?');
 
     /// <summary>The paths in the commit or on disk that match a pattern with <c>*</c> and <c>?</c>.</summary>

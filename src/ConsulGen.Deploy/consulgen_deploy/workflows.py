@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import NamedTuple
 
-from .commands import backups, destroy, pool_recover, pool_restore, recover, restore, status
+from .commands import backups, destroy, history, pool_recover, pool_restore, recover, restore, status
 from .model.bundle import Bundle
 from .model.errors import DeployError
 from .model.options import Options
@@ -122,6 +122,8 @@ RECOVER_POOL = Workflow(
 
 STATUS = Workflow(inspect=[LOCK_REACHABLE, status.ShowStatus()], change=[])
 
+HISTORY = Workflow(inspect=[LOCK_REACHABLE, history.ShowHistory()], change=[])
+
 DESTROY = Workflow(
     inspect=[connect.CheckInputs(), LOCK_ALL, destroy.FindInstalledHosts()],
     change=[destroy.decide, destroy.Summarize()],
@@ -140,4 +142,6 @@ def choose_workflow(bundle: Bundle, options: Options) -> Workflow:
         return RESTORE_POOL
     if options.command == "restore" and (options.list or options.is_check):
         return LIST_BACKUPS if options.list else CHECK_SNAPSHOT
+    if options.command == "status" and options.history:
+        return HISTORY
     return COMMANDS[options.command]

@@ -146,6 +146,7 @@ class Call:
             "EncryptVerifyIncoming": gossip >= 3,
             "CAFile": agent.loaded.get("ca_file"),
             "CertFile": "agent.pem" if tls else "",
+            "RPCBindAddr": f"tcp://{agent.raft}",
             "VerifyOutgoing": agent.loaded.host.security.get("tls", 0) >= 2,
             "VerifyIncoming": agent.loaded.host.security.get("tls", 0) >= 3,
             "PrimaryDatacenter": agent.primary or agent.host.datacenter,

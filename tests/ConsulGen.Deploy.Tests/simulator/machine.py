@@ -69,6 +69,7 @@ class Machine:
         self.saved_at: dict[str, float] = {}
         self.fenced: set[str] = set()
         self.free_bytes = 10**10
+        self.served_certificate = ""  # in place of the installed one
         self.is_on = True
         self.has_ssh = True
         self.blocks_raft = False
@@ -211,6 +212,11 @@ class Machine:
 
     def _relay_probe_tls(self, unit: Unit | None, data_dir: str, address: str, tls: dict[str, str]) -> str:
         return ""
+
+    def _relay_read_certificate(
+        self, unit: Unit, data_dir: str, address: str, tls: dict[str, str], is_rpc: bool
+    ) -> dict[str, str]:
+        return {"pem": self.served_certificate or unit.installed.files.get(tls.get("cert", ""), b"").decode()}
 
     def _relay_copy_data(self, unit: Unit | None, data_dir: str, name: str) -> str:
         return f"/var/lib/consulgen/snapshots/{name}.tar"

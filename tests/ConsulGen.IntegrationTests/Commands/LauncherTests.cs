@@ -277,6 +277,24 @@ public sealed class LauncherTests : IDisposable
         Assert.False(Path.Exists(_scratch["~"]));
     }
 
+    [ConsumerFact("python3", "git")]
+    public void the_history_has_the_commit_and_the_changed_keys_of_each_run()
+    {
+        const string Commit = "git init -q && git add -A && git -c user.name=a -c user.email=a@b commit -qm one";
+        _scratch.Write(".gitignore", "*\n!prod.yml\n");
+        var head = Succeeds(Execute(["sh", "-c", Commit + " && git rev-parse HEAD"], [])).Out[..10];
+        Start();
+        Edit("INFO", "DEBUG");
+        Succeeds(Apply("--yes"));
+
+        var lines = Succeeds(Run("status", "--history")).Out.Split('\n');
+
+        Assert.Matches($@"  apply  succeeded  \S+@\S+  {head}\z", lines[0]);
+        Assert.EndsWith($"{head} with uncommitted changes", lines[2]);
+        Assert.EndsWith(": log_level", lines[3]);
+        Assert.Contains("\"is_clean\": false", Succeeds(Run("status", "--history", "--format", "json")).Out);
+    }
+
     [Fact]
     public void says_that_ansible_is_missing()
     {

@@ -1,4 +1,4 @@
-"""The command `status`. It asks only the servers, writes nothing, and works without a leader."""
+"""The command `status`. It asks only the servers, changes nothing, and works without a leader."""
 
 from __future__ import annotations
 
@@ -7,17 +7,23 @@ import datetime
 from collections.abc import Iterator
 
 from ..consul.api import Json, call
+from ..consul.federation import read_mesh_root, require_signing
 from ..consul.keyring import read_keyring
 from ..consul.members import ALIVE, LEFT, Members, call_members, describe_membership, parse_members
 from ..consul.raft import compute_quorum, find_peer, read_peers
 from ..model.answer import Answer
-from ..model.errors import ApiError, Problem, count, list_names
+from ..model.contract import Host
+from ..model.errors import ApiError, DeployError, Problem, count, list_names
+from ..model.secrets import parse_certificates
+from ..objects.acl import AclObjects
 from ..policy.federation import describe_federation, describe_unexpected_datacenters
 from ..policy.host_actions import compute_hash
 from ..policy.leaderless import list_expired_servers
 from ..policy.observations import AgentStatus
+from ..policy.voters import describe_full_disks, describe_missing_voters, find_free_bytes, list_voting_servers
 from ..rollout.contacts import list_contacts
 from ..rollout.federation import survey_federation
+from ..rollout.objects import create_scope
 from ..rollout.step import Step
 from ..rollout.survey import ask_agents, read_kv_state
 from ..run.deployment import Deployment
@@ -25,6 +31,12 @@ from .backups import list_backups
 from .pool_status import describe_pools, find_pool_backup
 
 EXPIRY_WARNING = datetime.timedelta(days=30)
+UNSEEN = [
+    "files and units on hosts",
+    "keys and entries",
+    "certificates of other hosts",
+    "checks that clients fail to report",
+]
 
 
 class ShowStatus(Step):
@@ -34,7 +46,7 @@ class ShowStatus(Step):
         result = deployment.result
         result.data = {"datacenters": {name: describe_datacenter(deployment, name) for name in deployment.datacenters}}
         report_federation(deployment)
-        result.data.update(next_expiry=describe_expiry(deployment), ui=deployment.contract.ui_urls)
+        result.data.update(next_expiry=describe_expiry(deployment), ui=deployment.contract.ui_urls, not_checked=UNSEEN)
         for name, datacenter in result.data["datacenters"].items():
             rows = format_datacenter(datacenter)
             result.lines += [name, *(f"  {label:<15} {text}" for label, text in rows)]
@@ -42,6 +54,10 @@ class ShowStatus(Step):
         if expiry:
             result.lines.append(f"{'next expiry':<17} {expiry['time'][:10]} ({expiry['secret']})")
         result.lines += [f"{'web UI':<17} {url}" for url in deployment.contract.ui_urls]
+        result.notes.append(
+            f"Only servers were asked, so this doesn't cover {', '.join(UNSEEN)}. "
+            "`consulgen apply --check` compares the hosts and all objects."
+        )
         result.summary = f"{count(len(result.errors), 'problem')}." if result.errors else "healthy."
 
 
@@ -75,7 +91,7 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
     """What is unknown is None, and `has_leader` and `has_backup` are yes, no or unknown."""
     agents = ask_agents(deployment, datacenter) if datacenter in deployment.apis else []
     report_servers(deployment, datacenter)
-    data: Json = dict.fromkeys(["leader", "voters", "failure_tolerance", "members", "failing_checks"])
+    data: Json = dict.fromkeys(["leader", "voters", "failure_tolerance", "members", "failing_checks", "mesh_ca"])
     has_state = any(host.key in deployment.inspections for host in deployment.contract.servers_in(datacenter))
     try:
         if any(agent.leader for agent in agents):
@@ -85,7 +101,9 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
             data.update(
                 describe_pools(deployment, datacenter), failing_checks=list_failing_checks(deployment, datacenter)
             )
-    except ApiError as error:
+            data["mesh_ca"] = describe_mesh_ca(deployment, datacenter)
+            report_tokens(deployment, datacenter)
+    except DeployError as error:
         deployment.result.add_error(str(error))
     try:
         if any(not agent.error for agent in agents):
@@ -105,6 +123,8 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
         "has_leader": has_leader.value,
         **data,
         "outdated_hosts": list_outdated(deployment, datacenter) if has_state else None,
+        "certificates": list_certificates(deployment, datacenter),
+        "free_bytes": find_free_bytes(deployment, datacenter),
         "has_backup": has_backup.value,
         "backup_age_seconds": backup_age,
     }
@@ -120,6 +140,7 @@ def report_servers(deployment: Deployment, datacenter: str) -> None:
             )
         elif deployment.agents[host.key].error and not deployment.state.is_lost(host):
             deployment.result.add_error(f"{host.name} doesn't answer: {deployment.agents[host.key].error}", host.key)
+    deployment.result.errors += map(Problem, describe_full_disks(deployment, datacenter))
     direct = deployment.agents.get(f"{datacenter}/")
     if direct and direct.error:
         deployment.result.add_error(f"{deployment.options.api} doesn't answer: {direct.error}")
@@ -145,22 +166,78 @@ def report_missing_leader(deployment: Deployment, datacenter: str, agents: list[
 
 
 def describe_raft(deployment: Deployment, datacenter: str) -> Json:
-    """Autopilot forgets a dead voter, so the failure tolerance counts the servers that should vote."""
+    """A leader whose disk stalls keeps its role and answers plain reads, but no consistent one. Raises ApiError."""
+    try:
+        deployment.apis[datacenter].read(call("GET", "kv/consulgen/{}/probe?consistent", deployment.contract.name))
+    except ApiError as error:
+        raise ApiError(f"No leader of {datacenter} answers a consistent read. {error}") from None
     peers = read_peers(deployment.apis[datacenter])
     if deployment.contract.is_primary(datacenter):
         read_kv_state(deployment, datacenter, peers[0].node)
     healthy = [peer for peer in peers if peer.is_voter and peer.is_healthy]
-    servers = [*deployment.contract.servers_in(datacenter), *deployment.contract.unmanaged_servers_in(datacenter)]
-    missing = [host.name for host in servers if host.votes and not find_peer(healthy, host)]
-    deployment.result.errors += [Problem(f"{name} is not a healthy voter.") for name in missing]
+    deployment.result.errors += map(Problem, describe_missing_voters(deployment, datacenter, peers))
+    missing = [host for host in list_voting_servers(deployment, datacenter) if not find_peer(healthy, host)]
     size = deployment.contract.server_pool.size if deployment.contract.server_pool else 0
-    if len(healthy) < size:
-        deployment.result.add_error(f"{datacenter} has {len(healthy)} of {count(size, 'healthy voter')}.")
     return {
         "leader": next((peer.node for peer in peers if peer.is_leader), None),
         "voters": sorted(peer.node for peer in healthy),
         "failure_tolerance": max(0, len(healthy) - compute_quorum(max(len(healthy) + len(missing), size))),
     }
+
+
+def report_tokens(deployment: Deployment, datacenter: str) -> None:
+    """An agent without its token stays alive, and the catalog keeps its last good checks. Raises DeployError."""
+    changes = AclObjects().compare(create_scope(deployment, datacenter))
+    texts = [str(change) for change in changes if not change.is_removal]
+    if texts:
+        deployment.result.add_error(
+            f"{'. '.join(texts[:5])}. Agents can't update the catalog without their rights. Run `consulgen apply`."
+        )
+
+
+def describe_mesh_ca(deployment: Deployment, datacenter: str) -> str:
+    """Returns signs, fails or none."""
+    try:
+        if read_mesh_root(deployment.apis[datacenter]) is None:
+            return "none"
+        require_signing(deployment.apis[datacenter])
+    except ApiError as error:
+        if not deployment.contract.cluster_of(datacenter).federated:  # The proof of the federation knows the cause.
+            deployment.result.add_error(f"{datacenter}: {error}.")
+        return "fails"
+    return "signs"
+
+
+def list_certificates(deployment: Deployment, datacenter: str) -> dict[str, str]:
+    """When each one expires that the servers present in a new handshake, or trust. A file can have a newer one."""
+
+    def ask(host: Host) -> dict[str, str]:
+        agent, settings = deployment.agents[host.key], deployment.settings_of(host)
+        found = {f"CA file of {host.name}": agent.ca_expires} if agent.ca_expires else {}
+        for port, address in agent.tls_ports.items():
+            answer = deployment.relays[host.key].read_certificate(address, settings.rpc_tls, port == "RPC")
+            if "error" in answer:
+                raise DeployError(f"The certificate of {host.name} at {address} can't be read: {answer['error']}.")
+            found.update((f"{port} of {host.name}", one.expires) for one in parse_certificates(answer["pem"]))
+        return found
+
+    expiries = {}
+    for outcome in deployment.for_each(deployment.list_reachable_servers(datacenter), ask).values():
+        if isinstance(outcome, DeployError):
+            deployment.result.errors += outcome.problems
+        else:
+            expiries.update(outcome)
+    soon = {name: time for name, time in sorted(expiries.items()) if expires_soon(time)}
+    if soon:
+        deployment.result.add_error(
+            f"Certificates expire, the first on {min(soon.values())[:10]}: {list_names(soon)}. Run `consulgen apply`. "
+            "If ConsulGen didn't issue them, replace them, and reload Consul."
+        )
+    return dict(sorted(expiries.items()))
+
+
+def expires_soon(time: str) -> bool:
+    return time < (datetime.datetime.now(datetime.timezone.utc) + EXPIRY_WARNING).isoformat()
 
 
 def list_failing_checks(deployment: Deployment, datacenter: str) -> list[str]:
@@ -222,7 +299,7 @@ def describe_expiry(deployment: Deployment) -> Json | None:
     first = min(filter(None, expiries), default=None)
     if first is None:
         return None
-    if first[0] < (datetime.datetime.now(datetime.timezone.utc) + EXPIRY_WARNING).isoformat():
+    if expires_soon(first[0]):
         deployment.result.add_error(f"{first[1]} expires on {first[0][:10]}. Renew it with `consulgen apply`.")
     return {"time": first[0], "secret": first[1]}
 
@@ -232,6 +309,7 @@ def format_datacenter(data: Json) -> Iterator[tuple[str, str]]:
     if data["leader"]:
         yield "voters", f"{list_names(data['voters'])} (tolerates {count(data['failure_tolerance'], 'failure')})"
         yield "failing checks", format_names(data["failing_checks"], 3)
+        yield "mesh CA", data["mesh_ca"] or "unknown"
     members = (data["members"] or {}).items()
     counts = (f"{number} on {name}" if name[0].isdigit() else f"{number} {name}" for name, number in members)
     yield "members", ", ".join(counts) or "unknown"
@@ -239,6 +317,10 @@ def format_datacenter(data: Json) -> Iterator[tuple[str, str]]:
     for name, pool in data.get("pools", {}).items():
         old = f"{pool['old_files']} with old files, {pool['old_secrets']} with old secrets"
         yield f"pool {name}", f"{count(pool['machines'], 'machine')}, {old}"
+    for name, time in sorted(data["certificates"].items(), key=lambda item: item[1])[:1]:
+        yield "certificates", f"valid until {time[:10]} or later ({name})"
+    for name, size in sorted(data["free_bytes"].items(), key=lambda item: item[1])[:1]:
+        yield "free space", f"{size / 10**9:.1f} GB or more ({name})"
     minutes = (data["backup_age_seconds"] or 0) // 60
     age = count(minutes, "minute") if minutes < 120 else count(minutes // 60, "hour")
     yield "last backup", describe_absence(data["has_backup"]) if data["backup_age_seconds"] is None else f"{age} ago"

@@ -71,8 +71,10 @@ class Login:
 class Api:
     """The API of one of several agents. If an agent fails, the next request goes to another one."""
 
-    def __init__(self, transports: Sequence[Transport], login: Login) -> None:
+    def __init__(self, transports: Sequence[Transport], login: Login, timeout: int = 0) -> None:
+        """timeout: for requests that have none."""
         self.login = login
+        self._timeout = timeout
         self._transports = list(transports)
 
     @property
@@ -98,6 +100,7 @@ class Api:
             return []
         transport = self.transport
         with_tokens = [replace(one, token=self.login.token) if one.token is None else one for one in requests]
+        with_tokens[0] = replace(with_tokens[0], timeout=with_tokens[0].timeout or self._timeout)
         try:
             responses = transport.send(with_tokens)
         except Unreachable as error:

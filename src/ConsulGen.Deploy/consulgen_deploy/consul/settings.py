@@ -34,6 +34,22 @@ def describe_security(agent: Json) -> dict[str, int]:
     return {"gossip": gossip, "tls": tls, "acl": acl}
 
 
+def list_tls_ports(agent: Json) -> dict[str, str]:
+    """ADDRESS:PORT on a server's own machine, by "RPC", "HTTPS" or "gRPC". Each can have another certificate."""
+    config = flatten_config(agent)
+    lists = {
+        "RPC": [config.get("RPCBindAddr", "")] if config.get("CertFile") else [],
+        "HTTPS": config.get("HTTPSAddrs"),
+        "gRPC": config.get("GRPCTLSAddrs"),
+    }
+    return {
+        name: address.replace("//0.0.0.0:", "//127.0.0.1:").replace("[::]:", "[::1]:").removeprefix("tcp://")
+        for name, addresses in lists.items()
+        for address in addresses or []
+        if address.startswith("tcp://")
+    }
+
+
 def find_primary(agent: Json) -> str:
     """The datacenter that a running server copies, in lower case. Empty if it is in a primary one."""
     config = flatten_config(agent)

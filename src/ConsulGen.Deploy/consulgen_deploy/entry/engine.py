@@ -3,13 +3,14 @@
 import contextlib
 from dataclasses import replace
 
+from ..commands.history import record_end, record_start
 from ..model.bundle import Bundle
 from ..model.errors import DeployError
 from ..model.options import Options
 from ..output.summary import finish_result
 from ..policy.approvals import require_approvals
 from ..rollout.contacts import unlock
-from ..rollout.step import Phase, list_steps
+from ..rollout.step import Phase, list_steps, list_titles
 from ..run.deployment import Deployment, Environment
 from ..run.operator import Result
 from ..workflows import Workflow, choose_workflow
@@ -28,18 +29,22 @@ def run_command(bundle: Bundle, options: Options, environment: Environment) -> R
 
 def run_workflow(deployment: Deployment, workflow: Workflow) -> Result:
     is_confirmed = is_complete = False
+    run = None
     try:
-        run_phases(deployment, workflow.inspect)
-        if workflow.confirm(deployment, workflow.change) and not deployment.options.is_check:
-            if workflow.deploys:
-                require_approvals(deployment)  # the one gate of all commands, with or without a launcher
-            is_confirmed = True
-            run_phases(deployment, workflow.change)
-            is_complete = True
-    except DeployError as error:
-        deployment.result.errors[:0] = error.problems
-        if is_confirmed and workflow.deploys:
+        try:
+            run_phases(deployment, workflow.inspect)
+            if workflow.confirm(deployment, workflow.change) and not deployment.options.is_check:
+                if workflow.deploys:
+                    require_approvals(deployment)  # the one gate of all commands, with or without a launcher
+                is_confirmed = True
+                run = record_start(deployment, list_titles(deployment, workflow.change), workflow.deploys)
+                run_phases(deployment, workflow.change)
+                is_complete = True
+        except DeployError as error:
+            deployment.result.errors[:0] = error.problems
+        if is_confirmed and (workflow.deploys or deployment.has_saved_state):
             # The state has all that safety needs before each change. This adds what the run has learned since.
+            record_end(deployment, run, workflow.deploys)
             with contextlib.suppress(DeployError):
                 deployment.save_state(seconds=1)
     finally:

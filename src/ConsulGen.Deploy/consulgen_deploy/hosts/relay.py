@@ -104,12 +104,27 @@ def probe_tls(_: Json, address: str, tls: Dict[str, str]) -> str:
         return str(error)
 
 
+def read_certificate(_: Json, address: str, tls: Dict[str, str], is_rpc: bool) -> Json:
+    """What the port at ADDRESS:PORT serves, valid or not. Returns `pem` or `error`."""
+    host, _separator, port = address.rpartition(":")
+    try:
+        context = create_tls_context(tls)
+        context.verify_mode = ssl.CERT_NONE
+        with socket.create_connection((host.strip("[]"), int(port)), timeout=3) as plain:
+            plain.sendall(RPC_TLS if is_rpc else b"")
+            with context.wrap_socket(plain, server_hostname=host.strip("[]")) as connection:
+                return {"pem": ssl.DER_cert_to_PEM_cert(connection.getpeercert(binary_form=True) or b"")}
+    except (OSError, ValueError) as error:
+        return {"error": str(error)}
+
+
 OPERATIONS: Dict[str, Callable[..., Any]] = {
     "inspect": inspect,
     "read_file": read_file,
     "write_state": write_state,
     "send_all": send_all,
     "probe_tls": probe_tls,
+    "read_certificate": read_certificate,
 }
 
 

@@ -137,6 +137,9 @@ class Relay:
         """Why a new connection to the server at ADDRESS:PORT fails. Empty if it works."""
         return str(self._run("probe_tls", address=address, tls=tls))
 
+    def read_certificate(self, address: str, tls: dict[str, str], is_rpc: bool) -> dict[str, str]:
+        return dict(self._run("read_certificate", address=address, tls=tls, is_rpc=is_rpc))
+
     def copy_data(self, name: str) -> str:
         """Returns the path of the copy. The server keeps the last three with this name."""
         return str(self._run("copy_data", name=name))

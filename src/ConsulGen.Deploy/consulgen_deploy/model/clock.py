@@ -16,6 +16,11 @@ class Clock:
         time.sleep(seconds)
 
 
+def format_unix_time(seconds: float) -> str:
+    """In UTC, such as 2027-01-31T12:00:00Z."""
+    return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
+
+
 def format_utc_now() -> str:
     """Such as 2027-01-31T12:00:00. Times in this form sort as text."""
     return datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S")

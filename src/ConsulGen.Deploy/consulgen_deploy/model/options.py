@@ -48,12 +48,19 @@ class Options:
     snapshot: str = ""  # for restore: a local file, or a backup. Empty for the newest backup.
     datacenter: Set[str] = frozenset()  # the datacenters that the command concerns. Empty for all.
     list: bool = False  # for restore: only list the backups
+    history: bool = False  # for status: only list the earlier runs
+    commit: str = ""  # for the history. It ends with -dirty if there are uncommitted changes.
     # What only a launcher such as `consulgen apply` sets:
     launcher: str = ""  # the path of its socket
     asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
     # What Ansible's own options set:
     is_check: bool = False  # Nothing is written, not even the lock.
     shows_diff: bool = False
+
+    @property
+    def request_seconds(self) -> int:
+        """How long a request to Consul may wait for data. 0 for the default."""
+        return 4 if self.command == "status" else 0
 
     def spell(self, name: str, values: Iterable[str] = ()) -> str:
         """An option as the operator must write it. Without values, it is a flag."""
@@ -126,6 +133,8 @@ PARSERS: dict[str, Callable[[str, object], object]] = {
     "snapshot": parse_text,
     "datacenter": parse_names,
     "list": parse_flag,
+    "history": parse_flag,
+    "commit": parse_text,
     "launcher": parse_text,
     "asks": parse_flag,
 }

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import datetime
 import hashlib
 import hmac
 import json
@@ -10,7 +11,7 @@ import re
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any, NamedTuple, Optional
 
 from .clock import format_utc_now
 from .contract import Cluster, SecretLocation
@@ -173,23 +174,42 @@ class Secrets:
         return self._read_table(name)
 
 
-def list_public_keys(pem: str) -> set[str]:
-    """A fingerprint of each certificate's public key. A renewed CA keeps it."""
-    keys = set()
+class Certificate(NamedTuple):
+    key: str  # a fingerprint of the public key. A renewed CA keeps it.
+    expires: str  # in UTC, such as 2027-01-31T12:00:00Z
+
+
+def parse_certificates(pem: str) -> list[Certificate]:
+    """Leaves out damaged ones."""
+    certificates = []
     for text in re.findall(r"-----BEGIN CERTIFICATE-----(.*?)-----END", pem, re.DOTALL):
         try:
             data = base64.b64decode(text)
-            certificate, _ = find_der_content(data, 0)
-            position, _ = find_der_content(data, certificate)
-            # RFC 5280: the version (optional), serial number, algorithm, issuer, validity and subject come first.
-            has_version = data[position] == 0xA0
-            for _ in range(6 if has_version else 5):
-                _, position = find_der_content(data, position)
-            _, end = find_der_content(data, position)
-            keys.add(hashlib.sha256(data[position:end]).hexdigest())
+            fields = split_der(split_der(data)[0])
+            # RFC 5280: the version (optional), serial number, algorithm and issuer come first.
+            validity, _, key = fields[4:7] if fields[0][0] == 0xA0 else fields[3:6]
+            end = split_der(validity)[1][2:].decode()
+            if len(end) == len("YYMMDDHHMMSSZ"):
+                end = ("19" if end >= "50" else "20") + end
+            expires = datetime.datetime.strptime(end, "%Y%m%d%H%M%S%z").strftime("%Y-%m-%dT%H:%M:%SZ")
+            certificates.append(Certificate(hashlib.sha256(key).hexdigest(), expires))
         except (IndexError, ValueError):
             continue
-    return keys
+    return certificates
+
+
+def list_public_keys(pem: str) -> set[str]:
+    return {certificate.key for certificate in parse_certificates(pem)}
+
+
+def split_der(sequence: bytes) -> list[bytes]:
+    """Its elements, each with its header."""
+    position, end = find_der_content(sequence, 0)
+    elements = []
+    while position < end:
+        start, position = position, find_der_content(sequence, position)[1]
+        elements.append(sequence[start:position])
+    return elements
 
 
 def find_der_content(data: bytes, start: int) -> tuple[int, int]:

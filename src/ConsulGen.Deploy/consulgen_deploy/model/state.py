@@ -89,6 +89,22 @@ class SecretHistory:
         return fingerprint in self.fingerprints[: self.settled]
 
 
+@dataclass(frozen=True)
+class RunRecord:
+    """A run that had steps to execute. `status --history --format json` prints these fields."""
+
+    id: str
+    time: str  # of its start, such as 2027-01-31T12:00:00Z
+    user: str  # USER@MACHINE
+    command: str
+    commit: str | None  # of Git. None if it is unknown.
+    is_clean: bool | None  # The working tree had no uncommitted changes.
+    change: str  # one line
+    accepted: list[str]  # the names of risks
+    result: str = "unfinished"  # or succeeded, failed or killed
+    error: str = ""
+
+
 @dataclass
 class DatacenterState:
     serial: int = 0
@@ -111,6 +127,7 @@ class DatacenterState:
     gossip_key: str = ""  # the fingerprint of the key that the last rotation has made the primary one
     pools: dict[str, dict[str, str]] = field(default_factory=dict)  # by name: the versions of "secrets" and "ca"
     images: dict[str, str] = field(default_factory=dict)  # the source of the files of pools, by their hash
+    history: list[RunRecord] = field(default_factory=list)  # oldest first
 
     def encode(self) -> dict[str, Any]:
         """Its part. The data is JSON, compressed with zlib, in Base64."""
@@ -130,6 +147,7 @@ class DatacenterState:
             state.lost = {name: HostRecord(**item) for name, item in data["lost"].items()}
             state.attempts = {name: Attempt(**item) for name, item in data["attempts"].items()}
             state.secrets = {name: SecretHistory(**item) for name, item in data["secrets"].items()}
+            state.history = [RunRecord(**item) for item in data["history"]]
         except (KeyError, TypeError):
             raise DeployError(
                 "Another version of ConsulGen has deployed this cluster. Use it to build and deploy the bundle."

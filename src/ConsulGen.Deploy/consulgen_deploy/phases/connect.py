@@ -138,7 +138,9 @@ def connect_datacenter(deployment: Deployment, datacenter: str) -> None:
             DirectTransport(deployment.options.api, secrets.get("ca.pem") if secrets.has("ca.pem") else "", datacenter)
         ]
     if transports:
-        deployment.apis[datacenter] = Api(transports, deployment.login_of(datacenter))
+        deployment.apis[datacenter] = Api(
+            transports, deployment.login_of(datacenter), deployment.options.request_seconds
+        )
         deployment.connected.append(datacenter)
     # The servers of one cluster have no say in the state of another one.
     other_clusters = set(deployment.contract.datacenters) - set(cluster.datacenters)

@@ -4,11 +4,10 @@ from collections.abc import Iterator
 
 from ..consul.raft import read_peers
 from ..model.errors import ApiError
+from ..policy.voters import describe_full_disks
 from ..rollout.step import Step
 from ..rollout.survey import Survey
 from ..run.deployment import Deployment
-
-LOW_BYTES = 128 * 10**6  # Consul 1.21 reserves 64 MB for each segment of its log.
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:
@@ -17,17 +16,14 @@ def decide(deployment: Deployment) -> Iterator[Step]:
 
 
 class ReportWeakServers(Step):
-    """For --check. A deployment can't repair these, and a server with a full disk can pass for a healthy one."""
+    """For --check. A deployment can't repair these."""
 
     def execute(self, deployment: Deployment) -> None:
         notes = deployment.result.notes
         for datacenter in deployment.datacenters if deployment.options.is_check else []:
             if deployment.contract.server_pool:
                 notes.append(f"The free space on the servers of {datacenter} is unknown, because they are a pool.")
-            for host in deployment.list_reachable_servers(datacenter):
-                free = deployment.inspections[host.key].free_bytes
-                if free is not None and free < LOW_BYTES:
-                    notes.append(f"{host.name} has only {free // 10**6} MB of free space in its `data_dir`.")
+            notes += describe_full_disks(deployment, datacenter)
             try:
                 peers = read_peers(deployment.apis[datacenter]) if datacenter in deployment.statuses else []
                 notes += [

@@ -34,6 +34,8 @@ class AgentStatus:
     is_denied: bool = False  # It needs a token that the run doesn't have.
     security: dict[str, int] = field(default_factory=dict)  # like Host.security
     ca_keys: set[str] = field(default_factory=set)
+    ca_expires: str = ""  # when the last certificate of its CA file does
+    tls_ports: dict[str, str] = field(default_factory=dict)  # see settings.list_tls_ports
     primary: str = ""  # the datacenter that a running server copies, in lower case. Empty in a primary one.
     has_mesh: bool = False
     log_position: tuple[int, int] = (0, 0)  # the term and index of its last Raft entry

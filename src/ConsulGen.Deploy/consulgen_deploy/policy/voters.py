@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
+
+from ..consul.raft import Peer, find_peer
 from ..model.contract import Host
+from ..model.errors import count
 from ..model.state import HostRecord
 from .facts import Facts
+
+LOW_BYTES = 128 * 10**6  # Consul 1.21 reserves 64 MB for each segment of its log.
 
 
 def had_data(facts: Facts, server: Host) -> bool:
@@ -36,3 +42,38 @@ def list_expected_voters(facts: Facts, datacenter: str) -> list[Host | HostRecor
     servers += facts.contract.unmanaged_servers_in(datacenter)
     servers += [record for record in facts.old_hosts if record.datacenter == datacenter and record.node_id]
     return [server for server in servers if server.votes]
+
+
+def find_free_bytes(facts: Facts, datacenter: str) -> dict[str, int]:
+    """By the name of each reachable server that has data."""
+    free = {host.name: facts.inspections[host.key].free_bytes for host in facts.list_reachable_servers(datacenter)}
+    return {name: size for name, size in free.items() if size is not None}
+
+
+def describe_full_disks(facts: Facts, datacenter: str) -> list[str]:
+    """A server with a full disk can pass for a healthy one."""
+    sizes = find_free_bytes(facts, datacenter).items()
+    return [
+        f"{name} has only {size // 10**6} MB of free space in its `data_dir`."
+        for name, size in sizes
+        if size < LOW_BYTES
+    ]
+
+
+def list_voting_servers(facts: Facts, datacenter: str) -> list[Host]:
+    """Those of the inventory, managed or not."""
+    servers = [*facts.contract.servers_in(datacenter), *facts.contract.unmanaged_servers_in(datacenter)]
+    return [host for host in servers if host.votes]
+
+
+def describe_missing_voters(
+    facts: Facts, datacenter: str, peers: list[Peer], ignored: Container[Host] = ()
+) -> list[str]:
+    """Autopilot forgets a dead voter, so this starts from the servers that should vote."""
+    healthy = [peer for peer in peers if peer.is_voter and peer.is_healthy]
+    servers = [host for host in list_voting_servers(facts, datacenter) if host not in ignored]
+    texts = [f"{host.name} is not a healthy voter." for host in servers if not find_peer(healthy, host)]
+    pool = facts.contract.server_pool
+    if pool and len(healthy) < pool.size:
+        texts.append(f"{datacenter} has {len(healthy)} of {count(pool.size, 'healthy voter')}.")
+    return texts

@@ -10,7 +10,7 @@ from ..consul.members import call_members, parse_members, parse_node_meta
 from ..consul.origin import call_origin, parse_origin
 from ..consul.raft import parse_peers
 from ..model.errors import ApiError, DeployError, TimedOut
-from ..model.secrets import list_public_keys
+from ..model.secrets import parse_certificates
 from ..policy.federation import may_change_keyring
 from ..policy.host_actions import list_pool_tokens, list_token_obstacles
 from ..policy.leftovers import find_old_hosts
@@ -109,7 +109,10 @@ def ask_agent(deployment: Deployment, datacenter: str, api: Api, election_second
         status.has_mesh = bool(settings.flatten_config(agent.body).get("ConnectEnabled"))
         status.log_position = settings.find_log_position(agent.body)
         ca_file = settings.flatten_config(agent.body).get("CAFile")
-        status.ca_keys = list_public_keys(api.transport.read_file(ca_file)) if ca_file else set()
+        authorities = parse_certificates(api.transport.read_file(ca_file)) if ca_file else []
+        status.ca_keys = {certificate.key for certificate in authorities}
+        status.ca_expires = max((certificate.expires for certificate in authorities), default="")
+        status.tls_ports = settings.list_tls_ports(agent.body)
     return status
 
 

@@ -78,7 +78,7 @@ class Deployment(Facts):
     def api_of(self, host: Host) -> Api:
         """Of this agent only. `apis` has one for each datacenter, which uses any agent that works."""
         transport: Transport = self.relay_of(host)
-        return Api([transport], self.login_of(host.datacenter))
+        return Api([transport], self.login_of(host.datacenter), self.options.request_seconds)
 
     def for_each(self, hosts: list[Host], function: Callable[[Host], Outcome]) -> dict[Host, Outcome | DeployError]:
         """Machines work at the same time, and the hosts of one machine one after the other."""
@@ -127,6 +127,10 @@ class Deployment(Facts):
         for store in self.stores.values():
             self.retry("the deployment state is saved", functools.partial(store.save, parts), seconds)
         self._saved.update((name, to_json(self.state[name])) for name in changed)
+
+    @property
+    def has_saved_state(self) -> bool:
+        return any(state.run == self.lock.run_id for state in self.state.datacenters.values())
 
     def verify_lock(self) -> None:
         """Raises LockLost if another run has had the lock, or has changed the state."""

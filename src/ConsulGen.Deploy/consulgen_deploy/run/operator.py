@@ -44,6 +44,7 @@ class Operator:
     def __init__(self, print_line: Callable[[str], None]) -> None:
         self._print_line = print_line
         self._parent = os.getppid()
+        self.change = ""  # a line about the plan that was confirmed, if there was one
 
     def start_step(self, title: str) -> None:
         self._print_line(f"> {title}")
@@ -95,7 +96,9 @@ class Launcher(Operator):
         return dict(self._ask("secrets").get("files", {}))
 
     def confirm(self, preview: dict[str, Any]) -> list[str] | None:
-        approvals: list[str] | None = self._ask("preview", **preview).get("approvals")
+        answer = self._ask("preview", **preview)
+        self.change = answer.get("change") or ""
+        approvals: list[str] | None = answer.get("approvals")
         return approvals
 
     def decrypt(self, path: Path, content: bytes) -> bytes:
