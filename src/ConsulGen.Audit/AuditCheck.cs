@@ -1,17 +1,8 @@
 namespace ConsulGen.Audit;
 
 /// <summary>Looks for one problem in each datacenter of a running cluster. Checks have no state.</summary>
-/// <param name="severity">The highest severity that it reports.</param>
-public abstract class AuditCheck(string name, Severity severity, string title)
+public abstract class AuditCheck(string? name = null) : DocumentedRule(name)
 {
-    /// <summary>Kebab-case. Users write it after <c>--ignore</c>, so it never changes.</summary>
-    public string Name { get; } = name;
-
-    public Severity Severity { get; } = severity;
-
-    /// <summary>One short sentence without a period, for <c>consulgen explain</c>.</summary>
-    public string Title { get; } = title;
-
     internal abstract void Check(ObservedDatacenter datacenter, CheckRun run);
 }
 

@@ -51,10 +51,7 @@ public static class Auditor
         AuditFinding Qualify(AuditFinding finding, ObservedDatacenter datacenter) =>
             finding.Kind == AuditFinding.Datacenters
                 ? finding
-                : finding with
-                {
-                    Objects = [.. finding.Objects.Select(name => Locate(name, datacenter)!)],
-                };
+                : finding with { Objects = [.. finding.Objects.Select(name => Locate(name, datacenter)!)] };
 
         string? Locate(string? name, ObservedDatacenter datacenter) =>
             cluster.Datacenters.Count == 1 ? name

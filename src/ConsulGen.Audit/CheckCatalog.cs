@@ -67,8 +67,5 @@ public static class CheckCatalog
         All.Where(c => !RuleCatalog.All.ContainsKey(c.Name)).OrderBy(c => c.Name, StringComparer.Ordinal);
 
     /// <summary>The page of a check, in Markdown. Null for a lint rule, and for an unknown name.</summary>
-    public static string? Page(string name) =>
-        WithOwnPage.Any(c => c.Name == name)
-            ? Resources.Text($"checks/{name}.md", typeof(CheckCatalog).Assembly)
-            : null;
+    public static string? Page(string name) => WithOwnPage.FirstOrDefault(c => c.Name == name)?.Page;
 }

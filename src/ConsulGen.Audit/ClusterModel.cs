@@ -86,10 +86,7 @@ internal sealed class ClusterModel(ObservedCluster cluster)
                 alike.First().Name,
                 datacenter,
                 alike.Key.Server is not null,
-                alike.Key.Version!.Value with
-                {
-                    Edition = edition,
-                },
+                alike.Key.Version!.Value with { Edition = edition },
                 null
             )
             {

@@ -1,19 +1,18 @@
 namespace ConsulGen.Audit;
 
 /// <summary>Runs a lint rule on a running cluster, with its severity for production. The rule has the page.</summary>
-internal abstract class LintCheck(LintRule rule)
-    : AuditCheck(
-        rule.Descriptor.Name,
-        ProfileCatalog.SeverityOf(rule.Descriptor, Profile.Production)!.Value,
-        rule.Descriptor.Title
-    )
+internal abstract class LintCheck(string name) : AuditCheck(name)
 {
-    protected static LintRule Find(string name) => RuleCatalog.Rules.Single(r => r.Descriptor.Name == name);
+    private readonly LintRule _rule = (LintRule)RuleCatalog.All[name];
+
+    public override string Page => _rule.Page;
+
+    public override Severity Severity => ProfileCatalog.SeverityOf(_rule, Profile.Production)!.Value;
 
     protected List<(string Message, string Help)> Lint(Topology topology)
     {
         var findings = new List<(string, string)>();
-        rule.Check(topology, (_, message, help, _) =>
+        _rule.Check(topology, (_, message, help, _) =>
             findings.Add((message.ToString(), AgentFileFindings.AdaptHelp(Name, help) ?? help))
         );
         return findings;
@@ -21,7 +20,7 @@ internal abstract class LintCheck(LintRule rule)
 }
 
 /// <summary>For a rule about the settings of one agent. They must all be in <see cref="AgentSettings"/>.</summary>
-internal sealed partial class SettingsCheck(string rule) : LintCheck(Find(rule))
+internal sealed partial class SettingsCheck(string rule) : LintCheck(rule)
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
@@ -43,7 +42,7 @@ internal sealed partial class SettingsCheck(string rule) : LintCheck(Find(rule))
 }
 
 /// <summary>For a rule that compares the settings of a datacenter's agents.</summary>
-internal sealed class SharedSettingsCheck(string rule) : LintCheck(Find(rule))
+internal sealed class SharedSettingsCheck(string rule) : LintCheck(rule)
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
@@ -55,7 +54,7 @@ internal sealed class SharedSettingsCheck(string rule) : LintCheck(Find(rule))
 }
 
 /// <summary>For a rule about the number of voters.</summary>
-internal sealed class VotersCheck(string rule) : LintCheck(Find(rule))
+internal sealed class VotersCheck(string rule) : LintCheck(rule)
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
@@ -68,7 +67,7 @@ internal sealed class VotersCheck(string rule) : LintCheck(Find(rule))
 }
 
 /// <summary>For a rule that compares the versions of agents, also across datacenters.</summary>
-internal sealed class VersionsCheck(string rule) : LintCheck(Find(rule))
+internal sealed class VersionsCheck(string rule) : LintCheck(rule)
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
@@ -80,7 +79,7 @@ internal sealed class VersionsCheck(string rule) : LintCheck(Find(rule))
 }
 
 /// <summary>For a rule about one version.</summary>
-internal sealed class ReleaseCheck(string rule) : LintCheck(Find(rule))
+internal sealed class ReleaseCheck(string rule) : LintCheck(rule)
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
@@ -92,9 +91,12 @@ internal sealed class ReleaseCheck(string rule) : LintCheck(Find(rule))
 }
 
 /// <summary>The bugs of the lint rule <c>known-bad-release</c>, each with all agents that it affects.</summary>
-internal sealed class KnownBugs()
-    : AuditCheck("known-bad-release", Severity.Warning, "A Consul version has a known bug that affects this cluster")
+internal sealed class KnownBugs() : LintCheck("known-bad-release")
 {
+    public override Severity Severity => Severity.Warning;
+
+    public override string Title => "A Consul version has a known bug that affects this cluster";
+
     /// <summary>Marks the check as not checked unless the version of each member is known.</summary>
     public static void RequireVersions(ObservedDatacenter datacenter, CheckRun run)
     {

@@ -1,11 +1,12 @@
 namespace ConsulGen.Audit;
 
 /// <summary>What breaks at one step of an upgrade, by the knowledge that <c>plan</c> uses for an inventory.</summary>
-internal sealed class UpgradeStep(UpgradeHop hop)
-    : AuditCheck(CheckName, Severity.Error, "The upgrade needs a preparation")
+internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
 {
     /// <summary>The risk of that name has the page.</summary>
     public const string CheckName = "upgrade-unprepared";
+
+    public override Severity Severity => Severity.Error;
 
     public UpgradeHop Hop { get; } = hop;
 
@@ -13,11 +14,7 @@ internal sealed class UpgradeStep(UpgradeHop hop)
     public static ImmutableArray<UpgradeStep> Find(ClusterModel model, ConsulVersion target) =>
         model.Hosts.MinBy(h => h.Version)?.Version is { } oldest && oldest < target
             ?
-            [
-                .. UpgradePath
-                    .FindHops(oldest, target with { Edition = oldest.Edition })
-                    .Select(h => new UpgradeStep(h)),
-            ]
+            [.. UpgradePath.FindHops(oldest, target with { Edition = oldest.Edition }).Select(h => new UpgradeStep(h))]
             : [];
 
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
@@ -58,10 +55,7 @@ internal sealed class UpgradeStep(UpgradeHop hop)
     }
 
     private static Agent WithVersion(Agent agent, ConsulVersion version) =>
-        agent with
-        {
-            Install = agent.Install with { Version = version },
-        };
+        agent with { Install = agent.Install with { Version = version } };
 
     private static void CheckNote(
         UpgradeNote note,

@@ -39,7 +39,7 @@ public static class Fixes
             var fix in fixes
                 .Where(f => ReferenceEquals(f.Span.Source, source))
                 .Distinct()
-                .OrderBy(f => f.Span, Comparer<SourceSpan>.Create(SourceSpan.Compare))
+                .OrderBy(f => f.Span, SourceOrder.Instance)
         )
         {
             if (Start(source, fix) < done)

@@ -3,9 +3,9 @@ namespace ConsulGen.Lint;
 /// <summary>The inventory's <c>lint</c> block: ignored rules with their reasons, and other severities.</summary>
 public sealed class LintSettings(Profile profile)
 {
-    private readonly Dictionary<string, SourceSpan> _ignored = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _used = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Severity> _severities = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SourceSpan> _ignored = [];
+    private readonly HashSet<string> _used = [];
+    private readonly Dictionary<string, Severity> _severities = [];
 
     public static LintSettings Read(MapValue lint, Profile profile, FindingBag findings)
     {
@@ -52,12 +52,11 @@ public sealed class LintSettings(Profile profile)
             return null;
         }
 
-        var close = Suggestion.For(name, RuleCatalog.All.Keys);
         findings.Add(
             "unknown-rule",
             span,
             $"There is no lint rule with the name `{name}`.",
-            close is null ? "To list all rules, run `consulgen explain`." : $"Did you mean `{close}`?"
+            Suggestion.Ask(name, RuleCatalog.All.Keys) ?? "To list all rules, run `consulgen explain`."
         );
         return null;
     }

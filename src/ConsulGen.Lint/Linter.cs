@@ -31,7 +31,7 @@ public static class Linter
 
         LintRule.Report ReportOf(int i) =>
             (span, message, help, fix) =>
-                found[i].Add(rules[i].Descriptor.Name, span, message.ToString(), help, fix, message.Shared);
+                found[i].Add(rules[i].Name, span, message.ToString(), help, fix, message.Shared);
 
         void CheckKeys()
         {

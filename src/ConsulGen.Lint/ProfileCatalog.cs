@@ -46,10 +46,7 @@ public static class ProfileCatalog
         new("zone-holds-quorum", Severity.Info, Severity.Error),
     ];
 
-    private static readonly ImmutableDictionary<string, Row> ByRule = Rows.ToImmutableDictionary(
-        r => r.Rule,
-        StringComparer.Ordinal
-    );
+    private static readonly ImmutableDictionary<string, Row> ByRule = Rows.ToImmutableDictionary(r => r.Rule);
 
     /// <summary>Null if the rule is off.</summary>
     public static Severity? SeverityOf(RuleDescriptor rule, Profile profile)

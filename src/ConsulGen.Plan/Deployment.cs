@@ -12,7 +12,7 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
 
     internal static Deployment Create(TopologyChange change, ClusterObjects objects, string inventory)
     {
-        ImmutableArray<string> prune = [.. FindRemovals(change, objects).Distinct(StringComparer.Ordinal)];
+        ImmutableArray<string> prune = [.. FindRemovals(change, objects).Distinct()];
         var starts = change.Datacenters.Any(d => !d.IsLive && d.New?.Servers.Any(s => s.IsManaged) is true);
         var createsSecrets = change.New.RequiredSecrets.Clusters.Any(c => HasFirstSecrets(c, change));
         List<string> words = ["consulgen", "apply", inventory];
@@ -54,8 +54,8 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
             )
             .Where(h => h.IsDeployed)
             .ToList();
-        var paths = hosts.Select(h => h.BundlePath).ToHashSet(StringComparer.Ordinal);
-        var namesakes = change.Old.Hosts.ToLookup(h => h.Name, StringComparer.Ordinal);
+        var paths = hosts.Select(h => h.BundlePath).ToHashSet();
+        var namesakes = change.Old.Hosts.ToLookup(h => h.Name);
         return
         [
             .. datacenters.Where(d => !change.IsAbandoned(d)).Select(d => "datacenter:" + d),

@@ -72,7 +72,7 @@ public static class Planner
         var risks = new List<Risk>();
         foreach (var rule in RiskCatalog.Rules)
             check(rule, (level, span, message, help, hosts) =>
-                risks.Add(new Risk(rule.Name, level, span, message, help, [.. hosts.Distinct(StringComparer.Ordinal)]))
+                risks.Add(new Risk(rule.Name, level, span, message, help, [.. hosts.Distinct()]))
             );
         return risks;
     }

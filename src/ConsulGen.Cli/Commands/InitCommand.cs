@@ -39,12 +39,7 @@ internal static class InitCommand
     private static readonly string VersionText = ConsulVersion.Recommended.ToString();
 
     /// <summary>The names of the embedded presets.</summary>
-    public static IEnumerable<string> Presets =>
-        typeof(InitCommand)
-            .Assembly.GetManifestResourceNames()
-            .Where(n => n.StartsWith(Prefix, StringComparison.Ordinal))
-            .Select(n => Path.GetFileNameWithoutExtension(n))
-            .Order(StringComparer.Ordinal);
+    public static IEnumerable<string> Presets => Resources.List(Prefix, ".yml", typeof(InitCommand).Assembly);
 
     public static int Run(InitOptions options, CliContext context)
     {

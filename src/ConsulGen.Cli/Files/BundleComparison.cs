@@ -9,12 +9,12 @@ internal sealed class BundleComparison
     private readonly string _directory;
     private readonly bool _force;
     private readonly bool _hasManifest;
-    private readonly Dictionary<string, ChangeKind> _changes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ChangeKind> _changes = [];
     private readonly List<BundleEntry> _toWrite = [];
-    private readonly Dictionary<string, DiskEntry> _disk = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DiskEntry> _disk = [];
 
     /// <summary>What the manifest on disk says about the files that can have changed, and about stale ones.</summary>
-    private readonly Dictionary<string, string> _formerHashes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _formerHashes = [];
 
     /// <summary>Files and links to delete. On macOS and Windows, a path in another case finds them too.</summary>
     private readonly HashSet<string> _dropped = new(
@@ -22,10 +22,10 @@ internal sealed class BundleComparison
     );
 
     /// <summary>Directories to delete, if they contain only what is deleted too.</summary>
-    private readonly HashSet<string> _staleDirectories = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _staleDirectories = [];
 
     /// <summary>Whether each directory of the bundle can be created. It can't if something else has its path.</summary>
-    private readonly Dictionary<string, bool> _open = new(StringComparer.Ordinal) { [""] = true };
+    private readonly Dictionary<string, bool> _open = new() { [""] = true };
 
     public BundleComparison(BundleSurvey survey, bool force)
     {

@@ -36,7 +36,7 @@ internal sealed class BundleSurvey
     public BundleIndex Index { get; }
 
     /// <summary>The paths of all files in parts that differ, without the manifest.</summary>
-    public HashSet<string> Suspects { get; } = new(StringComparer.Ordinal);
+    public HashSet<string> Suspects { get; } = [];
 
     /// <summary>Whether the manifest on disk is the same.</summary>
     public bool HasManifest { get; }

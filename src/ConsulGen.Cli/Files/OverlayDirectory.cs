@@ -14,7 +14,7 @@ internal static class OverlayDirectory
         original = Path.GetFullPath(original);
         if (changes.Count == 0)
             return original;
-        var directories = new HashSet<string>(StringComparer.Ordinal) { "" };
+        var directories = new HashSet<string> { "" };
         foreach (var path in changes.Keys)
             RelativePath.AddParents(directories, path);
         foreach (var directory in directories)

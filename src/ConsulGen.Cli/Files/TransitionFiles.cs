@@ -56,7 +56,7 @@ internal sealed class TransitionFiles(string directory, string bundle)
         phases
             .Where(p => Directory.Exists(p.Path))
             .SelectMany(p => Directory.GetFiles(p.Path))
-            .Except(files.Select(f => f.Path), StringComparer.Ordinal)
+            .Except(files.Select(f => f.Path))
             .Order(StringComparer.Ordinal);
 
     /// <summary>The paths of the copies, which keep their relative positions.</summary>

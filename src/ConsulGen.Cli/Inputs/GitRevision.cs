@@ -9,7 +9,7 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal sealed class GitRevision(string revision)
 {
-    private readonly Dictionary<string, string> _commits = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _commits = [];
 
     /// <returns>Null if the commit has no such file or directory.</returns>
     public Compilation? Compile(string path)

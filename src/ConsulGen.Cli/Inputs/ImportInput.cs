@@ -34,7 +34,7 @@ internal sealed class ImportInput
     public static ImportInput From(IEnumerable<string> paths)
     {
         var input = new ImportInput();
-        foreach (var path in paths.Select(Clean).Distinct(StringComparer.Ordinal))
+        foreach (var path in paths.Select(Clean).Distinct())
         {
             LinkPolicy.Check(path);
             if (Directory.Exists(path))
@@ -60,9 +60,7 @@ internal sealed class ImportInput
     private void AddDirectory(string directory, int depth, bool isCollected = false)
     {
         if (depth > Deepest)
-            throw new InputException(
-                $"{directory} is {depth} levels deep. Name the directories of the agents."
-            );
+            throw new InputException($"{directory} is {depth} levels deep. Name the directories of the agents.");
         FileSystemInfo[] entries;
         try
         {
@@ -120,8 +118,7 @@ internal sealed class ImportInput
 
         if (_files.Count > MaxFiles || _characters > MaxCharacters)
             throw new InputException(
-                $"More than {MaxFiles} files or {MaxCharacters / 1024 / 1024} MB. Name only the directories of "
-                    + $"agents."
+                $"More than {MaxFiles} files or {MaxCharacters / 1024 / 1024} MB. Name only the directories of agents."
             );
     }
 

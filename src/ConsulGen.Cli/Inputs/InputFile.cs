@@ -47,9 +47,7 @@ internal static class InputFile
         {
             var before = new SourceText(path, Encoding.UTF8.GetString(bytes, 0, Math.Clamp(e.Index, 0, bytes.Length)));
             var (line, column) = before.PositionOf(before.Text.Length);
-            throw new InputException(
-                $"{path}:{line}:{column}: This byte isn't UTF-8. Save the file as UTF-8."
-            );
+            throw new InputException($"{path}:{line}:{column}: This byte isn't UTF-8. Save the file as UTF-8.");
         }
     }
 
@@ -57,10 +55,7 @@ internal static class InputFile
     public static bool IsFile(string path) => !NativeMethods.IsSpecialFile(path);
 
     public static InputException TooLarge(string path, int maxBytes) =>
-        new(
-            $"{path} is larger than {maxBytes / 1024 / 1024} MB. Use ranges, or split it into files in a "
-                + $"directory."
-        );
+        new($"{path} is larger than {maxBytes / 1024 / 1024} MB. Use ranges, or split it into files in a directory.");
 
     private static void CheckIsFile(string path, bool isLinkChecked)
     {

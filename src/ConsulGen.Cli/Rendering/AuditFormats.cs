@@ -64,7 +64,7 @@ internal static class AuditFormats
             : ListNames(finding.Objects);
 
     public static string ListNames(IEnumerable<string> names) =>
-        HostNames.Short(names.Select(name => TruncatedText.Truncate(name)).Order(StringComparer.Ordinal));
+        HostNames.Short(names.Select(name => name.Truncate()).Order(StringComparer.Ordinal));
 
     public static string DescribeStep(AuditReport report, int index) =>
         $"Upgrade step {index + 1} of {report.Steps.Length}: to Consul {report.Steps[index]}";

@@ -16,12 +16,7 @@ internal static class InventoryKeyPage
     ];
 
     /// <summary>Keys with their own example, for suggestions.</summary>
-    public static IEnumerable<string> Names =>
-        typeof(InventoryKeyPage)
-            .Assembly.GetManifestResourceNames()
-            .Where(n => n.StartsWith(Prefix, StringComparison.Ordinal))
-            .Select(n => Path.GetFileNameWithoutExtension(n))
-            .Order(StringComparer.Ordinal);
+    public static IEnumerable<string> Names => Resources.List(Prefix, ".yml", typeof(InventoryKeyPage).Assembly);
 
     /// <param name="key">With dots, such as <c>load_balancers.listeners</c>.</param>
     /// <returns>False if the inventory has no such key.</returns>
@@ -41,7 +36,7 @@ internal static class InventoryKeyPage
         output.WriteLine();
         var outermost = path.Length == 1 ? "it" : path[0];
         output.WriteLine($"- set {outermost} in: {string.Join(", ", places.Select(p => p.Name))}");
-        var keys = place.Keys.Select(k => k.Name).Distinct(StringComparer.Ordinal).ToList();
+        var keys = place.Keys.Select(k => k.Name).Distinct().ToList();
         if (keys.Count > 0)
             output.WriteLine($"- keys: {string.Join(", ", keys)}");
         var values = place.Values.ToList();

@@ -69,9 +69,7 @@ internal sealed class JUnitFormat : IFindingsFormat
     private static bool IsFailure(Finding finding) => finding.Severity == Severity.Error;
 
     private static string Name(Finding finding) =>
-        finding.Span.Exists
-            ? $"{finding.Rule} at {finding.Span.Line}:{finding.Span.Column}"
-            : finding.Rule;
+        finding.Span.Exists ? $"{finding.Rule} at {finding.Span.Line}:{finding.Span.Column}" : finding.Rule;
 
     /// <summary>XML can't represent most control characters, so they are replaced.</summary>
     private static XAttribute Attribute(string name, string text) => new(name, SafeText.Sanitize(text));

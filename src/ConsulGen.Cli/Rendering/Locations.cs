@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace ConsulGen.Cli;
 
 /// <summary>Prints a message for a position, with the line and carets below it.</summary>
@@ -20,9 +18,7 @@ internal sealed class LocationText(bool color)
         TextWriter output
     )
     {
-        var place = span.Exists
-            ? $"{SafeText.Sanitize(span.Path)}:{span.Line}:{span.Column}: "
-            : "";
+        var place = span.Exists ? $"{SafeText.Sanitize(span.Path)}:{span.Line}:{span.Column}: " : "";
         output.WriteLine($"{Paint(place, "1")}{Paint(word, tone)} {Paint(rule, "1")}: {SafeText.Sanitize(message)}");
         if (source?.Line(span) is { } line)
             WriteSource(span, line, output);
@@ -124,7 +120,7 @@ internal static class Fingerprints
 {
     public static IEnumerable<TrackedFinding> Track(IReadOnlyList<Compilation> compilations)
     {
-        var seen = new Dictionary<string, int>(StringComparer.Ordinal);
+        var seen = new Dictionary<string, int>();
         foreach (var compilation in compilations)
         {
             var source = new MaskedSource(compilation);
@@ -142,6 +138,5 @@ internal static class Fingerprints
         }
     }
 
-    private static string Hash(string text) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..32];
+    private static string Hash(string text) => Content.HashOf(Encoding.UTF8.GetBytes(text))[..32];
 }

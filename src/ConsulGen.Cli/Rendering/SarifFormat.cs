@@ -34,7 +34,7 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
 
     private static JsonObject Describe(RuleDescriptor rule)
     {
-        var page = RuleCatalog.Page(rule.Name) ?? rule.Title;
+        var page = rule.Page;
         return new JsonObject
         {
             ["id"] = rule.Name,

@@ -208,7 +208,7 @@ internal sealed class CertificateAuthority
             .SelectMany(e => e.EnumerateDnsNames())
             .Select(n => "DNS:" + n.ToLowerInvariant())
             .Concat(extensions.SelectMany(e => e.EnumerateIPAddresses()).Select(a => "IP:" + a))
-            .ToHashSet(StringComparer.Ordinal);
+            .ToHashSet();
         var expected = required.Names.Select(n => n.Split(':', 2) is ["IP", var ip] ? "IP:" + IPAddress.Parse(ip) : n);
         return actual.IsSupersetOf(expected)
             && !actual.Except(expected).Any(name => CanIssue || CertificateNames.IsReserved(name, required.Agent));

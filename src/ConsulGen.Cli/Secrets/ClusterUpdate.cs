@@ -19,10 +19,10 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     public SecretStore? Source => source;
 
     /// <summary>The references that <c>--rotate</c> names.</summary>
-    public HashSet<string> Rotated { get; } = new(StringComparer.Ordinal);
+    public HashSet<string> Rotated { get; } = [];
 
     /// <summary>The references that <c>--drop-previous</c> names.</summary>
-    public HashSet<string> Dropped { get; } = new(StringComparer.Ordinal);
+    public HashSet<string> Dropped { get; } = [];
 
     /// <summary>What can be rotated: each reference with its short name.</summary>
     public IEnumerable<(string Reference, string Name)> Rotatable =>
@@ -177,7 +177,7 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
             .Values.Select(v => v.Reference)
             .Concat(required.Certificates.SelectMany(c => new[] { c.Path, c.KeyPath }))
             .Concat(required.NeedsCa ? [Ca, CaKey, NextCaKey] : []);
-        foreach (var reference in store.Entries.Keys.Except(needed, StringComparer.Ordinal).ToList())
+        foreach (var reference in store.Entries.Keys.Except(needed).ToList())
         {
             var isToken = SecretStore.FileOf(reference) == Tokens;
             var isCertificate =

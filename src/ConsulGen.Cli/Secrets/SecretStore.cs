@@ -14,11 +14,11 @@ internal sealed class SecretStore
     private readonly AnsibleVault? _vault;
     private readonly DateTime _now;
     private readonly string _fullPath;
-    private readonly Dictionary<string, string?> _onDisk = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string?> _original = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string?> _changed = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, SortedDictionary<string, string>> _tables = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _changedTables = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string?> _onDisk = [];
+    private readonly Dictionary<string, string?> _original = [];
+    private readonly Dictionary<string, string?> _changed = [];
+    private readonly Dictionary<string, SortedDictionary<string, string>> _tables = [];
+    private readonly HashSet<string> _changedTables = [];
 
     /// <param name="directory">As the user has typed it.</param>
     public SecretStore(string directory, AnsibleVault? vault, DateTimeOffset now)
@@ -198,7 +198,7 @@ internal sealed class SecretStore
             _changed.TryAdd(file, Original(file));
         var files = _changed
             .Where(f => f.Value is not null || Has(f.Key))
-            .ToDictionary(f => f.Key, f => f.Value is null ? null : f.Value + "\n", StringComparer.Ordinal);
+            .ToDictionary(f => f.Key, f => f.Value is null ? null : f.Value + "\n");
         if (_vault is not null)
             Encrypt(files, _vault);
         var text = JsonSerializer.Serialize(index with { Secrets = Entries }, SecretsJson.Strict.SecretIndex) + "\n";

@@ -244,7 +244,7 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
                 let reference = topology.RequiredSecrets.Locate(found.Agent, found.Secret)?.Reference
                 where reference is not null
                 select (Name: topology.RequiredSecrets.ClusterOf(found.Agent).PathOf(reference), found.Value)
-            ).ToLookup(s => s.Name, s => s.Value, StringComparer.Ordinal);
+            ).ToLookup(s => s.Name, s => s.Value);
     }
 
     /// <exception cref="SecretsException">The directory belongs to another cluster.</exception>

@@ -67,7 +67,7 @@ public sealed partial class AclDefinitionReader
             _findings.Add(
                 AclRuleReader.Rule,
                 repeated.Span,
-                $"The policy has two rules for `{TruncatedText.Truncate(repeated.Subject)}`.",
+                $"The policy has two rules for `{repeated.Subject.Truncate()}`.",
                 "Remove one of them."
             );
         return new AclPolicy(policy.Name, policy.Description, string.Concat(rules.Select(r => r.ToHcl())))
@@ -100,10 +100,8 @@ public sealed partial class AclDefinitionReader
                 _findings.Add(
                     UndefinedRule,
                     name.Span,
-                    $"The {kind} `{TruncatedText.Truncate(name.Text)}` is not defined.",
-                    Suggestion.For(name.Text, known) is { } close
-                        ? $"Did you mean `{close}`?"
-                        : $"Define it below `acl.{key}` at the top of the inventory."
+                    $"The {kind} `{name.Text.Truncate()}` is not defined.",
+                    Suggestion.Ask(name.Text, known) ?? $"Define it below `acl.{key}` at the top of the inventory."
                 );
         }
     }
@@ -134,7 +132,7 @@ public sealed partial class AclDefinitionReader
         var taken = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (name, span) in names)
         {
-            var problem = $"`{TruncatedText.Truncate(name)}` can't be the name of this {kind}";
+            var problem = $"`{name.Truncate()}` can't be the name of this {kind}";
             if (!ValidName().IsMatch(name))
                 _findings.Add("invalid-name", span, problem + ".", "Use up to 128 letters, digits, `-` and `_`.");
             else if (reserved.Contains(name))
@@ -164,7 +162,7 @@ public sealed partial class AclDefinitionReader
             _findings.Add(
                 "unsupported-version",
                 method.Span,
-                $"The auth method `{TruncatedText.Truncate(method.Name)}` needs Consul "
+                $"The auth method `{method.Name.Truncate()}` needs Consul "
                     + $"{Feature.JwtAuthMethod.Since.General} or later, but {old!.Name} has {old.Version}.",
                 "Upgrade the servers first."
             );

@@ -128,7 +128,7 @@ public sealed class AclRuleReader
         _findings.Add(
             Rule,
             span,
-            $"Consul ignores the unknown {kind} `{TruncatedText.Truncate(word)}`, so it grants nothing.",
+            $"Consul ignores the unknown {kind} `{word.Truncate()}`, so it grants nothing.",
             Suggestion.DescribeChoices(word, known)
         );
 

@@ -53,9 +53,7 @@ public static class HostServiceFiles
     private static bool AreEqual(IEnumerable<HostFile> old, IEnumerable<HostFile> next) => old.SequenceEqual(next);
 
     private static string? Describe(Core.Backup? backup) =>
-        backup is null
-            ? null
-            : $"every {backup.EveryMinutes} min, {backup.Keep} kept in {backup.Dir}";
+        backup is null ? null : $"every {backup.EveryMinutes} min, {backup.Keep} kept in {backup.Dir}";
 
     private static string? DescribeCommand(Agent agent) =>
         agent.ActiveBackup is { After: [_, ..] words } ? Shell.Line(words) : null;

@@ -24,7 +24,7 @@ public static class MachineFiles
     private static bool CheckHosts(Machine machine, Topology topology, FindingBag findings)
     {
         var found = false;
-        var files = new Dictionary<string, (Host Host, HostFile File)>(StringComparer.Ordinal);
+        var files = new Dictionary<string, (Host Host, HostFile File)>();
         foreach (
             var host in machine
                 .Hosts.OrderBy(h => h.Span, SourceOrder.Instance)
@@ -40,18 +40,18 @@ public static class MachineFiles
             {
                 found = true;
                 var other = pair.Key;
-                var paths = pair.SelectMany(p => (string[])[p.Path, p.Other]).Distinct(StringComparer.Ordinal);
+                var paths = pair.SelectMany(p => (string[])[p.Path, p.Other]).Distinct();
                 var custom = topology
                     .GetCustomFiles(host)
                     .Concat(topology.GetCustomFiles(other))
                     .Select(f => f.File.Path)
-                    .ToHashSet(StringComparer.Ordinal);
+                    .ToHashSet();
                 var help = pair.Select(p =>
                         custom.Contains(p.Path) || custom.Contains(p.Other)
                             ? "On one of the hosts, change the `dest` of the conflicting entry in `files`."
                             : "Set another systemd unit name (`consul.unit`) and other directories for one of them."
                     )
-                    .Distinct(StringComparer.Ordinal)
+                    .Distinct()
                     .ToList();
                 findings.Add(
                     BetweenHosts,

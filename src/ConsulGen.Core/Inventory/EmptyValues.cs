@@ -24,7 +24,7 @@ public static class EmptyValues
 
     internal static void Report(YamlScalar key, FindingBag findings, bool isSwitch = false)
     {
-        var name = TruncatedText.Truncate(key.Text);
+        var name = key.Text.Truncate();
         findings.Add(
             Rule,
             key.Span,

@@ -127,7 +127,7 @@ public sealed class HostRange
 /// <param name="hasLevel">Whether the hosts set anything themselves.</param>
 internal sealed class RangedHost(HostEntry template, bool hasLevel, HostRange range, string key, FindingBag findings)
 {
-    private readonly Dictionary<string, HostRange?> _parsed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, HostRange?> _parsed = [];
 
     private readonly HashSet<Value> _ranged = FindRanged(template, hasLevel, range, key, findings);
 

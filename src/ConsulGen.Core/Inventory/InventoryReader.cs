@@ -72,7 +72,7 @@ public sealed class InventoryReader
                 _findings.Add(
                     "invalid-name",
                     new SourceSpan(root.Span.Source, 1, 1, 1),
-                    $"The bundle is named after its file, but `{TruncatedText.Truncate(defaultName)}` can't be the "
+                    $"The bundle is named after its file, but `{defaultName.Truncate()}` can't be the "
                         + "name of a bundle.",
                     "Set `name` in the inventory. " + NamePatterns.NodeHelp
                 );
@@ -84,7 +84,7 @@ public sealed class InventoryReader
         _findings.Add(
             "invalid-name",
             name.Span,
-            $"`{TruncatedText.Truncate(name.Text)}` is not a valid `name` for the inventory.",
+            $"`{name.Text.Truncate()}` is not a valid `name` for the inventory.",
             NamePatterns.NodeHelp
         );
         return defaultName;
@@ -123,10 +123,7 @@ public sealed class InventoryReader
                 "The inventory has no datacenter.",
                 "Add one below `datacenters`."
             );
-        var names = datacenters
-            .Entries.Select(e => e.Key.Text)
-            .Where(NamePatterns.IsDatacenter)
-            .ToHashSet(StringComparer.Ordinal);
+        var names = datacenters.Entries.Select(e => e.Key.Text).Where(NamePatterns.IsDatacenter).ToHashSet();
         foreach (var (key, value) in datacenters.Entries)
         {
             var name = key.Text.ToLowerInvariant();
@@ -135,7 +132,7 @@ public sealed class InventoryReader
                 _findings.Add(
                     "invalid-name",
                     key.Span,
-                    $"`{TruncatedText.Truncate(key.Text)}` can't be the name of a datacenter.",
+                    $"`{key.Text.Truncate()}` can't be the name of a datacenter.",
                     NamePatterns.IsDatacenter(name)
                         ? $"Use `{name}`. Consul changes names to lower case."
                         : NamePatterns.DatacenterHelp
@@ -213,7 +210,7 @@ public sealed class InventoryReader
             _findings.Add(
                 UnusedGroupRule,
                 name.Span,
-                $"`{TruncatedText.Truncate(name.Text)}` has no hosts, so its settings and services have no effect.",
+                $"`{name.Text.Truncate()}` has no hosts, so its settings and services have no effect.",
                 "Add its machines to `hosts`, or remove it. " + PoolHelp
             );
         if (map["hosts"] is YamlMapping hostMap)
@@ -271,7 +268,7 @@ public sealed class InventoryReader
                 key.Span,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"The range `{TruncatedText.Truncate(key.Text)}` has more than {Limits.Hosts} hosts."
+                    $"The range `{key.Text.Truncate()}` has more than {Limits.Hosts} hosts."
                 ),
                 "Use a smaller range. Check its first and last number for a typo."
             );
@@ -312,7 +309,7 @@ public sealed class InventoryReader
         _findings.Add(
             "invalid-name",
             key.Span,
-            $"`{TruncatedText.Truncate(name)}` can't be the name of a host.",
+            $"`{name.Truncate()}` can't be the name of a host.",
             looksLikeRange ? "Write a range such as `web[01:50]`, with the lower number first." : NamePatterns.NodeHelp
         );
         return false;
@@ -348,7 +345,7 @@ public sealed class InventoryReader
                 _findings.Add(
                     "invalid-name",
                     key.Span,
-                    $"`{TruncatedText.Truncate(key.Text)}` can't be the name of a secret.",
+                    $"`{key.Text.Truncate()}` can't be the name of a secret.",
                     NamePatterns.UnitHelp
                 );
                 continue;
@@ -372,7 +369,7 @@ public sealed class InventoryReader
                     _findings.Add(
                         "invalid-secret-source",
                         key.Span,
-                        $"The secret `{TruncatedText.Truncate(key.Text)}` has "
+                        $"The secret `{key.Text.Truncate()}` has "
                             + $"{(sources.Count == 0 ? "no source" : "several sources")}, but needs exactly one.",
                         "Set only one of these keys: `env: MY_SECRET` to read the value from an environment variable, "
                             + "`command: [program, argument]`, or `file: /path/on/the/host`."

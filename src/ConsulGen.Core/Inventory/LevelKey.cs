@@ -52,9 +52,7 @@ public sealed record LevelKey(
 
     /// <summary>In ordinal order of names.</summary>
     public static readonly ImmutableArray<LevelKey> All =
-    [
-        .. WithReader.Concat(ReadCopiedKeys()).OrderBy(key => key.Name, StringComparer.Ordinal),
-    ];
+    [.. WithReader.Concat(ReadCopiedKeys()).OrderBy(key => key.Name, StringComparer.Ordinal)];
 
     /// <summary>
     /// Only the schema lists the other keys, in its definition <c>trait</c>. Their <c>x-used-by</c> is the name of a

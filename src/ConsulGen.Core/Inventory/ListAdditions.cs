@@ -8,9 +8,7 @@ public sealed class ListAdditions
 {
     /// <summary>Blocks that can contain lists.</summary>
     private static readonly ImmutableHashSet<string> Blocks =
-    [
-        .. LevelKey.All.Where(key => key.IsMap && key.Name != "consul").Select(key => key.Name),
-    ];
+    [.. LevelKey.All.Where(key => key.IsMap && key.Name != "consul").Select(key => key.Name)];
 
     /// <summary>Keys whose children have names that the user chooses.</summary>
     private static readonly ImmutableHashSet<string> Named = ["datacenters", "groups", "hosts", "traits"];
@@ -41,10 +39,7 @@ public sealed class ListAdditions
     {
         if (!mapping.Entries.Any(e => IsAdding(e.Key)))
             return mapping;
-        var entries = new List<YamlEntry>();
-        foreach (var entry in mapping.Entries)
-            if (!IsAdding(entry.Key))
-                entries.Add(entry);
+        var entries = mapping.Entries.Where(e => !IsAdding(e.Key)).ToList();
         foreach (var entry in mapping.Entries.Where(e => IsAdding(e.Key)))
         {
             if (Items(entry.Value) is not { } items)
@@ -52,7 +47,7 @@ public sealed class ListAdditions
                 _findings.Add(
                     "wrong-type",
                     entry.Value.Span.Length > 0 ? entry.Value.Span : entry.Key.Span,
-                    $"`{TruncatedText.Truncate(entry.Key.Text)}` must be a list, because a key that ends in `+` adds "
+                    $"`{entry.Key.Text.Truncate()}` must be a list, because a key that ends in `+` adds "
                         + "items to an inherited list.",
                     "To add items, write them as a list. To replace the value, remove the `+` from the key."
                 );
@@ -77,10 +72,9 @@ public sealed class ListAdditions
                 _findings.Add(
                     "wrong-type",
                     entries[at].Value.Span,
-                    $"`{TruncatedText.Truncate(entry.Key.Text)}` at {entry.Key.Span.Describe(entries[at].Value.Span)} "
-                        + $"adds items to `{TruncatedText.Truncate(name)}`, but that is not a list.",
-                    $"Make `{TruncatedText.Truncate(name)}` a list, or remove "
-                        + $"`{TruncatedText.Truncate(entry.Key.Text)}`."
+                    $"`{entry.Key.Text.Truncate()}` at {entry.Key.Span.Describe(entries[at].Value.Span)} "
+                        + $"adds items to `{name.Truncate()}`, but that is not a list.",
+                    $"Make `{name.Truncate()}` a list, or remove `{entry.Key.Text.Truncate()}`."
                 );
         }
 

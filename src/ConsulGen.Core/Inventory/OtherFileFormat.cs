@@ -16,10 +16,7 @@ public static partial class OtherFileFormat
     public static bool Report(SourceText source, YamlMapping? root, FindingBag findings)
     {
         HashSet<string> keys =
-        [
-            .. root?.Entries.Select(e => e.Key.Text)
-                ?? TopLevelKey().Matches(source.Text).Select(m => m.Groups[1].Value),
-        ];
+        [.. root?.Entries.Select(e => e.Key.Text) ?? TopLevelKey().Matches(source.Text).Select(m => m.Groups[1].Value)];
         if (keys.Contains("datacenters") || Recognize(source.Text, keys, root) is not var (format, help))
             return false;
         var message = format is null
@@ -49,11 +46,7 @@ public static partial class OtherFileFormat
         if (root["all"] is YamlMapping all && (all["children"] ?? all["hosts"]) is not null)
             return ("an Ansible inventory", Create);
 
-        var known = InventorySchema
-            .File.GetProperty("properties")
-            .EnumerateObject()
-            .Select(p => p.Name)
-            .ToHashSet(StringComparer.Ordinal);
+        var known = InventorySchema.File.GetProperty("properties").EnumerateObject().Select(p => p.Name).ToHashSet();
         var agentKeys = InventorySchema.File.GetProperty("definitions").GetProperty("agent").GetProperty("properties");
         if (keys.All(k => agentKeys.TryGetProperty(k, out _)) && !keys.IsSubsetOf(known))
             return ("the configuration of a Consul agent", Import);

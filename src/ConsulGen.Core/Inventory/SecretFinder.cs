@@ -49,9 +49,9 @@ public sealed class SecretFinder
     );
 
     private readonly HashSet<SourceSpan> _spans = [];
-    private readonly HashSet<string> _texts = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _defined = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, bool> _telling = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _texts = [];
+    private readonly HashSet<string> _defined = [];
+    private readonly Dictionary<string, bool> _telling = [];
     private SearchValues<string>? _search;
 
     public IReadOnlySet<SourceSpan> Spans => _spans;

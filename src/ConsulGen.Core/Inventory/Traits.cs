@@ -85,9 +85,8 @@ public sealed class Traits
             _findings.Add(
                 "unused-trait",
                 trait.Key.Span,
-                $"No host uses the trait `{TruncatedText.Truncate(trait.Key.Text)}` (a named set of settings), so it "
-                    + $"has no effect.",
-                $"Add `traits: [{TruncatedText.Truncate(trait.Key.Text)}]` to a host or group, or remove the trait."
+                $"No host uses the trait `{trait.Key.Text.Truncate()}` (a named set of settings), so it has no effect.",
+                $"Add `traits: [{trait.Key.Text.Truncate()}]` to a host or group, or remove the trait."
             );
     }
 
@@ -118,7 +117,7 @@ public sealed class Traits
                 continue;
             if (path.IndexOf(inner) is >= 0 and var at)
             {
-                var circle = path.Skip(at).Append(inner).Select(t => TruncatedText.Truncate(t.Key.Text));
+                var circle = path.Skip(at).Append(inner).Select(t => t.Key.Text.Truncate());
                 foreach (var one in path)
                     one.IsUsed = true;
                 _findings.Add(
@@ -126,7 +125,7 @@ public sealed class Traits
                     name.Span,
                     $"These traits (named sets of settings) include each other in a loop: "
                         + $"{string.Join(" -> ", circle)}.",
-                    $"Remove `{TruncatedText.Truncate(name.Text)}` from this `traits` list."
+                    $"Remove `{name.Text.Truncate()}` from this `traits` list."
                 );
                 continue;
             }
@@ -151,7 +150,7 @@ public sealed class Traits
         _findings.Add(
             "undefined-trait",
             name.Span,
-            $"The trait `{TruncatedText.Truncate(name.Text)}` (a named set of settings) is not defined in `traits` at "
+            $"The trait `{name.Text.Truncate()}` (a named set of settings) is not defined in `traits` at "
                 + $"the top of the inventory.",
             close is not null ? $"Did you mean `{close}`?"
                 : _traits.Count == 0 ? "Add it there, with the settings that its hosts should get."

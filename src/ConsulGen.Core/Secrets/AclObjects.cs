@@ -24,13 +24,9 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
     private static AclObjects For(AclDomain domain, Topology topology)
     {
         var policies = new SortedDictionary<string, AclPolicy>(StringComparer.Ordinal);
-        var tokens = new OrderedDictionary<string, AclToken>(StringComparer.Ordinal);
+        var tokens = new OrderedDictionary<string, AclToken>();
         var management = AclDomain.FirstToken(domain.Primary, topology);
-        var external = topology.ExternalServices.ToLookup(
-            s => s.Agent.BundlePath,
-            s => s.Service.Name,
-            StringComparer.Ordinal
-        );
+        var external = topology.ExternalServices.ToLookup(s => s.Agent.BundlePath, s => s.Service.Name);
         var linked = FindLinkedServices(topology);
         foreach (var agent in domain.Agents)
         {
@@ -51,7 +47,7 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             policies.TryAdd(policy.Name, policy);
         foreach (var token in definitions.ApiTokens)
             tokens.TryAdd(token.Name, AclToken.FromGrant(token.Name, token));
-        var datacenters = domain.Agents.Select(a => a.Datacenter).ToHashSet(StringComparer.Ordinal);
+        var datacenters = domain.Agents.Select(a => a.Datacenter).ToHashSet();
         var methods = definitions.AuthMethods.RemoveAll(m => !datacenters.Contains(m.Datacenter));
         return new AclObjects(domain.Primary, [.. policies.Values], [.. tokens.Values])
         {
@@ -147,7 +143,7 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             from service in new EntryFields(entry.Body).Items("services")
             where service.Text("name") is not ("" or "*") && Tenancy.IsDefault(service.Map)
             select (Gateway: entry.Name, Service: service.Text("name"))
-        ).ToLookup(link => link.Gateway, link => link.Service, StringComparer.Ordinal);
+        ).ToLookup(link => link.Gateway, link => link.Service);
 
     /// <summary>The policies of a token that don't depend on its host's name.</summary>
     private sealed record TokenRights(AgentToken Token, List<AclPolicy> Policies, ImmutableSortedSet<string> Names);

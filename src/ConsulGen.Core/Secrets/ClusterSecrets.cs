@@ -107,5 +107,5 @@ public sealed class ClusterSecrets
             where listener.Name.Name is "https" or "grpc" or "grpc_tls"
             from agent in listener.Backends
             select (agent.BundlePath, Balancer: balancer)
-        ).ToLookup(p => p.BundlePath, p => p.Balancer, StringComparer.Ordinal);
+        ).ToLookup(p => p.BundlePath, p => p.Balancer);
 }

@@ -6,7 +6,7 @@ namespace ConsulGen.Core;
 /// </summary>
 public sealed class RequiredSecrets
 {
-    private readonly Dictionary<string, ClusterSecrets> _byDatacenter = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ClusterSecrets> _byDatacenter = [];
 
     internal RequiredSecrets(Topology topology)
     {
@@ -15,7 +15,7 @@ public sealed class RequiredSecrets
         Clusters =
         [
             .. topology
-                .Datacenters.GroupBy(d => areSeparate ? PrimaryOf(d) : "", StringComparer.Ordinal)
+                .Datacenters.GroupBy(d => areSeparate ? PrimaryOf(d) : "")
                 .Select(datacenters => new ClusterSecrets(
                     datacenters.Key,
                     [.. datacenters],

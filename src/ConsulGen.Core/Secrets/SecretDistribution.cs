@@ -5,7 +5,7 @@ internal sealed class SecretDistribution
 {
     private readonly ClusterSecrets _cluster;
     private readonly Topology _topology;
-    private readonly OrderedDictionary<string, RequiredValue> _values = new(StringComparer.Ordinal);
+    private readonly OrderedDictionary<string, RequiredValue> _values = [];
     private readonly Dictionary<(string Datacenter, string Host), List<SecretCopy>> _copies = [];
     private readonly Dictionary<(string Datacenter, string Host, string Secret), string> _tokenReferences = [];
 

@@ -11,8 +11,7 @@ public static class HostNames
         if (pieces.Count <= maxNames)
             return string.Join(", ", pieces.Select(p => p.Text));
         var left = all.Count - pieces.Take(maxNames - 1).Sum(p => p.Count);
-        return string.Join(", ", pieces.Take(maxNames - 1).Select(p => p.Text))
-            + $" and {left} more";
+        return string.Join(", ", pieces.Take(maxNames - 1).Select(p => p.Text)) + $" and {left} more";
     }
 
     private static IEnumerable<(string Text, int Count)> GroupIntoRanges(List<string> names)

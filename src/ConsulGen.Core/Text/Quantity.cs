@@ -19,7 +19,7 @@ public static class TruncatedText
 
     /// <summary>Shortens the text if necessary, without cutting a visible character.</summary>
     /// <param name="maxLength">The largest length in UTF-16 units, including the dots.</param>
-    public static string Truncate(string text, int maxLength = 80)
+    public static string Truncate(this string text, int maxLength = 80)
     {
         if (text.Length <= maxLength)
             return text;

@@ -23,5 +23,12 @@ public static class Resources
         return bytes;
     }
 
-    public static IEnumerable<string> Names => typeof(Resources).Assembly.GetManifestResourceNames();
+    /// <summary>The names that have the prefix, without it and without their extension, in ordinal order.</summary>
+    /// <param name="extension">Of all these names, with its dot.</param>
+    public static IEnumerable<string> List(string prefix, string extension = "", Assembly? assembly = null) =>
+        (assembly ?? typeof(Resources).Assembly)
+            .GetManifestResourceNames()
+            .Where(name => name.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(name => name[prefix.Length..^extension.Length])
+            .Order(StringComparer.Ordinal);
 }

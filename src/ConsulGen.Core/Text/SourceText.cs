@@ -96,9 +96,7 @@ public readonly record struct SourceSpan(SourceText? Source, int Line, int Colum
     /// Such as <c>line 9</c>, or <c>dc1.yml:9:5</c> if the file differs from that of <paramref name="from"/>.
     /// </summary>
     public string Describe(SourceSpan from) =>
-        ReferenceEquals(from.Source, Source)
-            ? $"line {Line}"
-            : $"{Path}:{Line}:{Column}";
+        ReferenceEquals(from.Source, Source) ? $"line {Line}" : $"{Path}:{Line}:{Column}";
 
     /// <summary>Sorts by file, line and column.</summary>
     public static int Compare(SourceSpan a, SourceSpan b)

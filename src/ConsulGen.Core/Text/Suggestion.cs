@@ -41,6 +41,10 @@ public static class Suggestion
         return best;
     }
 
+    /// <summary>A question with the result of <see cref="For"/>. Null if there is none.</summary>
+    public static string? Ask(string name, IEnumerable<string> candidates) =>
+        For(name, candidates) is { } close ? $"Did you mean `{close}`?" : null;
+
     /// <summary>
     /// Whether the name is one edit away from the suggestion, and from no other candidate. In a short name, one edit
     /// can be another word.

@@ -110,8 +110,5 @@ public static class Address
     public static string WithPort(string address, Port port) => WithPort(address, port.Number);
 
     private static bool IsLabel(ReadOnlySpan<char> label) =>
-        label.Length is >= 1 and <= 63
-        && !label.ContainsAnyExcept(OfLabel)
-        && label[0] != '-'
-        && label[^1] != '-';
+        label.Length is >= 1 and <= 63 && !label.ContainsAnyExcept(OfLabel) && label[0] != '-' && label[^1] != '-';
 }

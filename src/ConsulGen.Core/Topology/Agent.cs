@@ -186,6 +186,20 @@ public sealed record ConsulInstall(ConsulVersion Version)
             IsPinned = ConsulVersion.Parse(value.Text("version") ?? "") is not null;
         }
     } = MapValue.Empty;
+
+    /// <summary>The effective values by their keys in the <c>consul</c> block.</summary>
+    public (string Key, string Text)[] ListSettings() =>
+        [
+            ("version", Version.ToString()),
+            ("binary", Binary),
+            ("config_dir", ConfigDir),
+            ("config_format", Json ? "json" : "hcl"),
+            ("user", User),
+            ("group", Group),
+            ("service_manager", ServiceManager),
+            ("unit", Unit),
+            ("unit_dir", UnitDir),
+        ];
 }
 
 /// <summary>

@@ -39,7 +39,7 @@ public sealed class AgentDefinitions
     /// <summary>The ids of services and sidecars. Null if only the host knows one of them.</summary>
     public HashSet<string>? ServiceIds()
     {
-        var known = new HashSet<string>(StringComparer.Ordinal);
+        var known = new HashSet<string>();
         foreach (var service in Services)
         {
             if (DefinitionKeys.IdOf(service) is not { } id)
@@ -131,7 +131,7 @@ public static class DefinitionKeys
 
     /// <summary>For messages, such as <c>service `web`</c>.</summary>
     public static string Describe(MapValue service) =>
-        IdOf(service) is { } id ? $"service `{TruncatedText.Truncate(id.Text)}`" : "this service";
+        IdOf(service) is { } id ? $"service `{id.Text.Truncate()}`" : "this service";
 
     /// <summary>Whether the service has a sidecar, or is a proxy or gateway.</summary>
     public static bool HasProxy(MapValue service) =>

@@ -78,7 +78,7 @@ public sealed record Datacenter(
 
     public Datacenter AsRegistered()
     {
-        var external = External.ToLookup(s => s.Agent.Name, s => s.Service, StringComparer.Ordinal);
+        var external = External.ToLookup(s => s.Agent.Name, s => s.Service);
         return With(Registered);
 
         Agent Registered(Agent agent) =>

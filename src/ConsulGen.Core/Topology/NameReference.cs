@@ -103,9 +103,9 @@ public sealed record NameOwner(string Kind, string Name, string? Datacenter, Map
         Kind switch
         {
             Server or Watch => $"a {Kind} in {Datacenter}",
-            Upstream => $"an upstream of `{TruncatedText.Truncate(Name)}`",
-            Grant or Query => $"the {Kind} `{TruncatedText.Truncate(Name)}`",
-            _ => $"the {Kind} entry `{TruncatedText.Truncate(Name)}`",
+            Upstream => $"an upstream of `{Name.Truncate()}`",
+            Grant or Query => $"the {Kind} `{Name.Truncate()}`",
+            _ => $"the {Kind} entry `{Name.Truncate()}`",
         };
 
     internal static IEnumerable<NameOwner> Find(Topology topology, string kind) =>

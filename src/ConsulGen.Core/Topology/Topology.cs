@@ -181,7 +181,7 @@ public sealed class Topology
         var datacenters = MachineOf(balancer)
             .LoadBalancers.Where(b => b.Vip?.Text == vip)
             .Select(b => b.Datacenter)
-            .ToHashSet(StringComparer.Ordinal);
+            .ToHashSet();
         return
         [
             .. LoadBalancers

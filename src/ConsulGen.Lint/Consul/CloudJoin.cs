@@ -31,7 +31,7 @@ public static partial class CloudJoin
     /// </summary>
     public static (string Why, string Help)? Problem(string entry, ConsulVersion version)
     {
-        var words = new Dictionary<string, string>(StringComparer.Ordinal);
+        var words = new Dictionary<string, string>();
         foreach (var word in Words().Matches(entry).Select(m => m.Value))
         {
             var equals = word.IndexOf('=', StringComparison.Ordinal);
@@ -49,9 +49,9 @@ public static partial class CloudJoin
 
         var provider = words.GetValueOrDefault("provider", "");
         var known = AllowedValues.JoinProviders.KnownTo(version);
-        if (!known.Contains(provider, StringComparer.Ordinal))
+        if (!known.Contains(provider))
             return (
-                $"Consul {version} doesn't support the provider \"{TruncatedText.Truncate(provider)}\"",
+                $"Consul {version} doesn't support the provider \"{provider.Truncate()}\"",
                 $"Use one of {string.Join(", ", known)}."
             );
         if (provider == "azure" && !HasOnly("tag_name", "tag_value") && !HasOnly("resource_group", "vm_scale_set"))

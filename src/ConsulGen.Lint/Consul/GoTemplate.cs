@@ -54,12 +54,10 @@ public static partial class GoTemplate
         foreach (var selector in Selector().Matches(text).Select(m => m.Groups["name"].Value))
             if (!Selectors.Contains(selector.ToLowerInvariant()))
                 return (
-                    $"selects addresses by `{TruncatedText.Truncate(selector)}`, which isn't supported",
+                    $"selects addresses by `{selector.Truncate()}`, which isn't supported",
                     $"Use one of {string.Join(", ", Selectors)}."
                 );
-        return InterfaceList().IsMatch(text)
-            ? ("returns no IP address", "End it with `| attr \"address\"`.")
-            : null;
+        return InterfaceList().IsMatch(text) ? ("returns no IP address", "End it with `| attr \"address\"`.") : null;
     }
 
     [GeneratedRegex("""\|\s*(?:include|exclude)\s+["`](?<name>[^"`]*)["`]""")]
@@ -111,7 +109,7 @@ public static partial class GoTemplate
                 if (letter == '\'')
                     return (
                         "has text in single quotes",
-                        $"Use double quotes: `\"{TruncatedText.Truncate(text[(opened + 1)..(at - 1)])}\"`."
+                        $"Use double quotes: `\"{text[(opened + 1)..(at - 1)].Truncate()}\"`."
                     );
             }
             else if (IsWord(letter) || letter is '.' or '$')
@@ -124,10 +122,9 @@ public static partial class GoTemplate
                 var word = text[first..at];
                 if ((char.IsLetter(letter) || letter == '_') && !Functions.Contains(word) && !Own.Contains(word))
                     return (
-                        $"uses the unknown function `{TruncatedText.Truncate(word)}`",
-                        Suggestion.For(word, Functions) is { } close
-                            ? $"Did you mean `{close}`?"
-                            : $"If `{TruncatedText.Truncate(word)}` is an argument, such as an interface name, put it "
+                        $"uses the unknown function `{word.Truncate()}`",
+                        Suggestion.Ask(word, Functions)
+                            ?? $"If `{word.Truncate()}` is an argument, such as an interface name, put it "
                                 + "in double quotes. Otherwise, use a function such as `GetPrivateIP`."
                     );
             }

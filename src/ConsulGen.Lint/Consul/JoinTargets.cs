@@ -11,9 +11,7 @@ public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> address
     /// The agents that an agent joins in its datacenter. Null if that isn't known, or if it uses <c>start_join</c>.
     /// </summary>
     public List<Agent>? Find(Agent joiner) =>
-        joiner.Config["start_join"] is null && joiner.RetryJoin is { } list
-            ? Find(list, joiner)
-            : null;
+        joiner.Config["start_join"] is null && joiner.RetryJoin is { } list ? Find(list, joiner) : null;
 
     /// <summary>Null if one of the entries can't be resolved.</summary>
     public List<Agent>? Find(ListValue list, Agent joiner)

@@ -53,8 +53,7 @@ public sealed record PortBinding(Host Host, string Name, int Port, ImmutableArra
     /// needs all.
     /// </summary>
     public IEnumerable<(int Port, string Bind)> ConflictingKeys =>
-        (Addresses.Contains(GeneralIssues) ? [AnyAddress] : Addresses.Append(GeneralIssues)).Select(bind =>
-            (Port, bind)
+        (Addresses.Contains(GeneralIssues) ? [AnyAddress] : Addresses.Append(GeneralIssues)).Select(bind => (Port, bind)
         );
 
     private const string GeneralIssues = "*";
@@ -104,7 +103,7 @@ public static class ProxyPorts
         string bind
     )
     {
-        var opened = new HashSet<string>(StringComparer.Ordinal);
+        var opened = new HashSet<string>();
         var settings = proxy.Map("proxy");
         if ((Number(settings.At("config", "bind_port")) ?? Number(proxy["port"])) is { } own)
             yield return (name, own, bind);

@@ -13,122 +13,102 @@ internal static class ApiGatewayIssues
             "an http-route entry whose weights are no whole hundredths of a percent",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "Envoy rejects an http-route if the weights of its services don't give exact percentages, such as 1 and 2.",
-            "CHANGELOG 1.15.1 (16531, 16512)"
-        )
-        {
-            AffectsCluster = t => HasEntry(t, "http-route", e => e.Items("rules").Any(HasUnevenWeights)),
-            Workaround = "Use weights that add up to 100.",
-        },
+            "CHANGELOG 1.15.1 (16531, 16512)",
+            affectsCluster: t => HasEntry(t, "http-route", e => e.Items("rules").Any(HasUnevenWeights)),
+            workaround: "Use weights that add up to 100."
+        ),
         new(
             "1.15.0",
             "1.18.7+ent, 1.19.5+ent, 1.20.3",
             "an api-gateway entry with TLS versions or cipher suites for a listener",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "API gateways ignore the TLS versions and cipher suites of a listener.",
-            "CHANGELOG 1.20.3 (21984)"
-        )
-        {
-            AffectsCluster = t =>
+            "CHANGELOG 1.20.3 (21984)",
+            affectsCluster: t =>
                 HasEntry(t, "api-gateway", e =>
                     e.Items("listeners").Any(l => l.In("tls").Count("min_version", "max_version", "cipher_suites") > 0)
-                ),
-        },
+                )
+        ),
         new(
             "1.15.0",
             "1.18.17+ent, 1.20.13+ent, 1.21.7+ent, 1.22.1",
             "an http-route entry that replaces a path prefix with `/`",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "API gateways that replace a path prefix with `/` send paths that begin with two slashes.",
-            "CHANGELOG 1.22.1 (23035)"
-        )
-        {
-            AffectsCluster = t =>
+            "CHANGELOG 1.22.1 (23035)",
+            affectsCluster: t =>
                 HasEntry(t, "http-route", e =>
                     e.Items("rules").Any(r => r.In("filters").In("url_rewrite").Text("path") == "/")
-                ),
-        },
+                )
+        ),
         new(
             "1.15.0",
             "1.15.3",
             "an http-route entry for a service that a service-resolver redirects",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "API gateways can't reach a service that a service-resolver redirects.",
-            "CHANGELOG 1.15.3 (17055)"
-        )
-        {
-            AffectsCluster = t => HasRedirectedRoute(t, "service"),
-            Workaround = "Name the target of the redirect in the route.",
-        },
+            "CHANGELOG 1.15.3 (17055)",
+            affectsCluster: t => HasRedirectedRoute(t, "service"),
+            workaround: "Name the target of the redirect in the route."
+        ),
         new(
             "1.15.0",
             "1.15.4",
             "an http-route entry for a service that a service-resolver redirects to a peer",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "API gateways get no routes if a route leads only to a service of a peer.",
-            "CHANGELOG 1.15.4 (17609)"
-        )
-        {
-            AffectsCluster = t => HasRedirectedRoute(t, "peer"),
-        },
+            "CHANGELOG 1.15.4 (17609)",
+            affectsCluster: t => HasRedirectedRoute(t, "peer")
+        ),
         new(
             "1.15.0",
             "2.0.4",
             "an http-route entry for a service whose service-resolver has `failover`",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "Envoy can crash when it starts as an API gateway, if a route leads to a service with `failover`.",
-            "release notes 2.0.4 (23892)"
-        )
-        {
-            AffectsCluster = t => HasRouteToResolver(t, r => r.Has("failover")),
-        },
+            "release notes 2.0.4 (23892)",
+            affectsCluster: t => HasRouteToResolver(t, r => r.Has("failover"))
+        ),
         new(
             "1.15.0",
             "1.15.5, 1.16.1",
             "an API gateway",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "`consul connect envoy -register` gives an API gateway a health check that always fails.",
-            "CHANGELOG 1.16.1 (18011)"
-        )
-        {
-            AffectsCluster = t => HasGateway(t, "api-gateway"),
-            Workaround = "Define the gateway as a service of its agent, and start Envoy without `-register`.",
-        },
+            "CHANGELOG 1.16.1 (18011)",
+            affectsCluster: t => HasGateway(t, "api-gateway"),
+            workaround: "Define the gateway as a service of its agent, and start Envoy without `-register`."
+        ),
         new(
             "1.15.0",
             "1.16.3",
             "several http-route entries with `hostnames`",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "API gateways don't match all host names if several routes share a listener.",
-            "CHANGELOG 1.16.3 (19120), which names no first release"
-        )
-        {
-            AffectsCluster = t =>
-                t.AllConfigEntries.Count(e => e.Kind == "http-route" && new EntryFields(e.Body).Has("hostnames")) > 1,
-        },
+            "CHANGELOG 1.16.3 (19120), which names no first release",
+            affectsCluster: t =>
+                t.AllConfigEntries.Count(e => e.Kind == "http-route" && new EntryFields(e.Body).Has("hostnames")) > 1
+        ),
         new(
             "1.15.0",
             "1.18.22+ent, 1.21.12+ent, 1.22.6",
             "an http-route entry with `weight: 0`",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "API gateways treat `weight: 0` as 1, so the service still gets requests.",
-            "CHANGELOG 1.22.6 (23216); agent/structs/config_entry_routes.go"
-        )
-        {
-            AffectsCluster = t =>
+            "CHANGELOG 1.22.6 (23216); agent/structs/config_entry_routes.go",
+            affectsCluster: t =>
                 HasEntry(t, "http-route", e => e.Items("rules").SelectMany(Services).Any(s => s.Text("weight") == "0")),
-            Workaround = "Remove the service from the rule.",
-        },
+            workaround: "Remove the service from the rule."
+        ),
         new(
             "1.15.0",
             "2.0.0",
             "an http-route entry for a service whose service-router leads to a subset",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "API gateways ignore the subsets in the service-router of a route's service.",
-            "CHANGELOG 2.0.0 (23294); agent/consul/discoverychain/gateway.go"
-        )
-        {
-            AffectsCluster = HasRouteToSubset,
-        },
+            "CHANGELOG 2.0.0 (23294); agent/consul/discoverychain/gateway.go",
+            affectsCluster: HasRouteToSubset
+        ),
         new(
             "1.15.4",
             "1.21.14+ent, 1.22.8+ent, 2.0.0",
@@ -136,22 +116,18 @@ internal static class ApiGatewayIssues
                 + "local`",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "API gateways ignore `mesh_gateway.mode`, and call the mesh gateway of a peer directly.",
-            "CHANGELOG 2.0.0 (23454); agent/proxycfg/api_gateway.go"
-        )
-        {
-            AffectsCluster = t => HasRedirectedRoute(t, "peer") && HasGatewayMode(t, "local"),
-        },
+            "CHANGELOG 2.0.0 (23454); agent/proxycfg/api_gateway.go",
+            affectsCluster: t => HasRedirectedRoute(t, "peer") && HasGatewayMode(t, "local")
+        ),
         new(
             "1.19.0",
             "1.21.11+ent, 1.22.5",
             "an api-gateway entry with several file-system-certificates for a listener",
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "Envoy rejects a listener that has several certificates from files.",
-            "CHANGELOG 1.22.5 (23212)"
-        )
-        {
-            AffectsCluster = t => HasEntry(t, "api-gateway", e => e.Items("listeners").Any(HasSeveralFileCertificates)),
-        },
+            "CHANGELOG 1.22.5 (23212)",
+            affectsCluster: t => HasEntry(t, "api-gateway", e => e.Items("listeners").Any(HasSeveralFileCertificates))
+        ),
         new(
             "2.0.0",
             "2.0.3",
@@ -159,12 +135,10 @@ internal static class ApiGatewayIssues
             (a, d) => RunsGateway(a, d, "api-gateway"),
             "API gateways answer with 503 if the target of a route has a service-router that forwards to other "
                 + "services.",
-            "release notes 2.0.3 (23793)"
-        )
-        {
-            AffectsCluster = t =>
-                HasEntry(t, "http-route", _ => true) && HasEntry(t, "service-router", LeadsToAnotherService),
-        },
+            "release notes 2.0.3 (23793)",
+            affectsCluster: t =>
+                HasEntry(t, "http-route", _ => true) && HasEntry(t, "service-router", LeadsToAnotherService)
+        ),
     ];
 
     private static bool HasRedirectedRoute(Topology topology, string target) =>

@@ -11,11 +11,9 @@ public static class CaIssues
         (a, _) => IsVault(a) && a.Acl.IsInPrimary,
         "After `consul connect ca set-config` with the same root, new certificates lack their intermediate "
             + "certificate, and TLS connections fail.",
-        "CHANGELOG 1.15.2 (16592); agent/connect/ca/provider_vault.go, changed by 11910; run with 1.10.11 and 1.12.9"
-    )
-    {
-        Workaround = "Restart the leader right after this command.",
-    };
+        "CHANGELOG 1.15.2 (16592); agent/connect/ca/provider_vault.go, changed by 11910; run with 1.10.11 and 1.12.9",
+        workaround: "Restart the leader right after this command."
+    );
 
     public static readonly ImmutableArray<KnownIssue> Rows =
     [
@@ -26,12 +24,10 @@ public static class CaIssues
             (a, _) => IsVault(a) && a.Acl.IsInPrimary,
             "Vault 1.21.2 and 1.21.3 refuse to sign the CA certificate of a secondary datacenter that uses the "
                 + "built-in CA: \"refusing to accept CSR with Basic Constraints extension\".",
-            "CHANGELOG 1.22.5; github.com/hashicorp/consul pull request 23202; run with Vault 1.21.2 to 1.21.4"
-        )
-        {
-            AffectsCluster = HasSecondaryWithBuiltInCa,
-            Workaround = "Use Vault as the CA of the secondary datacenter too.",
-        },
+            "CHANGELOG 1.22.5; github.com/hashicorp/consul pull request 23202; run with Vault 1.21.2 to 1.21.4",
+            affectsCluster: HasSecondaryWithBuiltInCa,
+            workaround: "Use Vault as the CA of the secondary datacenter too."
+        ),
         SetConfigLosesIntermediate,
         new(
             "1.11.0",
@@ -39,11 +35,9 @@ public static class CaIssues
             "servers with `connect.ca_provider` vault and an `auth_method`",
             (a, _) => IsVault(a) && DefinitionKeys.IsSet(a.Config.Map("connect").Map("ca_config"), "auth_method"),
             "Anyone who may change the settings of the Vault CA can read any file on the server (CVE-2026-2808).",
-            "CHANGELOG 1.22.5 (23249); advisory GHSA-cpfq-66p2-336j"
-        )
-        {
-            NeedsAttacker = true,
-        },
+            "CHANGELOG 1.22.5 (23249); advisory GHSA-cpfq-66p2-336j",
+            needsAttacker: true
+        ),
         new(
             "1.12.0",
             "1.14.9, 1.15.5, 1.16.1",
@@ -59,11 +53,9 @@ public static class CaIssues
             (a, _) => IsVault(a) && IsInNamespace(a.Config.Map("connect").Map("ca_config")),
             "The mesh CA doesn't start with a Vault namespace, unless `intermediate_pki_namespace` and "
                 + "`root_pki_namespace` are set too.",
-            GeneralIssues.Docs + " (19095)"
-        )
-        {
-            Workaround = "Set both keys in `connect.ca_config`.",
-        },
+            GeneralIssues.Docs + " (19095)",
+            workaround: "Set both keys in `connect.ca_config`."
+        ),
     ];
 
     private static bool IsVault(Agent agent) =>

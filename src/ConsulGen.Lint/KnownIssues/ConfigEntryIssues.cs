@@ -14,38 +14,32 @@ internal static class ConfigEntryIssues
             (a, d) => RunsProxies(a, d),
             "Callers can bypass intentions for paths and headers by spelling the path or header differently "
                 + "(CVE-2024-10005, CVE-2024-10006).",
-            "CHANGELOG 1.20.1 (21816)"
-        )
-        {
-            AffectsCluster = HasPermissionsForRequests,
-            NeedsAttacker = true,
-        },
+            "CHANGELOG 1.20.1 (21816)",
+            affectsCluster: HasPermissionsForRequests,
+            needsAttacker: true
+        ),
         new(
             "1.15.8, 1.16.4, 1.17.1",
             "1.15.10, 1.16.6, 1.17.3",
             "`proxy-defaults` with a protocol, and a service-router or service-splitter entry",
             (a, _) => a.IsServer,
             "Servers reject every change to an existing `proxy-defaults` entry.",
-            "CHANGELOG 1.17.3 (20481)"
-        )
-        {
-            AffectsCluster = t =>
+            "CHANGELOG 1.17.3 (20481)",
+            affectsCluster: t =>
                 DefaultsToHttp(t)
                 && (HasEntry(t, "service-router", _ => true) || HasEntry(t, "service-splitter", _ => true)),
-            Workaround = "Set the protocol in `service-defaults` instead.",
-        },
+            workaround: "Set the protocol in `service-defaults` instead."
+        ),
         new(
             "1.16.0",
             "1.16.1",
             "a jwt-provider entry with remote keys",
             RunsProxies,
             "Envoy can't fetch the keys of a JWT provider, because Consul gives it no cluster for their host.",
-            "github.com/hashicorp/consul issue 17886 and pull request 17944"
-        )
-        {
-            AffectsCluster = t => HasEntry(t, "jwt-provider", e => e.In("json_web_key_set").Has("remote")),
-            Workaround = "Use local keys.",
-        },
+            "github.com/hashicorp/consul issue 17886 and pull request 17944",
+            affectsCluster: t => HasEntry(t, "jwt-provider", e => e.In("json_web_key_set").Has("remote")),
+            workaround: "Use local keys."
+        ),
         new(
             "1.16.1",
             "1.18.5+ent, 1.19.3+ent, 1.20.0",
@@ -53,24 +47,20 @@ internal static class ConfigEntryIssues
             (a, d) => RunsProxies(a, d),
             "Envoy fetches the keys of a JWT provider over IPv6 if their host has an IPv6 address. Without an IPv6 "
                 + "route, it rejects every JWT.",
-            "CHANGELOG 1.20.0 (21703); agent/xds/clusters.go"
-        )
-        {
-            AffectsCluster = t => HasEntry(t, "jwt-provider", e => e.In("json_web_key_set").Has("remote")),
-            Workaround = "Put the keys in `json_web_key_set.local`.",
-        },
+            "CHANGELOG 1.20.0 (21703); agent/xds/clusters.go",
+            affectsCluster: t => HasEntry(t, "jwt-provider", e => e.In("json_web_key_set").Has("remote")),
+            workaround: "Put the keys in `json_web_key_set.local`."
+        ),
         new(
             "1.18.17+ent, 1.20.13+ent, 1.21.7+ent, 1.22.1",
             "1.21.13+ent, 1.22.7",
             "a route that matches a path prefix, without a rewrite",
             (a, d) => RunsProxies(a, d),
             "Proxies remove the path prefix that a route matches, so services get wrong paths.",
-            "CHANGELOG 1.22.7 (23390); agent/xds/routes.go of both"
-        )
-        {
-            AffectsCluster = LosesPathPrefix,
-            Workaround = "Set `prefix_rewrite` to the prefix that the route matches.",
-        },
+            "CHANGELOG 1.22.7 (23390); agent/xds/routes.go of both",
+            affectsCluster: LosesPathPrefix,
+            workaround: "Set `prefix_rewrite` to the prefix that the route matches."
+        ),
     ];
 
     private static bool LosesPathPrefix(Topology topology) =>

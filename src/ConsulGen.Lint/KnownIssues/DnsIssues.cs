@@ -21,11 +21,9 @@ internal static class DnsIssues
             "`recursors` with an IPv6 address that has no port",
             (a, _) => a.Recursors is { } list && list.Items.Any(IsBareIPv6),
             "Consul ignores a recursor with an IPv6 address and no port, and can use a whole CPU core.",
-            "CHANGELOG 1.7.1 (6120); agent/dns.go of 1.6.5 and 1.7.3"
-        )
-        {
-            Workaround = "Add the port: `\"[2001:db8::1]:53\"`.",
-        },
+            "CHANGELOG 1.7.1 (6120); agent/dns.go of 1.6.5 and 1.7.3",
+            workaround: "Add the port: `\"[2001:db8::1]:53\"`."
+        ),
         new(
             "1.1.0",
             "1.2.1",
@@ -33,22 +31,18 @@ internal static class DnsIssues
             (a, _) => ServicesOf(a).Any(s => IsHostName(s.Text("address"))),
             "DNS answers with several CNAME records for one name if several instances have a host name as their "
                 + "address. Strict resolvers reject such answers.",
-            "CHANGELOG 1.2.1 (4328)"
-        )
-        {
-            Workaround = "Use IP addresses in `address`.",
-        },
+            "CHANGELOG 1.2.1 (4328)",
+            workaround: "Use IP addresses in `address`."
+        ),
         new(
             "1.1.0",
             "1.7.0",
             "services with a host name as `address`",
             (a, _) => ServicesOf(a).Any(s => IsHostName(s.Text("address")) && s.Text("address") != "localhost"),
             "DNS SRV answers name the node instead of the host name in the service's `address`.",
-            "github.com/hashicorp/consul issue 6283 and pull request 6792"
-        )
-        {
-            Workaround = "Use IP addresses in `address`.",
-        },
+            "github.com/hashicorp/consul issue 6283 and pull request 6792",
+            workaround: "Use IP addresses in `address`."
+        ),
         new(
             "1.2.0",
             "1.2.1",
@@ -80,33 +74,27 @@ internal static class DnsIssues
             "services with an `address`, where DNS is the one of 1.19.0",
             (a, _) => HasNewDns(a) && ServicesOf(a).Any(s => DefinitionKeys.IsSet(s, "address")),
             "DNS SRV answers use the same host name for all instances that have their own address.",
-            "CHANGELOG 1.19.1 and 1.18.3 (21361)"
-        )
-        {
-            Workaround = OldDns,
-        },
+            "CHANGELOG 1.19.1 and 1.18.3 (21361)",
+            workaround: OldDns
+        ),
         new(
             "1.18.0",
             "1.18.3, 1.19.1",
             "services with `tags`, where DNS is the one of 1.19.0",
             (a, _) => HasNewDns(a) && ServicesOf(a).Any(s => DefinitionKeys.IsSet(s, "tags")),
             "DNS ignores the tag in lookups such as `TAG.web.service.consul`.",
-            "CHANGELOG 1.19.1 and 1.18.3 (21361)"
-        )
-        {
-            Workaround = OldDns,
-        },
+            "CHANGELOG 1.19.1 and 1.18.3 (21361)",
+            workaround: OldDns
+        ),
         new(
             "1.19.0",
             "1.19.2",
             "agents that Prometheus scrapes",
             (a, _) => HasNewDns(a) && a.Ports.Dns.IsOpen && a.Metrics.AreForPrometheus,
             "Metrics of DNS queries, such as `consul_dns_domain_query`, are missing.",
-            "github.com/hashicorp/consul issue 21574; CHANGELOG 1.19.2"
-        )
-        {
-            Workaround = "Set `experiments: [v1dns]` to use Consul's previous DNS implementation.",
-        },
+            "github.com/hashicorp/consul issue 21574; CHANGELOG 1.19.2",
+            workaround: "Set `experiments: [v1dns]` to use Consul's previous DNS implementation."
+        ),
     ];
 
     private const string OldDns =

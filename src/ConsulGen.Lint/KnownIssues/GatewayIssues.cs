@@ -22,13 +22,11 @@ internal static class GatewayIssues
             (a, d) => RunsProxies(a, d),
             "With `mesh_gateway.mode: remote`, Envoy rejects a mesh gateway whose WAN address is a host name: "
                 + "\"malformed IP address\".",
-            "CHANGELOG 2.0.0 (23543); agent/xds/clusters.go"
-        )
-        {
-            AffectsCluster = t => HasGatewayMode(t, "remote") && HasMeshGatewayWithHostName(t),
-            Workaround = "Use the gateway's IP address. Or set `mesh_gateway.mode: local`, which resolves host names "
-                + "in Consul 1.8 and later.",
-        },
+            "CHANGELOG 2.0.0 (23543); agent/xds/clusters.go",
+            affectsCluster: t => HasGatewayMode(t, "remote") && HasMeshGatewayWithHostName(t),
+            workaround: "Use the gateway's IP address. Or set `mesh_gateway.mode: local`, which resolves host names "
+                + "in Consul 1.8 and later."
+        ),
         new(
             "1.8.0",
             "1.15.8, 1.16.4, 1.17.1",
@@ -44,24 +42,20 @@ internal static class GatewayIssues
             (a, d) => RunsGateway(a, d, "mesh-gateway", "terminating-gateway"),
             "Gateways call only one instance of a service whose instances have different host names, even with "
                 + "`STRICT_DNS`.",
-            "CHANGELOG 1.20.1 (21655); agent/xds/clusters.go"
-        )
-        {
-            AffectsCluster = UsesStrictDns,
-        },
+            "CHANGELOG 1.20.1 (21655); agent/xds/clusters.go",
+            affectsCluster: UsesStrictDns
+        ),
         new(
             "1.8.0",
             "1.14.9, 1.15.5, 1.16.1",
             "an ingress-gateway entry with an HTTP listener",
             (a, d) => RunsGateway(a, d, "ingress-gateway"),
             "HTTP listeners of gateways and proxies reject WebSocket connections.",
-            "CHANGELOG 1.16.1 (18150)"
-        )
-        {
-            AffectsCluster = t =>
+            "CHANGELOG 1.16.1 (18150)",
+            affectsCluster: t =>
                 HasEntry(t, "ingress-gateway", e => e.Items("listeners").Any(l => l.Text("protocol") == "http")),
-            Workaround = "Use the protocol tcp for services with WebSockets.",
-        },
+            workaround: "Use the protocol tcp for services with WebSockets."
+        ),
         new(
             "1.9.0",
             "1.21.14+ent, 1.22.8+ent, 2.0.0",
@@ -70,57 +64,47 @@ internal static class GatewayIssues
             (a, d) => RunsGateway(a, d, "api-gateway", "terminating-gateway"),
             "Requests through API and terminating gateways can bypass intentions by spelling the path differently "
                 + "(CVE-2024-10005).",
-            "CHANGELOG 2.0.0 (23534)"
-        )
-        {
-            AffectsCluster = t => HasPermissionsForRequests(t) && HasGateway(t, "api-gateway", "terminating-gateway"),
-            NeedsAttacker = true,
-        },
+            "CHANGELOG 2.0.0 (23534)",
+            affectsCluster: t => HasPermissionsForRequests(t) && HasGateway(t, "api-gateway", "terminating-gateway"),
+            needsAttacker: true
+        ),
         new(
             "1.10.0",
             "1.13.7, 1.14.5, 1.15.1",
             "streaming, and a service-resolver entry with `subsets` for a service of a terminating gateway",
             (a, d) => RunsProxies(a, d) && a.Streaming.UsesStreaming,
             "Proxies find no instances in a subset of a service behind a terminating gateway.",
-            "CHANGELOG 1.15.1 (16499); agent/rpcclient/health/view.go"
-        )
-        {
-            AffectsCluster = t => HasLinkedService(t, s => HasResolver(t, s, r => r.Has("subsets"))),
-        },
+            "CHANGELOG 1.15.1 (16499); agent/rpcclient/health/view.go",
+            affectsCluster: t => HasLinkedService(t, s => HasResolver(t, s, r => r.Has("subsets")))
+        ),
         new(
             "1.16.5, 1.17.2",
             "1.16.6, 1.17.3",
             "a service of kind terminating-gateway",
             (a, d) => RunsGateway(a, d, "terminating-gateway"),
             "Terminating gateways check certificate names too strictly, and reject services outside the mesh.",
-            GeneralIssues.Docs + " (20360)"
-        )
-        {
-            AffectsCluster = t => HasGateway(t, "terminating-gateway"),
-        },
+            GeneralIssues.Docs + " (20360)",
+            affectsCluster: t => HasGateway(t, "terminating-gateway")
+        ),
         new(
             "1.22.0",
             "1.22.1",
             "gateways",
             (a, d) => RunsGateway(a, d, AllGateways),
             "`consul connect envoy -register` can crash when it registers a gateway.",
-            "github.com/hashicorp/consul pull request 23021; command/connect/envoy/envoy.go"
-        )
-        {
-            AffectsCluster = t => HasGateway(t, AllGateways),
-            Workaround = "Define the gateway as a service of its agent, and start Envoy without `-register`.",
-        },
+            "github.com/hashicorp/consul pull request 23021; command/connect/envoy/envoy.go",
+            affectsCluster: t => HasGateway(t, AllGateways),
+            workaround: "Define the gateway as a service of its agent, and start Envoy without `-register`."
+        ),
         new(
             "2.0.0",
             "2.0.2",
             "a terminating-gateway entry with `ca_file` and no `cert_file`",
             (a, d) => RunsGateway(a, d, "terminating-gateway"),
             "Terminating gateways can't reach a service that has a `ca_file` but no `cert_file`.",
-            "release notes 2.0.2 (23679)"
-        )
-        {
-            AffectsCluster = t => HasLinkedService(t, s => s.Has("ca_file") && !s.Has("cert_file")),
-        },
+            "release notes 2.0.2 (23679)",
+            affectsCluster: t => HasLinkedService(t, s => s.Has("ca_file") && !s.Has("cert_file"))
+        ),
     ];
 
     /// <summary>Whether a gateway is configured to resolve all host names of a service.</summary>

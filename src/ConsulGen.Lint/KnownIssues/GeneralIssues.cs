@@ -9,15 +9,12 @@ internal static class GeneralIssues
             "1.1.0",
             "1.4.1",
             "`disable_host_node_id: false` without `node_id`, for another user than root",
-            (a, _) =>
-                a.Config.Flag("disable_host_node_id") is false && a.NodeId is null && a.Install.User != "root",
+            (a, _) => a.Config.Flag("disable_host_node_id") is false && a.NodeId is null && a.Install.User != "root",
             "Agents that don't run as root can't read the host's ID, so they get another node ID when you reinstall "
                 + "the host.",
-            "CHANGELOG 1.4.1 (4914); pull request 4926"
-        )
-        {
-            Workaround = "Set `node_id`.",
-        },
+            "CHANGELOG 1.4.1 (4914); pull request 4926",
+            workaround: "Set `node_id`."
+        ),
         new(
             "1.1.0",
             "1.7.2",
@@ -25,33 +22,27 @@ internal static class GeneralIssues
             (a, _) =>
                 a.Config.Flag("ui") is true && !a.Config.Map("http_config").Map("response_headers").Entries.IsEmpty,
             "The pages of the web UI lack the headers in `response_headers`. Only the API sends them.",
-            "CHANGELOG 1.7.2 (7369); issue 5712"
-        )
-        {
-            Workaround = "Add the headers in a proxy in front of the UI.",
-        },
+            "CHANGELOG 1.7.2 (7369); issue 5712",
+            workaround: "Add the headers in a proxy in front of the UI."
+        ),
         new(
             "1.1.0",
             "1.12.1",
             "`telemetry.dogstatsd_addr` with a host name",
             (a, _) => HasNamedDogStatsd(a),
             "Agents don't start while DNS can't resolve the name in `dogstatsd_addr`.",
-            "CHANGELOG 1.12.1 (13091)"
-        )
-        {
-            Workaround = "Use an IP address in `dogstatsd_addr`.",
-        },
+            "CHANGELOG 1.12.1 (13091)",
+            workaround: "Use an IP address in `dogstatsd_addr`."
+        ),
         new(
             "1.2.1",
             "1.2.3",
             "`ports.http` and `ports.https` off",
             (a, _) => a.Ports.Http.IsOff && a.Ports.Https.IsOff,
             "Agents don't start if both HTTP and HTTPS are off.",
-            "CHANGELOG 1.2.3 (4655); agent/agent.go of 1.2.0 and 1.2.1"
-        )
-        {
-            Workaround = "Turn on `ports.http` at 127.0.0.1.",
-        },
+            "CHANGELOG 1.2.3 (4655); agent/agent.go of 1.2.0 and 1.2.1",
+            workaround: "Turn on `ports.http` at 127.0.0.1."
+        ),
         new(
             "1.9.0",
             "1.9.2",
@@ -109,11 +100,9 @@ internal static class GeneralIssues
                 a.Install.Supervisor
                 && a.Supervisor.Text("environment")?.Contains("HOME=", StringComparison.Ordinal) is not true,
             "Agents don't start if the environment variable HOME is not set.",
-            "github.com/hashicorp/consul issue 20889 and pull request 20926"
-        )
-        {
-            Workaround = "Set `environment: HOME=\"/opt/consul\"` under `supervisor`.",
-        },
+            "github.com/hashicorp/consul issue 20889 and pull request 20926",
+            workaround: "Set `environment: HOME=\"/opt/consul\"` under `supervisor`."
+        ),
         new(
             "1.21.5",
             "1.21.6+ent, 1.22.0",
@@ -137,11 +126,9 @@ internal static class GeneralIssues
             "`cache` or `http_config.use_cache: true`, which show that programs ask with `?cached`",
             (a, _) => a.Config.Map("http_config").Flag("use_cache") ?? !a.Config.Map("cache").IsEmpty,
             "The agent stops refreshing an answer in its cache, so requests with `?cached` get old instances for good.",
-            "CHANGELOG 1.22.5 (23157); github.com/hashicorp/consul issue 23368; run with 1.21.4 and 2.1.0-dev"
-        )
-        {
-            Workaround = "Set `http_config.use_cache: false`.",
-        },
+            "CHANGELOG 1.22.5 (23157); github.com/hashicorp/consul issue 23368; run with 1.21.4 and 2.1.0-dev",
+            workaround: "Set `http_config.use_cache: false`."
+        ),
     ];
 
     /// <summary>The source "Upgrading specific versions" in Consul's documentation.</summary>

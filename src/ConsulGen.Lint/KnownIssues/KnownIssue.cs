@@ -11,7 +11,11 @@ public sealed class KnownIssue(
     string condition,
     Func<Agent, Datacenter, bool> affectsAgent,
     string effect,
-    string source
+    string source,
+    Func<Topology, bool>? affectsCluster = null,
+    string? workaround = null,
+    bool needsAttacker = false,
+    bool needsOlderClients = false
 )
 {
     private static readonly Lazy<ImmutableArray<KnownIssue>> Table = new(() =>
@@ -41,20 +45,20 @@ public sealed class KnownIssue(
     public string Condition { get; } = condition;
 
     /// <summary>What else the cluster needs to be affected.</summary>
-    public Func<Topology, bool> AffectsCluster { get; init; } = _ => true;
+    public Func<Topology, bool> AffectsCluster { get; } = affectsCluster ?? (_ => true);
 
     public string Effect { get; } = effect;
 
     public string Source { get; } = source;
 
     /// <summary>What to do without another release, as a sentence; null if nothing helps.</summary>
-    public string? Workaround { get; init; }
+    public string? Workaround { get; } = workaround;
 
     /// <summary>Whether the bug does harm only if someone exploits it. A crash needs no attacker.</summary>
-    public bool NeedsAttacker { get; init; }
+    public bool NeedsAttacker { get; } = needsAttacker;
 
     /// <summary>Whether the bug needs older clients, which every upgrade has while it upgrades the servers.</summary>
-    public bool NeedsOlderClients { get; init; }
+    public bool NeedsOlderClients { get; } = needsOlderClients;
 
     public bool IsIn(ConsulVersion version) => Since.Include(version) && FixedIn?.Include(version) is not true;
 

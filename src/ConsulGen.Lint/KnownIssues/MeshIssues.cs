@@ -14,15 +14,13 @@ internal static class MeshIssues
             (a, d) => RunsProxies(a, d),
             "The service mesh of releases before 1.15 has many bugs and security holes in proxies, gateways, peering "
                 + "and its CA. They can interrupt calls, or allow calls that intentions deny.",
-            "CHANGELOG 1.4.1 to 1.14.8"
-        )
-        {
-            AffectsCluster = t =>
+            "CHANGELOG 1.4.1 to 1.14.8",
+            affectsCluster: t =>
                 t.DistinctAgents.Any(a => a.Mesh.HasServices)
                 || HasGateway(t, "ingress-gateway", "mesh-gateway", "terminating-gateway")
                 || UsesPeering(t)
-                || t.DistinctAgents.Any(a => a.Config.At("connect", "ca_config") is not null),
-        },
+                || t.DistinctAgents.Any(a => a.Config.At("connect", "ca_config") is not null)
+        ),
         new(
             "1.13.0",
             "1.13.1",
@@ -37,23 +35,19 @@ internal static class MeshIssues
             "a sidecar without `address` and `bind_address`, at an agent with an IPv6 address",
             (a, _) => AdvertisesIPv6(a) && ServicesOf(a).Any(HasSidecarOnAnyAddress),
             "Envoy listens only on 0.0.0.0, so other proxies can't reach it at the host's IPv6 address.",
-            "github.com/hashicorp/consul pull request 22936; agent/xds/listeners.go of 1.21.4 and 1.22.7"
-        )
-        {
-            AffectsCluster = t => !HasEntry(t, "proxy-defaults", e => e.In("config").Has("bind_address")),
-            Workaround = "Set the service's `address` to the host's IPv6 address.",
-        },
+            "github.com/hashicorp/consul pull request 22936; agent/xds/listeners.go of 1.21.4 and 1.22.7",
+            affectsCluster: t => !HasEntry(t, "proxy-defaults", e => e.In("config").Has("bind_address")),
+            workaround: "Set the service's `address` to the host's IPv6 address."
+        ),
         new(
             "1.14.0",
             "1.14.9, 1.15.5, 1.16.1",
             "transparent proxies, with services of several protocols",
             (a, _) => AgentDefinitions.FromAgent(a).Services.Any(DefinitionKeys.HasProxy),
             "Transparent proxies use the wrong protocol for services that aren't among their upstreams.",
-            "CHANGELOG 1.14.9, 1.15.5 and 1.16.1 (17894)"
-        )
-        {
-            AffectsCluster = HasTransparentProxiesAndProtocols,
-        },
+            "CHANGELOG 1.14.9, 1.15.5 and 1.16.1 (17894)",
+            affectsCluster: HasTransparentProxiesAndProtocols
+        ),
         new(
             "1.15.0",
             "1.15.2",
@@ -68,11 +62,9 @@ internal static class MeshIssues
             "services with a proxy",
             (a, _) => ServicesOf(a).Any(DefinitionKeys.HasProxy),
             "`consul connect envoy` refuses newer patch releases of a supported Envoy, such as 1.25.1.",
-            "release notes 1.15, known issues"
-        )
-        {
-            Workaround = "Start it with `-ignore-envoy-compatibility`.",
-        },
+            "release notes 1.15, known issues",
+            workaround: "Start it with `-ignore-envoy-compatibility`."
+        ),
         new(
             "1.16.0",
             "1.16.2",
@@ -87,12 +79,10 @@ internal static class MeshIssues
             "transparent proxies, and `default_intention_policy: allow` with `acl.default_policy: deny`",
             (a, _) => a.IsServer && a.Acl.DeniesByDefault && a.Config.Text("default_intention_policy") == "allow",
             "Transparent proxies can't reach services that only `default_intention_policy` allows.",
-            "release notes 2.1.0"
-        )
-        {
-            AffectsCluster = HasTransparentProxies,
-            Workaround = "Add intentions that allow the calls.",
-        },
+            "release notes 2.1.0",
+            affectsCluster: HasTransparentProxies,
+            workaround: "Add intentions that allow the calls."
+        ),
     ];
 
     private static bool HasTransparentProxiesAndProtocols(Topology topology) =>
@@ -101,7 +91,7 @@ internal static class MeshIssues
             .Select(e => new EntryFields(e.Body))
             .Select(e => (e.Kind == "proxy-defaults" ? e.In("config") : e).Text("protocol"))
             .Where(protocol => protocol.Length > 0)
-            .Distinct(StringComparer.Ordinal)
+            .Distinct()
             .Skip(1)
             .Any() && HasTransparentProxies(topology);
 

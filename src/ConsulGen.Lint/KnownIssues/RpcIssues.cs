@@ -21,11 +21,9 @@ internal static class RpcIssues
             "Enterprise clients, while servers run 1.10.0 or later",
             (a, d) => a is { IsServer: false, Version.IsEnterprise: true } && HasServerFrom(d, "1.10.0"),
             "Clients can't get their license from servers that run Consul 1.10.0 or later.",
-            "CHANGELOG 1.9.7 (10432)"
-        )
-        {
-            Workaround = "Upgrade the clients to their newest patch release before you upgrade the servers.",
-        },
+            "CHANGELOG 1.9.7 (10432)",
+            workaround: "Upgrade the clients to their newest patch release before you upgrade the servers."
+        ),
         new(
             "1.1.0+ent",
             "1.10.10, 1.11.5",
@@ -41,22 +39,18 @@ internal static class RpcIssues
             "`watches` with `ports.https`, and CONSUL_TLS_SERVER_NAME in the agent's environment",
             (a, _) => a.Watches.Any() && a.Ports.Https.IsOpen && SetsServerName(a),
             "Watches ignore CONSUL_TLS_SERVER_NAME, and fail unless the agent's certificate contains its IP address.",
-            "CHANGELOG 1.3.0 (4727); issue 4718; agent/config/runtime.go of 1.2.2 and 1.3.0"
-        )
-        {
-            Workaround = "Add 127.0.0.1 and the address of the HTTPS port to the certificate.",
-        },
+            "CHANGELOG 1.3.0 (4727); issue 4718; agent/config/runtime.go of 1.2.2 and 1.3.0",
+            workaround: "Add 127.0.0.1 and the address of the HTTPS port to the certificate."
+        ),
         new(
             "1.3.0",
             "1.3.1",
             "servers, while clients are older",
             (a, d) => a.IsServer && HasClientBefore(d, "1.3.0"),
             "Servers ignore the tag filter in catalog queries from clients that run Consul 1.2.3 or earlier.",
-            GeneralIssues.Docs + " (4944)"
-        )
-        {
-            NeedsOlderClients = true,
-        },
+            GeneralIssues.Docs + " (4944)",
+            needsOlderClients: true
+        ),
         new(
             "1.6.3",
             "1.7.1",
@@ -66,22 +60,18 @@ internal static class RpcIssues
                 && a.Services.Any(s => s.Name is "vault" or "nomad" or "nomad-client"),
             "Agents accept only 100 HTTP connections from one address. Vault needs more and seals itself, and Nomad's "
                 + "templates fail.",
-            GeneralIssues.Docs + "; issues 7284 and 7668"
-        )
-        {
-            Workaround = "Set `limits.http_max_conns_per_client` to 200 or more.",
-        },
+            GeneralIssues.Docs + "; issues 7284 and 7668",
+            workaround: "Set `limits.http_max_conns_per_client` to 200 or more."
+        ),
         new(
             "1.7.0",
             "1.7.2",
             "servers, while clients are older than 1.7.0",
             (a, d) => a.IsServer && HasClientBefore(d, "1.7.0"),
             "Clients that run Consul 1.6 or earlier can't read or renew sessions.",
-            GeneralIssues.Docs + " (7395)"
-        )
-        {
-            NeedsOlderClients = true,
-        },
+            GeneralIssues.Docs + " (7395)",
+            needsOlderClients: true
+        ),
         new(
             "1.8.0",
             "1.21.2",
@@ -94,12 +84,10 @@ internal static class RpcIssues
                 && AdvertisesIPv6(a),
             "Servers with IPv6 addresses don't join the WAN through other servers of their datacenter, and keep "
                 + "logging \"Failed to resolve\".",
-            "CHANGELOG 1.21.2 (22226); agent/consul/server.go"
-        )
-        {
-            Workaround = "Set `retry_join_wan` on all servers. Or, if you have only one datacenter, set "
-                + "`ports.serf_wan: -1`.",
-        },
+            "CHANGELOG 1.21.2 (22226); agent/consul/server.go",
+            workaround: "Set `retry_join_wan` on all servers. Or, if you have only one datacenter, set "
+                + "`ports.serf_wan: -1`."
+        ),
         new(
             "1.9.0",
             "1.9.2",
@@ -110,33 +98,27 @@ internal static class RpcIssues
                 && !a.Tls.GetsCertificate
                 && d.Servers.Any(s => s.Tls.HasCa(TlsSettings.Rpc)),
             "Health queries that use streaming fail if servers have a CA, but `verify_outgoing` is off.",
-            "CHANGELOG 1.9.2 (9512); issue 9474; agent/grpc/client.go"
-        )
-        {
-            Workaround = NoStreaming,
-        },
+            "CHANGELOG 1.9.2 (9512); issue 9474; agent/grpc/client.go",
+            workaround: NoStreaming
+        ),
         new(
             "1.9.0",
             "1.9.5",
             "`use_streaming_backend`",
             (a, _) => a.Streaming.UsesStreaming,
             "Streaming connections to servers break every 20 minutes. Health queries then fail or return old data.",
-            "CHANGELOG 1.9.4 and 1.9.5 (9772, 9979)"
-        )
-        {
-            Workaround = NoStreaming,
-        },
+            "CHANGELOG 1.9.4 and 1.9.5 (9772, 9979)",
+            workaround: NoStreaming
+        ),
         new(
             "1.9.0",
             "1.10.2",
             "streaming, where a datacenter is federated over mesh gateways",
             (a, d) => a.Streaming.UsesStreaming && IsFederatedOverGateways(d),
             "Streaming fails across mesh gateways, so queries to other datacenters fail.",
-            "CHANGELOG 1.10.1, known issues, and 1.10.2 (10838)"
-        )
-        {
-            Workaround = NoStreaming,
-        },
+            "CHANGELOG 1.10.1, known issues, and 1.10.2 (10838)",
+            workaround: NoStreaming
+        ),
         new(
             "1.9.0+ent",
             "1.9.6",
@@ -152,11 +134,9 @@ internal static class RpcIssues
             (a, _) => a.Streaming.UsesStreaming,
             "Health queries that use streaming ignore filters for tags and node metadata, and treat service names as "
                 + "case-sensitive.",
-            "CHANGELOG 1.10.0 (9703)"
-        )
-        {
-            Workaround = NoStreaming,
-        },
+            "CHANGELOG 1.10.0 (9703)",
+            workaround: NoStreaming
+        ),
         new(
             "1.9.0",
             "1.13.8, 1.14.7, 1.15.3",
@@ -165,23 +145,19 @@ internal static class RpcIssues
             "Servers can call the servers of their own datacenter at `advertise_addr_wan` for gRPC. If that address is "
                 + "unreachable from inside, they log \"addrConn.createTransport failed\", and blocking health queries "
                 + "fail.",
-            "CHANGELOG 1.15.3 (17270); run with 1.10.11, which always fails, and 1.18.2"
-        )
-        {
-            Workaround = "Let servers reach the WAN addresses of their own datacenter, or set `use_streaming_backend: "
-                + "false` on servers.",
-        },
+            "CHANGELOG 1.15.3 (17270); run with 1.10.11, which always fails, and 1.18.2",
+            workaround: "Let servers reach the WAN addresses of their own datacenter, or set `use_streaming_backend: "
+                + "false` on servers."
+        ),
         new(
             "1.10.0+ent",
             "1.10.5",
             "Enterprise agents, while servers run 1.11.0 or later",
             (a, d) => a.Version.IsEnterprise && HasServerFrom(d, "1.11.0"),
             "Agents remove the health checks of servers from the catalog, if these servers run Consul 1.11.0 or later.",
-            "CHANGELOG 1.10.5 (11700)"
-        )
-        {
-            Workaround = "Upgrade all agents to the newest 1.10 release first.",
-        },
+            "CHANGELOG 1.10.5 (11700)",
+            workaround: "Upgrade all agents to the newest 1.10 release first."
+        ),
         new(
             "1.11.9, 1.12.1",
             "1.11.11, 1.12.6, 1.13.3",
@@ -189,12 +165,10 @@ internal static class RpcIssues
             (a, _) =>
                 !a.IsServer && GoDuration.Seconds(a.Config.Map("performance").Text("rpc_hold_timeout") ?? "7s") <= 7,
             "Clients abort requests after 7 seconds, such as large queries to other datacenters.",
-            "CHANGELOG 1.12.6 (14965); github.com/hashicorp/consul issue 14732"
-        )
-        {
-            AffectsCluster = IsFederated,
-            Workaround = "Raise `performance.rpc_hold_timeout` on clients.",
-        },
+            "CHANGELOG 1.12.6 (14965); github.com/hashicorp/consul issue 14732",
+            affectsCluster: IsFederated,
+            workaround: "Raise `performance.rpc_hold_timeout` on clients."
+        ),
         new(
             "1.11.11, 1.12.6, 1.13.3",
             "1.12.7, 1.13.4, 1.14.2",
@@ -217,11 +191,9 @@ internal static class RpcIssues
             "`raft_logstore.backend` wal",
             (a, _) => a.IsServer && RaftStore.UsedBy(a) == "wal",
             "Servers with the WAL log store crash when you restore a snapshot.",
-            "CHANGELOG 1.15.2 (16647); github.com/hashicorp/consul issue 16647"
-        )
-        {
-            Workaround = "Set `raft_logstore.backend: boltdb`.",
-        },
+            "CHANGELOG 1.15.2 (16647); github.com/hashicorp/consul issue 16647",
+            workaround: "Set `raft_logstore.backend: boltdb`."
+        ),
     ];
 
     private const string NoStreaming = "Set `use_streaming_backend: false`.";

@@ -39,44 +39,36 @@ public static class ServiceIssues
             "`discovery_max_stale`",
             (a, _) => GoDuration.Seconds(a.Config.Text("discovery_max_stale")) is > 0,
             "Service lookups fail if a server is behind the leader for longer than `discovery_max_stale`.",
-            "CHANGELOG 1.5.0 (4673)"
-        )
-        {
-            Workaround = "Remove `discovery_max_stale`.",
-        },
+            "CHANGELOG 1.5.0 (4673)",
+            workaround: "Remove `discovery_max_stale`."
+        ),
         new(
             "1.1.0",
             "1.2.0",
             "`watches`",
             (a, _) => a.Watches.Any(),
             "Each reload starts all watches again, so their handlers run several times.",
-            "CHANGELOG 1.2.0 (4179)"
-        )
-        {
-            Workaround = "Restart the agent instead of reloading it.",
-        },
+            "CHANGELOG 1.2.0 (4179)",
+            workaround: "Restart the agent instead of reloading it."
+        ),
         new(
             "1.1.0",
             "1.7.0",
             "a watch of the type `event`",
             (a, _) => a.Watches.Any(w => w.Type == "event"),
             "Event watches sometimes run their handler again with old events.",
-            "CHANGELOG 1.7.0 (5265); api/watch/watch.go"
-        )
-        {
-            Workaround = "Let the handler skip event IDs that it has seen.",
-        },
+            "CHANGELOG 1.7.0 (5265); api/watch/watch.go",
+            workaround: "Let the handler skip event IDs that it has seen."
+        ),
         new(
             "1.1.0",
             "1.6.0",
             "an HTTP check whose `timeout` is longer than `interval`, or the same and above 10s",
             (a, _) => AgentDefinitions.FromAgent(a).Checks.Any(HasLongTimeout),
             "HTTP checks ignore a `timeout` that isn't shorter than `interval`, and time out after at most 10 seconds.",
-            "CHANGELOG 1.6.0 (6094); agent/checks/check.go"
-        )
-        {
-            Workaround = "Make `timeout` shorter than `interval`.",
-        },
+            "CHANGELOG 1.6.0 (6094); agent/checks/check.go",
+            workaround: "Make `timeout` shorter than `interval`."
+        ),
         new(
             "1.2.2",
             "1.5.2",
@@ -124,12 +116,10 @@ public static class ServiceIssues
                 && AgentDefinitions.FromAgent(a).Checks.Any(c => VerifiesDefaultName(c) && !CallsOwnName(c, a)),
             "With `enable_agent_tls_for_checks`, health checks expect the agent's `server_name` or node name in the "
                 + "service's certificate, and ignore the host in the check's address.",
-            "CHANGELOG 1.17.0 (17481); tlsutil/config.go; run with 1.7.3, 1.10.11, 1.12.9 and 1.18.2"
-        )
-        {
-            Workaround = "Set `tls_server_name` in the check, which needs Consul 1.10 or later. Or add the agent's "
-                + "name to the service's certificate.",
-        },
+            "CHANGELOG 1.17.0 (17481); tlsutil/config.go; run with 1.7.3, 1.10.11, 1.12.9 and 1.18.2",
+            workaround: "Set `tls_server_name` in the check, which needs Consul 1.10 or later. Or add the agent's "
+                + "name to the service's certificate."
+        ),
         new(
             "1.5.2",
             "1.7.0",
@@ -144,22 +134,18 @@ public static class ServiceIssues
             "`log_rotate_max_files: -1`",
             (a, _) => a.Config.Text("log_file") is { Length: > 0 } && a.Config.Number("log_rotate_max_files") == -1,
             "Agents crash when they rotate their log.",
-            "github.com/hashicorp/consul issue 6892; CHANGELOG 1.7.0"
-        )
-        {
-            Workaround = "Set `log_rotate_max_files` to the number of files to keep.",
-        },
+            "github.com/hashicorp/consul issue 6892; CHANGELOG 1.7.0",
+            workaround: "Set `log_rotate_max_files` to the number of files to keep."
+        ),
         new(
             "1.6.7, 1.7.5, 1.8.1",
             "1.6.8, 1.7.7, 1.8.3",
             "`telemetry.prometheus_retention_time`",
             (a, _) => a.Metrics.AreForPrometheus,
             "Agents can crash when a metric is written less often than `prometheus_retention_time`.",
-            "CHANGELOG 1.8.3 (8478); go.mod, changed by 8372"
-        )
-        {
-            Workaround = "Set `telemetry.prometheus_retention_time: 24h`.",
-        },
+            "CHANGELOG 1.8.3 (8478); go.mod, changed by 8372",
+            workaround: "Set `telemetry.prometheus_retention_time: 24h`."
+        ),
         new(
             "1.7.0",
             "1.12.0",
@@ -175,11 +161,9 @@ public static class ServiceIssues
             (a, _) => a.Watches.Any(w => w.Args is ListValue { Items.Length: 1 }),
             "Agents don't start if `args` of a watch has only one item. They log \"Watch args must be a list of "
                 + "strings\".",
-            "github.com/hashicorp/consul issue 8332 and pull request 8290; lib/decode/decode.go"
-        )
-        {
-            Workaround = "Add a second item to `args`.",
-        },
+            "github.com/hashicorp/consul issue 8332 and pull request 8290; lib/decode/decode.go",
+            workaround: "Add a second item to `args`."
+        ),
         new(
             "1.8.0",
             "1.15.13+ent, 1.17.6+ent, 1.18.3+ent, 1.19.1",
@@ -213,11 +197,9 @@ public static class ServiceIssues
             (a, _) => a.Metrics.AreForPrometheus,
             "Gauges and summaries that should always be there disappear from Prometheus after "
                 + "`prometheus_retention_time`.",
-            "CHANGELOG 1.10.0 (10161); go.mod of 1.9.8 and 1.10.0"
-        )
-        {
-            Workaround = "Raise `telemetry.prometheus_retention_time`.",
-        },
+            "CHANGELOG 1.10.0 (10161); go.mod of 1.9.8 and 1.10.0",
+            workaround: "Raise `telemetry.prometheus_retention_time`."
+        ),
         new(
             "1.10.0",
             "1.10.1",
@@ -226,11 +208,9 @@ public static class ServiceIssues
                 a.Config.Flag("enable_agent_tls_for_checks") is not true
                 && AgentDefinitions.FromAgent(a).Checks.Any(VerifiesDefaultName),
             "Health checks over TLS use the wrong server name, and fail.",
-            "CHANGELOG 1.10.1 (10490); issue 10481; tlsutil/config.go"
-        )
-        {
-            Workaround = "Set `tls_server_name` in each check that uses TLS.",
-        },
+            "CHANGELOG 1.10.1 (10490); issue 10481; tlsutil/config.go",
+            workaround: "Set `tls_server_name` in each check that uses TLS."
+        ),
         new(
             "1.13.0",
             "1.13.3",

@@ -13,11 +13,9 @@ internal static class TlsIssues
             "`verify_server_hostname` without `verify_outgoing`",
             (a, _) => a.Config.Flag("verify_server_hostname") is true && a.Config.Flag("verify_outgoing") is not true,
             "`verify_server_hostname` alone doesn't turn on TLS: agents connect without encryption.",
-            "CHANGELOG 1.4.1 (5069); run with 1.1.0"
-        )
-        {
-            Workaround = "Set `verify_outgoing: true`.",
-        },
+            "CHANGELOG 1.4.1 (5069); run with 1.1.0",
+            workaround: "Set `verify_outgoing: true`."
+        ),
         new(
             "1.1.0",
             "1.8.15, 1.9.9, 1.10.2",
@@ -25,22 +23,18 @@ internal static class TlsIssues
             (a, _) => a.IsServer && a.Tls.VerifyServerHostname is not null,
             "Any client with a certificate can act as a server in Raft, even with `verify_server_hostname` "
                 + "(CVE-2021-37219).",
-            "CHANGELOG 1.8.15, 1.9.9 and 1.10.2"
-        )
-        {
-            NeedsAttacker = true,
-        },
+            "CHANGELOG 1.8.15, 1.9.9 and 1.10.2",
+            needsAttacker: true
+        ),
         new(
             "1.1.0",
             "1.4.4",
             "`server_name` with `verify_outgoing`",
             (a, _) => a.Config.Text("server_name") is { Length: > 0 } && a.Config.Flag("verify_outgoing") is true,
             "An agent rejects every server whose certificate doesn't match the agent's own `server_name`.",
-            "CHANGELOG 1.4.4 (5394); tlsutil/config.go"
-        )
-        {
-            Workaround = "Remove `server_name`.",
-        },
+            "CHANGELOG 1.4.4 (5394); tlsutil/config.go",
+            workaround: "Remove `server_name`."
+        ),
         new(
             "1.3.0",
             "1.4.3",
@@ -59,22 +53,18 @@ internal static class TlsIssues
                 && GrpcPorts.Find(a).Values.Contains(true),
             "`consul connect envoy` ignores `-ca-path` and CONSUL_CAPATH, so Envoy gets no CA for the agent's gRPC "
                 + "port.",
-            "CHANGELOG 1.8.4 (8606)"
-        )
-        {
-            Workaround = "Start it with `-ca-file`.",
-        },
+            "CHANGELOG 1.8.4 (8606)",
+            workaround: "Start it with `-ca-file`."
+        ),
         new(
             "1.4.3",
             "1.4.4",
             "`verify_server_hostname`",
             (a, _) => a.Tls.VerifyServerHostname is not null,
             "Agents ignore `verify_server_hostname`, and don't check the names of servers (CVE-2019-9764).",
-            "CHANGELOG 1.4.4 (5519)"
-        )
-        {
-            NeedsAttacker = true,
-        },
+            "CHANGELOG 1.4.4 (5519)",
+            needsAttacker: true
+        ),
         new(
             "1.5.2",
             "1.5.3",
@@ -89,11 +79,9 @@ internal static class TlsIssues
             "`auto_encrypt.tls` without a port in `retry_join`",
             (a, _) => GetsByAutoEncrypt(a) && AllJoinEntries(a, e => e.Port is null),
             "Clients with `auto_encrypt` get no certificate, because their join addresses have no port.",
-            "CHANGELOG 1.5.3 (6205); issue 6098"
-        )
-        {
-            Workaround = "Add the servers' gossip port, by default `:8301`, to each address in `retry_join`.",
-        },
+            "CHANGELOG 1.5.3 (6205); issue 6098",
+            workaround: "Add the servers' gossip port, by default `:8301`, to each address in `retry_join`."
+        ),
         new(
             "1.5.2",
             "1.8.1",
@@ -101,22 +89,18 @@ internal static class TlsIssues
             (a, _) => GetsByAutoEncrypt(a) && a.Acl.IsOn,
             "Clients with `auto_encrypt` renew their certificate with the agent token that they started with. If you "
                 + "replace that token, the certificate expires.",
-            "CHANGELOG 1.8.1 (8311)"
-        )
-        {
-            Workaround = "Restart the clients before you delete their old token.",
-        },
+            "CHANGELOG 1.8.1 (8311)",
+            workaround: "Restart the clients before you delete their old token."
+        ),
         new(
             "1.5.3",
             "1.6.0",
             "`auto_encrypt.tls` with ports in `retry_join`",
             (a, _) => GetsByAutoEncrypt(a) && AllJoinEntries(a, e => e.Port is not null),
             "Clients with `auto_encrypt` get no certificate, because they ask for it on the port in `retry_join`.",
-            "CHANGELOG 1.6.0 (6287); agent/consul/auto_encrypt.go, changed by 6205"
-        )
-        {
-            Workaround = "If the servers use the default ports, remove the ports from `retry_join`.",
-        },
+            "CHANGELOG 1.6.0 (6287); agent/consul/auto_encrypt.go, changed by 6205",
+            workaround: "If the servers use the default ports, remove the ports from `retry_join`."
+        ),
         new(
             "1.5.2",
             "1.6.0",
@@ -159,22 +143,18 @@ internal static class TlsIssues
             (a, _) => IsStrictServer(a) && !VerifiesIncomingRpc(a),
             "Servers reject each other's Raft connections if `verify_server_hostname` is on and `verify_incoming` is "
                 + "off.",
-            "CHANGELOG 1.10.4 (11255)"
-        )
-        {
-            Workaround = "Set `verify_incoming_rpc: true`.",
-        },
+            "CHANGELOG 1.10.4 (11255)",
+            workaround: "Set `verify_incoming_rpc: true`."
+        ),
         new(
             "1.12.0",
             "1.12.1",
             "`verify_incoming` at the top, with gRPC that speaks TLS",
             (a, _) => a.Config.Flag(Incoming) is true && GrpcPorts.Find(a).Values.Contains(true),
             "Envoy can't connect, because `verify_incoming` also requires a client certificate for gRPC.",
-            "CHANGELOG 1.12.1 (13118)"
-        )
-        {
-            Workaround = "Use `tls.defaults.verify_incoming: true` and `tls.grpc.verify_incoming: false` instead.",
-        },
+            "CHANGELOG 1.12.1 (13118)",
+            workaround: "Use `tls.defaults.verify_incoming: true` and `tls.grpc.verify_incoming: false` instead."
+        ),
         new(
             "1.13.0",
             "1.13.2",
@@ -182,11 +162,9 @@ internal static class TlsIssues
             (a, _) => a.Ports.Https.IsOpen && a.Ports.Grpc.IsOpen && DefinitionKeys.IsSet(a.Config, "cert_file"),
             "gRPC ignores the top-level `cert_file` and `key_file`, and runs without TLS. Consul 1.11 and earlier used "
                 + "them.",
-            "CHANGELOG 1.13.2 (14668)"
-        )
-        {
-            Workaround = "Set `tls.grpc.cert_file` and `tls.grpc.key_file`.",
-        },
+            "CHANGELOG 1.13.2 (14668)",
+            workaround: "Set `tls.grpc.cert_file` and `tls.grpc.key_file`."
+        ),
         new(
             "1.13.0",
             "1.13.2",
@@ -216,8 +194,7 @@ internal static class TlsIssues
     private static bool GetsByAutoEncrypt(Agent agent) => !agent.IsServer && agent.Automatic.RequestsCertificate;
 
     private static bool JoinsOverCloud(Agent agent) =>
-        agent.RetryJoin is { } list
-        && list.Items.Any(i => i is ScalarValue entry && CloudJoin.IsCloudJoin(entry.Text));
+        agent.RetryJoin is { } list && list.Items.Any(i => i is ScalarValue entry && CloudJoin.IsCloudJoin(entry.Text));
 
     /// <summary>False if the list has an entry that only the host can resolve, such as cloud discovery.</summary>
     private static bool AllJoinEntries(Agent agent, Func<JoinEntry, bool> matches) =>

@@ -3,7 +3,7 @@ namespace ConsulGen.Lint;
 /// <summary>
 /// A rule for single keys of agents. All such rules share one <see cref="AgentKeyWalk.WalkEffective"/>.
 /// </summary>
-internal abstract class AgentKeyRule(string name, Severity severity, string title) : LintRule(name, severity, title)
+internal abstract class AgentKeyRule : LintRule
 {
     public sealed override void Check(Topology topology, Report report) =>
         AgentKeyWalk.WalkEffective(topology, (agent, in visit) => Check(agent, visit, report));

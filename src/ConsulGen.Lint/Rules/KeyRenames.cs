@@ -51,7 +51,7 @@ internal static class KeyRenames
 
     private static Dictionary<string, (AgentKey, AgentKey)> FindRenamed()
     {
-        var renamed = new Dictionary<string, (AgentKey, AgentKey)>(StringComparer.Ordinal);
+        var renamed = new Dictionary<string, (AgentKey, AgentKey)>();
         foreach (var old in AgentKeys.Instance.With("replacement"))
             if (
                 old.Replacements is [{ Companions: [], Difference: null } only]

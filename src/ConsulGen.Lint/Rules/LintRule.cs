@@ -2,20 +2,15 @@ using System.Runtime.CompilerServices;
 
 namespace ConsulGen.Lint;
 
-/// <summary>
-/// A check of the topology. Rules have no state. The linter adds name and severity to their findings.
-/// </summary>
-public abstract class LintRule(
-    string name,
-    Severity severity,
-    string title,
-    bool isConfigurable = true,
-    bool isForProduction = false,
-    bool reportsList = false
-)
+/// <summary>A check of the topology. Rules have no state. The linter adds name and severity to findings.</summary>
+public abstract class LintRule(bool isConfigurable = true, bool isForProduction = false, bool reportsList = false)
+    : RuleDescriptor
 {
-    public RuleDescriptor Descriptor { get; } =
-        new(name, severity, title, isConfigurable, isForProduction, reportsList);
+    public override bool IsConfigurable => isConfigurable;
+
+    public override bool IsForProduction => isForProduction;
+
+    public override bool ReportsList => reportsList;
 
     public abstract void Check(Topology topology, Report report);
 
@@ -24,8 +19,7 @@ public abstract class LintRule(
 }
 
 /// <summary>A rule that checks each datacenter on its own.</summary>
-internal abstract class LocalRule(string name, Severity severity, string title, bool isForProduction = false)
-    : LintRule(name, severity, title, isForProduction: isForProduction)
+internal abstract class LocalRule(bool isForProduction = false) : LintRule(isForProduction: isForProduction)
 {
     public sealed override void Check(Topology topology, Report report)
     {
@@ -37,8 +31,7 @@ internal abstract class LocalRule(string name, Severity severity, string title, 
 }
 
 /// <summary>A rule that checks each agent on its own.</summary>
-internal abstract class AgentRule(string name, Severity severity, string title, bool isForProduction = false)
-    : LintRule(name, severity, title, isForProduction: isForProduction)
+internal abstract class AgentRule : LintRule
 {
     public sealed override void Check(Topology topology, Report report)
     {
@@ -52,28 +45,23 @@ internal abstract class AgentRule(string name, Severity severity, string title, 
 }
 
 /// <summary>A rule that checks only the agents in <see cref="Topology.DistinctConfigs"/>.</summary>
-internal abstract class ConfigRule(string name, Severity severity, string title, bool isForProduction = false)
-    : AgentRule(name, severity, title, isForProduction)
+internal abstract class ConfigRule : AgentRule
 {
     protected sealed override IEnumerable<Agent> SelectAgents(Topology topology) => topology.DistinctConfigs;
 }
 
-/// <summary>A rule's name, severity and title. Its page, which is beside the class, has the rest.</summary>
-/// <param name="Name">In kebab-case. It names the problem, and is never reused.</param>
-/// <param name="Title">One line for <c>consulgen explain</c>.</param>
-/// <param name="IsConfigurable">False if the inventory can't be built with such a finding.</param>
-/// <param name="IsForProduction">Whether the rule is off except in the production profile or with an explicit
-/// severity.</param>
-/// <param name="ReportsList">Whether its findings at one position are different problems. Reports then show all of
-/// them, in the rule's order.</param>
-public sealed record RuleDescriptor(
-    string Name,
-    Severity Severity,
-    string Title,
-    bool IsConfigurable = true,
-    bool IsForProduction = false,
-    bool ReportsList = false
-);
+/// <summary>A rule of <c>lint</c>. Without a class of its own, the code that reads the inventory reports it.</summary>
+public class RuleDescriptor(string? name = null) : DocumentedRule(name)
+{
+    /// <summary>False if the inventory can't be built with such a finding.</summary>
+    public virtual bool IsConfigurable => Severity != Severity.Error;
+
+    /// <summary>Whether the rule is off except in the production profile or with an explicit severity.</summary>
+    public virtual bool IsForProduction => false;
+
+    /// <summary>Whether its findings at one position are different problems. Reports show all, in its order.</summary>
+    public virtual bool ReportsList => false;
+}
 
 /// <summary>
 /// The message of a finding. During an upgrade, hosts with several releases can share a value. If their messages differ

@@ -14,16 +14,13 @@ internal sealed record AddedCheck(string Service, ServiceCheck Check)
     {
         if (change is not { Old: { } old, New: { } next } || !change.ChangesUnder("services").Any())
             return [];
-        var known = old
-            .Services.SelectMany(s => ServiceCheck.FromService(s.Definition))
-            .Select(c => c.Id)
-            .ToHashSet(StringComparer.Ordinal);
+        var known = old.Services.SelectMany(s => ServiceCheck.FromService(s.Definition)).Select(c => c.Id).ToHashSet();
         return All(old, next).Where(c => !known.Contains(c.Check.Id));
     }
 
     private static IEnumerable<AddedCheck> All(Agent old, Agent next)
     {
-        var names = old.Services.Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
+        var names = old.Services.Select(s => s.Name).ToHashSet();
         return next
             .Services.Where(s => names.Contains(s.Name))
             .SelectMany(s => ServiceCheck.FromService(s.Definition).Select(c => new AddedCheck(s.Name, c)))

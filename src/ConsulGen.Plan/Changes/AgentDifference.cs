@@ -154,10 +154,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         }
 
         // Duplicate ids are an error. Consul keeps the last one.
-        var before = old
-            .Services.GroupBy(s => s.Id, StringComparer.Ordinal)
-            .ToDictionary(g => g.Key, g => g.Last().Definition, StringComparer.Ordinal);
-        foreach (var service in next.Services.GroupBy(s => s.Id, StringComparer.Ordinal).Select(g => g.Last()))
+        var before = old.Services.GroupBy(s => s.Id).ToDictionary(g => g.Key, g => g.Last().Definition);
+        foreach (var service in next.Services.GroupBy(s => s.Id).Select(g => g.Last()))
             if (before.Remove(service.Id, out var definition))
                 Collect($"services.{service.Id}.", definition, service.Definition, pairs);
             else
@@ -260,37 +258,19 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
     /// <summary>Paths can be equal, because a key can contain a dot. The first one counts.</summary>
     private static Dictionary<string, Value?> ByPath(IEnumerable<(string Path, Value? Value)> values) =>
-        values.DistinctBy(v => v.Path).ToDictionary(StringComparer.Ordinal);
+        values.DistinctBy(v => v.Path).ToDictionary();
 
     private MapValue InstallationOf(Agent agent) => _installations.GetOrAdd(agent.Install, Installation);
 
     private static MapValue Installation(ConsulInstall install) =>
         MapValue.Derived(
-            new (string Key, string? Text)[]
-            {
-                ("binary", install.Binary),
-                ("commands", string.Join("; ", install.ServiceCommands.Select(c => c.Line))),
-                ("config_dir", install.ConfigDir),
-                ("config_format", install.Json ? "json" : "hcl"),
-                ("group", install.Group),
-                ("sandbox", install.HasSandbox || !install.Systemd ? null : "false"),
-                ("service_manager", install.ServiceManager),
-                ("unit", install.Unit),
-                ("unit_dir", install.UnitDir),
-                ("user", install.User),
-                ("version", install.Version.ToString()),
-            }
-                .Where(k => k.Text is not (null or ""))
-                .Select(k =>
-                    (
-                        k.Key,
-                        (Value)
-                            new ScalarValue(ScalarKind.String, k.Text ?? "")
-                            {
-                                Origin = install.Source[k.Key]?.Origin ?? Origin.Derived,
-                            }
-                    )
-                )
+            from setting in install
+                .ListSettings()
+                .Append((Key: "commands", Text: string.Join("; ", install.ServiceCommands.Select(c => c.Line))))
+                .Append((Key: "sandbox", Text: install.HasSandbox || !install.Systemd ? "" : "false"))
+            where setting.Text.Length > 0
+            let origin = install.Source[setting.Key]?.Origin ?? Origin.Derived
+            select (setting.Key, (Value)new ScalarValue(ScalarKind.String, setting.Text) { Origin = origin })
         );
 
     /// <summary>The inventory's custom files, by path.</summary>

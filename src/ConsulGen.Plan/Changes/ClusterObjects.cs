@@ -75,8 +75,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             if (change.Old.RequiredSecrets.Acl.FirstOrDefault(a => a.Primary == next.Primary) is not { } old)
                 continue;
             var kept = old.Policies.IntersectBy(next.Policies.Select(p => (p.Name, p.Rules)), p => (p.Name, p.Rules));
-            var policies = kept.Select(p => p.Name).ToHashSet(StringComparer.Ordinal);
-            var tokens = old.Tokens.ToDictionary(t => t.Name, StringComparer.Ordinal);
+            var policies = kept.Select(p => p.Name).ToHashSet();
+            var tokens = old.Tokens.ToDictionary(t => t.Name);
             foreach (var token in next.Tokens)
                 if (
                     token is { Users: [var (agent, _)], Roles.IsEmpty: true }

@@ -22,11 +22,11 @@ internal static class TopologyDifference
         var agents = StableOrder.Sort(matches, (a, b) => Compare(a.Agent, b.Agent));
         var byDatacenter = agents
             .SelectMany(a => Identities(a).Select(name => (Name: name, Agent: a)))
-            .ToLookup(a => a.Name, a => a.Agent, StringComparer.Ordinal);
+            .ToLookup(a => a.Name, a => a.Agent);
         var names = old
             .Datacenters.Concat(next.Datacenters)
             .Select(d => d.Name)
-            .Distinct(StringComparer.Ordinal)
+            .Distinct()
             .Order(StringComparer.Ordinal);
         var datacenters = names.Select(n => new DatacenterChange(n, Find(old, n), Find(next, n), [.. byDatacenter[n]]));
         return new TopologyChange(old, next, [.. datacenters], agents)
@@ -47,7 +47,7 @@ internal static class TopologyDifference
             : NaturalOrder.Instance.Compare(a.Name, b.Name);
 
     private static IEnumerable<string> Identities(AgentChange change) =>
-        new[] { change.Old?.Datacenter, change.New?.Datacenter }.OfType<string>().Distinct(StringComparer.Ordinal);
+        new[] { change.Old?.Datacenter, change.New?.Datacenter }.OfType<string>().Distinct();
 
     private static Datacenter? Find(Topology topology, string name) =>
         topology.Datacenters.FirstOrDefault(d => d.Name == name);
@@ -59,9 +59,7 @@ internal static class TopologyDifference
         bool withFiles
     )
     {
-        var before = old
-            .LoadBalancers.GroupBy(b => b.BundlePath, StringComparer.Ordinal)
-            .ToDictionary(g => g.Key, g => g.First(), StringComparer.Ordinal);
+        var before = old.LoadBalancers.GroupBy(b => b.BundlePath).ToDictionary(g => g.Key, g => g.First());
         var changes = new List<LoadBalancerChange>();
         foreach (var balancer in next.LoadBalancers)
             changes.Add(
@@ -92,7 +90,7 @@ internal static class TopologyDifference
     private static IEnumerable<KeyChange> Compare(MapValue before, MapValue after) =>
         before
             .Entries.Select(e => e.Key)
-            .Union(after.Entries.Select(e => e.Key), StringComparer.Ordinal)
+            .Union(after.Entries.Select(e => e.Key))
             .Order(StringComparer.Ordinal)
             .Where(k => !ValueComparison.AreEqual(before[k], after[k]))
             .Select(k =>
@@ -179,8 +177,8 @@ internal static class HostMatching
         // Duplicate names are an error that lint reports. They are matched by their order.
         var namesakes = old
             .Agents.Where(left.Contains)
-            .GroupBy(Name, StringComparer.Ordinal)
-            .ToDictionary(g => g.Key, g => new Queue<Agent>(g), StringComparer.Ordinal);
+            .GroupBy(Name)
+            .ToDictionary(g => g.Key, g => new Queue<Agent>(g));
         foreach (var agent in next.Agents.Where(a => !matched.ContainsKey(a)))
             if (
                 namesakes.TryGetValue(Name(agent), out var formers)
@@ -210,7 +208,7 @@ internal static class HostMatching
         agents
             .Select(a => (Agent: a, Key: key(a)))
             .Where(a => a.Key is not null)
-            .GroupBy(a => a.Key ?? "", StringComparer.Ordinal)
+            .GroupBy(a => a.Key ?? "")
             .Where(g => g.Count() == 1)
-            .ToDictionary(g => g.Key, g => g.First().Agent, StringComparer.Ordinal);
+            .ToDictionary(g => g.Key, g => g.First().Agent);
 }

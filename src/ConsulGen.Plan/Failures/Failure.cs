@@ -103,7 +103,7 @@ public sealed record ServiceOutcome(string Name, int All, int Left)
     public static IEnumerable<ServiceOutcome> Simulate(Datacenter datacenter, Func<Host, bool> fails) =>
         datacenter
             .Agents.SelectMany(a => a.Services.Select(s => (Name: s.Name, Fails: fails(a))))
-            .GroupBy(s => s.Name, StringComparer.Ordinal)
+            .GroupBy(s => s.Name)
             .Select(g => new ServiceOutcome(g.Key, g.Count(), g.Count(s => !s.Fails)))
             .OrderBy(s => s.Name, StringComparer.Ordinal);
 }
@@ -165,7 +165,7 @@ public sealed record SmallestFailures(
         var left = enough;
         foreach (
             var together in voters
-                .GroupBy(group, StringComparer.Ordinal)
+                .GroupBy(group)
                 .OrderByDescending(g => g.Count())
                 .ThenBy(g => g.Key, NaturalOrder.Instance)
         )

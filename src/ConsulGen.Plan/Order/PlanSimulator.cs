@@ -19,7 +19,7 @@ internal sealed class PlanSimulator
     /// The number of running agents of each kind, by datacenter. The entry with an empty name counts all servers that
     /// are joined over the WAN.
     /// </summary>
-    private readonly Dictionary<string, Dictionary<SecuritySettings, int>> _kinds = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Dictionary<SecuritySettings, int>> _kinds = [];
 
     /// <summary>Kinds that can't communicate. If they couldn't before the change, the plan isn't the cause.</summary>
     private readonly HashSet<(SecuritySettings, SecuritySettings)> _disconnected = [];
@@ -44,7 +44,7 @@ internal sealed class PlanSimulator
     public static List<Disconnection> FindDisconnections(TopologyChange change, ImmutableArray<Stage> stages)
     {
         var simulator = new PlanSimulator(change);
-        var changes = change.Agents.ToLookup(a => a.Agent.BundlePath, StringComparer.Ordinal);
+        var changes = change.Agents.ToLookup(a => a.Agent.BundlePath);
         // Their owners change unmanaged servers first.
         foreach (
             var server in change.Agents.Where(a => a is { IsSame: false, New: { IsManaged: false, IsServer: true } })

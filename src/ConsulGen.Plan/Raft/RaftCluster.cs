@@ -32,8 +32,7 @@ public sealed class RaftCluster
     public int Tolerance => RunningVoters - Quorum;
 
     public static RaftCluster WithVoters(IEnumerable<string> voters) =>
-        voters.Aggregate(Empty, (cluster, voter) =>
-            cluster.With(voter, new RaftServer(IsVoter: true, IsRunning: true))
+        voters.Aggregate(Empty, (cluster, voter) => cluster.With(voter, new RaftServer(IsVoter: true, IsRunning: true))
         );
 
     /// <summary>A cluster in which these servers run.</summary>

@@ -23,10 +23,7 @@ internal static class AcceptedRisks
             else
                 remaining.Add(
                     matching is [{ } expired, ..]
-                        ? risk with
-                        {
-                            Message = $"{risk.Message} It was accepted until {expired.Until}.",
-                        }
+                        ? risk with { Message = $"{risk.Message} It was accepted until {expired.Until}." }
                         : risk
                 );
         }
@@ -37,7 +34,7 @@ internal static class AcceptedRisks
     private static bool Covers(RiskAcceptance acceptance, Risk risk) =>
         acceptance.Accept == risk.Rule
         && (risk.Severity < Severity.Error || RiskCatalog.All[risk.Rule].CanBeAccepted)
-        && (acceptance.Hosts.IsEmpty || risk.Hosts.All(acceptance.Hosts.ToHashSet(StringComparer.Ordinal).Contains));
+        && (acceptance.Hosts.IsEmpty || risk.Hosts.All(acceptance.Hosts.ToHashSet().Contains));
 
     // Dates in this form sort as text.
     private static bool IsExpired(RiskAcceptance acceptance, string? today) =>

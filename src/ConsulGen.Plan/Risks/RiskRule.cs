@@ -1,17 +1,8 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Checks a change for one kind of risk. Rules have no state.</summary>
-/// <param name="severity">The highest severity that it reports.</param>
-public abstract class RiskRule(string name, Severity severity, string title)
+public abstract class RiskRule : DocumentedRule
 {
-    /// <summary>Kebab-case. Users write it in <c>risks</c>, so it never changes.</summary>
-    public string Name { get; } = name;
-
-    public Severity Severity { get; } = severity;
-
-    /// <summary>One short sentence without a period, for <c>consulgen explain</c>.</summary>
-    public string Title { get; } = title;
-
     /// <summary>False if the deployment would fail after one of its errors anyway.</summary>
     public virtual bool CanBeAccepted => true;
 
@@ -38,7 +29,7 @@ public abstract class RiskRule(string name, Severity severity, string title)
 }
 
 /// <summary>A risk that depends only on the change of one datacenter.</summary>
-internal abstract class LocalRisk(string name, Severity severity, string title) : RiskRule(name, severity, title)
+internal abstract class LocalRisk : RiskRule
 {
     public sealed override void Check(TopologyChange change, Report report)
     {

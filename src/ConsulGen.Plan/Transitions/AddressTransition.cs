@@ -49,18 +49,11 @@ internal sealed class AddressTransition() : Transition("address", "Move servers 
                 );
             edits.Add(edit);
             phases.Add(
-                new Phase(
-                    host.Name,
-                    old,
-                    [.. edits],
-                    [$"{host.Name} leaves the cluster, and joins it again at {to}."]
-                )
+                new Phase(host.Name, old, [.. edits], [$"{host.Name} leaves the cluster, and joins it again at {to}."])
             );
         }
 
-        phases.Add(
-            new Phase("rest", next, [], ["The other changes of the new inventory."])
-        );
+        phases.Add(new Phase("rest", next, [], ["The other changes of the new inventory."]));
         return TransitionResult.WithPhases(phases.ToImmutable());
     }
 

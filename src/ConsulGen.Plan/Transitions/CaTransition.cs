@@ -95,7 +95,7 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
                 )
                 .OfType<ScalarValue>()
                 .Select(v => v.Text)
-                .Distinct(StringComparer.Ordinal),
+                .Distinct(),
         ];
 
     /// <summary>The path of a file with both CAs.</summary>

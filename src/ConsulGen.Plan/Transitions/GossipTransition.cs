@@ -39,17 +39,13 @@ internal sealed class GossipTransition() : Transition("gossip-encryption", "Enab
                 "keys",
                 next,
                 [.. incoming, .. outgoing, .. none],
-                [
-                    "All agents get the key, but still send and accept plaintext.",
-                ]
+                ["All agents get the key, but still send and accept plaintext."]
             ),
             new Phase(
                 "outgoing",
                 next,
                 [.. incoming, .. half],
-                [
-                    "All agents send encrypted messages, but still accept plaintext.",
-                ]
+                ["All agents send encrypted messages, but still accept plaintext."]
             ),
             new Phase("incoming", next, [], ["Agents reject plaintext."])
         );

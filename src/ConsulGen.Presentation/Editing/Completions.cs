@@ -15,7 +15,7 @@ public sealed record Completion(string Label, bool IsKey, string Description, So
 public static class Completions
 {
     /// <summary>Accepted words that depend on the release, by key.</summary>
-    private static readonly Dictionary<string, AllowedValues> Words = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, AllowedValues> Words = new()
     {
         ["log_level"] = AllowedValues.LogLevels,
         ["acl.down_policy"] = AllowedValues.DownPolicies,

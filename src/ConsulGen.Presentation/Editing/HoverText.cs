@@ -34,9 +34,7 @@ public static class HoverText
             .Select(rule => "\n" + RuleCatalog.Page(rule)?.Split("\n## Bad\n")[0]);
 
     private static IEnumerable<string> LimitLines(List<string> lines) =>
-        lines.Count <= MaxLines
-            ? lines
-            : lines.Take(MaxLines - 1).Append($"- and {lines.Count - MaxLines + 1} more");
+        lines.Count <= MaxLines ? lines : lines.Take(MaxLines - 1).Append($"- and {lines.Count - MaxLines + 1} more");
 
     private static IEnumerable<string> Hosts(InventoryView view, ImmutableArray<string> path) =>
         view.HostsAt(path)
@@ -57,7 +55,7 @@ public static class HoverText
             .Select(g =>
             {
                 var from = g.Key.From[Math.Max(0, g.Key.From.IndexOf(file + ":", StringComparison.Ordinal))..];
-                return $"- {Markdown.Code(TruncatedText.Truncate(g.Key.Text))} on "
+                return $"- {Markdown.Code(g.Key.Text.Truncate())} on "
                     + $"{Markdown.Code(HostNames.Short(g.Select(h => h.Host)))}, {Markdown.Code(from)}";
             });
     }

@@ -30,19 +30,6 @@ public class CatalogTests
     }
 
     [Fact]
-    public void rules_are_listed_in_the_order_of_their_names()
-    {
-        Assert.Equal(
-            RuleCatalog.Rules.Select(r => r.Descriptor.Name).Order(StringComparer.Ordinal),
-            RuleCatalog.Rules.Select(r => r.Descriptor.Name)
-        );
-        Assert.Equal(
-            RuleCatalog.InventoryRules.Select(r => r.Name).Order(StringComparer.Ordinal),
-            RuleCatalog.InventoryRules.Select(r => r.Name)
-        );
-    }
-
-    [Fact]
     public void profiles_name_only_existing_rules()
     {
         var rules = ProfileCatalog.Rows.Select(r => r.Rule).ToList();
@@ -55,16 +42,6 @@ public class CatalogTests
             Assert.True(row.Dev is null || row.Dev < rule.Severity, row.Rule);
             Assert.True(row.Production is null || row.Production > rule.Severity, row.Rule);
         });
-    }
-
-    [Fact]
-    public void a_rule_class_is_named_as_its_rule()
-    {
-        foreach (var rule in RuleCatalog.Rules)
-            Assert.Equal(
-                rule.Descriptor.Name.Replace("-", "", StringComparison.Ordinal),
-                rule.GetType().Name.ToLowerInvariant()
-            );
     }
 
     [Fact]

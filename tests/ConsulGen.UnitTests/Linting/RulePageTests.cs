@@ -23,11 +23,8 @@ public sealed class RulePageTests
             ["# " + rule, "## What it checks", "## Why it matters", "## Bad", "## Reported", "## Good", "## Options"],
             page.Headings
         );
-        Assert.Matches(
-            $@"\A{RulePage.Word(descriptor.Severity)}, since [0-9]+\.[0-9]+\.[0-9]+\. "
-                + $@"{Regex.Escape(descriptor.Title)}\.\z",
-            page.Lines.ElementAt(2)
-        );
+        Assert.Matches(@"\A(error|warning|info), since [0-9]+\.[0-9]+\.[0-9]+\. .+\.\z", page.Lines[2]);
+        Assert.Equal(descriptor is not LintRule, RulePage.Paths[rule].Split('/').Contains("Inventory"));
         Assert.EndsWith("\n", page.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("\n\n\n", page.Text, StringComparison.Ordinal);
         Assert.DoesNotMatch(@"[\t\r]|[ ]\n|\n\n\z", page.Text);

@@ -1,8 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issues 2562 and 12295.</remarks>
-internal sealed class AclReplicationStalled()
-    : AuditCheck("acl-replication-stalled", Severity.Error, "A secondary datacenter doesn't get changes to ACLs")
+internal sealed class AclReplicationStalled : AuditCheck
 {
     /// <summary>An idle replication succeeds whenever its blocking query ends, after about five minutes.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);

@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class AnonymousTokenReadsKeys()
-    : AuditCheck("anonymous-token-reads-keys", Severity.Error, "Requests without a token can read keys")
+internal sealed class AnonymousTokenReadsKeys : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

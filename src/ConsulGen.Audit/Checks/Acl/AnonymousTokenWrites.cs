@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class AnonymousTokenWrites()
-    : AuditCheck("anonymous-token-writes", Severity.Error, "Requests without a token can change the cluster")
+internal sealed class AnonymousTokenWrites : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

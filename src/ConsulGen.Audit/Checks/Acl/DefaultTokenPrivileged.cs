@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class DefaultTokenPrivileged()
-    : AuditCheck("default-token-privileged", Severity.Error, "An agent's default token has far-reaching rights")
+internal sealed class DefaultTokenPrivileged : AuditCheck
 {
     private static bool IsPrivileged(Grant grant) =>
         grant

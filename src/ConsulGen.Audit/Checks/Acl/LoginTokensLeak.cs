@@ -1,8 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issues 11504 and 22613.</remarks>
-internal sealed class LoginTokensLeak()
-    : AuditCheck("login-tokens-leak", Severity.Warning, "Tokens from logins pile up")
+internal sealed class LoginTokensLeak : AuditCheck
 {
     private const int MinTokens = 100;
     private const int MaxPerNode = 20;

@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class ManyManagementTokens()
-    : AuditCheck("many-management-tokens", Severity.Warning, "More than two tokens have full access")
+internal sealed class ManyManagementTokens : AuditCheck
 {
     private const int MaxTokens = 2;
 

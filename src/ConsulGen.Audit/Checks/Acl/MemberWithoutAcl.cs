@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class MemberWithoutAcl()
-    : AuditCheck("member-without-acl", Severity.Warning, "A member tells the others that its ACLs are off")
+internal sealed class MemberWithoutAcl : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

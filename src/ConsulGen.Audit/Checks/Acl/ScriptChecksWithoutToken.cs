@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class ScriptChecksWithoutToken()
-    : AuditCheck("script-checks-without-token", Severity.Error, "Requests without a token can run commands on a host")
+internal sealed class ScriptChecksWithoutToken : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class CertificateExpires()
-    : AuditCheck("certificate-expires", Severity.Error, "An agent's certificate or its CA expires soon")
+internal sealed class CertificateExpires : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issues 7284 and 11030.</remarks>
-internal sealed class ConnectionLimitLow()
-    : AuditCheck("connection-limit-low", Severity.Warning, "An agent accepts few HTTP connections from one address")
+internal sealed class ConnectionLimitLow : AuditCheck
 {
     private const string Key = "limits.http_max_conns_per_client";
     private const int Usual = 200;

@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class RemoteExecEnabled()
-    : AuditCheck("remote-exec-enabled", Severity.Error, "Agents run commands from `consul exec`")
+internal sealed class RemoteExecEnabled : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issue 544.</remarks>
-internal sealed class FailedMembers()
-    : AuditCheck("failed-members", Severity.Warning, "Agents have failed, and are still members")
+internal sealed class FailedMembers : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

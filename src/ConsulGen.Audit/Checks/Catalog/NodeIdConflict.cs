@@ -1,8 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issues 6897 and 7396.</remarks>
-internal sealed class NodeIdConflict()
-    : AuditCheck("node-id-conflict", Severity.Error, "Agents conflict over a node ID or a name")
+internal sealed class NodeIdConflict : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issues 1188 and 9577.</remarks>
-internal sealed class OrphanedServices()
-    : AuditCheck("orphaned-services", Severity.Warning, "Critical service instances are never removed")
+internal sealed class OrphanedServices : AuditCheck
 {
     private const int MinPile = 5;
 

@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class MeshAllowsEverything()
-    : AuditCheck("mesh-allows-everything", Severity.Warning, "Each service in the mesh can call every other")
+internal sealed class MeshAllowsEverything : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

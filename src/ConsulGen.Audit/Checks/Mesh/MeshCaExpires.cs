@@ -1,8 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issues 6542 and 10643.</remarks>
-internal sealed class MeshCaExpires()
-    : AuditCheck("mesh-ca-expires", Severity.Error, "A certificate of the service mesh's CA expires soon")
+internal sealed class MeshCaExpires : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

@@ -1,6 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class PeeringDown() : AuditCheck("peering-down", Severity.Error, "A cluster peering is not connected")
+internal sealed class PeeringDown : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issue 2213.</remarks>
-internal sealed class BootstrapMode()
-    : AuditCheck("bootstrap-mode", Severity.Error, "A server can elect itself without the others")
+internal sealed class BootstrapMode : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class DatacenterUnreachable()
-    : AuditCheck("datacenter-unreachable", Severity.Error, "No server of a datacenter answers")
+internal sealed class DatacenterUnreachable : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

@@ -1,7 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issues 1455 and 5546.</remarks>
-internal sealed class DeadRaftPeer() : AuditCheck("dead-raft-peer", Severity.Error, "Raft counts a server that is gone")
+internal sealed class DeadRaftPeer : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class DiskNearlyFull()
-    : AuditCheck("disk-nearly-full", Severity.Warning, "A server's root file system is nearly full")
+internal sealed class DiskNearlyFull : AuditCheck
 {
     private const int MaxPercent = 90;
 

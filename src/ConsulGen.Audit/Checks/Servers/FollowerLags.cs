@@ -1,8 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issue 9609.</remarks>
-internal sealed class FollowerLags()
-    : AuditCheck("follower-lags", Severity.Warning, "A server can't keep up with the leader")
+internal sealed class FollowerLags : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

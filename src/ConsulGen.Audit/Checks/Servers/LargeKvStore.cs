@@ -1,7 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/vault issue 11178.</remarks>
-internal sealed class LargeKvStore() : AuditCheck("large-kv-store", Severity.Warning, "The KV store has very many keys")
+internal sealed class LargeKvStore : AuditCheck
 {
     private const int MaxKeys = 100_000;
 

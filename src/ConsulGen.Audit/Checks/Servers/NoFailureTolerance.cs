@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class NoFailureTolerance()
-    : AuditCheck("no-failure-tolerance", Severity.Error, "The next failure of a server stops the datacenter")
+internal sealed class NoFailureTolerance : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

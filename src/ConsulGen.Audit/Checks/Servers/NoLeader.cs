@@ -1,6 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class NoLeader() : AuditCheck("no-leader", Severity.Error, "A datacenter has no leader")
+internal sealed class NoLeader : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

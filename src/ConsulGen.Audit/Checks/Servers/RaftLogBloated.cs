@@ -1,8 +1,7 @@
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issues 5181 and 21875.</remarks>
-internal sealed class RaftLogBloated()
-    : AuditCheck("raft-log-bloated", Severity.Warning, "Raft's BoltDB file is mostly free space")
+internal sealed class RaftLogBloated : AuditCheck
 {
     private const int MaxMegabytes = 500;
 

@@ -1,7 +1,6 @@
 namespace ConsulGen.Audit;
 
-internal sealed class ServerNotVoting()
-    : AuditCheck("server-not-voting", Severity.Warning, "A server runs, but is not a voter")
+internal sealed class ServerNotVoting : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {

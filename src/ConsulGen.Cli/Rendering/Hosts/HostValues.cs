@@ -45,20 +45,7 @@ internal sealed class HostValues
         AddIfSet("dns_forward", agent.DnsForward?.Text, agent.DnsForward);
         if (agent is { IsServer: true, Backup: { } backup })
             AddBackup(backup);
-        foreach (
-            var (key, value) in new[]
-            {
-                ("version", agent.Install.Version.ToString()),
-                ("binary", agent.Install.Binary),
-                ("config_dir", agent.Install.ConfigDir),
-                ("config_format", agent.Install.Json ? "json" : "hcl"),
-                ("user", agent.Install.User),
-                ("group", agent.Install.Group),
-                ("service_manager", agent.Install.ServiceManager),
-                ("unit", agent.Install.Unit),
-                ("unit_dir", agent.Install.UnitDir),
-            }
-        )
+        foreach (var (key, value) in agent.Install.ListSettings())
             Add("consul." + key, value, agent.Install.Source[key]?.Origin);
         AddMap("agent", agent.Config);
         foreach (var service in agent.Services)

@@ -63,9 +63,7 @@ internal sealed class SimulationTextFormat : ISimulationFormat
         };
 
     private static string Fail(SmallestFailures failure) =>
-        failure.Servers == 1
-            ? failure.Noun + " fails"
-            : $"{failure.Servers} {failure.Noun}s fail";
+        failure.Servers == 1 ? failure.Noun + " fails" : $"{failure.Servers} {failure.Noun}s fail";
 
     private static string Quorum(FailureOutcome outcome)
     {

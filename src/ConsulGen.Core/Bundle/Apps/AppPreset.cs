@@ -11,8 +11,8 @@ public sealed class AppPreset
 
     private static readonly Lazy<ImmutableSortedDictionary<string, AppPreset>> Loaded = new(() =>
         Resources
-            .Names.Where(name => name.StartsWith(ResourcePrefix, StringComparison.Ordinal))
-            .Select(name => new AppPreset(name[ResourcePrefix.Length..], ReadYaml(Resources.Text(name))))
+            .List(ResourcePrefix)
+            .Select(name => new AppPreset(name, ReadYaml(Resources.Text(ResourcePrefix + name))))
             .ToImmutableSortedDictionary(p => p.Name, p => p, StringComparer.Ordinal)
     );
 

@@ -5,9 +5,8 @@ internal sealed class PlaybookEmitter : ITopologyEmitter
 {
     private static readonly Lazy<ImmutableArray<BundleFile>> Playbook = new(() =>
         [
-            .. from name in Resources.Names
-            where name.StartsWith("deploy/", StringComparison.Ordinal)
-            select new BundleFile(name, new Content(Resources.Bytes(name))),
+            .. from name in Resources.List("deploy/")
+            select new BundleFile("deploy/" + name, new Content(Resources.Bytes("deploy/" + name))),
         ]
     );
 
@@ -33,7 +32,7 @@ internal static class FallbackInventory
     public static string Write(List<Host> hosts)
     {
         var machines = hosts.GroupBy(h => h.MachineId).ToList();
-        var namesakes = hosts.ToLookup(h => h.Name, StringComparer.Ordinal);
+        var namesakes = hosts.ToLookup(h => h.Name);
         // The playbook reaches a removed host by its address, with the variables of `all`.
         var user = hosts.CountBy(h => h.SshUser ?? "").MaxBy(users => users.Value).Key;
         user = hosts.Any(h => h.SshUser is null) ? "" : user;

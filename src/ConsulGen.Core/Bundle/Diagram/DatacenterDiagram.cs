@@ -84,13 +84,7 @@ internal sealed class DatacenterDiagram
         [.. agents.DistinctBy(a => (object?)_alike.GroupOf(a) ?? a.BundlePath)];
 
     private string[] Zones() =>
-        [
-            .. _datacenter
-                .Agents.Select(a => a.Zone)
-                .OfType<string>()
-                .Distinct(StringComparer.Ordinal)
-                .Order(NaturalOrder.Instance),
-        ];
+        [.. _datacenter.Agents.Select(a => a.Zone).OfType<string>().Distinct().Order(NaturalOrder.Instance)];
 
     private void AddServers(List<List<Agent>> groups, List<HostFact> noted)
     {
@@ -133,9 +127,7 @@ internal sealed class DatacenterDiagram
         var all = _datacenter.LoadBalancers;
         if (all.Length <= MaxLoadBalancers)
             return all.Select(b => new List<LoadBalancer> { b });
-        var alike = all.GroupBy(b => string.Join('\n', HostLabels.Listeners([b])), StringComparer.Ordinal)
-            .Select(g => g.ToList())
-            .ToList();
+        var alike = all.GroupBy(b => string.Join('\n', HostLabels.Listeners([b]))).Select(g => g.ToList()).ToList();
         return alike.Count <= MaxLoadBalancers ? alike : [[.. all]];
     }
 
@@ -184,7 +176,7 @@ internal sealed class DatacenterDiagram
             .Select(g =>
                 (
                     PortLabels.Join(
-                        g.GroupBy(l => l.Name.Name, StringComparer.Ordinal)
+                        g.GroupBy(l => l.Name.Name)
                             .Select(l =>
                                 PortLabels.Describe(
                                     l.SelectMany(x => x.Backends)
@@ -198,8 +190,7 @@ internal sealed class DatacenterDiagram
                 )
             );
 
-    private string NodesOf(ImmutableArray<Agent> agents) =>
-        string.Join(' ', agents.Select(a => _nodeOf[a]).Distinct(StringComparer.Ordinal));
+    private string NodesOf(ImmutableArray<Agent> agents) => string.Join(' ', agents.Select(a => _nodeOf[a]).Distinct());
 }
 
 /// <summary>

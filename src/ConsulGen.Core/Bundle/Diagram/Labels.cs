@@ -18,47 +18,30 @@ internal static class HostLabels
         var (first, isOne) = (agents[0], agents.Count == 1);
         var kind = first.IsServer ? NodeKind.Server : NodeKind.Client;
         var role = first.IsServer && isOne && !Voters.MayVote(first) ? "read replica" : first.Role.Name;
-        var lines = new List<string>();
-        lines.AddRange(
-            isOne
-                ? [first.DescribePool() ?? Joined(role, first.Address)]
-                : [Short(agents.Select(NameOf)), Short(agents.Select(a => a.Pool is null ? a.Address : ""))]
-        );
-        if (saysZone && Zones(agents) is { } zones)
-            lines.Add(zones);
-        if (DescribeUnmanaged(agents) is { } others)
-            lines.Add(others);
-        lines.AddRange(Describe(facts));
-        return new DiagramNode(
-            id,
-            kind,
-            isOne ? NameOf(first) : Quantity.Format(agents.Count, role),
-            [.. lines.Where(l => l.Length > 0)]
-        );
+        string?[] lines = isOne
+            ? [first.DescribePool() ?? Joined(role, first.Address)]
+            : [Short(agents.Select(NameOf)), Short(agents.Select(a => a.Pool is null ? a.Address : ""))];
+        var title = isOne ? NameOf(first) : Quantity.Format(agents.Count, role);
+        return new(id, kind, title, ListLines([.. lines, saysZone ? Zones(agents) : null], agents, facts));
     }
 
     public static DiagramNode Node(string id, IReadOnlyList<LoadBalancer> balancers, IEnumerable<HostFact> facts)
     {
         var (first, isOne) = (balancers[0], balancers.Count == 1);
         const string Role = "load balancer";
-        var lines = new List<string>();
-        lines.AddRange(
-            isOne
-                ? [Joined(Role, first.Address)]
-                : [Short(balancers.Select(b => b.Name)), Short(balancers.Select(b => b.Address))]
-        );
-        if (ZoneOf(first) is { } zone && balancers.All(b => ZoneOf(b) == zone))
-            lines.Add("zone " + zone);
-        if (DescribeUnmanaged(balancers) is { } others)
-            lines.Add(others);
-        lines.AddRange(Describe(facts));
-        return new DiagramNode(
-            id,
-            NodeKind.LoadBalancer,
-            isOne ? first.Name : Quantity.Format(balancers.Count, Role),
-            [.. lines.Where(l => l.Length > 0)]
-        );
+        string?[] lines = isOne
+            ? [Joined(Role, first.Address)]
+            : [Short(balancers.Select(b => b.Name)), Short(balancers.Select(b => b.Address))];
+        var zone = ZoneOf(first) is { } name && balancers.All(b => ZoneOf(b) == name) ? "zone " + name : null;
+        var title = isOne ? first.Name : Quantity.Format(balancers.Count, Role);
+        return new(id, NodeKind.LoadBalancer, title, ListLines([.. lines, zone], balancers, facts));
     }
+
+    private static ImmutableArray<string> ListLines(
+        string?[] first,
+        IReadOnlyCollection<Host> hosts,
+        IEnumerable<HostFact> facts
+    ) => [.. first.Append(DescribeUnmanaged(hosts)).Concat(Describe(facts)).OfType<string>().Where(l => l.Length > 0)];
 
     /// <summary>The versions, ports and services that any of the agents has.</summary>
     public static List<HostFact> ListFacts(IReadOnlyList<Agent> agents) =>
@@ -68,7 +51,7 @@ internal static class HostLabels
             .. agents
                 .SelectMany(a => a.Services)
                 .Select(s => s.Name)
-                .Distinct(StringComparer.Ordinal)
+                .Distinct()
                 .Order(NaturalOrder.Instance)
                 .Select(name => new HostFact(Service, name)),
         ];
@@ -94,10 +77,10 @@ internal static class HostLabels
     public static IEnumerable<string> Listeners(IReadOnlyList<LoadBalancer> balancers) =>
         balancers
             .SelectMany(b => b.Listeners)
-            .GroupBy(l => l.Role.Key, StringComparer.Ordinal)
+            .GroupBy(l => l.Role.Key)
             .Select(role =>
                 PortLabels.Join(
-                    role.GroupBy(l => l.Name.Name, StringComparer.Ordinal)
+                    role.GroupBy(l => l.Name.Name)
                         .Select(l => PortLabels.Describe(PortLabels.DisplayName(l.Key), l.Select(x => x.Port)))
                 ) + $" to {role.Key}"
             );
@@ -115,7 +98,7 @@ internal static class HostLabels
 
     private static string? Zones(IReadOnlyList<Agent> agents)
     {
-        var zones = agents.Select(a => a.Zone).OfType<string>().Distinct(StringComparer.Ordinal).ToList();
+        var zones = agents.Select(a => a.Zone).OfType<string>().Distinct().ToList();
         return zones.Count switch
         {
             0 => null,
@@ -133,7 +116,7 @@ internal static class HostLabels
         };
 
     private static string Short(IEnumerable<string> names) =>
-        HostNames.Short(names.Where(n => n.Length > 0).Distinct(StringComparer.Ordinal), MaxNames);
+        HostNames.Short(names.Where(n => n.Length > 0).Distinct(), MaxNames);
 
     private static string Joined(string role, string address) => address.Length == 0 ? role : $"{role}, {address}";
 }

@@ -107,10 +107,8 @@ internal static class DiagramBuilder
         var ids = new DiagramIds();
         var primary = topology.Datacenters.Length > 1 ? PrimaryDatacenter.NameIn(topology) : null;
         ImmutableArray<DatacenterBox> boxes =
-        [
-            .. topology.Datacenters.Select(d => DatacenterDiagram.Draw(d, topology.Alike, primary, ids.Next('d'))),
-        ];
-        var boxOf = boxes.ToDictionary(b => b.Name, b => b.Id, StringComparer.Ordinal);
+        [.. topology.Datacenters.Select(d => DatacenterDiagram.Draw(d, topology.Alike, primary, ids.Next('d')))];
+        var boxOf = boxes.ToDictionary(b => b.Name, b => b.Id);
         var flows = Wan(topology, boxOf).ToList();
         DiagramNode? prometheus = null;
         if (topology.Monitoring is { } monitoring)
@@ -152,7 +150,7 @@ internal static class DiagramBuilder
                 PortLabels.Join(
                     Connections
                         .Find(datacenter, monitoring, ConnectionPurpose.Scrape)
-                        .GroupBy(c => c.Port, c => c.Agent, StringComparer.Ordinal)
+                        .GroupBy(c => c.Port, c => c.Agent)
                         .Select(g => PortLabels.Describe(g, g.Key))
                 )
                     is { Length: > 0 } agents
@@ -163,9 +161,7 @@ internal static class DiagramBuilder
             lines.Add(
                 $"{(first.Host is LoadBalancer ? "load balancers" : "servers")} "
                     + PortLabels.Join(
-                        asked
-                            .GroupBy(d => d.Scheme, StringComparer.Ordinal)
-                            .Select(g => PortLabels.Describe(g.Key, g.Select(d => d.Port)))
+                        asked.GroupBy(d => d.Scheme).Select(g => PortLabels.Describe(g.Key, g.Select(d => d.Port)))
                     )
             );
         var jobs = monitoring.Jobs.Select(j => Services(datacenter, j)).Where(j => j.Length > 0).ToList();

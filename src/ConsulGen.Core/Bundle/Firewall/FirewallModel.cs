@@ -31,13 +31,11 @@ internal sealed class FirewallModel(string hosts, string name, ImmutableArray<Op
                     groups[known].Ports.Add(port);
             }
 
-        var names = new Dictionary<string, int>(StringComparer.Ordinal);
+        var names = new Dictionary<string, int>();
         return groups.ConvertAll(g => new CallersModel(Unique(g.Callers.Id), g.Callers, g.Ports));
 
         string Unique(string id) =>
-            (names[id] = names.GetValueOrDefault(id) + 1) is var count and > 1
-                ? $"{id}_{count}"
-                : id;
+            (names[id] = names.GetValueOrDefault(id) + 1) is var count and > 1 ? $"{id}_{count}" : id;
     }
 
     /// <summary>
@@ -129,7 +127,7 @@ internal sealed record ProtocolModel(string Name, List<string> Ports)
         var all = openPorts.DistinctBy(o => (o.Port, o.LastPort, o.Udp)).OrderBy(o => o.Port).ToList();
         List<ProtocolModel> protocols =
         [
-            new("tcp", [.. all.Select(o => o.Ports).Distinct(StringComparer.Ordinal)]),
+            new("tcp", [.. all.Select(o => o.Ports).Distinct()]),
             new("udp", [.. all.Where(o => o.Udp).Select(o => o.Ports)]),
         ];
         return protocols.FindAll(protocol => protocol.Ports.Count > 0);

@@ -144,8 +144,7 @@ public static class NginxDirectives
             + "variables_hash_bucket_size variables_hash_max_size zone_sync zone_sync_server"
     );
 
-    public static IEnumerable<string> All =>
-        OfServer.Concat(OfUpstream).Concat(OfStream).Distinct(StringComparer.Ordinal);
+    public static IEnumerable<string> All => OfServer.Concat(OfUpstream).Concat(OfStream).Distinct();
 
     /// <summary>Empty if nginx doesn't know the directive.</summary>
     public static IEnumerable<NginxContext> SpansOf(string directive)
@@ -161,5 +160,5 @@ public static class NginxDirectives
     /// <summary>Whether the directive chooses how an upstream balances. The default is round robin.</summary>
     public static bool IsBalancing(string directive) => directive is "hash" or "least_conn" or "least_time" or "random";
 
-    private static FrozenSet<string> Set(string names) => names.Split(' ').ToFrozenSet(StringComparer.Ordinal);
+    private static FrozenSet<string> Set(string names) => names.Split(' ').ToFrozenSet();
 }

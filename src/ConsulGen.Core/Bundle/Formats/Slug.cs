@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-
 namespace ConsulGen.Core;
 
 /// <summary>File names that are valid on every system and need no quotes in any format.</summary>
@@ -15,18 +13,12 @@ public static class Slug
     public static string Create(string text)
     {
         var name = Safe(text);
-        if (
-            string.Equals(name, text, StringComparison.Ordinal)
-            && name.Length is > 0 and <= Longest
-            && !HasHashSuffix(name)
-        )
-            return name;
-        return Hashed(name, text);
+        return name == text && name.Length is > 0 and <= Longest && !HasHashSuffix(name) ? name : Hashed(name, text);
     }
 
     private static string Hashed(string name, string text)
     {
-        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..HashLength];
+        var hash = Content.HashOf(Encoding.UTF8.GetBytes(text))[..HashLength];
         if (name.Length > Longest - HashLength - 1)
             name = name[..(Longest - HashLength - 1)];
         return $"{(name.Length == 0 ? "x" : name)}-{hash}";
@@ -53,13 +45,8 @@ public static class Slug
         return NamePatterns.IsWindowsDevice(name) ? name.Replace('.', '-') + "-" : name;
     }
 
-    private static bool HasHashSuffix(string name)
-    {
-        if (name.Length <= HashLength || name[^(HashLength + 1)] != '-')
-            return false;
-        foreach (var c in name.AsSpan(name.Length - HashLength))
-            if (!char.IsAsciiHexDigitLower(c))
-                return false;
-        return true;
-    }
+    private static bool HasHashSuffix(string name) =>
+        name.Length > HashLength
+        && name[^(HashLength + 1)] == '-'
+        && name[^HashLength..].All(char.IsAsciiHexDigitLower);
 }

@@ -89,11 +89,8 @@ public static class Supervisor
             : value;
     }
 
-    private static string Key(string key)
-    {
-        foreach (var c in key)
-            if (!char.IsAsciiLetterLower(c) && c != '_')
-                throw new FormatException("Use only lower-case letters and `_` in the name, such as `startsecs`.");
-        return key.Length > 0 ? key : throw new FormatException("An option needs a name.");
-    }
+    private static string Key(string key) =>
+        key.Length == 0 ? throw new FormatException("An option needs a name.")
+        : key.All(c => char.IsAsciiLetterLower(c) || c == '_') ? key
+        : throw new FormatException("Use only lower-case letters and `_` in the name, such as `startsecs`.");
 }

@@ -41,10 +41,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
     private static KeepalivedModel CreateModel(LoadBalancer balancer, Topology topology, string script)
     {
         ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
-        var addresses = balancers
-            .Where(b => b.Vip is not null)
-            .GroupBy(b => b.PublicAddress, StringComparer.Ordinal)
-            .ToList();
+        var addresses = balancers.Where(b => b.Vip is not null).GroupBy(b => b.PublicAddress).ToList();
         var instances =
             from users in addresses
             let first = users.First()
@@ -75,12 +72,8 @@ internal sealed class KeepalivedEmitter : IHostEmitter
     /// </summary>
     private static int RouterId(string vip, Topology topology)
     {
-        var ids = new Dictionary<string, int>(StringComparer.Ordinal);
-        foreach (
-            var sharing in topology
-                .LoadBalancers.Where(b => b.Vip is not null)
-                .GroupBy(b => b.PublicAddress, StringComparer.Ordinal)
-        )
+        var ids = new Dictionary<string, int>();
+        foreach (var sharing in topology.LoadBalancers.Where(b => b.Vip is not null).GroupBy(b => b.PublicAddress))
         {
             var taken = sharing
                 .SelectMany(b => topology.MachineOf(b).LoadBalancers)

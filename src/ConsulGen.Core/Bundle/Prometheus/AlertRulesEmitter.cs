@@ -32,10 +32,7 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
         var findings = new FindingBag();
         var root = YamlReader.Read(new SourceText(Template, rules), findings);
         if (findings.Findings is [var first, ..])
-            templates.Reject(
-                Template,
-                $"Line {first.Span.Line} of the result isn't valid YAML. {first.Message}"
-            );
+            templates.Reject(Template, $"Line {first.Span.Line} of the result isn't valid YAML. {first.Message}");
         return
         [
             .. from @group in Items(root?["groups"])

@@ -321,14 +321,7 @@ internal static class ProbeJobs
         {
             var groups = services
                 .GroupBy(s => (s.Datacenter, s.Name))
-                .Select(g =>
-                    (
-                        g.Key,
-                        Targets: g.SelectMany(s => TargetsOf(s.Definition, key))
-                            .Distinct(StringComparer.Ordinal)
-                            .ToList()
-                    )
-                )
+                .Select(g => (g.Key, Targets: g.SelectMany(s => TargetsOf(s.Definition, key)).Distinct().ToList()))
                 .Where(g => g.Targets.Count > 0)
                 .OrderBy(g => g.Key.Datacenter, StringComparer.Ordinal)
                 .ThenBy(g => g.Key.Name, StringComparer.Ordinal)

@@ -71,7 +71,7 @@ internal static class FailureTolerance
         List<string> FatalGroups(Func<Agent, string> group) =>
             [
                 .. voters
-                    .GroupBy(group, StringComparer.Ordinal)
+                    .GroupBy(group)
                     .Where(g => g.Sum(v => v.Size) >= quorum.FailuresToStop)
                     .Select(g => g.Key)
                     .Order(StringComparer.Ordinal),

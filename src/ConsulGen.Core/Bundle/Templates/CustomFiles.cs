@@ -18,8 +18,7 @@ public sealed class CustomFiles
     private readonly Dictionary<string, ListValue> _servers;
 
     /// <summary>By name and position. Null for a template that can't be used.</summary>
-    private readonly Dictionary<(string Name, SourceSpan Span), (SourceText? Text, Template Template)?> _templates =
-    [];
+    private readonly Dictionary<(string Name, SourceSpan Span), (SourceText? Text, Template Template)?> _templates = [];
     private long _characters;
 
     private CustomFiles(Topology topology, int files, ReferencedFiles read, FindingBag findings)
@@ -30,7 +29,7 @@ public sealed class CustomFiles
         // A pool has no list of addresses, so a template that needs one gets a finding.
         _servers = topology
             .Datacenters.Where(d => d.ServerPool is null)
-            .ToDictionary(d => d.Name, d => ListValue.From(d.Servers.Select(s => s.Address)), StringComparer.Ordinal);
+            .ToDictionary(d => d.Name, d => ListValue.From(d.Servers.Select(s => s.Address)));
     }
 
     /// <summary>Adds the rendered files to the topology.</summary>
@@ -40,7 +39,7 @@ public sealed class CustomFiles
         if (hosts.Count == 0)
             return topology;
         var files = new CustomFiles(topology, hosts.Sum(h => h.CustomFiles.Length), read, findings);
-        var expanded = new Dictionary<string, ImmutableArray<ExpandedFile>>(StringComparer.Ordinal);
+        var expanded = new Dictionary<string, ImmutableArray<ExpandedFile>>();
         foreach (var host in hosts)
             expanded[host.BundlePath] = [.. host.CustomFiles.Select(f => files.Expand(f, host)).OfType<ExpandedFile>()];
         return topology.With(expanded);

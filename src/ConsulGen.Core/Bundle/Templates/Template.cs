@@ -129,19 +129,14 @@ internal sealed partial class Template(string text, IFluidTemplate template)
             { } known when path == name => ("has no value", $"Use one of these variables: {string.Join(", ", known)}."),
             _ => (
                 "has no value",
-                $"If only some hosts have it, use `{{% if {TruncatedText.Truncate(path[..path.LastIndexOf('.')])} "
-                    + $"contains \"{TruncatedText.Truncate(name)}\" %}}`."
+                $"If only some hosts have it, use `{{% if {path[..path.LastIndexOf('.')].Truncate()} "
+                    + $"contains \"{name.Truncate()}\" %}}`."
             ),
         };
         var at = WordIn(text, path) is >= 0 and var whole
             ? whole + path.Length - name.Length
             : Math.Max(0, WordIn(text, name));
-        return new TemplateProblem(
-            $"The template variable `{TruncatedText.Truncate(path)}` {said}.",
-            at,
-            name.Length,
-            help
-        );
+        return new TemplateProblem($"The template variable `{path.Truncate()}` {said}.", at, name.Length, help);
     }
 
     private static TemplateProblem Failure(string text, Exception e)
@@ -194,8 +189,7 @@ internal sealed partial class Template(string text, IFluidTemplate template)
         protected override Statement VisitCycleStatement(CycleStatement cycleStatement) =>
             new CycleStatement(cycleStatement.Group, [.. cycleStatement.Values.Select(Escaped)]);
 
-        private static Expression Escaped(Expression value) =>
-            new Fluid.Ast.FilterExpression(value, EscapeFilter, []);
+        private static Expression Escaped(Expression value) => new Fluid.Ast.FilterExpression(value, EscapeFilter, []);
     }
 }
 

@@ -35,7 +35,7 @@ internal sealed class TemplateMapping(object source, string path) : FluidValue
         value switch
         {
             TemplateMapping mapping => Create(
-                mapping.Entries.ToDictionary(e => e.Key, e => ToFluidTypes(e.Value, options), StringComparer.Ordinal),
+                mapping.Entries.ToDictionary(e => e.Key, e => ToFluidTypes(e.Value, options)),
                 options
             ),
             ArrayValue list => ArrayValue.Create([.. list.Values.Select(v => ToFluidTypes(v, options))]),

@@ -16,7 +16,7 @@ public sealed class TemplateSet
     /// <summary>Enough for the file of one host.</summary>
     private const int MinSteps = 10_000;
 
-    private static readonly ConcurrentDictionary<string, Template> Parsed = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, Template> Parsed = [];
 
     private readonly Dictionary<string, Replacement> _replacements;
 
@@ -29,11 +29,7 @@ public sealed class TemplateSet
     public static TemplateSet BuiltIn { get; } = new([]);
 
     /// <summary>In ordinal order.</summary>
-    public static IEnumerable<string> Names =>
-        Resources
-            .Names.Where(name => name.StartsWith(ResourcePrefix, StringComparison.Ordinal))
-            .Select(name => name[ResourcePrefix.Length..])
-            .Order(StringComparer.Ordinal);
+    public static IEnumerable<string> Names => Resources.List(ResourcePrefix);
 
     /// <param name="name">One of <see cref="Names"/>.</param>
     public static string BuiltInText(string name) => Resources.Text(ResourcePrefix + name);
@@ -42,7 +38,7 @@ public sealed class TemplateSet
     /// <param name="files">The inventory's <c>templates</c>.</param>
     public static TemplateSet Read(MapValue files, ReferencedFiles read, FindingBag findings)
     {
-        var replacements = new Dictionary<string, Replacement>(StringComparer.Ordinal);
+        var replacements = new Dictionary<string, Replacement>();
         foreach (var (name, span, value) in files.Entries)
         {
             if (!Names.Contains(name))
@@ -50,10 +46,8 @@ public sealed class TemplateSet
                 findings.Add(
                     Rule,
                     span,
-                    $"There is no built-in template `{TruncatedText.Truncate(name)}`.",
-                    Suggestion.For(name, Names) is { } close
-                        ? $"Did you mean `{close}`?"
-                        : "To list them, run `consulgen template`."
+                    $"There is no built-in template `{name.Truncate()}`.",
+                    Suggestion.Ask(name, Names) ?? "To list them, run `consulgen template`."
                 );
             }
             else if (

@@ -99,7 +99,7 @@ public static class StandardDirectories
         path.StartsWith(directory, StringComparison.Ordinal)
         && (path.Length == directory.Length || path[directory.Length] == '/');
 
-    private static FrozenSet<string> Set(string names) => names.Split(' ').ToFrozenSet(StringComparer.Ordinal);
+    private static FrozenSet<string> Set(string names) => names.Split(' ').ToFrozenSet();
 }
 
 /// <summary>A directory that an agent writes to. The agent's user must own it.</summary>

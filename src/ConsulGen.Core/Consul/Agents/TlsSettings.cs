@@ -147,10 +147,7 @@ public readonly struct TlsSettings(Agent agent)
 }
 
 /// <summary>The TLS files that an agent's settings name by absolute path, without duplicates.</summary>
-public sealed record TlsFiles(
-    ImmutableArray<string> Cas,
-    ImmutableArray<(string Certificate, string Key)> Certificates
-)
+public sealed record TlsFiles(ImmutableArray<string> Cas, ImmutableArray<(string Certificate, string Key)> Certificates)
 {
     /// <summary>An example of a file in a directory of CAs.</summary>
     private const string InDirectory = "/consul-agent-ca.pem";

@@ -9,7 +9,7 @@ public sealed record AclDomain(string Primary, ImmutableArray<Agent> Agents)
         [
             .. topology
                 .Agents.Where(a => a.Acl.IsOn)
-                .GroupBy(a => a.Acl.Primary, StringComparer.Ordinal)
+                .GroupBy(a => a.Acl.Primary)
                 .OrderBy(d => d.Key, StringComparer.Ordinal)
                 .Select(d => new AclDomain(d.Key, [.. d])),
         ];

@@ -25,8 +25,7 @@ public sealed class Connections
                 topology,
                 d,
                 [.. pools.Where(p => p.Members.Contains(d)).SelectMany(p => p.Members).Distinct()]
-            ),
-            StringComparer.Ordinal
+            )
         );
         _everyAgent = new(() => Callers.FromAgents("agents", "all agents", topology, topology.Agents));
         if (topology.Monitoring is { } monitoring)
@@ -341,14 +340,14 @@ public sealed record Callers(string Id, string Name, ImmutableArray<string> Sour
     /// <param name="isNear">Whether the ports are in the callers' datacenter. Otherwise, callers can also use their WAN
     /// addresses.</param>
     public static Callers FromHosts(string id, string name, IEnumerable<Host> hosts, bool isNear) =>
-        new(id, name, [.. hosts.SelectMany(h => AddressesOf(h, isNear)).Distinct(StringComparer.Ordinal)]);
+        new(id, name, [.. hosts.SelectMany(h => AddressesOf(h, isNear)).Distinct()]);
 
     /// <summary>
     /// Agents of any datacenter. Its networks replace their addresses, except WAN addresses outside of them.
     /// </summary>
     public static Callers FromAgents(string id, string name, Topology topology, IEnumerable<Agent> agents)
     {
-        var byDatacenter = agents.ToLookup(a => a.Datacenter, StringComparer.Ordinal);
+        var byDatacenter = agents.ToLookup(a => a.Datacenter);
         var networks = topology.Datacenters.Where(d => byDatacenter.Contains(d.Name)).SelectMany(d => d.Networks);
         var accepted = new AddressSet(networks);
         var addresses = FromHosts(id, name, byDatacenter.SelectMany(a => a), isNear: false).Sources;

@@ -12,7 +12,7 @@ public static class Voters
     /// </summary>
     public static ImmutableArray<Agent> Select(IEnumerable<Agent> servers)
     {
-        var zones = new HashSet<string>(StringComparer.Ordinal);
+        var zones = new HashSet<string>();
         return [.. servers.Where(s => MayVote(s) && (Autopilot.ZoneOf(s) is not { } zone || zones.Add(zone)))];
     }
 

@@ -23,11 +23,7 @@ public sealed record WanPool(ImmutableArray<Datacenter> Members, bool IsCertain)
 /// </summary>
 public sealed class JoinedDatacenters(List<Datacenter> datacenters)
 {
-    private readonly Dictionary<string, string> _next = datacenters.ToDictionary(
-        d => d.Name,
-        d => d.Name,
-        StringComparer.Ordinal
-    );
+    private readonly Dictionary<string, string> _next = datacenters.ToDictionary(d => d.Name, d => d.Name);
 
     /// <summary>The first datacenter of the largest group.</summary>
     public Datacenter Largest =>

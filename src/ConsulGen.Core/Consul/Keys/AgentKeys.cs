@@ -8,15 +8,15 @@ public sealed class AgentKeys
     private static readonly Lazy<AgentKeys> Table = new(Read);
 
     // A frozen dictionary would take longer to create than its faster lookups save.
-    private readonly Dictionary<string, AgentKey> _byPath = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, ImmutableArray<AgentKey>> _children = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, AgentKey> _byPath = [];
+    private readonly Dictionary<string, ImmutableArray<AgentKey>> _children = [];
 
     private AgentKeys(ImmutableArray<AgentKey> keys)
     {
         All = keys;
         foreach (var key in keys)
             _byPath.Add(key.Path, key);
-        foreach (var group in keys.GroupBy(k => k.Path[..^k.Name.Length], StringComparer.Ordinal))
+        foreach (var group in keys.GroupBy(k => k.Path[..^k.Name.Length]))
             _children.Add(group.Key, [.. group]);
     }
 

@@ -41,7 +41,7 @@ public sealed class EntryKeys
     private readonly ILookup<string, EntryKey> _below;
 
     private EntryKeys(ConsulVersion readUpTo, IEnumerable<EntryKey> keys) =>
-        (ReadUpTo, _below) = (readUpTo, keys.ToLookup(k => k.Path[..^k.Name.Length], StringComparer.Ordinal));
+        (ReadUpTo, _below) = (readUpTo, keys.ToLookup(k => k.Path[..^k.Name.Length]));
 
     public static EntryKeys Instance => Table.Value;
 

@@ -11,14 +11,14 @@ public static class KeySpellings
             .Instance.With("replacement")
             .SelectMany(old => old.Replacements.Select(r => (New: r.Key, Old: old)))
             .OrderByDescending(p => p.Old.Since.General)
-            .ToLookup(p => p.New, p => p.Old, StringComparer.Ordinal)
+            .ToLookup(p => p.New, p => p.Old)
     );
 
     private static readonly Lazy<ILookup<string, AgentKey>> Wider = new(() =>
         AgentKeys
             .Instance.With("replacement")
             .SelectMany(old => old.Replacements.SelectMany(r => r.Companions).Select(c => (c.Key, Old: old)))
-            .ToLookup(p => p.Key, p => p.Old, StringComparer.Ordinal)
+            .ToLookup(p => p.Key, p => p.Old)
     );
 
     /// <summary>All names of a setting, newest first.</summary>
@@ -51,7 +51,7 @@ public static class ReplacedKeys
         "Use `retry_join` with a provider: `retry_join: [\"provider=aws tag_key=… tag_value=…\"]`.";
     private const string RpcGone = "Remove it. Commands use the HTTP API instead.";
 
-    private static readonly Dictionary<string, string> Replacements = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> Replacements = new()
     {
         ["addresses.rpc"] = RpcGone,
         ["atlas_infrastructure"] = "Remove it. Atlas no longer exists.",

@@ -57,8 +57,8 @@ public static class ConfigText
 internal sealed class ObjectBuilder
 {
     private readonly List<Entry> _entries = [];
-    private readonly Dictionary<string, int> _places = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, ImmutableArray<Value>.Builder> _joined = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _places = [];
+    private readonly Dictionary<string, ImmutableArray<Value>.Builder> _joined = [];
 
     /// <summary>For JSON: the last value wins, as in Go.</summary>
     /// <returns>False if it replaced a value.</returns>
@@ -98,10 +98,7 @@ internal sealed class ObjectBuilder
         MapValue.Sorted(
             _entries.Select(e =>
                 _joined.TryGetValue(e.Key, out var items)
-                    ? e with
-                    {
-                        Value = new ListValue(items.ToImmutable()) { Origin = e.Value.Origin },
-                    }
+                    ? e with { Value = new ListValue(items.ToImmutable()) { Origin = e.Value.Origin } }
                     : e
             ),
             new Origin(span, "")

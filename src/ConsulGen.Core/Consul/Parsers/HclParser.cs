@@ -69,10 +69,7 @@ internal sealed class HclParser
             case var _ when isLabel:
                 throw SyntaxError("Expected a block after the label.", "Add `{` here.");
             default:
-                throw SyntaxError(
-                    $"The key `{TruncatedText.Truncate(key)}` has no value.",
-                    "Add `=` and a value, or a block."
-                );
+                throw SyntaxError($"The key `{key.Truncate()}` has no value.", "Add `=` and a value, or a block.");
         }
     }
 

@@ -152,11 +152,7 @@ internal sealed class HclScanner(string text)
             line = end;
         }
 
-        throw SyntaxError(
-            mark.Length + 2,
-            "This heredoc is not closed.",
-            $"Add a line with only `{TruncatedText.Truncate(mark)}`."
-        );
+        throw SyntaxError(mark.Length + 2, "This heredoc is not closed.", $"Add a line with only `{mark.Truncate()}`.");
     }
 
     private SyntaxException SyntaxError(int length, string message, string help) => new(_at, length, message, help);

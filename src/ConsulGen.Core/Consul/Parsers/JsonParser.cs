@@ -57,8 +57,7 @@ internal sealed partial class JsonParser(SourceText source, FindingBag findings)
             "Consul rejects comments in JSON files.",
             "Remove the comments, or convert the file to HCL."
         );
-        return StringOrComment()
-            .Replace(source.Text, m => m.ValueSpan[0] == '"' ? m.Value : new string(' ', m.Length));
+        return StringOrComment().Replace(source.Text, m => m.ValueSpan[0] == '"' ? m.Value : new string(' ', m.Length));
     }
 
     [GeneratedRegex(@"""(?>[^""\\\n]+|\\.)*""?|(?:#|//).*|/\*(?s:.*?)(?:\*/|\z)")]
@@ -106,7 +105,7 @@ internal sealed partial class JsonParser(SourceText source, FindingBag findings)
                 findings.Add(
                     ConfigText.FormRule,
                     keySpan,
-                    $"The key `{TruncatedText.Truncate(key)}` appears twice. Consul uses the last value.",
+                    $"The key `{key.Truncate()}` appears twice. Consul uses the last value.",
                     "Remove one of them."
                 );
         }

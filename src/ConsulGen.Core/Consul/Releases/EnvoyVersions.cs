@@ -50,10 +50,7 @@ public sealed record EnvoyVersions(int Oldest, int Newest, int OldestPatch = 0)
     /// <summary>The Envoy releases that both support. Null if there is none.</summary>
     public EnvoyVersions? Intersect(EnvoyVersions other) =>
         Math.Max(Oldest, other.Oldest) is var oldest && Math.Min(Newest, other.Newest) is var newest && oldest <= newest
-            ? (oldest == Oldest ? this : other) with
-            {
-                Newest = newest,
-            }
+            ? (oldest == Oldest ? this : other) with { Newest = newest }
             : null;
 
     public override string ToString() =>

@@ -93,7 +93,7 @@ internal sealed partial class HostList
     public IEnumerable<Entry> FromTerraform(YamlScalar name)
     {
         var output = Get(_root, name.Text) ?? throw NotFound(name.Span, "output", name.Text, Keys());
-        var subject = $"The output `{TruncatedText.Truncate(name.Text)}`";
+        var subject = $"The output `{name.Text.Truncate()}`";
         if (Get(output, "sensitive") is ScalarValue { Text: "true" })
             throw new HostListException(
                 name.Span,
@@ -170,8 +170,8 @@ internal sealed partial class HostList
     private HostListException NotFound(SourceSpan at, string kind, string name, IEnumerable<string> known) =>
         new(
             at,
-            $"{Source.Path} has no {kind} `{TruncatedText.Truncate(name)}`.",
-            Suggestion.For(name, known) is { } close ? $"Did you mean `{close}`?" : "Check the name and the export."
+            $"{Source.Path} has no {kind} `{name.Truncate()}`.",
+            Suggestion.Ask(name, known) ?? "Check the name and the export."
         );
 
     [GeneratedRegex(@"""(?>[^""\\\r\n]+|\\[^\r\n])*""?|[^\s{}\[\],:""]+")]

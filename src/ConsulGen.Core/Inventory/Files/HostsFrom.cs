@@ -15,10 +15,10 @@ public sealed class HostsFrom
     private readonly Dictionary<SourceText, HostList> _lists = [];
 
     /// <summary>The group of each host that the current datacenter has taken from a file.</summary>
-    private readonly Dictionary<string, (YamlScalar Name, string Path)> _taken = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (YamlScalar Name, string Path)> _taken = [];
 
     /// <summary>The new exports from Ansible, by the path of the file that they replace.</summary>
-    private readonly Dictionary<string, SourceText> _exports = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SourceText> _exports = [];
     private YamlScalar? _ansibleInventory;
     private FindingBag _findings = new();
     private int _remainingHosts = 4 * Limits.Hosts;
@@ -71,7 +71,7 @@ public sealed class HostsFrom
         var selected = Select(list, options, at).ConvertAll(host => (Host: host, Key: KeyOf(host)));
         var merger = new YamlOverride(_findings);
         own = merger.SplitRanges(own, new(at, [.. selected.Select(h => new YamlEntry(h.Key, h.Key))]));
-        var overrides = own.Entries.ToLookup(e => e.Key.Text, e => e.Value, StringComparer.Ordinal);
+        var overrides = own.Entries.ToLookup(e => e.Key.Text, e => e.Value);
         var hosts = new List<YamlEntry>();
         foreach (var (host, key) in selected)
         {
@@ -157,7 +157,7 @@ public sealed class HostsFrom
                 _findings.Add(
                     Rule,
                     at,
-                    $"None of these hosts has the variable `{TruncatedText.Truncate(zone.Text)}` for its zone.",
+                    $"None of these hosts has the variable `{zone.Text.Truncate()}` for its zone.",
                     "Correct `zone` in `hosts_from`. If these hosts have no zone, add `zone: null` here."
                 );
             return hosts;
@@ -172,7 +172,7 @@ public sealed class HostsFrom
     /// <summary>False if the host can't be in this group. That is no mistake if a nested group has it.</summary>
     private bool Take(YamlScalar host, YamlScalar group, string path)
     {
-        var name = TruncatedText.Truncate(host.Text);
+        var name = host.Text.Truncate();
         if (!NamePatterns.IsNode(host.Text))
             _findings.Add("invalid-name", host.Span, $"`{name}` can't be the name of a host.", NamePatterns.NodeHelp);
         else if (_taken.TryAdd(host.Text, (group, path)))
@@ -183,8 +183,8 @@ public sealed class HostsFrom
             _findings.Add(
                 Rule,
                 host.Span,
-                $"`{name}` is in `{TruncatedText.Truncate(other.Name.Text)}` and in "
-                    + $"`{TruncatedText.Truncate(group.Text)}`, but a host can be in only one group.",
+                $"`{name}` is in `{other.Name.Text.Truncate()}` and in "
+                    + $"`{group.Text.Truncate()}`, but a host can be in only one group.",
                 $"Exclude it at {group.Span.Describe(host.Span)} with `hosts: {{ {name}: null }}`, or with a pattern "
                     + "such as `group: \"web:!db\"`. To share settings between groups, use `traits`."
             );
@@ -231,7 +231,7 @@ public sealed class HostsFrom
             _findings.Add(
                 Rule,
                 value is null ? key.Span : value.Span with { Source = list.Source },
-                $"`{TruncatedText.Truncate(variable)}` of `{key.Text}` {problem}.",
+                $"`{variable.Truncate()}` of `{key.Text}` {problem}.",
                 $"Choose another variable with `{what}` in `hosts_from`, or set the host's `{what}` in `hosts`."
             );
             return key;

@@ -25,7 +25,7 @@ public sealed partial class InventorySource
     private readonly Lazy<string> _text;
 
     /// <summary>The YAML of each secret, by the hash that stands for it.</summary>
-    private readonly Dictionary<string, string> _secrets = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _secrets = [];
 
     /// <summary>What precedes each file name, if the same name can mean files in several directories.</summary>
     private readonly Dictionary<SourceSpan, string> _prefixes = [];

@@ -89,7 +89,7 @@ public sealed class ReferencedFiles(FileReader? read)
             findings.Add(
                 rule,
                 span,
-                $"The file `{TruncatedText.Truncate(name)}` can't be read. {result.Problem}",
+                $"The file `{name.Truncate()}` can't be read. {result.Problem}",
                 directory is null
                     ? "Use the path of a file in the repository, relative to this file."
                     : "Use a file in the directory of the inventory, or below it."

@@ -14,7 +14,7 @@ public sealed class InventorySchema
     private const string FileName = "inventory.schema.json";
 
     private readonly JsonElement _definitions;
-    private readonly Dictionary<string, JsonSchema> _read = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, JsonSchema> _read = [];
 
     /// <summary>Not thread-safe, because it keeps the parts that it has read.</summary>
     public InventorySchema()
@@ -94,7 +94,7 @@ public sealed class InventorySchema
                 schema.Item = new LazySchema(value, this);
                 break;
             case "x-expected" or "x-words" or "x-rule" or "x-secret":
-                schema.ExtensionData ??= new Dictionary<string, object?>(StringComparer.Ordinal);
+                schema.ExtensionData ??= new Dictionary<string, object?>();
                 schema.ExtensionData[keyword] = value.GetString();
                 break;
             default:

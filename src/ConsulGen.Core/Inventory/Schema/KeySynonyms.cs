@@ -50,11 +50,11 @@ public static class KeySynonyms
         ("meta", "metadata annotations"),
     }
         .SelectMany(m => m.Synonyms.Split(' '), (m, synonym) => (m.Key, Synonym: synonym))
-        .GroupBy(m => m.Synonym, m => m.Key, StringComparer.Ordinal)
-        .ToFrozenDictionary(g => g.Key, g => g.ToArray(), StringComparer.Ordinal);
+        .GroupBy(m => m.Synonym, m => m.Key)
+        .ToFrozenDictionary(g => g.Key, g => g.ToArray());
 
     /// <summary>The keys that have synonyms.</summary>
-    public static IEnumerable<string> Keys => Meanings.Values.SelectMany(k => k).Distinct(StringComparer.Ordinal);
+    public static IEnumerable<string> Keys => Meanings.Values.SelectMany(k => k).Distinct();
 
     /// <summary>The known key that a synonym or misspelling means. Null if none is close.</summary>
     public static string? Suggest(string key, ICollection<string> known) =>

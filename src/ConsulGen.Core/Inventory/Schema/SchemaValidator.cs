@@ -480,6 +480,6 @@ public static class SchemaValidator
             return Enumerate([.. all.Where(one => type.HasFlag(one.Type)).Select(one => one.Words)], "or");
         }
 
-        private static string Abbreviate(string text) => TruncatedText.Truncate(text.ReplaceLineEndings(" "), 60);
+        private static string Abbreviate(string text) => text.ReplaceLineEndings(" ").Truncate(60);
     }
 }

@@ -14,8 +14,7 @@ public sealed class MapValue : Value
     /// </summary>
     private const int MaxLinearSearch = 32;
 
-    private static readonly Comparer<Entry> ByKey = Comparer<Entry>.Create((a, b) =>
-        string.CompareOrdinal(a.Key, b.Key)
+    private static readonly Comparer<Entry> ByKey = Comparer<Entry>.Create((a, b) => string.CompareOrdinal(a.Key, b.Key)
     );
 
     private readonly bool _isSorted;

@@ -48,7 +48,7 @@ public static class YamlMerge
     {
         var entries = first.Entries.ToList();
         var duplicates = first.Duplicates.AddRange(second.Duplicates).ToBuilder();
-        var places = new Dictionary<string, int>(StringComparer.Ordinal);
+        var places = new Dictionary<string, int>();
         for (var i = 0; i < entries.Count; i++)
             places[entries[i].Key.Text] = i;
         foreach (var entry in second.Entries)

@@ -53,7 +53,7 @@ internal sealed class YamlOverride(FindingBag findings)
 
     private YamlMapping Apply(YamlMapping lower, YamlMapping upper, Section section)
     {
-        var entries = new OrderedDictionary<string, YamlEntry>(StringComparer.Ordinal);
+        var entries = new OrderedDictionary<string, YamlEntry>();
         foreach (var entry in lower.Entries)
             entries[entry.Key.Text] = entry;
         var ignored = lower.Duplicates.AddRange(upper.Duplicates).ToBuilder();
@@ -63,7 +63,7 @@ internal sealed class YamlOverride(FindingBag findings)
             foreach (var host in FindInRanges(lower, [.. upper.Entries.Select(e => e.Key.Text).Except(entries.Keys)]))
                 if (excluded.Add(host.Key.Text))
                     entries[host.Key.Text] = host;
-        var removed = new HashSet<string>(StringComparer.Ordinal);
+        var removed = new HashSet<string>();
         foreach (var entry in upper.Entries)
         {
             var (name, inner) = (entry.Key.Text, SectionOf(section, entry.Key.Text));
@@ -120,7 +120,7 @@ internal sealed class YamlOverride(FindingBag findings)
     /// <summary>Gives each member of a range an entry of its own, if the range has a host of the base.</summary>
     public YamlMapping SplitRanges(YamlMapping upper, YamlMapping lower)
     {
-        var known = lower.Entries.Select(e => e.Key.Text).ToHashSet(StringComparer.Ordinal);
+        var known = lower.Entries.Select(e => e.Key.Text).ToHashSet();
         return upper.With([.. upper.Entries.SelectMany(Split)]);
 
         IEnumerable<YamlEntry> Split(YamlEntry entry)

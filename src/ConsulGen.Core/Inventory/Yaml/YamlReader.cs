@@ -241,7 +241,7 @@ public sealed partial class YamlReader
             _parser.MoveNext();
             var value = ReadNode(depth + 1);
             if (keys is null && _entries.Count - start >= FewKeys)
-                keys = _entries.Skip(start).ToDictionary(e => e.Key.Text, e => e.Key, StringComparer.Ordinal);
+                keys = _entries.Skip(start).ToDictionary(e => e.Key.Text, e => e.Key);
             if (First(key.Text) is { } first)
             {
                 var help = value is YamlMapping ? DuplicateKey.MergeHelp : DuplicateKey.RemoveHelp;

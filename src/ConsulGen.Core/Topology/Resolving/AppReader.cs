@@ -22,7 +22,7 @@ internal sealed class AppReader(FindingBag findings)
             findings.Add(
                 "invalid-name",
                 span,
-                $"`{TruncatedText.Truncate(name)}` can't be the name of an app.",
+                $"`{name.Truncate()}` can't be the name of an app.",
                 "Use up to 31 lower-case letters, digits, `-` and `_`. Begin with a letter or digit."
             );
         if (AppPreset.Find(entry) is not { } preset)
@@ -30,7 +30,7 @@ internal sealed class AppReader(FindingBag findings)
             findings.Add(
                 "value-not-allowed",
                 settings["preset"]!.Span,
-                $"There is no preset `{TruncatedText.Truncate(settings.Text("preset")!)}`.",
+                $"There is no preset `{settings.Text("preset")!.Truncate()}`.",
                 Suggestion.DescribeChoices(settings.Text("preset")!, [.. AppPreset.All.Keys])
             );
             return null;
@@ -41,7 +41,7 @@ internal sealed class AppReader(FindingBag findings)
             findings.Add(
                 "unknown-key",
                 other.KeySpan,
-                $"The preset `{preset.Name}` has no key `{TruncatedText.Truncate(other.Key)}`.",
+                $"The preset `{preset.Name}` has no key `{other.Key.Truncate()}`.",
                 Suggestion.DescribeChoices(other.Key, known)
             );
         var options = MapValue.Derived(preset.Options.Entries.Select(o => (o.Key, ReadOption(entry, o))));
@@ -58,7 +58,7 @@ internal sealed class AppReader(FindingBag findings)
                 findings.Add(
                     "missing-key",
                     app.KeySpan,
-                    $"The app `{TruncatedText.Truncate(app.Key)}` has no `{option.Key}`.",
+                    $"The app `{app.Key.Truncate()}` has no `{option.Key}`.",
                     option.Key == "user" && Suggestion.For(app.Key, AppPreset.All.Keys) is { } close
                         ? $"Did you mean the preset `{close}`?"
                         : $"Set `{option.Key}` to {expected}."

@@ -35,7 +35,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
                 findings.Add(
                     "invalid-name",
                     span,
-                    $"`{TruncatedText.Truncate(name)}` can't be the name of a prepared query.",
+                    $"`{name.Truncate()}` can't be the name of a prepared query.",
                     "Use lower-case letters, digits, `-`, `_` and `.`. Begin and end with a letter or digit."
                 );
             else if (value is MapValue definition && definition["service"] is not ScalarValue { Text.Length: > 0 })
@@ -88,7 +88,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             findings.Add(
                 "invalid-address",
                 address.Span,
-                $"`{TruncatedText.Truncate(facts.Address)}` is not an IP address or DNS name.",
+                $"`{facts.Address.Truncate()}` is not an IP address or DNS name.",
                 $"Set `address` of {machine.Name} to an IP address such as 10.0.0.1, or to a DNS name."
             );
             yield break;
@@ -100,10 +100,9 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
                 "undefined-agent",
                 name.Span,
                 $"The services of {machine.Name} won't be registered, because `registered_by` is "
-                    + $"{TruncatedText.Truncate(name.Text)}, and {datacenter} has no agent with this name.",
-                Suggestion.For(name.Text, agents.Select(a => a.Name)) is { } close
-                    ? $"Did you mean `{close}`?"
-                    : $"Use the name of a client or server in {datacenter}."
+                    + $"{name.Text.Truncate()}, and {datacenter} has no agent with this name.",
+                Suggestion.Ask(name.Text, agents.Select(a => a.Name))
+                    ?? $"Use the name of a client or server in {datacenter}."
             );
             yield break;
         }
@@ -134,7 +133,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
                     definition["id"] is { Span.Exists: true } own
                         ? own.Span
                         : machine.Services.Find(key)?.KeySpan ?? machine.Span,
-                    $"`{TruncatedText.Truncate(definition.Text("id") ?? "")}` can't be the ID of an external service.",
+                    $"`{(definition.Text("id") ?? "").Truncate()}` can't be the ID of an external service.",
                     "Rename the service, or set `id`. " + NamePatterns.NodeHelp
                 );
         }

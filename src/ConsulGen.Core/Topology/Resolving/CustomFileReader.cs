@@ -30,7 +30,7 @@ internal sealed class CustomFileReader(FindingBag findings)
             findings.Add(
                 "invalid-path",
                 dest.Span,
-                $"`{TruncatedText.Truncate(dest.Text)}` can't be the `dest` of a file.",
+                $"`{dest.Text.Truncate()}` can't be the `dest` of a file.",
                 NamePatterns.PathHelp
             );
             return null;
@@ -50,12 +50,7 @@ internal sealed class CustomFileReader(FindingBag findings)
 
         CustomFile? Lacks(string key, string help)
         {
-            findings.Add(
-                "missing-key",
-                entry.KeySpan,
-                $"The file `{TruncatedText.Truncate(entry.Key)}` has no `{key}`.",
-                help
-            );
+            findings.Add("missing-key", entry.KeySpan, $"The file `{entry.Key.Truncate()}` has no `{key}`.", help);
             return null;
         }
 
@@ -66,7 +61,7 @@ internal sealed class CustomFileReader(FindingBag findings)
             findings.Add(
                 "invalid-name",
                 map[key]!.Span,
-                $"`{TruncatedText.Truncate(name)}` can't be the `{key}` of a file.",
+                $"`{name.Truncate()}` can't be the `{key}` of a file.",
                 NamePatterns.UserHelp
             );
             return "root";

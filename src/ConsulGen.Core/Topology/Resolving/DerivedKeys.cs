@@ -20,13 +20,13 @@ internal sealed class DerivedKeys(
     private const int EnoughToJoin = 64;
 
     private readonly List<Entry> _keys = [];
-    private readonly Dictionary<string, Entry> _lastEntries = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, ScalarValue> _names = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Entry> _lastEntries = [];
+    private readonly Dictionary<string, ScalarValue> _names = [];
     private readonly Dictionary<(string Datacenter, int SerfLan, bool ForServers), ListValue> _joins = [];
     private readonly Dictionary<(string Datacenter, int SerfWan), Value?> _wanJoins = [];
 
     private readonly SortedDictionary<string, Member[]> _byDatacenter = new(
-        servers.GroupBy(s => s.Datacenter, StringComparer.Ordinal).ToDictionary(g => g.Key, g => g.ToArray()),
+        servers.GroupBy(s => s.Datacenter).ToDictionary(g => g.Key, g => g.ToArray()),
         StringComparer.Ordinal
     );
 
@@ -86,9 +86,7 @@ internal sealed class DerivedKeys(
         Add("server", member.IsServer ? Server : Client);
         if (_telemetry is not null)
             Add("telemetry", _telemetry);
-        return declared.IsEmpty
-            ? MapValue.Sorted([.. _keys], Origin.Derived)
-            : Merge.Maps([.. _keys], declared);
+        return declared.IsEmpty ? MapValue.Sorted([.. _keys], Origin.Derived) : Merge.Maps([.. _keys], declared);
 
         void Add(string key, Value value)
         {

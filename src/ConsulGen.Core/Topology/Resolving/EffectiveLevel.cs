@@ -84,8 +84,7 @@ internal sealed class EffectiveLevel(MapValue settings)
         ?? placeholders.Expand(Ports).Map("ports")[name];
 
     /// <summary>The agent's <c>ports</c>, which can be a single placeholder.</summary>
-    public MapValue Ports =>
-        Agent.Find("ports") is { } ports ? MapValue.Sorted([ports], Agent.Origin) : MapValue.Empty;
+    public MapValue Ports => Agent.Find("ports") is { } ports ? MapValue.Sorted([ports], Agent.Origin) : MapValue.Empty;
 
     /// <param name="known">Results for other levels, so that each is resolved once.</param>
     public static EffectiveLevel Resolve(Level level, Dictionary<Level, EffectiveLevel> known)

@@ -145,7 +145,7 @@ public sealed class ExpandedTypes(FindingBag findings)
         findings.Add(
             "wrong-type",
             place,
-            $"{(inner is null ? "" : $"`{inner}` in ")}`{TruncatedText.Truncate(place.Text)}` is {Describe(value)}, "
+            $"{(inner is null ? "" : $"`{inner}` in ")}`{place.Text.Truncate()}` is {Describe(value)}, "
                 + $"but Consul needs {Article(type)}{(inner is null ? " for this key" : "")}.",
             inner is not null ? $"Set `{inner}` to {Article(type)}."
                 : place.Text.Contains("${vars.", StringComparison.Ordinal)

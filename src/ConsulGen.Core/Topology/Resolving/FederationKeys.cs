@@ -14,7 +14,7 @@ internal sealed class FederationKeys(
         ("enabled", ScalarValue.From(true))
     );
 
-    private readonly Dictionary<string, ListValue> _gateways = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ListValue> _gateways = [];
 
     /// <summary>
     /// The primary datacenter if the inventory names none: the first by name that is connected to the others.
@@ -84,7 +84,7 @@ internal sealed class WanMembers
                     .All(h => h.Host.Role != Role.Server || IsOff(portOf(h.Datacenter, h.Host, h.Index)))
             )
             .Select(d => d.Name)
-            .ToHashSet(StringComparer.Ordinal);
+            .ToHashSet();
         Names = [.. withServers.Select(d => d.Name).Where(d => !_cutOff.Contains(d))];
 
         static bool IsOff(Value? port) => port is ScalarValue { Text: "0" or ['-', ..] };

@@ -11,7 +11,7 @@ public sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, Ho
     private const string Prefix = "hosts.";
     private const string Suffix = ".address";
 
-    private readonly Dictionary<string, ListValue> _servers = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ListValue> _servers = [];
     private readonly Dictionary<(string Datacenter, string Host), string> _addresses = [];
     private Dictionary<string, List<(DatacenterEntry Datacenter, HostEntry Host, int Index)>>? _hosts;
 
@@ -44,7 +44,7 @@ public sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, Ho
                 null,
                 datacenter.Length == 0
                     ? "needs the name of a datacenter, because this setting is outside `datacenters`."
-                    : $"has no value, because there is no datacenter {TruncatedText.Truncate(datacenter)}.",
+                    : $"has no value, because there is no datacenter {datacenter.Truncate()}.",
                 Suggestion.For(datacenter, inventory.Datacenters.Select(d => d.Name)) is { } close
                     ? $"Did you mean `${{servers.{close}}}`?"
                     : "Name a datacenter of this inventory: "
@@ -71,12 +71,12 @@ public sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, Ho
     {
         _hosts ??= inventory
             .Datacenters.SelectMany(Indexed)
-            .GroupBy(h => h.Host.Name, StringComparer.Ordinal)
-            .ToDictionary(g => g.Key, g => g.ToList(), StringComparer.Ordinal);
+            .GroupBy(h => h.Host.Name)
+            .ToDictionary(g => g.Key, g => g.ToList());
         if (!_hosts.TryGetValue(host, out var named))
             return (
                 null,
-                $"has no value, because there is no host {TruncatedText.Truncate(host)}.",
+                $"has no value, because there is no host {host.Truncate()}.",
                 Suggestion.For(host, _hosts.Keys) is { } close
                     ? $"Did you mean `${{hosts.{close}.address}}`?"
                     : "Use the name of a host in the inventory."
@@ -85,8 +85,7 @@ public sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, Ho
         if (near.Count == 0 && named.Count > 1)
             return (
                 null,
-                "is ambiguous, because "
-                    + $"{string.Join(" and ", named.Select(h => h.Datacenter.Name).Distinct(StringComparer.Ordinal))} "
+                $"is ambiguous, because {string.Join(" and ", named.Select(h => h.Datacenter.Name).Distinct())} "
                     + "have a host with this name.",
                 "Rename one of the hosts, or write the address."
             );
@@ -95,8 +94,8 @@ public sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, Ho
             ? (ScalarValue.From(address), "", "")
             : (
                 null,
-                $"has no value, because {TruncatedText.Truncate(host)} has no valid address.",
-                $"Set `address` on {TruncatedText.Truncate(host)}."
+                $"has no value, because {host.Truncate()} has no valid address.",
+                $"Set `address` on {host.Truncate()}."
             );
     }
 

@@ -125,10 +125,7 @@ internal sealed class HostResolver
         }
 
         return host.Role == Role.LoadBalancer
-            ? draft with
-            {
-                Agent = Expand(level.Agent, placeholders),
-            }
+            ? draft with { Agent = Expand(level.Agent, placeholders) }
             : AddServices(AddAgent(draft));
     }
 
@@ -241,7 +238,7 @@ internal sealed class HostResolver
             Findings.Add(
                 "invalid-address",
                 written.Span,
-                $"`vip` is the name `{TruncatedText.Truncate(address)}`, but must be an IP address.",
+                $"`vip` is the name `{address.Truncate()}`, but must be an IP address.",
                 "Use the IP address that the load balancers share."
             );
         return null;
@@ -313,16 +310,8 @@ internal sealed class HostResolver
         };
     }
 
-    private ConsulInstall Install(EffectiveLevel level, Placeholders placeholders)
-    {
-        var declared = level.Consul;
-        if (_knownInstalls.TryGetValue(declared, out var known))
-            return known;
-        var install = _installs.Read(declared, Merge.Prune(placeholders.Expand(declared)));
-        if (!declared.HasPlaceholders)
-            _knownInstalls.Add(declared, install);
-        return install;
-    }
+    private ConsulInstall Install(EffectiveLevel level, Placeholders placeholders) =>
+        placeholders.Read(level.Consul, _knownInstalls, block => _installs.Read(level.Consul, block));
 
     private Ports PortsOf(bool server, ConsulVersion version, MapValue declared, MapValue set, int offset)
     {
@@ -354,7 +343,7 @@ internal sealed class HostResolver
         Findings.Add(
             "invalid-address",
             value.Span,
-            $"`{TruncatedText.Truncate(text)}` is not an IP address or DNS name.",
+            $"`{text.Truncate()}` is not an IP address or DNS name.",
             text.Contains("{{", StringComparison.Ordinal) ? $"Set `{key}` to an IP address. {InventoryReader.PoolHelp}"
                 : text.Contains('/', StringComparison.Ordinal) ? $"Remove the network mask from `{key}`."
                 : text.Contains('[', StringComparison.Ordinal) || text.Contains(':', StringComparison.Ordinal)
@@ -442,7 +431,7 @@ internal sealed class HostResolver
         Findings.Add(
             "undefined-port-set",
             name.Span,
-            $"The port set `{TruncatedText.Truncate(text)}` is not defined in `port_sets` at the top of the inventory.",
+            $"The port set `{text.Truncate()}` is not defined in `port_sets` at the top of the inventory.",
             close is not null ? $"Did you mean `{close}`?"
                 : _inventory.PortSets.IsEmpty ? "Add it to `port_sets`, with the ports that the host should use."
                 : $"Set `port_set` to one of these names: "

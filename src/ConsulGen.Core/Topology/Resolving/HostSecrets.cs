@@ -10,9 +10,7 @@ internal sealed class HostSecrets(ImmutableSortedDictionary<string, SecretDefini
     );
 
     private readonly ImmutableArray<SecretDefinition> _own =
-    [
-        .. secrets.Values.Where(s => s.Source == SecretSource.File && s.Text.Contains("${", StringComparison.Ordinal)),
-    ];
+    [.. secrets.Values.Where(s => s.Source == SecretSource.File && s.Text.Contains("${", StringComparison.Ordinal))];
 
     public ImmutableSortedDictionary<string, SecretDefinition> Read(
         MapValue config,
@@ -37,7 +35,7 @@ internal sealed class HostSecrets(ImmutableSortedDictionary<string, SecretDefini
             findings.Add(
                 "invalid-path",
                 secret.Span,
-                $"`{TruncatedText.Truncate(path)}` can't be the `file` of a secret.",
+                $"`{path.Truncate()}` can't be the `file` of a secret.",
                 NamePatterns.PathHelp
             );
         return secret with { Text = path };

@@ -11,31 +11,14 @@ internal sealed class HostTasksReader(FindingBag findings)
     private readonly Dictionary<MapValue, Firewall?> _firewalls = new(ReferenceEqualityComparer.Instance);
 
     /// <param name="declared">The host's <c>firewall</c>.</param>
-    public Firewall? Firewall(MapValue declared, Placeholders placeholders)
-    {
-        if (declared.IsEmpty)
-            return null;
-        if (_firewalls.TryGetValue(declared, out var known))
-            return known;
-        var firewall = ReadFirewall(Merge.Prune(placeholders.Expand(declared)));
-        if (!declared.HasPlaceholders)
-            _firewalls.Add(declared, firewall);
-        return firewall;
-    }
+    public Firewall? Firewall(MapValue declared, Placeholders placeholders) =>
+        declared.IsEmpty ? null : placeholders.Read(declared, _firewalls, ReadFirewall);
 
-    /// <param name="declared">The host's <c>backup</c>.</param>
-    public Backup? Backup(MapValue declared, Placeholders placeholders)
-    {
-        // An empty block in the inventory means the defaults.
-        if (declared.IsEmpty && !declared.Span.Exists)
-            return null;
-        if (_backups.TryGetValue(declared, out var known))
-            return known;
-        var backup = ReadBackup(Merge.Prune(placeholders.Expand(declared)), declared.Span);
-        if (!declared.HasPlaceholders)
-            _backups.Add(declared, backup);
-        return backup;
-    }
+    /// <param name="declared">The host's <c>backup</c>. An empty block in the inventory means the defaults.</param>
+    public Backup? Backup(MapValue declared, Placeholders placeholders) =>
+        declared.IsEmpty && !declared.Span.Exists
+            ? null
+            : placeholders.Read(declared, _backups, block => ReadBackup(block, declared.Span));
 
     private Backup ReadBackup(MapValue block, SourceSpan span)
     {
@@ -63,7 +46,7 @@ internal sealed class HostTasksReader(FindingBag findings)
             findings.Add(
                 "invalid-path",
                 value.Span,
-                $"`{TruncatedText.Truncate(value.Text)}` is not a valid value for `backup.{key}`.",
+                $"`{value.Text.Truncate()}` is not a valid value for `backup.{key}`.",
                 NamePatterns.PathHelp
             );
             return null;
@@ -113,7 +96,7 @@ internal sealed class SourceReader(FindingBag findings)
                 findings.Add(
                     "invalid-address",
                     item.Span,
-                    $"`{TruncatedText.Truncate(item.Text)}` in `{key}` "
+                    $"`{item.Text.Truncate()}` in `{key}` "
                         + (
                             !Network.IsCidr(item.Text) ? "is not an IP address or a network."
                             : item.Text.EndsWith("/0", StringComparison.Ordinal)

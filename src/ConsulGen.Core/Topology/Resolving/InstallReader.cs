@@ -63,7 +63,7 @@ internal sealed class InstallReader(FindingBag findings)
                 findings.Add(
                     "unsupported-version",
                     value.Span,
-                    $"`{TruncatedText.Truncate(value.Text)}` is not a Consul release.",
+                    $"`{value.Text.Truncate()}` is not a Consul release.",
                     SuggestVersion(value.Text)
                 );
             return ConsulVersion.Recommended;
@@ -117,7 +117,7 @@ internal sealed class InstallReader(FindingBag findings)
         findings.Add(
             key is "user" or "group" or "unit" ? "invalid-name" : "invalid-path",
             value.Span,
-            $"`{TruncatedText.Truncate(value.Text)}` is not a valid value for `{key}`.",
+            $"`{value.Text.Truncate()}` is not a valid value for `{key}`.",
             help
         );
         return standard;
@@ -167,7 +167,7 @@ internal sealed class PathChecks(FindingBag findings)
                     path.Span,
                     path.Text.Length == 0
                         ? $"`{key}` is empty, but must be a path."
-                        : $"`{TruncatedText.Truncate(path.Text)}` is not a valid value for `{key}`.",
+                        : $"`{path.Text.Truncate()}` is not a valid value for `{key}`.",
                     path.Text is [_, ':', '\\' or '/', ..]
                         ? "ConsulGen writes files only for Linux. For a Windows host, set `managed: false`."
                         : NamePatterns.PathHelp

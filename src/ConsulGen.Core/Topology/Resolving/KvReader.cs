@@ -27,7 +27,7 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
         findings.Add(
             "invalid-name",
             entry.KeySpan,
-            $"`{TruncatedText.Truncate(entry.Key)}` can't be the name of a key.",
+            $"`{entry.Key.Truncate()}` can't be the name of a key.",
             isReserved
                 ? $"Choose another prefix. Deployments keep their own data below `{ReservedPrefix}`."
                 : "Use up to 512 characters without spaces, `,`, `%` and `\\`. Don't begin with `/`, and leave out "

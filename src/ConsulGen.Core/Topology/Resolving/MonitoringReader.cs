@@ -109,7 +109,7 @@ internal static class MonitoringReader
             findings.Add(
                 "invalid-path",
                 file.Span,
-                $"`{TruncatedText.Truncate(file.Text)}` is not a valid value for `{key}`.",
+                $"`{file.Text.Truncate()}` is not a valid value for `{key}`.",
                 NamePatterns.PathHelp + " The file is on the Prometheus host."
             );
         return file.Text;

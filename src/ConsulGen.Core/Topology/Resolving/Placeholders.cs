@@ -46,6 +46,15 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
 
     public MapValue Expand(MapValue map) => map.HasPlaceholders ? (MapValue)Expand(map, 0) : map;
 
+    /// <summary>Reads a block after expansion. Hosts share the result if it has no placeholders.</summary>
+    public T Read<T>(MapValue declared, Dictionary<MapValue, T> known, Func<MapValue, T> read)
+    {
+        if (known.TryGetValue(declared, out var result))
+            return result;
+        result = read(Merge.Prune(Expand(declared)));
+        return declared.HasPlaceholders ? result : known[declared] = result;
+    }
+
     /// <summary>A placeholder for a list or a map is an error here, and gives null.</summary>
     public ScalarValue Expand(ScalarValue scalar)
     {
@@ -56,7 +65,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
             return expanded;
         ReportInvalid(
             scalar.Span,
-            $"`{TruncatedText.Truncate(scalar.Text)}` is {Describe(value)}, but this setting needs a single value.",
+            $"`{scalar.Text.Truncate()}` is {Describe(value)}, but this setting needs a single value.",
             "Use a variable that is a string or a number."
         );
         return new ScalarValue(ScalarKind.Null, "null") { Origin = scalar.Origin };
@@ -166,7 +175,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
             {
                 ReportInvalid(
                     scalar.Span,
-                    $"`{TruncatedText.Truncate(text)}` opens a placeholder, but doesn't close it.",
+                    $"`{text.Truncate()}` opens a placeholder, but doesn't close it.",
                     "Add `}`. To write a literal `${`, use `$${`."
                 );
                 return scalar;
@@ -216,8 +225,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
         if (value is not null)
             ReportInvalid(
                 span,
-                $"`${{{TruncatedText.Truncate(name.ToString())}}}` is {Describe(value)}, which "
-                    + $"can't be part of a string.",
+                $"`${{{name.ToString().Truncate()}}}` is {Describe(value)}, which can't be part of a string.",
                 "Remove the text around the placeholder, so that it is the whole value."
             );
         return "";
@@ -258,7 +266,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
                 "Write this host's address without a placeholder."
             );
         if (value is null)
-            Report(span, $"`${{{TruncatedText.Truncate(name)}}}` {message}", help);
+            Report(span, $"`${{{name.Truncate()}}}` {message}", help);
         return value;
     }
 
@@ -266,7 +274,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
     {
         if (Open.IndexOf(name) is >= 0 and var at)
         {
-            var circle = Open.Skip(at).Append(name).Select(n => TruncatedText.Truncate(n)).ToList();
+            var circle = Open.Skip(at).Append(name).Select(n => n.Truncate()).ToList();
             ReportInvalid(
                 span,
                 circle.Count == 2
@@ -283,8 +291,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
         {
             ReportInvalid(
                 span,
-                $"`${{{TruncatedText.Truncate(name)}}}` is nested too deep: more than {MaxDepth} variables contain "
-                    + "each other.",
+                $"`${{{name.Truncate()}}}` is nested too deep: more than {MaxDepth} variables contain each other.",
                 "Use fewer levels of variables."
             );
             return null;
@@ -330,7 +337,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
         {
             Report(
                 span,
-                $"`${{{TruncatedText.Truncate(name)}}}` has no value, because it is not in `pool.values`.",
+                $"`${{{name.Truncate()}}}` has no value, because it is not in `pool.values`.",
                 "Add its name there, and let the pool's `values_command` print it."
             );
             return;
@@ -340,8 +347,8 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
         Report(
             span,
             isVariable
-                ? $"`${{{TruncatedText.Truncate(name)}}}` has no value, because it is not in `vars`."
-                : $"`${{{TruncatedText.Truncate(name)}}}` is not a known placeholder.",
+                ? $"`${{{name.Truncate()}}}` has no value, because it is not in `vars`."
+                : $"`${{{name.Truncate()}}}` is not a known placeholder.",
             close is null && isVariable ? "Add it to `vars` of this host, its group or its datacenter."
                 : close is null
                     ? $"Use one of {string.Join(", ", known.Take(MaxNames).Select(k => $"`${{{k}}}`"))}"
@@ -389,33 +396,18 @@ public sealed class HostFacts(string inventory, string datacenter, HostEntry hos
     /// <summary>False if there is no such fact. A null means that this host doesn't have it.</summary>
     public bool TryGet(ReadOnlySpan<char> name, out string? fact)
     {
-        switch (name)
+        fact = name switch
         {
-            case "address":
-                fact = Address;
-                return true;
-            case "datacenter":
-                fact = Datacenter;
-                return true;
-            case "index":
-                fact = host.Pool is null ? index.ToString(CultureInfo.InvariantCulture) : null;
-                return true;
-            case "name":
-                fact = inventory;
-                return true;
-            case "node_name":
-                fact = Pool?.NodeName ?? host.Name;
-                return true;
-            case "role":
-                fact = host.Role.Name;
-                return true;
-            case "zone":
-                fact = Zone;
-                return true;
-            default:
-                fact = Pool is null ? null : FindStandIn(Pool, name.ToString());
-                return fact is not null;
-        }
+            "address" => Address,
+            "datacenter" => Datacenter,
+            "index" => host.Pool is null ? index.ToString(CultureInfo.InvariantCulture) : null,
+            "name" => inventory,
+            "node_name" => Pool?.NodeName ?? host.Name,
+            "role" => host.Role.Name,
+            "zone" => Zone,
+            _ => Pool is null ? null : FindStandIn(Pool, name.ToString()),
+        };
+        return fact is not null || Names.Contains(name.ToString());
     }
 
     private static string? FindStandIn(Pool pool, string name) =>

@@ -76,8 +76,8 @@ public sealed class TopologyResolver
                 paths.Check(drafts[i], agent);
         var agents = finished
             .OfType<Agent>()
-            .GroupBy(a => a.Datacenter, StringComparer.Ordinal)
-            .ToDictionary(g => g.Key, g => g.ToImmutableArray(), StringComparer.Ordinal);
+            .GroupBy(a => a.Datacenter)
+            .ToDictionary(g => g.Key, g => g.ToImmutableArray());
         CheckSecretNames(agents.Values.SelectMany(a => a));
         var loadBalancers = drafts.Where(d => d.Host.Role == Role.LoadBalancer).ToList();
         var reported = new ClusterApiResolver(resolvers[0].HostReferences, _findings);
@@ -126,7 +126,7 @@ public sealed class TopologyResolver
     {
         if (hosts.TrueForAll(h => h.AnsibleName is null))
             return;
-        foreach (var namesakes in hosts.GroupBy(h => h.AnsibleName ?? h.Name, StringComparer.Ordinal))
+        foreach (var namesakes in hosts.GroupBy(h => h.AnsibleName ?? h.Name))
             if (
                 namesakes.FirstOrDefault(h => h.AnsibleName is not null) is { } host
                 && namesakes.FirstOrDefault(h => h.MachineId != host.MachineId) is { } other
@@ -149,7 +149,7 @@ public sealed class TopologyResolver
             _findings.Add(
                 "invalid-name",
                 value.Span,
-                $"`{TruncatedText.Truncate(name)}` can't be the name of a host or user for Ansible.",
+                $"`{name.Truncate()}` can't be the name of a host or user for Ansible.",
                 "Start with a letter or digit. After that, use only letters, digits and `_ . : @ -`."
             );
     }
@@ -234,13 +234,11 @@ public sealed class TopologyResolver
         {
             if (draft.Level.Listeners[role.Key] is not ListValue names)
                 continue;
-            var wanted = names.Items.OfType<ScalarValue>().ToLookup(n => n.Text, StringComparer.Ordinal);
+            var wanted = names.Items.OfType<ScalarValue>().ToLookup(n => n.Text);
             foreach (var name in PortName.All.Where(p => wanted.Contains(p.Name)))
             {
                 ImmutableArray<Agent> backends =
-                [
-                    .. agents.Where(a => a.Role == role && a.Ports[name.Name].IsOpen && a.Address.Length > 0),
-                ];
+                [.. agents.Where(a => a.Role == role && a.Ports[name.Name].IsOpen && a.Address.Length > 0)];
                 listeners.Add(
                     new Listener(
                         name,
@@ -290,40 +288,15 @@ public sealed class TopologyResolver
 
     private void CheckSecretNames(IEnumerable<Agent> agents)
     {
-        var checkedMaps = new HashSet<MapValue>(ReferenceEqualityComparer.Instance);
-        foreach (var agent in agents)
-        {
-            if (checkedMaps.Add(agent.DeclaredConfig))
-                CheckSecretNames(agent.DeclaredConfig);
-            if (checkedMaps.Add(agent.DeclaredServices))
-                CheckSecretNames(agent.DeclaredServices);
-        }
-    }
-
-    private void CheckSecretNames(Value value)
-    {
-        switch (value)
-        {
-            case SecretValue secret
-                when !_inventory.Secrets.ContainsKey(secret.Name) && !GeneratedSecrets.Names.Contains(secret.Name):
-                var close = Suggestion.For(secret.Name, _inventory.Secrets.Keys);
+        var maps = agents.SelectMany(a => new[] { a.DeclaredConfig, a.DeclaredServices }).Where(m => m.HoldsSecret);
+        foreach (var secret in maps.Distinct().SelectMany(map => map.Leaves()).OfType<SecretValue>())
+            if (!_inventory.Secrets.ContainsKey(secret.Name) && !GeneratedSecrets.Names.Contains(secret.Name))
                 _findings.Add(
                     "undefined-secret",
                     secret.Span,
-                    $"The secret `{TruncatedText.Truncate(secret.Name)}` is not defined.",
-                    close is null
-                        ? "Define it below `secrets` at the top of the inventory."
-                        : $"Did you mean `{close}`?"
+                    $"The secret `{secret.Name.Truncate()}` is not defined.",
+                    Suggestion.Ask(secret.Name, _inventory.Secrets.Keys)
+                        ?? "Define it below `secrets` at the top of the inventory."
                 );
-                break;
-            case ListValue list:
-                foreach (var item in list.Items)
-                    CheckSecretNames(item);
-                break;
-            case MapValue map:
-                foreach (var entry in map.Entries)
-                    CheckSecretNames(entry.Value);
-                break;
-        }
     }
 }

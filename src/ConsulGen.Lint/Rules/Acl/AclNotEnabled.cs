@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Only <c>enabled</c> counts: agent/config/builder.go in Consul 1.4.0 and later.</remarks>
-internal sealed class AclNotEnabled()
-    : LintRule("acl-not-enabled", Severity.Warning, "ACL settings protect nothing")
+internal sealed class AclNotEnabled : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,14 +1,13 @@
 namespace ConsulGen.Lint;
 
 /// <summary>Consul compares the name in a rule as it is (tried with 1.7.3 and 1.21.4).</summary>
-internal sealed class AclRuleMatchesNothing()
-    : LintRule("acl-rule-matches-nothing", Severity.Warning, "An ACL rule has a name that probably matches nothing")
+internal sealed class AclRuleMatchesNothing : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
         foreach (var rule in topology.AclDefinitions.Policies.SelectMany(p => p.Written))
             if (rule.Label is { } label && FindMistake(rule, label, topology) is var (reason, help))
-                report(rule.Span, $"`{TruncatedText.Truncate(rule.Subject)}` {reason}.", help);
+                report(rule.Span, $"`{rule.Subject.Truncate()}` {reason}.", help);
     }
 
     private static (string Reason, string Help)? FindMistake(AclRule rule, string label, Topology topology)
@@ -27,7 +26,7 @@ internal sealed class AclRuleMatchesNothing()
             ("key" or "key_prefix", ['/', ..]) => ("starts with `/`, but keys don't", "Remove the first `/`."),
             _ when FindOtherCase(rule, label, topology) is { } name => (
                 "differs in case from the name that Consul sees",
-                $"Write `{TruncatedText.Truncate(name)}`."
+                $"Write `{name.Truncate()}`."
             ),
             _ => null,
         };

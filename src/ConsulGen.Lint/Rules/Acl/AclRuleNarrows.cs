@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <summary>The most specific rule wins across all policies of a token (tried with 1.7.3 and 1.21.4).</summary>
-internal sealed class AclRuleNarrows()
-    : LintRule("acl-rule-narrows", Severity.Warning, "A narrow rule takes away what another policy allows")
+internal sealed class AclRuleNarrows : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -21,7 +20,7 @@ internal sealed class AclRuleNarrows()
             [
                 .. from name in definitions.PoliciesOf(grant).Select(n => n.Text).Distinct()
                 from rule in policies.GetValueOrDefault(name, [])
-                select ($"`{TruncatedText.Truncate(name)}`", rule),
+                select ($"`{name.Truncate()}`", rule),
             ];
             if (rules.Count > 0 && presets.TryGetValue(grant.Key, out var app))
                 rules.AddRange(
@@ -46,7 +45,7 @@ internal sealed class AclRuleNarrows()
                 continue;
             report(
                 rule.Span,
-                $"`{TruncatedText.Truncate(grant.Name)}` can't write `{TruncatedText.Truncate(rule.Subject)}`, "
+                $"`{grant.Name.Truncate()}` can't write `{rule.Subject.Truncate()}`, "
                     + $"although {covering.First().Policy} allows it. This more specific rule of {policy} wins.",
                 "Remove one of the policies there, or change this rule to `write`."
             );

@@ -4,8 +4,7 @@ namespace ConsulGen.Lint;
 /// For its node, an agent uses acl.tokens.agent or else the default token: agent/token/store.go. <see
 /// cref="AgentWithoutAcl"/> reports agents that have neither ACLs nor a token.
 /// </remarks>
-internal sealed class AgentTokenMissing()
-    : LocalRule("agent-token-missing", Severity.Info, "Agents have no ACL token to update their node")
+internal sealed class AgentTokenMissing : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Servers check registrations even if ACLs are off on the agent (all versions).</remarks>
-internal sealed class AgentWithoutAcl()
-    : LocalRule("agent-without-acl", Severity.Warning, "Agents have no ACL settings, but the servers require a token")
+internal sealed class AgentWithoutAcl : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -12,10 +11,7 @@ internal sealed class AgentWithoutAcl()
             return;
         }
 
-        var bare = datacenter
-            .Servers.Concat(datacenter.Clients)
-            .Where(a => LacksAcls(a) && !a.Acl.HasToken)
-            .ToList();
+        var bare = datacenter.Servers.Concat(datacenter.Clients).Where(a => LacksAcls(a) && !a.Acl.HasToken).ToList();
         if (bare is not [var first, ..])
             return;
         report(

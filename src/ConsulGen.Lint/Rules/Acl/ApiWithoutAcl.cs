@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ApiWithoutAcl()
-    : LintRule("api-without-acl", Severity.Warning, "Anyone on the network has full access to the API")
+internal sealed class ApiWithoutAcl : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -5,12 +5,7 @@ namespace ConsulGen.Lint;
 /// later releases. The client's API, which could accept a token, starts only when the client has its certificate:
 /// agent/agent.go, Start.
 /// </remarks>
-internal sealed class AutoEncryptWithoutToken()
-    : LocalRule(
-        "auto-encrypt-without-token",
-        Severity.Warning,
-        "Clients have no ACL token to request their certificate"
-    )
+internal sealed class AutoEncryptWithoutToken : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

@@ -4,8 +4,7 @@ namespace ConsulGen.Lint;
 /// For requests without a token, an agent uses its default token: agent/http.go; github.com/hashicorp/consul issue
 /// 4025.
 /// </remarks>
-internal sealed class DefaultTokenManages()
-    : LintRule("default-token-manages", Severity.Warning, "Requests without a token have full access")
+internal sealed class DefaultTokenManages : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -3,8 +3,7 @@ namespace ConsulGen.Lint;
 /// <remarks>
 /// DNS uses acl.tokens.dns (since 1.17.0) or else the default token; github.com/hashicorp/consul issue 10723.
 /// </remarks>
-internal sealed class DnsTokenMissing()
-    : LocalRule("dns-token-missing", Severity.Info, "Agents have no ACL token for DNS queries")
+internal sealed class DnsTokenMissing : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidManagementToken()
-    : LintRule("invalid-management-token", Severity.Warning, "The initial management token is not a UUID")
+internal sealed class InvalidManagementToken : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

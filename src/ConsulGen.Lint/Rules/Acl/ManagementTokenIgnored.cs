@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/consul/leader.go, <c>initializeACLs</c>; github.com/hashicorp/consul issue 6431.</remarks>
-internal sealed class ManagementTokenIgnored()
-    : LintRule("management-token-ignored", Severity.Warning, "Only the primary datacenter creates a management token")
+internal sealed class ManagementTokenIgnored : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

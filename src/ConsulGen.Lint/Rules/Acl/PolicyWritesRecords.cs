@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class PolicyWritesRecords()
-    : LintRule("policy-writes-records", Severity.Warning, "A policy can change ConsulGen's records in the KV store")
+internal sealed class PolicyWritesRecords : LintRule
 {
     private const string Records = "consulgen/";
 
@@ -20,7 +19,7 @@ internal sealed class PolicyWritesRecords()
             if (inside.Append(around.MaxBy(r => r.Label!.Length)).FirstOrDefault(r => r?.Access == "write") is { } rule)
                 report(
                     rule.Span,
-                    $"The policy `{TruncatedText.Truncate(policy.Name)}` can write below `{Records}`, where "
+                    $"The policy `{policy.Name.Truncate()}` can write below `{Records}`, where "
                         + $"deployments keep their lock and their records of hosts and objects.",
                     $"Use another prefix, or add `key_prefix: {{ {Records}: read }}` to the policy."
                 );

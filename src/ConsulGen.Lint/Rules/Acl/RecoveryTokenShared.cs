@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issue 20711.</remarks>
-internal sealed class RecoveryTokenShared()
-    : LintRule("recovery-token-shared", Severity.Error, "The recovery token is also used for other purposes")
+internal sealed class RecoveryTokenShared : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

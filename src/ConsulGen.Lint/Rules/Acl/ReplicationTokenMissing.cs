@@ -4,12 +4,7 @@ namespace ConsulGen.Lint;
 /// Servers in secondary datacenters copy policies, roles and tokens with it: agent/consul/acl_replication.go in 1.4.0
 /// and later. It is required with every default_policy: acl/static_authorizer.go.
 /// </remarks>
-internal sealed class ReplicationTokenMissing()
-    : LocalRule(
-        "replication-token-missing",
-        Severity.Warning,
-        "Servers have no token to copy ACLs from the primary datacenter"
-    )
+internal sealed class ReplicationTokenMissing : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -27,8 +22,7 @@ internal sealed class ReplicationTokenMissing()
                 ?? first.Config.At("acl", "enabled")
             )?.Span.SpanOr(first) ?? first.Span,
             $"{HostList.Summarize(bare)} {(bare.Count == 1 ? "has" : "have")} no token to copy ACLs from "
-                + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check "
-                + $"tokens.",
+                + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check tokens.",
             $"Create a token with `acl:write` and `operator:write` that can read all services and intentions. "
                 + $"Set `{first.Acl.KeyOf("replication")}: {{ secret: replication_token }}`, and add "
                 + $"`replication_token: {{ env: REPLICATION_TOKEN }}` to `secrets`."

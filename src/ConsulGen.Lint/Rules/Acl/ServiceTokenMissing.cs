@@ -4,8 +4,7 @@ namespace ConsulGen.Lint;
 /// For a service in a file, an agent uses the service's token, then config_file_service_registration (since 1.15.0),
 /// then the default token, but never acl.tokens.agent: agent/local/state.go, agent/agent.go.
 /// </remarks>
-internal sealed class ServiceTokenMissing()
-    : LintRule("service-token-missing", Severity.Warning, "Services in configuration files have no ACL token")
+internal sealed class ServiceTokenMissing : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -66,11 +65,7 @@ internal sealed class ServiceTokenMissing()
         foreach (var service in agent.Services)
             yield return ("services", service.Id, service.Definition);
         foreach (var check in AgentDefinitions.FromAgent(agent).OwnChecks)
-            yield return (
-                "checks",
-                TruncatedText.Truncate(check.Text("id") ?? check.Text("name") ?? "without a name"),
-                check
-            );
+            yield return ("checks", (check.Text("id") ?? check.Text("name") ?? "without a name").Truncate(), check);
     }
 
     private static string TokenKey(Agent agent) =>

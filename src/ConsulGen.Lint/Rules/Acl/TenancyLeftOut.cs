@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class TenancyLeftOut()
-    : LintRule("tenancy-left-out", Severity.Warning, "You must create partitions and namespaces yourself")
+internal sealed class TenancyLeftOut : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

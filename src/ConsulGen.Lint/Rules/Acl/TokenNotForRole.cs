@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Only servers use these tokens: agent/consul/leader.go, acl_replication.go.</remarks>
-internal sealed class TokenNotForRole()
-    : LintRule("token-not-for-role", Severity.Warning, "Clients have a token that only servers should have")
+internal sealed class TokenNotForRole : LintRule
 {
     private const string Effect = "Anyone who can read the files of one client gets full access to the cluster.";
 

@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UiWithoutAcl() : LintRule("ui-without-acl", Severity.Error, "The web UI needs no login")
+internal sealed class UiWithoutAcl : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

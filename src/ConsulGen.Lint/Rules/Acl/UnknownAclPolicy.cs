@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UnknownAclPolicy()
-    : AgentRule("unknown-acl-policy", Severity.Error, "This Consul release doesn't support the ACL policy")
+internal sealed class UnknownAclPolicy : AgentRule
 {
     private const string IntentionPolicy = "default_intention_policy";
 
@@ -23,15 +22,15 @@ internal sealed class UnknownAclPolicy()
         // An empty value means the default.
         if (
             value is not ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } word
-            || known.Contains(word.Text, StringComparer.Ordinal)
+            || known.Contains(word.Text)
         )
             return;
         report(
             agent.SpanOf(word),
             key == IntentionPolicy
-                ? $"Consul ignores `{key}: {TruncatedText.Truncate(word.Text)}`, and uses `acl.default_policy` instead."
+                ? $"Consul ignores `{key}: {word.Text.Truncate()}`, and uses `acl.default_policy` instead."
                 : $"Consul {agent.Version} refuses to start, because it doesn't support `{key}: "
-                    + $"{TruncatedText.Truncate(word.Text)}`.",
+                    + $"{word.Text.Truncate()}`.",
             $"Use one of {string.Join(", ", known.Select(k => $"`{k}`"))}.",
             known.FirstOrDefault(w => string.Equals(w, word.Text, StringComparison.OrdinalIgnoreCase)) is { } meant
                 ? Fix.Word(word.Span, word.Text, meant)

@@ -3,8 +3,7 @@ namespace ConsulGen.Lint;
 /// <remarks>
 /// A watch uses its own token or else the default token: agent/agent.go, reloadWatches, in all releases.
 /// </remarks>
-internal sealed class WatchTokenMissing()
-    : LocalRule("watch-token-missing", Severity.Warning, "Watches have no ACL token")
+internal sealed class WatchTokenMissing : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -16,7 +15,7 @@ internal sealed class WatchTokenMissing()
                     if (!watch.HasToken)
                         report(
                             watch.Definition.Span.SpanOr(agent),
-                            $"This `{TruncatedText.Truncate(watch.Type ?? "")}` watch has no ACL token. "
+                            $"This `{(watch.Type ?? "").Truncate()}` watch has no ACL token. "
                                 + $"Its handler never runs, unless the anonymous token can read the data.",
                             "Create a token that can read the watched data. Add `token: { secret: watch_token }` "
                                 + "to the watch, and `watch_token: { env: WATCH_TOKEN }` to `secrets`."

@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AddressForClosedPort()
-    : ConfigRule(
-        "address-for-closed-port",
-        Severity.Warning,
-        "An address limits the closed port instead of its TLS port"
-    )
+internal sealed class AddressForClosedPort : ConfigRule
 {
     private static readonly (string Plain, string Tls)[] Listeners = [("http", "https"), ("grpc", "grpc_tls")];
 
@@ -24,8 +19,7 @@ internal sealed class AddressForClosedPort()
             )
                 report(
                     address.Span,
-                    $"`addresses.{plain}` is for a port that is off. The port `{tls}` still listens on "
-                        + $"`client_addr`.",
+                    $"`addresses.{plain}` is for a port that is off. The port `{tls}` still listens on `client_addr`.",
                     $"Set `addresses.{tls}` to this address."
                 );
     }

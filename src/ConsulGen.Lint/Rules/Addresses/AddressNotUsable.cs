@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AddressNotUsable()
-    : LintRule("address-not-usable", Severity.Error, "An agent can't bind or advertise its address")
+internal sealed class AddressNotUsable : LintRule
 {
     private enum Family
     {
@@ -69,7 +68,7 @@ internal sealed class AddressNotUsable()
         if (text.Trim(Wrapping) is var inner && IsTemplate(inner))
             return (
                 "looks like a template, but has no `{{ }}` around it, so Consul refuses to start.",
-                "Write it as `{{ " + TruncatedText.Truncate(inner) + " }}`."
+                "Write it as `{{ " + inner.Truncate() + " }}`."
             );
         if (Parts(text) is not [var address])
             return ("must contain exactly one address. Consul refuses to start.", "Use only one address.");
@@ -115,10 +114,10 @@ internal sealed class AddressNotUsable()
                 $"Write only `{any}`."
             );
         // Consul opens each one, so the second fails (tried with 1.1.0 to 1.10.11).
-        var opened = new HashSet<string>(StringComparer.Ordinal);
-        var twice = parts.Select(Address.Canonical).Where(part => !opened.Add(part)).ToHashSet(StringComparer.Ordinal);
+        var opened = new HashSet<string>();
+        var twice = parts.Select(Address.Canonical).Where(part => !opened.Add(part)).ToHashSet();
         return parts.FirstOrDefault(part => twice.Contains(Address.Canonical(part))) is { } repeated
-            ? ($"contains {TruncatedText.Truncate(repeated)} twice, so Consul refuses to start.", "Remove one of them.")
+            ? ($"contains {repeated.Truncate()} twice, so Consul refuses to start.", "Remove one of them.")
             : null;
     }
 
@@ -126,13 +125,13 @@ internal sealed class AddressNotUsable()
     {
         if (Address.IsLinkLocal(text.Split('%')[0]))
             return (
-                $"is {TruncatedText.Truncate(text)}, but Consul doesn't support link-local addresses.",
+                $"is {text.Truncate()}, but Consul doesn't support link-local addresses.",
                 "Use an address of the host that isn't link-local."
             );
         // The only address in brackets that Consul accepts (all versions).
         if (Pool.BecomesIP(text) || text == "[::]")
             return null;
-        var shown = TruncatedText.Truncate(text);
+        var shown = text.Truncate();
         if (IsSocket(text))
             return ("is a Unix socket, but must be an IP address. Consul refuses to start.", "Use an IP address.");
         if (text.StartsWith('[') && text.EndsWith(']') && Address.IsIPv6(text[1..^1]))

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AddressOfAnotherHost()
-    : LintRule("address-of-another-host", Severity.Error, "An agent uses the address of another host")
+internal sealed class AddressOfAnotherHost : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -15,7 +14,7 @@ internal sealed class AddressOfAnotherHost()
                 report
             );
             // Datacenters can use the same private addresses.
-            var owners = new Dictionary<string, Agent>(datacenter.Agents.Length, StringComparer.Ordinal);
+            var owners = new Dictionary<string, Agent>(datacenter.Agents.Length);
             foreach (var agent in datacenter.Agents)
                 if (agent is { Address.Length: > 0, Pool: null })
                     owners.TryAdd(agent.Address, agent);

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AddressTemplate()
-    : AgentKeyRule("address-template", Severity.Error, "An address template has a syntax error")
+internal sealed class AddressTemplate : AgentKeyRule
 {
     /// <summary>Keys that Consul evaluates with go-sockaddr (tried with 1.1.0 and 1.10.11).</summary>
     private static readonly ImmutableSortedSet<string> Keys = ImmutableSortedSet.Create(

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AdvertiseAddressGuessed()
-    : LintRule("advertise-address-guessed", Severity.Warning, "Consul must guess the address that other agents use")
+internal sealed class AdvertiseAddressGuessed : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AdvertiseAddressNotBound()
-    : LintRule(
-        "advertise-address-not-bound",
-        Severity.Error,
-        "An agent doesn't listen on the address that it advertises"
-    )
+internal sealed class AdvertiseAddressNotBound : LintRule
 {
     private static readonly ImmutableArray<string> Lan = ["serf_lan", "server"];
 

@@ -1,12 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issue 3252.</remarks>
-internal sealed class BlockedEndpointUsed()
-    : LintRule(
-        "blocked-endpoint-used",
-        Severity.Error,
-        "An agent blocks API endpoints that other parts of the deployment use"
-    )
+internal sealed class BlockedEndpointUsed : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

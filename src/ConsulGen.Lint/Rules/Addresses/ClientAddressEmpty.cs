@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ClientAddressEmpty()
-    : ConfigRule("client-address-empty", Severity.Warning, "Agents open no ports for DNS, HTTP, HTTPS and gRPC")
+internal sealed class ClientAddressEmpty : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {

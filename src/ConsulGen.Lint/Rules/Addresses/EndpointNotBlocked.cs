@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/denylist.go compares the beginning of API paths. Tried with 1.21.4.</remarks>
-internal sealed class EndpointNotBlocked()
-    : ConfigRule("endpoint-not-blocked", Severity.Warning, "An entry of `block_endpoints` blocks nothing")
+internal sealed class EndpointNotBlocked : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {
@@ -12,8 +11,7 @@ internal sealed class EndpointNotBlocked()
             if (prefix.Text is not (['/', 'v', .., not '*'] or "/v" or "/" or ""))
                 report(
                     agent.SpanOf(prefix),
-                    $"`{TruncatedText.Truncate(prefix.Text)}` blocks nothing, because no path of the API begins "
-                        + $"with it.",
+                    $"`{prefix.Text.Truncate()}` blocks nothing, because no path of the API begins with it.",
                     "Write the beginning of a path without `*`, such as `/v1/kv`. To turn off the web UI, set "
                         + "`ui_config.enabled: false`."
                 );

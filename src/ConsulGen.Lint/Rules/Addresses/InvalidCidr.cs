@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidCidr() : ConfigRule("invalid-cidr", Severity.Error, "A network is not in CIDR notation")
+internal sealed class InvalidCidr : ConfigRule
 {
     private static readonly ImmutableArray<string> Lists = ["serf_lan_allowed_cidrs", "serf_wan_allowed_cidrs"];
 
@@ -24,7 +24,7 @@ internal sealed class InvalidCidr() : ConfigRule("invalid-cidr", Severity.Error,
             return;
         report(
             agent.SpanOf(value),
-            $"`connect.{key}` is \"{TruncatedText.Truncate(value.Text)}\", which is not an "
+            $"`connect.{key}` is \"{value.Text.Truncate()}\", which is not an "
                 + $"{(isIPv4 ? "IPv4" : "IPv6")} network with at least 4 addresses. Consul refuses to start.",
             $"Use a network such as `{(isIPv4 ? "240.0.0.0/4" : "2000::/3")}`."
         );
@@ -39,8 +39,7 @@ internal sealed class InvalidCidr() : ConfigRule("invalid-cidr", Severity.Error,
         )
             report(
                 agent.SpanOf(item),
-                $"`{key}` contains \"{TruncatedText.Truncate(item.Text)}\", which is not in CIDR notation. Consul "
-                    + $"refuses to start.",
+                $"`{key}` contains \"{item.Text.Truncate()}\", which is not in CIDR notation. Consul refuses to start.",
                 Address.IsIP(item.Text.Trim())
                     ? "For this single address, use "
                         + $"`{item.Text.Trim()}/{(Address.IsIPv4(item.Text.Trim()) ? "32" : "128")}`."

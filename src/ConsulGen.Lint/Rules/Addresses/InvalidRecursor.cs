@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidRecursor()
-    : ConfigRule("invalid-recursor", Severity.Error, "A recursor is not the address of a DNS server")
+internal sealed class InvalidRecursor : ConfigRule
 {
     private static readonly char[] Blanks = [' ', '\t', '\n'];
 
@@ -18,8 +17,7 @@ internal sealed class InvalidRecursor()
                     if (Problem(part) is { } problem)
                         report(
                             agent.SpanOf(item),
-                            $"`recursors` contains {TruncatedText.Truncate(part)}, which is {problem}. Consul "
-                                + $"refuses to start.",
+                            $"`recursors` contains {part.Truncate()}, which is {problem}. Consul refuses to start.",
                             "Write one DNS server per entry, such as `10.0.0.53` or `10.0.0.53:5353`."
                         );
     }

@@ -4,8 +4,7 @@ namespace ConsulGen.Lint;
 /// Agents send gossip and RPC from the address that they bind. With a single address, they reach only that IP version
 /// (tried with 1.10.11: two servers elect no leader).
 /// </remarks>
-internal sealed class IpVersionsDiffer()
-    : LintRule("ip-versions-differ", Severity.Error, "Some agents use IPv4, and others use IPv6")
+internal sealed class IpVersionsDiffer : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

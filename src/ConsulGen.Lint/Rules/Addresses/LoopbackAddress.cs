@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class LoopbackAddress()
-    : LintRule("loopback-address", Severity.Error, "An agent advertises a loopback address")
+internal sealed class LoopbackAddress : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -11,7 +10,7 @@ internal sealed class LoopbackAddress()
         Compare(
             topology.Agents.Where(a => a.IsServer && WanJoins.IsJoined(a)),
             Wan,
-            "other " + "datacenters",
+            "other datacenters",
             reported,
             report
         );

@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class PortCollision() : LintRule("port-collision", Severity.Error, "Two listeners use the same port")
+internal sealed class PortCollision : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/mattfinlayson/ansible-consul issue 16. <see cref="ApiWithoutAcl"/> reports the API.</remarks>
-internal sealed class PortOpenToInternet()
-    : LintRule("port-open-to-internet", Severity.Info, "A DNS resolver listens on a public address")
+internal sealed class PortOpenToInternet : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class PortOutOfRange()
-    : LintRule("port-out-of-range", Severity.Error, "A port is not between 1 and 65535")
+internal sealed class PortOutOfRange : LintRule
 {
     private const int Highest = 65535;
 

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class PortRangeReversed()
-    : AgentRule("port-range-reversed", Severity.Error, "A port range ends before it starts")
+internal sealed class PortRangeReversed : AgentRule
 {
     /// <summary>port-out-of-range reports higher ports.</summary>
     private const int Highest = 65535;
@@ -21,8 +20,7 @@ internal sealed class PortRangeReversed()
             report(
                 agent.SpanOf(ports[first] ?? ports[last]),
                 $"`ports.{first}` is {from}{Default(ports[first])}, but `ports.{last}` is "
-                    + $"{to}{Default(ports[last])}. Consul refuses to start, because the minimum is above the "
-                    + $"maximum.",
+                    + $"{to}{Default(ports[last])}. Consul refuses to start, because the minimum is above the maximum.",
                 $"Set `ports.{last}` to a port above `ports.{first}`. To disable the range, set both keys to 0."
             );
         }

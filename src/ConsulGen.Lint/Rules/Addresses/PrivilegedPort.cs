@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class PrivilegedPort()
-    : LintRule("privileged-port", Severity.Warning, "Under supervisord, Consul can't open ports below 1024")
+internal sealed class PrivilegedPort : LintRule
 {
     private const int FirstFree = 1024;
 

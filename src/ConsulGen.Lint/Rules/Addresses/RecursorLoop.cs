@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class RecursorLoop()
-    : LintRule("recursor-loop", Severity.Error, "An agent forwards DNS queries to itself")
+internal sealed class RecursorLoop : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -9,10 +8,7 @@ internal sealed class RecursorLoop()
             .Agents.Where(a => a.Recursors is { Items.Length: > 0 } && Listening.IsOpen(a, "dns"))
             .ToLookup(a => (a.Address, a.Ports.Dns.Number));
         foreach (var agent in topology.Agents.Where(a => a.Ports.Dns.IsOpen))
-            if (
-                agent.Recursors is { Items.Length: > 0 } list
-                && Listening.BindsOf(agent, "dns") is { } binds
-            )
+            if (agent.Recursors is { Items.Length: > 0 } list && Listening.BindsOf(agent, "dns") is { } binds)
                 foreach (var item in list.Items.OfType<ScalarValue>())
                     if (
                         JoinEntry.Parse(item) is { } recursor
@@ -21,7 +17,7 @@ internal sealed class RecursorLoop()
                     )
                         report(
                             agent.SpanOf(item),
-                            $"`recursors` contains {TruncatedText.Truncate(item.Text)}, {cause}. Queries for external "
+                            $"`recursors` contains {item.Text.Truncate()}, {cause}. Queries for external "
                                 + $"names loop thousands of times per second.",
                             "Replace it with the address of a DNS server outside Consul, such as your network's "
                                 + "resolver."

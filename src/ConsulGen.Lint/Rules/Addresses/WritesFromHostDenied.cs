@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Source: checkWriteAccess in agent/http.go.</remarks>
-internal sealed class WritesFromHostDenied()
-    : ConfigRule("writes-from-host-denied", Severity.Warning, "An agent denies writes from its own host")
+internal sealed class WritesFromHostDenied : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AppCannotConnect()
-    : LintRule("app-cannot-connect", Severity.Error, "An app can't use the HTTP API of its agent")
+internal sealed class AppCannotConnect : LintRule
 {
     private const string NoPlainGrpc = "it has no gRPC port without TLS";
 
@@ -24,8 +23,7 @@ internal sealed class AppCannotConnect()
     }
 
     private static bool HasPlainGrpc(Agent agent) =>
-        agent.Ports.Grpc.IsOpen
-        && !(Listening.KnownBindsOf(agent, "grpc").IsEmpty && Listening.IsKnown(agent, "grpc"));
+        agent.Ports.Grpc.IsOpen && !(Listening.KnownBindsOf(agent, "grpc").IsEmpty && Listening.IsKnown(agent, "grpc"));
 
     private static string? FindReason(Agent agent, App app) =>
         HttpApi.FromAgent(agent) switch

@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AppSettingOverridden()
-    : AgentRule(
-        "app-setting-overridden",
-        Severity.Warning,
-        "The inventory overrides an agent setting that an app needs"
-    )
+internal sealed class AppSettingOverridden : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {

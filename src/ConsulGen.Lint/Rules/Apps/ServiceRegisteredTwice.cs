@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>patroni/dcs/consul.py of Patroni 3.0.2, <c>service_name_from_scope_name</c>.</remarks>
-internal sealed class ServiceRegisteredTwice()
-    : LocalRule("service-registered-twice", Severity.Warning, "Patroni and the inventory register the same service")
+internal sealed class ServiceRegisteredTwice : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class BackupInDataDirectory()
-    : LintRule("backup-in-data-directory", Severity.Error, "Snapshots are in a directory of the agent")
+internal sealed class BackupInDataDirectory : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

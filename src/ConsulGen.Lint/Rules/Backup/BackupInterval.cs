@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class BackupInterval()
-    : LintRule("backup-interval", Severity.Error, "Backups can't run at this interval")
+internal sealed class BackupInterval : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class BackupWithoutServer()
-    : LintRule("backup-without-server", Severity.Warning, "No server saves snapshots")
+internal sealed class BackupWithoutServer : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class BackupWithoutToken()
-    : LintRule("backup-without-token", Severity.Error, "Backups have no ACL token")
+internal sealed class BackupWithoutToken : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

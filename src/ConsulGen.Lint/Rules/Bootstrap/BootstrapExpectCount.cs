@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class BootstrapExpectCount()
-    : LintRule("bootstrap-expect-count", Severity.Warning, "Servers wait for more servers than there are")
+internal sealed class BootstrapExpectCount : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

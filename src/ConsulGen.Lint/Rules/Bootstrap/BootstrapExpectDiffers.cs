@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class BootstrapExpectDiffers()
-    : LintRule(
-        "bootstrap-expect-differs",
-        Severity.Error,
-        "Servers in the same datacenter have different `bootstrap_expect` values"
-    )
+internal sealed class BootstrapExpectDiffers : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class EmptyDatacenter() : LintRule("empty-datacenter", Severity.Warning, "A datacenter has no agents")
+internal sealed class EmptyDatacenter : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

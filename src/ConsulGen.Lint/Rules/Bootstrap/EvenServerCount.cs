@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class EvenServerCount()
-    : LocalRule("even-server-count", Severity.Error, "An even number of servers tolerates no additional failure")
+internal sealed class EvenServerCount : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

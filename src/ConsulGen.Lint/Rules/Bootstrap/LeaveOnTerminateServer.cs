@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class LeaveOnTerminateServer()
-    : LintRule("leave-on-terminate-server", Severity.Warning, "Servers leave the cluster each time they stop")
+internal sealed class LeaveOnTerminateServer : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

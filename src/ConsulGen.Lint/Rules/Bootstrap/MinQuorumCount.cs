@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class MinQuorumCount()
-    : LocalRule("min-quorum-count", Severity.Warning, "Autopilot's `min_quorum` doesn't match the number of servers")
+internal sealed class MinQuorumCount : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -22,8 +21,7 @@ internal sealed class MinQuorumCount()
                 + $"{datacenter.Name}. "
                 + (
                     least < quorum.Size
-                        ? $"Autopilot can remove failed servers until fewer than the quorum of {quorum.Size} are "
-                            + $"left."
+                        ? $"Autopilot can remove failed servers until fewer than the quorum of {quorum.Size} are left."
                         : $"Autopilot removes a failed server only if {least} are left, so failed servers stay in "
                             + $"Raft even after you replace them."
                 ),

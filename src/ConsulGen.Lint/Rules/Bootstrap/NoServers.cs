@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class NoServers() : LocalRule("no-servers", Severity.Error, "A datacenter has clients but no servers")
+internal sealed class NoServers : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

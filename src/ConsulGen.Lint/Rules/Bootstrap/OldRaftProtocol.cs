@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class OldRaftProtocol()
-    : LintRule("old-raft-protocol", Severity.Warning, "Consul 1.9 and later reject this `raft_protocol`")
+internal sealed class OldRaftProtocol : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

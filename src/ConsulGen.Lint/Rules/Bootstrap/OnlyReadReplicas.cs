@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class OnlyReadReplicas()
-    : LintRule("only-read-replicas", Severity.Error, "All servers are read replicas, so none can be the leader")
+internal sealed class OnlyReadReplicas : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

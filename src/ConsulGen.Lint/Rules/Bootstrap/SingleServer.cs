@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class SingleServer()
-    : LocalRule("single-server", Severity.Warning, "A datacenter with one server tolerates no failure")
+internal sealed class SingleServer : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

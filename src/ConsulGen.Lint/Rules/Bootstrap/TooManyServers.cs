@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class TooManyServers()
-    : LocalRule("too-many-servers", Severity.Warning, "More than 7 servers make each write slower")
+internal sealed class TooManyServers : LocalRule
 {
     private const int MaxVoters = 7;
 

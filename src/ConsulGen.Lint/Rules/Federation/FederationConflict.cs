@@ -2,8 +2,7 @@ using Kind = ConsulGen.Core.Federation;
 
 namespace ConsulGen.Lint;
 
-internal sealed class FederationConflict()
-    : LintRule("federation-conflict", Severity.Error, "A setting contradicts `federation`")
+internal sealed class FederationConflict : LintRule
 {
     private const string Gateways = "enable_mesh_gateway_wan_federation";
 
@@ -50,7 +49,7 @@ internal sealed class FederationConflict()
             case Kind.None when Primary(topology, agent) is { } primary:
                 return (
                     primary,
-                    $"{agent.Datacenter} must reach its primary datacenter {TruncatedText.Truncate(primary.Text)}",
+                    $"{agent.Datacenter} must reach its primary datacenter {primary.Text.Truncate()}",
                     "To connect the datacenters, set `federation: wan`. To keep them separate, each with its own ACLs, "
                         + "remove `primary_datacenter`."
                 );

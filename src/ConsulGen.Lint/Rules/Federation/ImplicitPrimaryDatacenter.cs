@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ImplicitPrimaryDatacenter()
-    : LintRule(
-        "implicit-primary-datacenter",
-        Severity.Warning,
-        "The primary datacenter depends on the names of the datacenters"
-    )
+internal sealed class ImplicitPrimaryDatacenter : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

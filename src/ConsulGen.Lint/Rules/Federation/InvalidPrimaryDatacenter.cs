@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidPrimaryDatacenter()
-    : AgentKeyRule(
-        "invalid-primary-datacenter",
-        Severity.Error,
-        "The name of the primary datacenter has unsupported characters"
-    )
+internal sealed class InvalidPrimaryDatacenter : AgentKeyRule
 {
     public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class MeshGatewayFederation()
-    : LintRule("mesh-gateway-federation", Severity.Error, "A setting conflicts with federation through mesh gateways")
+internal sealed class MeshGatewayFederation : LintRule
 {
     private const string Key = "enable_mesh_gateway_wan_federation";
 

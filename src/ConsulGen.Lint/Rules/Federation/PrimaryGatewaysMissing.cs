@@ -1,12 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>With mesh gateways, secondary datacenters ignore their join lists: agent/retry_join.go.</remarks>
-internal sealed class PrimaryGatewaysMissing()
-    : LintRule(
-        "primary-gateways-missing",
-        Severity.Error,
-        "A datacenter has no mesh gateways to reach its primary datacenter"
-    )
+internal sealed class PrimaryGatewaysMissing : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -2,8 +2,7 @@ using Kind = ConsulGen.Core.Federation;
 
 namespace ConsulGen.Lint;
 
-internal sealed class PrimaryUnreachable()
-    : LintRule("primary-unreachable", Severity.Error, "A datacenter can't reach its primary datacenter")
+internal sealed class PrimaryUnreachable : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

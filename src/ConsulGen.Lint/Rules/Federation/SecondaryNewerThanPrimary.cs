@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class SecondaryNewerThanPrimary()
-    : LintRule(
-        "secondary-newer-than-primary",
-        Severity.Warning,
-        "A secondary datacenter runs a newer release than the primary one"
-    )
+internal sealed class SecondaryNewerThanPrimary : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

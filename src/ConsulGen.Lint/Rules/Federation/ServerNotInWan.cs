@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ServerNotInWan()
-    : LintRule("server-not-in-wan", Severity.Warning, "A server can't reach other datacenters")
+internal sealed class ServerNotInWan : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -4,8 +4,7 @@ namespace ConsulGen.Lint;
 /// Consul accepts any name. A query skips a datacenter that it doesn't know (run with 1.7.3 to 2.0.4), and other
 /// requests fail with "No path to datacenter" (agent/consul/rpc.go).
 /// </remarks>
-internal sealed class UnknownDatacenter()
-    : LintRule("unknown-datacenter", Severity.Warning, "A setting names a datacenter or peer that Consul can't reach")
+internal sealed class UnknownDatacenter : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -24,7 +23,7 @@ internal sealed class UnknownDatacenter()
             // An empty name means the agent's own datacenter. invalid-primary-datacenter reports a malformed primary.
             if (name.Length == 0 || value.HasPlaceholders || (isPrimary && !DatacenterName.IsValid(name)))
                 continue;
-            var shown = TruncatedText.Truncate(value.Text);
+            var shown = value.Text.Truncate();
             if (!names.Contains(name))
                 report(
                     value.Span,
@@ -33,7 +32,7 @@ internal sealed class UnknownDatacenter()
                             + $"get no ACL tokens and policies from it."
                         : $"The datacenter `{shown}` is not in this inventory, and no server joins it. Requests of "
                             + $"{owner} can't reach it.",
-                    (Suggestion.For(name, names) is { } close ? $"Did you mean `{close}`?" : "Correct or remove it.")
+                    (Suggestion.Ask(name, names) ?? "Correct or remove it.")
                         + " If the datacenter exists, add its servers to `retry_join_wan`."
                 );
             else if (topology.AreSeparate && !isPrimary && name != (owner.Datacenter ?? name))
@@ -62,7 +61,7 @@ internal sealed class UnknownDatacenter()
             )
                 report(
                     name.Span,
-                    $"The peer `{TruncatedText.Truncate(name.Text)}` can't exist, because peering is off.",
+                    $"The peer `{name.Text.Truncate()}` can't exist, because peering is off.",
                     "Set `peering.enabled: true` on the servers, or remove the peer."
                 );
     }

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issues 1914 and 7619.</remarks>
-internal sealed class WanAddressUnreachable()
-    : LintRule("wan-address-unreachable", Severity.Warning, "Other datacenters can't reach a server at its WAN address")
+internal sealed class WanAddressUnreachable : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class WanTimeoutCrash()
-    : LintRule("wan-timeout-crash", Severity.Error, "Consul crashes because of `reconnect_timeout_wan`")
+internal sealed class WanTimeoutCrash : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

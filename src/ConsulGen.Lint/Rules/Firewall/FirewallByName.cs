@@ -1,14 +1,10 @@
 namespace ConsulGen.Lint;
 
-internal sealed class FirewallByName()
-    : LintRule("firewall-by-name", Severity.Error, "A firewall needs the IP address of a host")
+internal sealed class FirewallByName : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        var guarded = topology
-            .Hosts.Where(h => h.Firewall is not null)
-            .Select(h => h.Datacenter)
-            .ToHashSet(StringComparer.Ordinal);
+        var guarded = topology.Hosts.Where(h => h.Firewall is not null).Select(h => h.Datacenter).ToHashSet();
         if (guarded.Count == 0)
             return;
         var elsewhere = WanPool
@@ -16,7 +12,7 @@ internal sealed class FirewallByName()
             .Where(p => p.Members.Any(d => guarded.Contains(d.Name)))
             .SelectMany(p => p.Members)
             .Select(d => d.Name)
-            .ToHashSet(StringComparer.Ordinal);
+            .ToHashSet();
         // With `networks`, firewalls still list servers and load balancers, which can reach more ports than clients.
         foreach (var host in topology.Datacenters.SelectMany(d => d.Networks.IsEmpty ? d.Hosts : NonClients(d)))
         {

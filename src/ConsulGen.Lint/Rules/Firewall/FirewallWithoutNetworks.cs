@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class FirewallWithoutNetworks()
-    : LintRule("firewall-without-networks", Severity.Info, "The firewalls of a large datacenter list each agent")
+internal sealed class FirewallWithoutNetworks : LintRule
 {
     private const int ManyFirewalls = 50;
 

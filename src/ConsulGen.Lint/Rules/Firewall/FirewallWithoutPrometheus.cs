@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class FirewallWithoutPrometheus()
-    : LintRule("firewall-without-prometheus", Severity.Warning, "A firewall blocks Prometheus")
+internal sealed class FirewallWithoutPrometheus : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class FirewallWithoutServers()
-    : LintRule("firewall-without-servers", Severity.Error, "A firewall blocks the servers")
+internal sealed class FirewallWithoutServers : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class HostOutsideNetworks()
-    : LintRule("host-outside-networks", Severity.Error, "A host is outside the networks of its datacenter")
+internal sealed class HostOutsideNetworks : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Client certificates: github.com/hashicorp/consul issues 1986 and 2231.</remarks>
-internal sealed class UiUnreachable() : LintRule("ui-unreachable", Severity.Warning, "Browsers can't open the web UI")
+internal sealed class UiUnreachable : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

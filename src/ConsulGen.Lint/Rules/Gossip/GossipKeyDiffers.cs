@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class GossipKeyDiffers()
-    : LintRule("gossip-key-differs", Severity.Error, "Agents in the same cluster have different gossip keys")
+internal sealed class GossipKeyDiffers : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -19,12 +18,7 @@ internal sealed class GossipKeyDiffers()
         // One finding for each different key.
         var keys = Majority
             .Groups(agents, a => KeyOf(a, topology))
-            .Select(g => new
-            {
-                g.Key,
-                Agents = g.ToList(),
-                Transition = g.All(IsInTransition),
-            })
+            .Select(g => new { g.Key, Agents = g.ToList(), Transition = g.All(IsInTransition) })
             .ToList();
         foreach (var one in keys.Skip(1))
         {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class GossipVerificationConflict()
-    : LintRule("gossip-verification-conflict", Severity.Error, "Agents reject each other's unencrypted gossip")
+internal sealed class GossipVerificationConflict : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidGossipKey()
-    : LintRule("invalid-gossip-key", Severity.Error, "A gossip key is not 16, 24 or 32 bytes in Base64")
+internal sealed class InvalidGossipKey : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

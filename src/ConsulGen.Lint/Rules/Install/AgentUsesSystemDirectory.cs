@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AgentUsesSystemDirectory()
-    : LintRule("agent-uses-system-directory", Severity.Error, "An agent uses a system directory")
+internal sealed class AgentUsesSystemDirectory : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class BinaryWritableByAgent()
-    : ConfigRule("binary-writable-by-agent", Severity.Warning, "The agent's user can replace the Consul program")
+internal sealed class BinaryWritableByAgent : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {

@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class DataInConfigDirectory()
-    : LintRule(
-        "data-in-config-directory",
-        Severity.Error,
-        "A server's data and configuration are in the same " + "directory"
-    )
+internal sealed class DataInConfigDirectory : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

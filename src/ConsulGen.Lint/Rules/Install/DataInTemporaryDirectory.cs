@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class DataInTemporaryDirectory()
-    : LintRule("data-in-temporary-directory", Severity.Warning, "Servers keep their data in a temporary directory")
+internal sealed class DataInTemporaryDirectory : LintRule
 {
     /// <summary>These are in memory, or systemd-tmpfiles cleans them: /tmp after 10 days, /var/tmp after 30.</summary>
     private static readonly ImmutableArray<string> Directories = ["/dev/shm", "/run", "/tmp", "/var/run", "/var/tmp"];

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class FileInSystemDirectory()
-    : LintRule("file-in-system-directory", Severity.Error, "The agent's user can't create a file that it needs")
+internal sealed class FileInSystemDirectory : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -13,8 +12,7 @@ internal sealed class FileInSystemDirectory()
                 )
                     report(
                         agent.SpanOf(written.Source),
-                        $"`{written.Key}` is "
-                            + $"{(written.File.Length > 1 ? "in " : "")}"
+                        $"`{written.Key}` is {(written.File.Length > 1 ? "in " : "")}"
                             + $"{(written.Path.Length == 0 ? "/" : written.Path)}, "
                             + $"where the user `{agent.Install.User}` can't create files. Consul refuses to start.",
                         $"Use {written.WithDirectory(written.Path + "/consul")}. install.sh creates the directory."

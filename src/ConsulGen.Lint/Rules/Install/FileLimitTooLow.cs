@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class FileLimitTooLow()
-    : LintRule("file-limit-too-low", Severity.Error, "The systemd unit allows too few open files")
+internal sealed class FileLimitTooLow : LintRule
 {
     private const string Key = "LimitNOFILE";
 

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Checks directories that only root can read, as the system and certbot create them.</remarks>
-internal sealed class FileUnreadableByAgent()
-    : LintRule("file-unreadable-by-agent", Severity.Warning, "The agent's user can't read a file that it needs")
+internal sealed class FileUnreadableByAgent : LintRule
 {
     private static readonly string[] Directories = ["/root", "/etc/letsencrypt/live", "/etc/ssl/private"];
 

@@ -1,13 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Tries each value with the writer of its format, so that a build can't fail later.</remarks>
-internal sealed class InvalidOverride()
-    : LintRule(
-        "invalid-override",
-        Severity.Error,
-        "A value can't be written to its configuration file",
-        isConfigurable: false
-    )
+internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
 {
     public override void Check(Topology topology, Report report)
     {
@@ -48,7 +42,7 @@ internal sealed class InvalidOverride()
             )
                 report(
                     directory.Span,
-                    $"`supervisor.conf_dir` is {TruncatedText.Truncate(directory.Text)}, but must be an absolute path.",
+                    $"`supervisor.conf_dir` is {directory.Text.Truncate()}, but must be an absolute path.",
                     "Use a path such as /etc/supervisor/conf.d."
                 );
         }

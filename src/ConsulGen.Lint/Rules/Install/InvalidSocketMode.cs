@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidSocketMode()
-    : LintRule("invalid-socket-mode", Severity.Error, "The mode or group of Unix sockets is not a number")
+internal sealed class InvalidSocketMode : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -24,7 +23,7 @@ internal sealed class InvalidSocketMode()
             )
                 report(
                     agent.SpanOf(mode),
-                    $"`unix_sockets.mode` is \"{TruncatedText.Truncate(mode.Text)}\", but must contain only the digits "
+                    $"`unix_sockets.mode` is \"{mode.Text.Truncate()}\", but must contain only the digits "
                         + $"0 to 7. Consul refuses to start.",
                     "Use a value such as \"0770\"."
                 );

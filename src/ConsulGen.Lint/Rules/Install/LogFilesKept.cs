@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issue 5556.</remarks>
-internal sealed class LogFilesKept()
-    : ConfigRule("log-files-kept", Severity.Info, "Consul never deletes its old log files")
+internal sealed class LogFilesKept : ConfigRule
 {
     private const string Key = "log_rotate_max_files";
 

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Sources: systemd.service(5) and systemd.exec(5). Consul neither forks nor answers a watchdog.</remarks>
-internal sealed class OverrideBreaksAgent()
-    : LintRule("override-breaks-agent", Severity.Warning, "An override of the systemd unit breaks the agent")
+internal sealed class OverrideBreaksAgent : LintRule
 {
     /// <summary>These can make /tmp writable, or set <c>TMPDIR</c>.</summary>
     private static readonly ImmutableArray<string> TmpOverrides =

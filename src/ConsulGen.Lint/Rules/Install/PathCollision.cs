@@ -4,8 +4,7 @@ namespace ConsulGen.Lint;
 /// Compares what two agents use while they run. The files that a bundle places on a machine are compared by
 /// <see cref="MachineFiles"/>.
 /// </summary>
-internal sealed class PathCollision()
-    : LintRule("path-collision", Severity.Error, "Hosts on one machine overwrite each other's files")
+internal sealed class PathCollision : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

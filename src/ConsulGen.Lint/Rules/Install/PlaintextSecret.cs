@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class PlaintextSecret()
-    : LintRule("plaintext-secret", Severity.Error, "A secret is in plain text in the inventory")
+internal sealed class PlaintextSecret : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

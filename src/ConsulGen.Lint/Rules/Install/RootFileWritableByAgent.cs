@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class RootFileWritableByAgent()
-    : LintRule("root-file-writable-by-agent", Severity.Error, "The agent's user can replace files that root uses")
+internal sealed class RootFileWritableByAgent : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issue 8717.</remarks>
-internal sealed class UnitCommandRejected()
-    : AgentRule("unit-command-rejected", Severity.Warning, "A systemd unit runs a command that the agent rejects")
+internal sealed class UnitCommandRejected : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class DatacenterNotJoined()
-    : LintRule("datacenter-not-joined", Severity.Warning, "A datacenter doesn't join the others over the WAN")
+internal sealed class DatacenterNotJoined : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,12 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>The keys exist since Consul 1.8.0: github.com/hashicorp/consul issue 7628.</remarks>
-internal sealed class GossipNetworkExcludesAgent()
-    : LintRule(
-        "gossip-network-excludes-agent",
-        Severity.Error,
-        "The allowed gossip networks exclude members of the cluster"
-    )
+internal sealed class GossipNetworkExcludesAgent : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

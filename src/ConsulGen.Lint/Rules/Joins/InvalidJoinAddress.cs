@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidJoinAddress()
-    : AgentKeyRule("invalid-join-address", Severity.Error, "Agents can't join through an entry of a join list")
+internal sealed class InvalidJoinAddress : AgentKeyRule
 {
     public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
     {

@@ -1,12 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/consul/merge.go: LAN gossip rejects members of other datacenters, in all releases.</remarks>
-internal sealed class JoinOtherDatacenter()
-    : LintRule(
-        "join-other-datacenter",
-        Severity.Warning,
-        "A `retry_join` list contains an agent of another datacenter"
-    )
+internal sealed class JoinOtherDatacenter : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

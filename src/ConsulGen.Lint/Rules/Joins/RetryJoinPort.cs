@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class RetryJoinPort()
-    : LintRule("retry-join-port", Severity.Warning, "A join entry uses the wrong port")
+internal sealed class RetryJoinPort : LintRule
 {
     /// <param name="List">The key of the join list.</param>
     /// <param name="Port">The gossip port that the list needs.</param>

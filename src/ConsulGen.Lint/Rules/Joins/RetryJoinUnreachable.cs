@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class RetryJoinUnreachable()
-    : LintRule("retry-join-unreachable", Severity.Error, "An agent joins only itself")
+internal sealed class RetryJoinUnreachable : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

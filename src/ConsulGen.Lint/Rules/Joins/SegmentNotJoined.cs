@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Consul's documentation "Create network segments" and "Admin partitions" (Enterprise).</remarks>
-internal sealed class SegmentNotJoined()
-    : LintRule("segment-not-joined", Severity.Warning, "Clients can't join their network segment")
+internal sealed class SegmentNotJoined : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -15,7 +14,7 @@ internal sealed class SegmentNotJoined()
             )
                 report(
                     client.SpanOf(client.Config["segment"]),
-                    $"Clients can't join the segment `{TruncatedText.Truncate(name)}`, because {problem}.",
+                    $"Clients can't join the segment `{name.Truncate()}`, because {problem}.",
                     help
                 );
     }

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class SingleJoinAddress()
-    : LintRule("single-join-address", Severity.Warning, "Clients can join through only one server")
+internal sealed class SingleJoinAddress : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

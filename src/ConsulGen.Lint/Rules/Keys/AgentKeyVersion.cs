@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AgentKeyVersion()
-    : LintRule("agent-key-version", Severity.Error, "This Consul release doesn't support the key")
+internal sealed class AgentKeyVersion : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <summary>The table of settings that agents must share. Rules about gossip and TLS compare their own.</summary>
-internal sealed class AgentSettingsDiffer()
-    : LintRule("agent-settings-differ", Severity.Warning, "Agents in the same cluster have different settings")
+internal sealed class AgentSettingsDiffer : LintRule
 {
     /// <param name="Meaning">The effective value, from any of the setting's keys.</param>
     private sealed record Setting(string Path, Func<Agent, string> Meaning, string Consequence)
@@ -181,8 +180,7 @@ internal sealed class AgentSettingsDiffer()
 
         string Describe(Agent agent, bool isOverWan) =>
             $"{(isOverWan ? $"{agent.Datacenter}'s server " : "")}{agent.Name} "
-            + $"{(setting.Value(agent) is null ? "defaults to" : "has")} "
-            + $"`{TruncatedText.Truncate(setting.Meaning(agent))}`";
+            + $"{(setting.Value(agent) is null ? "defaults to" : "has")} `{setting.Meaning(agent).Truncate()}`";
     }
 
     private static string Switch(bool? isOn) => isOn is true ? "true" : "false";

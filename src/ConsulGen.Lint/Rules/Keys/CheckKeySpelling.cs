@@ -3,8 +3,7 @@ namespace ConsulGen.Lint;
 /// <remarks>
 /// Consul accepts the keys of checks in any case, and its API's names for them (agent/structs/check_definition.go).
 /// </remarks>
-internal sealed class CheckKeySpelling()
-    : LintRule("check-key-spelling", Severity.Warning, "A check's key is not spelled as in Consul's documentation")
+internal sealed class CheckKeySpelling : LintRule
 {
     public override void Check(Topology topology, Report report) => AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
         {

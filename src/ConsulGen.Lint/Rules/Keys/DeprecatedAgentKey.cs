@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class DeprecatedAgentKey()
-    : LintRule("deprecated-agent-key", Severity.Warning, "This Consul release warns about a deprecated key")
+internal sealed class DeprecatedAgentKey : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

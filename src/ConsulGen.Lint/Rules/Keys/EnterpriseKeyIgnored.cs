@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class EnterpriseKeyIgnored()
-    : LintRule("enterprise-key-ignored", Severity.Warning, "The community edition ignores this Enterprise key")
+internal sealed class EnterpriseKeyIgnored : LintRule
 {
     public override void Check(Topology topology, Report report) =>
         AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, report));

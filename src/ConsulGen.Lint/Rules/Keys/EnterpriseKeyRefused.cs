@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class EnterpriseKeyRefused()
-    : LintRule("enterprise-key-refused", Severity.Error, "Only Consul Enterprise supports this key")
+internal sealed class EnterpriseKeyRefused : LintRule
 {
     public override void Check(Topology topology, Report report) => AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
         {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class IgnoredAgentKey()
-    : LintRule("ignored-agent-key", Severity.Warning, "This Consul release reads the key, but ignores it")
+internal sealed class IgnoredAgentKey : LintRule
 {
     public override void Check(Topology topology, Report report) =>
         AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, report));

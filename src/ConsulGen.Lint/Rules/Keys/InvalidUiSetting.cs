@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidUiSetting()
-    : AgentRule("invalid-ui-setting", Severity.Error, "Consul rejects a setting of the web UI")
+internal sealed class InvalidUiSetting : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {
@@ -56,7 +55,7 @@ internal sealed class InvalidUiSetting()
             if (NameProblem(template.Key) is { } problem)
                 report(
                     template.KeySpan.SpanOr(agent),
-                    $"Consul refuses to start, because the name `{TruncatedText.Truncate(template.Key)}` in "
+                    $"Consul refuses to start, because the name `{template.Key.Truncate()}` in "
                         + $"`ui_config.dashboard_url_templates` {problem}.",
                     "Use only lower-case letters, digits, `_` and `-` in the name."
                 );

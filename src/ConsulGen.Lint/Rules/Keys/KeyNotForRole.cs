@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class KeyNotForRole()
-    : AgentKeyRule("key-not-for-role", Severity.Error, "Servers or clients refuse to start with this key")
+internal sealed class KeyNotForRole : AgentKeyRule
 {
     public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
     {

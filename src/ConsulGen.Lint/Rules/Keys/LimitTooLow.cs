@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class LimitTooLow()
-    : ConfigRule("limit-too-low", Severity.Warning, "A limit or timeout is too low for Consul to work")
+internal sealed class LimitTooLow : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks><c>RPCQueryTimeout</c> in agent/consul/rpc.go. Tried with 1.7.3 and 1.21.4.</remarks>
-internal sealed class MaxQueryTimeIgnored()
-    : LintRule("max-query-time-ignored", Severity.Warning, "Queries without `wait` exceed `max_query_time`")
+internal sealed class MaxQueryTimeIgnored : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

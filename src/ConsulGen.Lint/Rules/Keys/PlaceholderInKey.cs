@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class PlaceholderInKey()
-    : LintRule("placeholder-in-key", Severity.Error, "A key contains a placeholder")
+internal sealed class PlaceholderInKey : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -50,7 +49,7 @@ internal sealed class PlaceholderInKey()
         foreach (var entry in map.Entries.Where(e => KeyPlaceholder.IsIn(e.Key)))
             report(
                 entry.KeySpan,
-                $"The key `{TruncatedText.Truncate(entry.Key)}` stays as it is written, because ConsulGen replaces "
+                $"The key `{entry.Key.Truncate()}` stays as it is written, because ConsulGen replaces "
                     + $"`${{…}}` placeholders only in values, not in keys.",
                 help
             );

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class SettingOutOfRange()
-    : AgentKeyRule("setting-out-of-range", Severity.Error, "A number is outside the supported range")
+internal sealed class SettingOutOfRange : AgentKeyRule
 {
     private const double Unlimited = double.MaxValue;
 
@@ -14,7 +13,7 @@ internal sealed class SettingOutOfRange()
             return;
         report(
             agent.SpanOf(value),
-            $"`{visit.Name}` is {TruncatedText.Truncate(value.Text)}, but must be {expected}. Consul {agent.Version} "
+            $"`{visit.Name}` is {value.Text.Truncate()}, but must be {expected}. Consul {agent.Version} "
                 + $"refuses to start.",
             visit.Path == ListenerPort
                 ? $"Set it to {expected}."
@@ -34,9 +33,7 @@ internal sealed class SettingOutOfRange()
             return null;
         if (path == "cache.entry_fetch_rate")
             return number > 0 || (number < 0 && agent.Version.Has(Feature.UnlimitedFetchRate)) ? null : "more than 0";
-        return Range(agent, path, number) is var (min, max) && (number < min || number > max)
-            ? Words(min, max)
-            : null;
+        return Range(agent, path, number) is var (min, max) && (number < min || number > max) ? Words(min, max) : null;
     }
 
     /// <summary>For both protocol keys, 0 means the default (tried with 1.1.0 and 1.8.4).</summary>

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Consul 1.9.2 and later warn about it.</remarks>
-internal sealed class StreamingNotServed()
-    : LintRule("streaming-not-served", Severity.Warning, "A server looks up services by streaming, which is off")
+internal sealed class StreamingNotServed : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UnknownAgentKey() : LintRule("unknown-agent-key", Severity.Error, "Consul has no such key")
+internal sealed class UnknownAgentKey : LintRule
 {
     public override void Check(Topology topology, Report report) => AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
         {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UnknownLogLevel()
-    : AgentRule("unknown-log-level", Severity.Error, "This Consul release doesn't support the log level")
+internal sealed class UnknownLogLevel : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {
@@ -16,8 +15,7 @@ internal sealed class UnknownLogLevel()
             return;
         report(
             agent.SpanOf(agent.Config["log_level"]),
-            $"Consul {agent.Version} refuses to start, because it doesn't support `log_level: "
-                + $"{TruncatedText.Truncate(level)}`.",
+            $"Consul {agent.Version} refuses to start, because it doesn't support `log_level: {level.Truncate()}`.",
             $"Use one of {string.Join(", ", known)}."
         );
     }

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/go-syslog, <c>facilityPriority</c>. Tried with 1.7.3.</remarks>
-internal sealed class UnknownSyslogFacility()
-    : ConfigRule("unknown-syslog-facility", Severity.Error, "Consul doesn't know the syslog facility")
+internal sealed class UnknownSyslogFacility : ConfigRule
 {
     private static readonly ImmutableArray<string> Facilities =
     [
@@ -19,8 +18,7 @@ internal sealed class UnknownSyslogFacility()
         )
             report(
                 agent.SpanOf(facility),
-                $"The agent doesn't start, because `{TruncatedText.Truncate(facility.Text)}` is not a syslog "
-                    + $"facility.",
+                $"The agent doesn't start, because `{facility.Text.Truncate()}` is not a syslog facility.",
                 "Use `DAEMON`, or one of `LOCAL0` to `LOCAL7`."
             );
     }

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class BackendOnLoopback()
-    : LintRule("backend-on-loopback", Severity.Error, "A load balancer can't reach a port of its agents")
+internal sealed class BackendOnLoopback : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

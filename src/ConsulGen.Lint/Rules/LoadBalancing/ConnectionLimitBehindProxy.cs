@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ConnectionLimitBehindProxy()
-    : LintRule(
-        "connection-limit-behind-proxy",
-        Severity.Info,
-        "All users of a load balancer share one connection limit"
-    )
+internal sealed class ConnectionLimitBehindProxy : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class DnsOverTcpOnly()
-    : LintRule("dns-over-tcp-only", Severity.Warning, "A load balancer for DNS doesn't support UDP")
+internal sealed class DnsOverTcpOnly : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class GossipBehindProxy()
-    : LintRule("gossip-behind-proxy", Severity.Warning, "A load balancer forwards gossip or server RPC")
+internal sealed class GossipBehindProxy : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ListenerWithoutBackend()
-    : LintRule("listener-without-backend", Severity.Error, "A load balancer offers a port that no agent opens")
+internal sealed class ListenerWithoutBackend : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

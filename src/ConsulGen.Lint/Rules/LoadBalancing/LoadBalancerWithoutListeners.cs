@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class LoadBalancerWithoutListeners()
-    : LintRule("load-balancer-without-listeners", Severity.Warning, "A load balancer has no listeners")
+internal sealed class LoadBalancerWithoutListeners : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class NginxRefusesDirective()
-    : LintRule("nginx-refuses-directive", Severity.Error, "An override contains a directive that nginx rejects")
+internal sealed class NginxRefusesDirective : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -23,7 +22,7 @@ internal sealed class NginxRefusesDirective()
                 report(
                     directive.KeySpan,
                     places.Count == 0
-                        ? $"nginx doesn't start, because it has no directive `{TruncatedText.Truncate(directive.Key)}` "
+                        ? $"nginx doesn't start, because it has no directive `{directive.Key.Truncate()}` "
                             + "for TCP and UDP streams."
                         : $"nginx doesn't start, because `{directive.Key}` doesn't work in "
                             + $"{(ofUpstream ? "an `upstream`" : "a `server`")} block.",

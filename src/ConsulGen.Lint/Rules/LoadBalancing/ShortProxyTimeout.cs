@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ShortProxyTimeout()
-    : LintRule("short-proxy-timeout", Severity.Warning, "A load balancer interrupts blocking queries")
+internal sealed class ShortProxyTimeout : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class VipUnusable()
-    : LintRule("vip-unusable", Severity.Error, "Load balancers can't share this address")
+internal sealed class VipUnusable : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -10,13 +9,13 @@ internal sealed class VipUnusable()
             var hosts = new Lazy<Dictionary<string, Host>>(() =>
                 datacenter
                     .Agents.Concat<Host>(datacenter.LoadBalancers)
-                    .GroupBy(h => h.Address, StringComparer.Ordinal)
-                    .ToDictionary(g => g.Key, g => g.First(), StringComparer.Ordinal)
+                    .GroupBy(h => h.Address)
+                    .ToDictionary(g => g.Key, g => g.First())
             );
             foreach (
                 var sharing in datacenter
                     .LoadBalancers.Where(b => b.Vip is not null)
-                    .GroupBy(b => b.PublicAddress, StringComparer.Ordinal)
+                    .GroupBy(b => b.PublicAddress)
             )
             {
                 var (vip, span) = (sharing.Key, sharing.First().Vip!.Span);
@@ -28,16 +27,14 @@ internal sealed class VipUnusable()
                         "Set `vip` to an address that no host has."
                     );
                 if (
-                    sharing.FirstOrDefault(b =>
-                        b.Address.Length > 0 && Address.IsIPv4(b.Address) != Address.IsIPv4(vip)
+                    sharing.FirstOrDefault(b => b.Address.Length > 0 && Address.IsIPv4(b.Address) != Address.IsIPv4(vip)
                     ) is
                     { } other
                 )
                     report(
                         other.AddressSpan,
                         $"keepalived doesn't start on {other.Name}, because its address "
-                            + $"{TruncatedText.Truncate(other.Address)} and the `vip` {vip} have different IP "
-                            + $"versions.",
+                            + $"{other.Address.Truncate()} and the `vip` {vip} have different IP versions.",
                         "Use IPv4 for both the host and the `vip`, or IPv6 for both."
                     );
             }

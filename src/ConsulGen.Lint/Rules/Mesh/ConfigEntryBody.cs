@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ConfigEntryBody()
-    : LintRule("config-entry-body", Severity.Error, "A configuration entry is incomplete or contradictory")
+internal sealed class ConfigEntryBody : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

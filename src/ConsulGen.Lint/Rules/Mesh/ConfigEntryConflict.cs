@@ -4,8 +4,7 @@ namespace ConsulGen.Lint;
 /// agent/consul/state/config_entry.go. A new leader creates the entries of its configuration one after the other, and
 /// gives up leadership if one is rejected: github.com/hashicorp/consul issue 8228. Tested with 1.6.5 to 1.21.
 /// </remarks>
-public sealed class ConfigEntryConflict()
-    : LintRule("config-entry-conflict", Severity.Error, "A configuration entry conflicts with other entries")
+public sealed class ConfigEntryConflict : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -85,7 +84,7 @@ public sealed class ConfigEntryConflict()
         var entries = maps.Select(m => new EntryFields(m)).ToList();
         var set = new EntrySet(entries, isComplete, hasAllProtocols);
         var written = new Dictionary<(string, string, string), EntryFields>();
-        var chains = new HashSet<string>(StringComparer.Ordinal);
+        var chains = new HashSet<string>();
         for (var i = 0; i < entries.Count; i++)
         {
             var entry = entries[i];
@@ -138,9 +137,7 @@ public sealed class ConfigEntryConflict()
     }
 
     private static string Describe(EntryFields entry) =>
-        entry.Text("name") is { Length: > 0 } name
-            ? $"{entry.Kind} entry `{TruncatedText.Truncate(name)}`"
-            : entry.Kind + " entry";
+        entry.Text("name") is { Length: > 0 } name ? $"{entry.Kind} entry `{name.Truncate()}`" : entry.Kind + " entry";
 
     private static bool IsInDiscoveryChain(EntryFields entry) =>
         entry.Kind is "service-router" or "service-splitter" or "service-resolver";
@@ -188,7 +185,7 @@ public sealed class ConfigEntryConflict()
                 )
             )
                 return (
-                    $"the exported service {TruncatedText.Truncate(service.Text("name"))} has a service-resolver that "
+                    $"the exported service {service.Text("name").Truncate()} has a service-resolver that "
                         + $"leads out of its datacenter",
                     "Move the redirect or failover to a service-resolver with another name, which you don't export."
                 );
@@ -214,13 +211,12 @@ public sealed class ConfigEntryConflict()
                     continue;
                 if (DiscoveryChain.Resolve(set, service.Text("name")).Protocol is { } actual && actual != expected)
                     return (
-                        $"the service {TruncatedText.Truncate(service.Text("name"))} uses the protocol "
-                            + $"{TruncatedText.Truncate(actual)}, but the gateway's listener uses "
-                            + $"{TruncatedText.Truncate(expected)}",
+                        $"the service {service.Text("name").Truncate()} uses the protocol "
+                            + $"{actual.Truncate()}, but the gateway's listener uses {expected.Truncate()}",
                         actual == "tcp"
                             ? set.ProtocolHelp(service.Text("name"), expected)
                                 + " Otherwise, set `protocol: tcp` for the listener."
-                            : $"Set `protocol: {TruncatedText.Truncate(actual)}` for the listener."
+                            : $"Set `protocol: {actual.Truncate()}` for the listener."
                     );
             }
         }
@@ -235,10 +231,7 @@ public sealed class ConfigEntryConflict()
         var permissions = entry.Items("sources").SelectMany(s => s.Items("permissions"));
         foreach (var provider in permissions.Prepend(entry).SelectMany(p => p.In("jwt").Items("providers")))
             if (set.IsMissing("jwt-provider", provider.Text("name")))
-                return (
-                    $"there is no jwt-provider {TruncatedText.Truncate(provider.Text("name"))}",
-                    "Add it before this entry."
-                );
+                return ($"there is no jwt-provider {provider.Text("name").Truncate()}", "Add it before this entry.");
         var name = entry.Text("name");
         if (
             name != "*"
@@ -247,7 +240,7 @@ public sealed class ConfigEntryConflict()
             && !DiscoveryChain.IsHttp(actual)
         )
             return (
-                $"the service {TruncatedText.Truncate(name)} uses the protocol {TruncatedText.Truncate(actual)}, but "
+                $"the service {name.Truncate()} uses the protocol {actual.Truncate()}, but "
                     + $"permissions work only with http, http2 and grpc",
                 set.ProtocolHelp(name, "http")
             );

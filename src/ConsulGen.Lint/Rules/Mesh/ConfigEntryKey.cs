@@ -3,8 +3,7 @@ namespace ConsulGen.Lint;
 /// <remarks>
 /// <c>Validate</c> rejects unknown keys with "invalid config key", in all releases: agent/structs/config_entry.go.
 /// </remarks>
-internal sealed class ConfigEntryKey()
-    : LintRule("config-entry-key", Severity.Error, "A configuration entry has an unknown key or value")
+internal sealed class ConfigEntryKey : LintRule
 {
     /// <summary>Keys that exist at all levels of entries.</summary>
     private static readonly ImmutableArray<string> OfEnterprise = ["namespace", "partition"];
@@ -104,7 +103,7 @@ internal sealed class ConfigEntryKey()
     {
         var given = value switch
         {
-            ScalarValue scalar => $"`{TruncatedText.Truncate(scalar.Text)}`",
+            ScalarValue scalar => $"`{scalar.Text.Truncate()}`",
             MapValue => "a mapping",
             _ => "a list",
         };
@@ -173,7 +172,7 @@ internal sealed class ConfigEntryKey()
             return;
         report(
             entry.KeySpan.SpanOr(written.Agent),
-            $"{written.Refusal}, because `{prefix[(kind.Length + 1)..]}{TruncatedText.Truncate(entry.Key)}` is not a "
+            $"{written.Refusal}, because `{prefix[(kind.Length + 1)..]}{entry.Key.Truncate()}` is not a "
                 + $"valid key in {kind} entries.",
             close is null ? $"Remove it. The valid keys are {string.Join(", ", names)}." : $"Did you mean `{close}`?"
         );
@@ -182,8 +181,7 @@ internal sealed class ConfigEntryKey()
     private static void RefuseEnterprise(WrittenEntry written, Entry entry, string kind, Report report) =>
         report(
             entry.KeySpan.SpanOr(written.Agent),
-            $"{written.Refusal}, because `{TruncatedText.Truncate(entry.Key)}` in {kind} entries needs Consul "
-                + $"Enterprise.",
+            $"{written.Refusal}, because `{entry.Key.Truncate()}` in {kind} entries needs Consul Enterprise.",
             $"Remove it. If you run Enterprise, set `consul.version: \"{written.Agent.Version}+ent\"`."
         );
 

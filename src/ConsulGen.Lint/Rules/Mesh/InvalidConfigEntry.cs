@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidConfigEntry()
-    : LintRule("invalid-config-entry", Severity.Error, "A configuration entry has no name or an unknown kind")
+internal sealed class InvalidConfigEntry : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -21,11 +20,11 @@ internal sealed class InvalidConfigEntry()
                 $"{refusal}, because a configuration entry has no kind.",
                 $"Set `kind` to one of {string.Join(", ", known)}."
             );
-        else if (!known.Contains(word, StringComparer.Ordinal))
+        else if (!known.Contains(word))
             report(
                 agent.SpanOf(kind),
                 $"{refusal}, because Consul {agent.Version} doesn't support the configuration entry kind "
-                    + $"`{TruncatedText.Truncate(word)}`.",
+                    + $"`{word.Truncate()}`.",
                 AllowedValues.ConfigEntryKinds.NextWith(word, agent.Version) is { } next
                         ? $"Use Consul {(next.IsEnterprise ? "Enterprise " : "")}{next} or later, or remove this entry."
                     : Suggestion.For(word, known) is { } close ? $"Did you mean `{close}`?"

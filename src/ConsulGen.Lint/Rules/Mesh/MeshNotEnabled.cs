@@ -4,12 +4,11 @@ namespace ConsulGen.Lint;
 /// Servers issue the certificates, so the setting of a client has no effect: agent/consul/connect_ca_endpoint.go, 1.3.0
 /// to 1.10.11.
 /// </remarks>
-internal sealed class MeshNotEnabled()
-    : MeshRule("mesh-not-enabled", Severity.Warning, "The service mesh is off on the servers")
+internal sealed class MeshNotEnabled : MeshRule
 {
     protected override void CheckMesh(Topology topology, Report report)
     {
-        var reported = new HashSet<string>(StringComparer.Ordinal);
+        var reported = new HashSet<string>();
         foreach (var datacenter in topology.Datacenters)
         {
             // The rule agent-settings-differ reports differences between servers.

@@ -1,7 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <summary>A rule about proxies or configuration entries. It is skipped for inventories that have neither.</summary>
-internal abstract class MeshRule(string name, Severity severity, string title) : LintRule(name, severity, title)
+internal abstract class MeshRule : LintRule
 {
     public sealed override void Check(Topology topology, Report report)
     {

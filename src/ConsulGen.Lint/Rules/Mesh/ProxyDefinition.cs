@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ProxyDefinition()
-    : LintRule("proxy-definition", Severity.Error, "A mesh proxy or gateway has missing or wrong settings")
+internal sealed class ProxyDefinition : LintRule
 {
     private const string Refuses = "The agent doesn't start";
 
@@ -122,8 +121,8 @@ internal sealed class ProxyDefinition()
     {
         if (proxy["upstreams"] is not ListValue upstreams)
             return;
-        var targets = new HashSet<string>(StringComparer.Ordinal);
-        var binds = new HashSet<string>(StringComparer.Ordinal);
+        var targets = new HashSet<string>();
+        var binds = new HashSet<string>();
         foreach (var upstream in upstreams.Items.OfType<MapValue>())
         {
             var name = upstream.Text("destination_name") ?? "";
@@ -144,7 +143,7 @@ internal sealed class ProxyDefinition()
                 reportProblem(
                     upstream,
                     $"{refusal}, because two upstreams use "
-                        + $"{(socket.Length > 0 ? TruncatedText.Truncate(socket) : Bind(upstream, port))}.",
+                        + $"{(socket.Length > 0 ? socket.Truncate() : Bind(upstream, port))}.",
                     $"Use another {(socket.Length > 0 ? "`local_bind_socket_path`" : "`local_bind_port`")} for one of "
                         + $"them."
                 );
@@ -174,7 +173,7 @@ internal sealed class ProxyDefinition()
             )
                 reportProblem(
                     upstream,
-                    $"{refusal}, because two upstreams have the same destination, `{TruncatedText.Truncate(name)}`.",
+                    $"{refusal}, because two upstreams have the same destination, `{name.Truncate()}`.",
                     "Remove one of them."
                 );
             if (
@@ -183,8 +182,7 @@ internal sealed class ProxyDefinition()
             )
                 reportProblem(
                     upstream["local_bind_socket_mode"],
-                    $"{Refuses}, because "
-                        + $"{(mode.Length == 0 ? "an empty string" : $"`{TruncatedText.Truncate(mode)}`")} in "
+                    $"{Refuses}, because {(mode.Length == 0 ? "an empty string" : $"`{mode.Truncate()}`")} in "
                         + $"`local_bind_socket_mode` is not an octal file mode.",
                     "Write a mode such as `\"0700\"`."
                 );
@@ -203,7 +201,7 @@ internal sealed class ProxyDefinition()
     {
         if (proxy.At("expose", "paths") is not ListValue exposed || !agent.Version.Has(Feature.ExposedPaths))
             return;
-        var paths = new HashSet<string>(StringComparer.Ordinal);
+        var paths = new HashSet<string>();
         var listeners = new HashSet<int>();
         foreach (var exposure in exposed.Items.OfType<MapValue>())
         {
@@ -217,7 +215,7 @@ internal sealed class ProxyDefinition()
             else if (!paths.Add(path) && !agent.Version.Has(Feature.ExposedPathTwice))
                 reportProblem(
                     exposure["path"],
-                    $"{result}, because `proxy.expose.paths` has the path `{TruncatedText.Truncate(path)}` twice.",
+                    $"{result}, because `proxy.expose.paths` has the path `{path.Truncate()}` twice.",
                     "Remove one of them."
                 );
             else if (exposure["listener_port"] is null)

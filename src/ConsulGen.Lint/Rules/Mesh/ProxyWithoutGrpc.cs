@@ -3,8 +3,7 @@ namespace ConsulGen.Lint;
 /// <remarks>
 /// gRPC is off by default, except <c>grpc_tls</c> on servers: Consul's documentation "Envoy proxy configuration".
 /// </remarks>
-internal sealed class ProxyWithoutGrpc()
-    : MeshRule("proxy-without-grpc", Severity.Warning, "A mesh proxy can't connect to its agent over gRPC")
+internal sealed class ProxyWithoutGrpc : MeshRule
 {
     protected override void CheckMesh(Topology topology, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/sidecar_service.go. Tested with 1.6.5, 1.10.11, 1.18.2 and 1.21.</remarks>
-internal sealed class TooManySidecars()
-    : MeshRule("too-many-sidecars", Severity.Error, "An agent has more sidecar proxies than ports for them")
+internal sealed class TooManySidecars : MeshRule
 {
     protected override void CheckMesh(Topology topology, Report report)
     {

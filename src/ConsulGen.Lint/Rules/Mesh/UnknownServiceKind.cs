@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UnknownServiceKind()
-    : AgentKeyRule("unknown-service-kind", Severity.Warning, "Consul ignores the kind of a service")
+internal sealed class UnknownServiceKind : AgentKeyRule
 {
     public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
     {
@@ -13,15 +12,13 @@ internal sealed class UnknownServiceKind()
     {
         var kind = value.Text;
         var known = AllowedValues.ServiceKinds.KnownTo(agent.Version).ToList();
-        if (known.Contains(kind, StringComparer.Ordinal))
+        if (known.Contains(kind))
             return;
         report(
             agent.SpanOf(value),
-            $"Consul {agent.Version} doesn't know the service kind `{TruncatedText.Truncate(kind)}`, and registers a "
+            $"Consul {agent.Version} doesn't know the service kind `{kind.Truncate()}`, and registers a "
                 + $"normal service.",
-            Suggestion.For(kind, known) is { } close
-                ? $"Did you mean `{close}`?"
-                : $"Remove it, or use one of {string.Join(", ", known)}."
+            Suggestion.Ask(kind, known) ?? $"Remove it, or use one of {string.Join(", ", known)}."
         );
     }
 }

@@ -2,8 +2,7 @@ namespace ConsulGen.Lint;
 
 /// <summary>Reports nothing if the inventory has no intentions. Then something else writes them.</summary>
 /// <remarks>The last sidecar of a request checks the intentions of its own service: agent/xds/rbac.go.</remarks>
-internal sealed class UpstreamDenied()
-    : MeshRule("upstream-denied", Severity.Warning, "No intention allows the calls to an upstream")
+internal sealed class UpstreamDenied : MeshRule
 {
     protected override void CheckMesh(Topology topology, Report report)
     {
@@ -49,7 +48,7 @@ internal sealed class UpstreamDenied()
 
             void Deny(SourceSpan place, string source, string destination, string hint)
             {
-                var (caller, called) = (TruncatedText.Truncate(source), TruncatedText.Truncate(destination));
+                var (caller, called) = (source.Truncate(), destination.Truncate());
                 var reason = intentions.For(source, destination).Source is null
                     ? "no intention allows them"
                     : "an intention denies them";
@@ -74,7 +73,7 @@ internal sealed class UpstreamDenied()
             select (Name: service.Text("name") ?? "", Span: service["tags"]!.Span.SpanOr(defined.Agent));
         foreach (var (name, span) in services.Distinct())
         {
-            var (called, start) = (TruncatedText.Truncate(name), "Traefik can't call this service through the mesh");
+            var (called, start) = (name.Truncate(), "Traefik can't call this service through the mesh");
             if (!apps.Exists(app => app.Settings.Flag("mesh") is true))
                 report(span, $"{start}, because it gets no certificate.", "Set `mesh: true` for the app `traefik`.");
             if (new Intentions(topology, datacenter).For("traefik", name).Allows is false)
@@ -87,5 +86,5 @@ internal sealed class UpstreamDenied()
         + $"{caller}, action: allow }}] }}`.";
 
     private static string RouteHint(string service) =>
-        $" Intentions for {TruncatedText.Truncate(service)} don't apply to the services that it forwards to.";
+        $" Intentions for {service.Truncate()} don't apply to the services that it forwards to.";
 }

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AlertWithoutMetric()
-    : LintRule("alert-without-metric", Severity.Warning, "Alerts need metrics that Prometheus doesn't have")
+internal sealed class AlertWithoutMetric : LintRule
 {
     /// <summary>Metrics of the alert rules, with their names in <c>telemetry.prefix_filter</c>.</summary>
     private static readonly ImmutableArray<string> Metrics =
@@ -57,7 +56,7 @@ internal sealed class AlertWithoutMetric()
                 report(
                     server.SpanOf(prefix),
                     $"Alerts don't work, because they need metrics that begin with `consul`, but `metrics_prefix` is "
-                        + $"`{TruncatedText.Truncate(prefix.Text)}`.",
+                        + $"`{prefix.Text.Truncate()}`.",
                     "Remove `metrics_prefix`."
                 );
             else if (MetricsOf(server).FirstOrDefault(m => !metrics.Allows(m)) is { } metric)

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/prometheus/prometheus issue 6959; github.com/hashicorp/consul issue 7527.</remarks>
-internal sealed class DiscoveryExceedsConnections()
-    : LintRule("discovery-exceeds-connections", Severity.Warning, "An agent allows too few connections for Prometheus")
+internal sealed class DiscoveryExceedsConnections : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

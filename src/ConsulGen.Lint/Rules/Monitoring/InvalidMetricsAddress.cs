@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Tested with 1.8.4 and 1.18.2.</remarks>
-internal sealed class InvalidMetricsAddress()
-    : AgentRule("invalid-metrics-address", Severity.Error, "Consul can't send metrics to this address")
+internal sealed class InvalidMetricsAddress : AgentRule
 {
     private static readonly ImmutableArray<(string Key, string Effect)> Sinks =
     [
@@ -22,7 +21,7 @@ internal sealed class InvalidMetricsAddress()
             )
                 report(
                     agent.SpanOf(value),
-                    $"{effect}, because `{TruncatedText.Truncate(address)}` in `{key}` {problem}.",
+                    $"{effect}, because `{address.Truncate()}` in `{key}` {problem}.",
                     "Write `HOST:PORT`, such as `127.0.0.1:8125` or `[::1]:8125`."
                 );
     }

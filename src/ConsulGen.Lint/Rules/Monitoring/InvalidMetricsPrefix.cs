@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidMetricsPrefix()
-    : LintRule("invalid-metrics-prefix", Severity.Error, "Prometheus doesn't allow the prefix of metric names")
+internal sealed class InvalidMetricsPrefix : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -12,7 +11,7 @@ internal sealed class InvalidMetricsPrefix()
             )
                 report(
                     agent.SpanOf(prefix),
-                    $"The agent doesn't start, because `{TruncatedText.Truncate(prefix.Text)}` is not a valid name "
+                    $"The agent doesn't start, because `{prefix.Text.Truncate()}` is not a valid name "
                         + $"for Prometheus metrics.",
                     "Use only letters, digits and `_` in `metrics_prefix`, and begin with a letter."
                 );

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidPrefixFilter()
-    : LintRule("invalid-prefix-filter", Severity.Warning, "Consul ignores a metrics filter")
+internal sealed class InvalidPrefixFilter : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -12,12 +11,12 @@ internal sealed class InvalidPrefixFilter()
                 foreach (var filter in filters.Items.OfType<ScalarValue>().Where(f => f.Text is not ['+' or '-', ..]))
                     report(
                         agent.SpanOf(filter),
-                        $"Consul ignores the filter `{TruncatedText.Truncate(filter.Text)}`, because it doesn't begin "
+                        $"Consul ignores the filter `{filter.Text.Truncate()}`, because it doesn't begin "
                             + $"with `+` or `-`.",
                         filter.Text.Length == 0
                             ? "Remove it."
-                            : $"Write `+{TruncatedText.Truncate(filter.Text)}` to keep these metrics, or "
-                                + $"`-{TruncatedText.Truncate(filter.Text)}` to drop them."
+                            : $"Write `+{filter.Text.Truncate()}` to keep these metrics, or "
+                                + $"`-{filter.Text.Truncate()}` to drop them."
                     );
     }
 
@@ -30,7 +29,7 @@ internal sealed class InvalidPrefixFilter()
             if (filter.Text is ['+' or '-', .. var name] && name.StartsWith("consul_", StringComparison.Ordinal))
                 report(
                     agent.SpanOf(filter),
-                    $"The filter `{TruncatedText.Truncate(filter.Text)}` matches no metric, because it has the "
+                    $"The filter `{filter.Text.Truncate()}` matches no metric, because it has the "
                         + $"spelling of Prometheus.",
                     "Use Consul's names with dots, such as `consul.rpc.server.call`."
                 );

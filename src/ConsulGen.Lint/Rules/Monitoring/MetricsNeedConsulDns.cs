@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issue 3419; fixed by telemetry.retry_failed_connection.</remarks>
-internal sealed class MetricsNeedConsulDns()
-    : ConfigRule("metrics-need-consul-dns", Severity.Error, "The agent needs its own DNS to start")
+internal sealed class MetricsNeedConsulDns : ConfigRule
 {
     private static readonly ImmutableArray<string> Keys = ["dogstatsd_addr", "statsd_address", "statsite_address"];
 
@@ -16,7 +15,7 @@ internal sealed class MetricsNeedConsulDns()
             )
                 report(
                     agent.SpanOf(value),
-                    $"The agent doesn't start, because it must resolve {TruncatedText.Truncate(address)} before "
+                    $"The agent doesn't start, because it must resolve {address.Truncate()} before "
                         + $"its own DNS server runs.",
                     "Use an IP address, or a name outside Consul."
                 );

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ScrapeUnreachableAgent()
-    : LintRule("scrape-unreachable-agent", Severity.Warning, "Prometheus can't reach the HTTP API of agents")
+internal sealed class ScrapeUnreachableAgent : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

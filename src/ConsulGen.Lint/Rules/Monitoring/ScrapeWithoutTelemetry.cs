@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ScrapeWithoutTelemetry()
-    : LintRule("scrape-without-telemetry", Severity.Warning, "Telemetry settings don't work with Prometheus")
+internal sealed class ScrapeWithoutTelemetry : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

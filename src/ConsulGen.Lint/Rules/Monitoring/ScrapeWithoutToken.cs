@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ScrapeWithoutToken()
-    : LintRule("scrape-without-token", Severity.Warning, "Prometheus has no valid ACL token")
+internal sealed class ScrapeWithoutToken : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AltDomainConflict()
-    : AgentRule("alt-domain-conflict", Severity.Error, "The second DNS domain conflicts with Consul's DNS names")
+internal sealed class AltDomainConflict : AgentRule
 {
     /// <summary>Reserved only in lower case and before a dot. Tested with 1.6.5 to 1.10.11.</summary>
     private static readonly ImmutableArray<string> Words = ["addr", "connect", "node", "query", "service"];

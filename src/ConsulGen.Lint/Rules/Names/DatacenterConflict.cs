@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class DatacenterConflict()
-    : LintRule("datacenter-conflict", Severity.Error, "An agent's `datacenter` differs from its place in the inventory")
+internal sealed class DatacenterConflict : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -13,8 +12,7 @@ internal sealed class DatacenterConflict()
             )
                 report(
                     agent.SpanOf(agent.Config["datacenter"]),
-                    $"This host is listed under {agent.Datacenter}, but its `datacenter` is "
-                        + $"`{TruncatedText.Truncate(name)}`. "
+                    $"This host is listed under {agent.Datacenter}, but its `datacenter` is `{name.Truncate()}`. "
                         + (IsSecondCluster(topology, agent, name)
                             ? "Two clusters with the same name can merge and lose data if one agent joins both."
                             : $"The agents in {agent.Datacenter} reject it."),

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class DatacenterNotDns()
-    : LintRule("datacenter-not-dns", Severity.Warning, "The name of a datacenter doesn't work in DNS")
+internal sealed class DatacenterNotDns : LintRule
 {
     private const int LongestLabel = 63;
 
@@ -17,7 +16,7 @@ internal sealed class DatacenterNotDns()
                 report(
                     datacenter.Span,
                     $"Some DNS resolvers can't look up names in the datacenter "
-                        + $"{TruncatedText.Truncate(datacenter.Name)}, because its name {problem}.",
+                        + $"{datacenter.Name.Truncate()}, because its name {problem}.",
                     "If the datacenter isn't deployed yet, use only lower-case letters, digits and hyphens in its "
                         + "name. If it already runs, you can't rename it, so add `datacenter-not-dns: \"your reason\"` "
                         + "to `lint.ignore`."

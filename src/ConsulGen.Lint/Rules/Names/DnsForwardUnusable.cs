@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class DnsForwardUnusable()
-    : LintRule("dns-forward-unusable", Severity.Error, "A resolver can't forward names to its agent")
+internal sealed class DnsForwardUnusable : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -25,8 +24,7 @@ internal sealed class DnsForwardUnusable()
             else if (agent.Ports.Dns.Number == DnsService.StandardPort && Clashes(agent, forward.Text))
                 report(
                     forward.Span,
-                    $"{forward.Text} and Consul both use port 53 on {agent.Name}. Only one of them can "
-                        + $"start.",
+                    $"{forward.Text} and Consul both use port 53 on {agent.Name}. Only one of them can start.",
                     $"Remove `ports.dns`. Consul then uses port 8600, and {forward.Text} forwards queries to it."
                 );
             else if (agent.Config.Text("domain") is { Length: > 0 } domain && domain.Trim('.').Length == 0)

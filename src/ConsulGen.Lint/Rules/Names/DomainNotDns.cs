@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Consul accepts any text: agent/config/builder.go, all versions.</remarks>
-internal sealed class DomainNotDns()
-    : AgentRule("domain-not-dns", Severity.Error, "The `domain` of agents isn't a valid DNS name")
+internal sealed class DomainNotDns : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {
@@ -14,8 +13,7 @@ internal sealed class DomainNotDns()
             )
                 report(
                     agent.SpanOf(agent.Config[key]),
-                    $"`{key}` is `{TruncatedText.Truncate(domain)}`, which is not valid in DNS names and "
-                        + $"certificates.",
+                    $"`{key}` is `{domain.Truncate()}`, which is not valid in DNS names and certificates.",
                     name[0] == '.'
                         ? "Remove the dot at its beginning."
                         : "Use letters, digits, hyphens and dots, such as `consul.example.com`."

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class DuplicateNodeId()
-    : LintRule("duplicate-node-id", Severity.Error, "Two agents have the same node ID")
+internal sealed class DuplicateNodeId : LintRule
 {
     private const string Random = "disable_host_node_id";
 
@@ -18,7 +17,7 @@ internal sealed class DuplicateNodeId()
 
     private static void CheckWritten(IEnumerable<Agent> agents, Report report)
     {
-        var first = new Dictionary<string, Agent>(StringComparer.Ordinal);
+        var first = new Dictionary<string, Agent>();
         var reported = new HashSet<SourceSpan>();
         foreach (var agent in agents)
         {

@@ -1,12 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class DuplicateNodeName()
-    : LintRule(
-        "duplicate-node-name",
-        Severity.Error,
-        "Two hosts of a datacenter have the same name",
-        isConfigurable: false
-    )
+internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidNodeId() : AgentRule("invalid-node-id", Severity.Error, "A node ID is not a UUID")
+internal sealed class InvalidNodeId : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {
@@ -12,7 +12,7 @@ internal sealed class InvalidNodeId() : AgentRule("invalid-node-id", Severity.Er
         )
             report(
                 agent.SpanOf(id),
-                $"The agent doesn't start, because `{TruncatedText.Truncate(id.Text)}` in `node_id` is not a UUID.",
+                $"The agent doesn't start, because `{id.Text.Truncate()}` in `node_id` is not a UUID.",
                 "Remove `node_id`. Consul then generates one."
             );
     }

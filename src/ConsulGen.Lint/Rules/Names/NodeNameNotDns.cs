@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class NodeNameNotDns()
-    : AgentRule("node-name-not-dns", Severity.Warning, "A node's name may not work in DNS")
+internal sealed class NodeNameNotDns : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class RoleConflict()
-    : LocalRule("role-conflict", Severity.Error, "A setting of an agent contradicts its role")
+internal sealed class RoleConflict : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

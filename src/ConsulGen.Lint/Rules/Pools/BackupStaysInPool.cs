@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class BackupStaysInPool()
-    : LintRule("backup-stays-in-pool", Severity.Warning, "Backups vanish with the machines of a pool")
+internal sealed class BackupStaysInPool : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

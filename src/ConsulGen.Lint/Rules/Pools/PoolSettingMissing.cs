@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class PoolSettingMissing()
-    : LintRule("pool-setting-missing", Severity.Error, "A pool lacks a setting that it requires", isConfigurable: false)
+internal sealed class PoolSettingMissing() : LintRule(isConfigurable: false)
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,13 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class PoolSettingUnsupported()
-    : LintRule(
-        "pool-setting-unsupported",
-        Severity.Error,
-        "A setting doesn't work for the machines of a pool",
-        isConfigurable: false,
-        reportsList: true
-    )
+internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false, reportsList: true)
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class TokenForOtherNode()
-    : LintRule("token-for-other-node", Severity.Warning, "An agent's token is for a name that it may not have")
+internal sealed class TokenForOtherNode : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AclOff()
-    : LocalRule("acl-off", Severity.Error, "Anyone who can reach the API has full access", isForProduction: true)
+internal sealed class AclOff() : LocalRule(isForProduction: true)
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -11,8 +10,7 @@ internal sealed class AclOff()
                 open.Count == 1 ? open[0].Span : datacenter.Span,
                 $"{AgentNames.Describe(open, datacenter)} {(open.Count == 1 ? "runs" : "run")} without ACLs. "
                     + $"Anyone who can reach the API can read and change everything.",
-                "Set `acl: true` at the top of the inventory. For a running cluster, "
-                    + "`consulgen plan` shows the steps."
+                "Set `acl: true` at the top of the inventory. For a running cluster, `consulgen plan` shows the steps."
             );
         foreach (var agent in datacenter.Agents.Where(a => a.Acl is { IsOn: true, DeniesByDefault: false }))
             report(

@@ -1,12 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ApiUnencrypted()
-    : LintRule(
-        "api-unencrypted",
-        Severity.Error,
-        "The API is available on the network without " + "TLS",
-        isForProduction: true
-    )
+internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class GossipUnencrypted()
-    : LocalRule("gossip-unencrypted", Severity.Error, "Gossip is not encrypted", isForProduction: true)
+internal sealed class GossipUnencrypted() : LocalRule(isForProduction: true)
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -21,9 +20,7 @@ internal sealed class GossipUnencrypted()
         )
             report(
                 agent.SpanOf(
-                    agent.Config[
-                        agent.Gossip.VerifiesOutgoing ? "encrypt_verify_incoming" : "encrypt_verify_outgoing"
-                    ]
+                    agent.Config[agent.Gossip.VerifiesOutgoing ? "encrypt_verify_incoming" : "encrypt_verify_outgoing"]
                 ),
                 $"Agents still {(agent.Gossip.VerifiesOutgoing ? "accept" : "send")} gossip without encryption.",
                 "Set `gossip: { verify: full }`. For a running cluster, `consulgen plan` shows the steps."

@@ -1,12 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class RpcUnencrypted()
-    : LocalRule(
-        "rpc-unencrypted",
-        Severity.Error,
-        "Agents and servers communicate without verified TLS",
-        isForProduction: true
-    )
+internal sealed class RpcUnencrypted() : LocalRule(isForProduction: true)
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -17,8 +11,7 @@ internal sealed class RpcUnencrypted()
             report(
                 SpanOf(plain, datacenter, "verify_outgoing"),
                 $"{AgentNames.Describe(plain, datacenter)} {(plain.Count == 1 ? "connects" : "connect")} to "
-                    + $"servers without verified TLS. Attackers on the network can read and change tokens and "
-                    + $"data.",
+                    + $"servers without verified TLS. Attackers on the network can read and change tokens and data.",
                 "Set `tls: { verify: full }` at the top of the inventory. For a running cluster, `consulgen plan` "
                     + "shows the steps."
             );

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UnusedSecret()
-    : LintRule("unused-secret", Severity.Warning, "A secret is not used", isForProduction: true)
+internal sealed class UnusedSecret() : LintRule(isForProduction: true)
 {
     public override void Check(Topology topology, Report report)
     {
@@ -11,7 +10,7 @@ internal sealed class UnusedSecret()
             .DistinctAgents.SelectMany(a =>
                 SecretValue.NamesIn(a.Config).Concat(a.Services.SelectMany(s => SecretValue.NamesIn(s.Definition)))
             )
-            .ToHashSet(StringComparer.Ordinal);
+            .ToHashSet();
         if (topology.LoadBalancers.Any(b => b.Vip is not null))
             used.Add(VipPassword.Name);
         foreach (var secret in topology.Secrets.Values.Where(s => !used.Contains(s.Name)))

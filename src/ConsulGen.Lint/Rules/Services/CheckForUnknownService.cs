@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class CheckForUnknownService()
-    : LintRule("check-for-unknown-service", Severity.Error, "A check belongs to a service that its agent doesn't have")
+internal sealed class CheckForUnknownService : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -23,9 +22,8 @@ internal sealed class CheckForUnknownService()
             report(
                 check.Span.SpanOr(defined.Agent),
                 $"The agent doesn't start, because this check belongs to the unknown service `{check.Text}`.",
-                Suggestion.For(check.Text, known) is { } close
-                    ? $"Did you mean `{close}`?"
-                    : "Use the ID of a service of the same agent. To check the host itself, remove `service_id`."
+                Suggestion.Ask(check.Text, known)
+                    ?? "Use the ID of a service of the same agent. To check the host itself, remove `service_id`."
             );
     }
 }

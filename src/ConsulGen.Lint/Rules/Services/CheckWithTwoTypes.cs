@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/agent.go, <c>addCheck</c>.</remarks>
-internal sealed class CheckWithTwoTypes()
-    : LintRule("check-with-two-types", Severity.Warning, "Consul runs only one of the two types of a check")
+internal sealed class CheckWithTwoTypes : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class CheckWithoutInterval()
-    : LintRule("check-without-interval", Severity.Error, "A check needs either an interval or a TTL")
+internal sealed class CheckWithoutInterval : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -5,8 +5,7 @@ namespace ConsulGen.Lint;
 /// their own name: <c>HealthCheck</c> in agent/structs/check_definition.go, all versions. The catalog ignores case:
 /// <c>indexFromHealthCheck</c> in agent/consul/state/catalog_schema.go.
 /// </remarks>
-internal sealed class DuplicateCheckId()
-    : LintRule("duplicate-check-id", Severity.Error, "Two checks of an agent have the same ID")
+internal sealed class DuplicateCheckId : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <summary>The catalog ignores case: <c>indexFromServiceNode</c> of agent/consul/state/catalog_schema.go.</summary>
-internal sealed class DuplicateServiceId()
-    : LintRule("duplicate-service-id", Severity.Error, "Two services of an agent have the same ID")
+internal sealed class DuplicateServiceId : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -3,8 +3,7 @@ namespace ConsulGen.Lint;
 /// <remarks>
 /// Consul doesn't validate these values: agent/checks/check.go and grpc.go. Tested with 1.10.11 and 1.18.2.
 /// </remarks>
-internal sealed class InvalidCheckTarget()
-    : LintRule("invalid-check-target", Severity.Error, "A check can't connect to its target")
+internal sealed class InvalidCheckTarget : LintRule
 {
     private static readonly ImmutableArray<string> Sockets = ["tcp", "udp", "h2ping", "grpc"];
 
@@ -23,18 +22,14 @@ internal sealed class InvalidCheckTarget()
                     Say(
                         url,
                         "doesn't begin with `http://` or `https://`",
-                        $"Write `http://{TruncatedText.Truncate(url.Text)}`, or use `https://`."
+                        $"Write `http://{url.Text.Truncate()}`, or use `https://`."
                     );
                 if (
                     FindLiteral(check, "http") is not null
                     && FindLiteral(check, "method") is { } method
                     && method.Text.Any(char.IsAsciiLetterLower)
                 )
-                    Say(
-                        method,
-                        "must be in capital letters",
-                        $"Write `{TruncatedText.Truncate(method.Text).ToUpperInvariant()}`."
-                    );
+                    Say(method, "must be in capital letters", $"Write `{method.Text.Truncate().ToUpperInvariant()}`.");
                 foreach (var key in Targets)
                     if (FindLiteral(check, key) is { } target && IsUnexpanded(target.Text))
                         Say(
@@ -49,7 +44,7 @@ internal sealed class InvalidCheckTarget()
                 void Say(ScalarValue value, string problem, string help) =>
                     report(
                         value.Span.SpanOr(defined.Agent),
-                        $"This check always fails, because `{TruncatedText.Truncate(value.Text)}` {problem}.",
+                        $"This check always fails, because `{value.Text.Truncate()}` {problem}.",
                         help
                     );
             }

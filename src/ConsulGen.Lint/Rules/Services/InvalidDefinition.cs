@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidDefinition()
-    : LintRule("invalid-definition", Severity.Error, "A service or check has no name, or contradictory settings")
+internal sealed class InvalidDefinition : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -58,7 +57,7 @@ internal sealed class InvalidDefinition()
             )
                 report(
                     agent.SpanOf(address),
-                    $"The agent doesn't start, because `{TruncatedText.Truncate(text)}` in "
+                    $"The agent doesn't start, because `{text.Truncate()}` in "
                         + $"`tagged_addresses.{entry.Key}` is not an {family} address.",
                     $"Use an {family} address."
                 );

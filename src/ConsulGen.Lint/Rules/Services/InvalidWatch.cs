@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidWatch()
-    : LintRule("invalid-watch", Severity.Error, "A watch lacks a setting or has an unknown one")
+internal sealed class InvalidWatch : LintRule
 {
     /// <summary>The keys of each type. Tested with 1.1.0, 1.6.5, 1.8.4 and 1.10.11.</summary>
     private static readonly ImmutableArray<(string Type, string? Needs, ImmutableArray<string> Takes)> Types =
@@ -64,10 +63,9 @@ internal sealed class InvalidWatch()
         {
             Tell(
                 "type",
-                $"has the unknown type `{TruncatedText.Truncate(word)}`",
-                Suggestion.For(word, known.Select(t => t.Type)) is { } close
-                    ? $"Did you mean `{close}`?"
-                    : $"Use one of {string.Join(", ", known.Select(t => t.Type))}."
+                $"has the unknown type `{word.Truncate()}`",
+                Suggestion.Ask(word, known.Select(t => t.Type))
+                    ?? $"Use one of {string.Join(", ", known.Select(t => t.Type))}."
             );
             return;
         }
@@ -79,10 +77,8 @@ internal sealed class InvalidWatch()
         foreach (var entry in watch.Entries.Where(e => !IsKnown(agent, e.Key, type)))
             Tell(
                 entry.Key,
-                $"has `{TruncatedText.Truncate(entry.Key)}`, which doesn't work with the type `{word}`",
-                Suggestion.For(entry.Key, [.. Common, .. type.Takes]) is { } close
-                    ? $"Did you mean `{close}`?"
-                    : $"Remove `{TruncatedText.Truncate(entry.Key)}`."
+                $"has `{entry.Key.Truncate()}`, which doesn't work with the type `{word}`",
+                Suggestion.Ask(entry.Key, [.. Common, .. type.Takes]) ?? $"Remove `{entry.Key.Truncate()}`."
             );
         CheckHandler(agent, watch, Tell);
         CheckTypes(watch, Tell);
@@ -191,7 +187,7 @@ internal sealed class InvalidWatch()
             case { } other:
                 reportProblem(
                     "handler_type",
-                    $"has the unknown handler type `{TruncatedText.Truncate(other)}`",
+                    $"has the unknown handler type `{other.Truncate()}`",
                     "Use `http` or `script`."
                 );
                 break;

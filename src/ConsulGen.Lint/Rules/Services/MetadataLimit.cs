@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class MetadataLimit()
-    : LintRule("metadata-limit", Severity.Error, "Consul rejects metadata of a node or service")
+internal sealed class MetadataLimit : LintRule
 {
     private const int MaxPairs = 64;
     private const int LongestKey = 128;
@@ -32,8 +31,7 @@ internal sealed class MetadataLimit()
         if (meta.Entries.Length > MaxPairs)
             report(
                 place.KeySpan.SpanOr(agent),
-                $"The agent doesn't start, because `{name}` has {meta.Entries.Length} keys. The limit is "
-                    + $"{MaxPairs}.",
+                $"The agent doesn't start, because `{name}` has {meta.Entries.Length} keys. The limit is {MaxPairs}.",
                 "Remove some keys."
             );
         foreach (var pair in meta.Entries)
@@ -41,8 +39,7 @@ internal sealed class MetadataLimit()
             if (!KeyPlaceholder.IsIn(pair.Key) && pair.Key != own && Problem(pair.Key) is { } problem)
                 report(
                     pair.KeySpan.SpanOr(agent),
-                    $"The agent doesn't start, because the key `{TruncatedText.Truncate(pair.Key)}` in `{name}` "
-                        + $"{problem}.",
+                    $"The agent doesn't start, because the key `{pair.Key.Truncate()}` in `{name}` {problem}.",
                     pair.Key == MeshGateways.FederationKey
                         ? "Remove the key. Consul allows it only for a service with `kind: mesh-gateway`."
                     : pair.Key.StartsWith(Reserved, StringComparison.Ordinal)

@@ -1,28 +1,17 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Without a token, requests can do everything that no rule forbids. Tested with 1.10.11 and 1.18.2.</remarks>
-internal sealed class RemoteScriptChecks()
-    : AgentRule(
-        "remote-script-checks",
-        Severity.Warning,
-        "Anyone who can reach the HTTP API can run commands on the host"
-    )
+internal sealed class RemoteScriptChecks : AgentRule
 {
     private const string Local = "enable_local_script_checks";
 
     protected override void Check(Agent agent, Report report)
     {
-        if (
-            agent.Config["enable_script_checks"]
-            is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } setting
-        )
+        if (agent.Config["enable_script_checks"] is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } setting)
             return;
         if (agent.Acl.DeniesByDefault || agent.Config.At("http_config", "allow_write_http_from") is not null)
             return;
-        if (
-            ((ImmutableArray<string>)["http", "https"]).FirstOrDefault(p => Listening.IsOpen(agent, p))
-            is not { } port
-        )
+        if (((ImmutableArray<string>)["http", "https"]).FirstOrDefault(p => Listening.IsOpen(agent, p)) is not { } port)
             return;
         report(
             setting.Span.SpanOr(agent),

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ScriptCheckNotEnabled()
-    : LintRule("script-check-not-enabled", Severity.Error, "A check runs a command, but the agent doesn't allow it")
+internal sealed class ScriptCheckNotEnabled : LintRule
 {
     private const string Local = "enable_local_script_checks";
 

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ScriptNeedsRoot()
-    : LintRule("script-needs-root", Severity.Warning, "A check or watch runs a command that systemd blocks")
+internal sealed class ScriptNeedsRoot : LintRule
 {
     private const string NewPrivileges = "NoNewPrivileges";
     private const string Processes = "ProtectProc";
@@ -11,7 +10,7 @@ internal sealed class ScriptNeedsRoot()
     /// <summary>
     /// Commands that need another user, a capability, processes of other users or the socket of Docker.
     /// </summary>
-    private static readonly Dictionary<string, (string Directive, string Why)> Commands = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, (string Directive, string Why)> Commands = new()
     {
         ["sudo"] = (NewPrivileges, "can't change the user"),
         ["su"] = (NewPrivileges, "can't change the user"),

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/consul/catalog_endpoint.go; github.com/hashicorp/consul issue 12537. Tried with 1.18.2.</remarks>
-internal sealed class ServiceAddressUnusable()
-    : LintRule("service-address-unusable", Severity.Warning, "Other hosts can't use the address of a service")
+internal sealed class ServiceAddressUnusable : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -44,12 +43,12 @@ internal sealed class ServiceAddressUnusable()
         if (address.StartsWith("{{", StringComparison.Ordinal))
             return "Consul doesn't expand templates in services";
         if (ServiceAddress.IsLocalOnly(agent, service))
-            return $"`{TruncatedText.Truncate(address)}` leads to the caller's own host";
+            return $"`{address.Truncate()}` leads to the caller's own host";
         // Programs that use the HTTP API can expect the path of a Unix socket.
         var isSocket = address.StartsWith('/') || address.StartsWith("unix:", StringComparison.Ordinal);
         var isMalformed = address.AsSpan().ContainsAny("[/:") || address.All(c => char.IsAsciiDigit(c) || c == '.');
         return isMalformed && !isSocket && !Address.IsIP(address)
-            ? $"`{TruncatedText.Truncate(address)}` is neither an IP address nor a DNS name"
+            ? $"`{address.Truncate()}` is neither an IP address nor a DNS name"
             : null;
     }
 }

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks><c>reapServices</c> in agent/agent.go; github.com/hashicorp/consul issue 2338. Tried with 1.21.4.</remarks>
-internal sealed class ServiceDeregistered()
-    : LintRule("service-deregistered", Severity.Warning, "A service doesn't come back after a long failure")
+internal sealed class ServiceDeregistered : LintRule
 {
     private const string Key = "deregister_critical_service_after";
 

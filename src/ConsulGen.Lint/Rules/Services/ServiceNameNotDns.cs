@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ServiceNameNotDns()
-    : LintRule("service-name-not-dns", Severity.Warning, "A service's name may not work in DNS")
+internal sealed class ServiceNameNotDns : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -10,7 +9,7 @@ internal sealed class ServiceNameNotDns()
                 if (
                     service["name"] is ScalarValue { Text: { Length: > 0 } name } value
                     && !KeyPlaceholder.IsIn(name)
-                    && DnsLabel.DescribeProblem(name, $"the service `{TruncatedText.Truncate(name)}`") is { } problem
+                    && DnsLabel.DescribeProblem(name, $"the service `{name.Truncate()}`") is { } problem
                 )
                     report(
                         (
@@ -31,7 +30,7 @@ internal sealed class ServiceNameNotDns()
                 foreach (var port in (service["ports"] as ListValue)?.Items.OfType<MapValue>() ?? [])
                     if (
                         port["name"] is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } name } value
-                        && DnsLabel.DescribeProblem(name, $"the port `{TruncatedText.Truncate(name)}`") is { } problem
+                        && DnsLabel.DescribeProblem(name, $"the port `{name.Truncate()}`") is { } problem
                     )
                         report(
                             value.Span.SpanOr(defined.Agent),

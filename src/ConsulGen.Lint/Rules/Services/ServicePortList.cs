@@ -26,7 +26,7 @@ internal static class ServicePortList
                 "The agent doesn't start, because none of the service's ports has `default: true`.",
                 "Set `default: true` for one port."
             );
-        var names = new HashSet<string>(StringComparer.Ordinal);
+        var names = new HashSet<string>();
         var isDefaultGiven = false;
         foreach (var entry in entries)
         {
@@ -43,8 +43,7 @@ internal static class ServicePortList
             )
                 report(
                     agent.SpanOf(name),
-                    $"The agent doesn't start, because two ports of this service have the name "
-                        + $"`{TruncatedText.Truncate(text)}`.",
+                    $"The agent doesn't start, because two ports of this service have the name `{text.Truncate()}`.",
                     "Rename one of them."
                 );
             if (entry.Flag("default") is not true)

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ServicePortOutOfRange()
-    : LintRule("service-port-out-of-range", Severity.Error, "The port of a service is out of range")
+internal sealed class ServicePortOutOfRange : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

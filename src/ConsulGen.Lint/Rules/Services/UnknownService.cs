@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>Consul accepts any name (run with 1.7.3 to 2.0.4).</remarks>
-internal sealed class UnknownService()
-    : LintRule("unknown-service", Severity.Warning, "A setting names a service that Consul won't find")
+internal sealed class UnknownService : LintRule
 {
     private const string OwnService = "consul";
 
@@ -48,7 +47,7 @@ internal sealed class UnknownService()
                 report(
                     queries.Key,
                     $"This query finds nothing, because the inventory has no service "
-                        + $"`{TruncatedText.Truncate(name)}` in {HostNames.Short(searched)}.",
+                        + $"`{name.Truncate()}` in {HostNames.Short(searched)}.",
                     close is null ? "Add the service, or add its datacenter to `failover`." : $"Did you mean `{close}`?"
                 );
         }
@@ -81,7 +80,7 @@ internal sealed class UnknownService()
             foreach (var (name, owner, _) in unknown)
                 report(
                     name.Span,
-                    $"The inventory has no service `{TruncatedText.Truncate(name.Text)}`, but {owner} names it.",
+                    $"The inventory has no service `{name.Text.Truncate()}`, but {owner} names it.",
                     $"Did you mean `{Suggestion.For(name.Text, known)}`?"
                 );
     }

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AutoConfigIncomplete()
-    : LintRule("auto-config-incomplete", Severity.Error, "Automatic configuration lacks a required setting")
+internal sealed class AutoConfigIncomplete : LintRule
 {
     private static readonly ImmutableArray<string> KeySources =
     [

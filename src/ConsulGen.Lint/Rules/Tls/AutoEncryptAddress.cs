@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AutoEncryptAddress()
-    : LintRule(
-        "auto-encrypt-address",
-        Severity.Warning,
-        "A client with `auto_encrypt` can't reach a server for its certificate"
-    )
+internal sealed class AutoEncryptAddress : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/config/builder.go of 1.5.2 to 1.6.2; github.com/hashicorp/consul issue 6297.</remarks>
-internal sealed class AutoEncryptRefused()
-    : ConfigRule("auto-encrypt-refused", Severity.Error, "Servers with `auto_encrypt` need `verify_incoming` to start")
+internal sealed class AutoEncryptRefused : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {

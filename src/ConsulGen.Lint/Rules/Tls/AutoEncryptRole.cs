@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AutoEncryptRole()
-    : LintRule("auto-encrypt-role", Severity.Error, "An `auto_encrypt` setting is on the wrong role")
+internal sealed class AutoEncryptRole : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

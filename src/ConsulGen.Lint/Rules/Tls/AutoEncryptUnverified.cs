@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class AutoEncryptUnverified()
-    : LintRule("auto-encrypt-unverified", Severity.Warning, "Servers issue client certificates, but don't require them")
+internal sealed class AutoEncryptUnverified : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -4,12 +4,7 @@ namespace ConsulGen.Lint;
 /// The service mesh CA signs these certificates, and no file on the host contains it (tlsutil/config.go, 1.5.2 to
 /// 1.21).
 /// </remarks>
-internal sealed class AutoEncryptWithoutHttp()
-    : LintRule(
-        "auto-encrypt-without-http",
-        Severity.Warning,
-        "Local commands can't verify the certificate of their agent"
-    )
+internal sealed class AutoEncryptWithoutHttp : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -3,8 +3,7 @@ namespace ConsulGen.Lint;
 /// <remarks>
 /// <c>CommonCAProviderConfig.Validate</c> in <c>agent/structs/connect_ca.go</c>. Tested with 1.6.5, 1.8.4 and 1.10.11.
 /// </remarks>
-internal sealed class CaConfigRange()
-    : ConfigRule("ca-config-range", Severity.Error, "Consul rejects the key or lifetime of mesh certificates")
+internal sealed class CaConfigRange : ConfigRule
 {
     private const double Hour = 60 * 60;
 
@@ -30,14 +29,14 @@ internal sealed class CaConfigRange()
         {
             report(
                 agent.SpanOf(type),
-                $"The agent doesn't start, because `{TruncatedText.Truncate(kind)}` is not a valid `private_key_type`.",
+                $"The agent doesn't start, because `{kind.Truncate()}` is not a valid `private_key_type`.",
                 "Use `ec` or `rsa`."
             );
             return;
         }
 
         string[] lengths = kind == "rsa" ? ["2048", "4096"] : ["224", "256", "384", "521"];
-        if (lengths.Contains(bits?.Text ?? "256", StringComparer.Ordinal))
+        if (lengths.Contains(bits?.Text ?? "256"))
             return;
         report(
             agent.SpanOf(bits ?? type),
@@ -55,7 +54,7 @@ internal sealed class CaConfigRange()
         if (seconds is < Hour or > Year || (seconds is null && leaf?.Kind is ScalarKind.String))
             report(
                 agent.SpanOf(leaf),
-                $"The agent doesn't start, because `leaf_cert_ttl` is {TruncatedText.Truncate(leaf?.Text ?? "")}, "
+                $"The agent doesn't start, because `leaf_cert_ttl` is {(leaf?.Text ?? "").Truncate()}, "
                     + $"which Consul doesn't allow.",
                 "Use a duration between 1h and 8760h (one year)."
             );

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class CertificateWithoutKey()
-    : AgentRule("certificate-without-key", Severity.Warning, "A certificate has no key, or a key has no certificate")
+internal sealed class CertificateWithoutKey : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {

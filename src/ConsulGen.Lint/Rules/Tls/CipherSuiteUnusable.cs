@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class CipherSuiteUnusable()
-    : ConfigRule("cipher-suite-unusable", Severity.Error, "Consul doesn't support a TLS cipher suite")
+internal sealed class CipherSuiteUnusable : ConfigRule
 {
     private const string Key = "tls_cipher_suites";
 
@@ -23,7 +22,7 @@ internal sealed class CipherSuiteUnusable()
                 report(
                     agent.SpanOf(list),
                     $"The agent doesn't start, because Consul {agent.Version} doesn't support the cipher suite "
-                        + $"`{TruncatedText.Truncate(unknown)}`.",
+                        + $"`{unknown.Truncate()}`.",
                     Translate(list.Text, agent) is { } names
                         ? $"Write the same suites as Consul expects them: `{names}`."
                         : $"Use one or more of these, separated by commas without spaces: "
@@ -79,10 +78,6 @@ internal sealed class CipherSuiteUnusable()
 
     private static string? Unknown(string list, Agent agent) =>
         list.Trim() is { Length: > 0 } suites
-            ? suites
-                .Split(',')
-                .FirstOrDefault(s =>
-                    !AllowedValues.CipherSuites.KnownTo(agent.Version).Contains(s, StringComparer.Ordinal)
-                )
+            ? suites.Split(',').FirstOrDefault(s => !AllowedValues.CipherSuites.KnownTo(agent.Version).Contains(s))
             : null;
 }

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class GrpcClientCertificate()
-    : LintRule("grpc-client-certificate", Severity.Warning, "Agents require a certificate that proxies don't have")
+internal sealed class GrpcClientCertificate : LintRule
 {
     /// <remarks>The old settings outside <c>tls</c> don't affect gRPC.</remarks>
     public override void Check(Topology topology, Report report)

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class GrpcTlsPortMissing()
-    : LintRule("grpc-tls-port-missing", Severity.Error, "A certificate for gRPC has no TLS port")
+internal sealed class GrpcTlsPortMissing : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

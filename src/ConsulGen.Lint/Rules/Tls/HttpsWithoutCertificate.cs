@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class HttpsWithoutCertificate()
-    : LintRule("https-without-certificate", Severity.Warning, "HTTPS is on, but the agent has no certificate")
+internal sealed class HttpsWithoutCertificate : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

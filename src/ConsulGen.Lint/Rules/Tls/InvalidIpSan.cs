@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class InvalidIpSan()
-    : LintRule("invalid-ip-san", Severity.Warning, "A certificate needs an IP address, but has other text")
+internal sealed class InvalidIpSan : LintRule
 {
     private static readonly ImmutableArray<(string Block, string Key)> Lists =
     [
@@ -17,7 +16,7 @@ internal sealed class InvalidIpSan()
                     foreach (var item in list.Items.OfType<ScalarValue>().Where(IsNoAddress))
                         report(
                             agent.SpanOf(item),
-                            $"The agent's certificate won't contain `{TruncatedText.Truncate(item.Text)}`, because it "
+                            $"The agent's certificate won't contain `{item.Text.Truncate()}`, because it "
                                 + $"isn't an IP address.",
                             Address.IsName(item.Text)
                                 ? $"Move it to `{block}.{key.Replace("ip", "dns", StringComparison.Ordinal)}`."

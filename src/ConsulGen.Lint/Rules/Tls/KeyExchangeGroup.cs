@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class KeyExchangeGroup()
-    : LintRule("key-exchange-group", Severity.Error, "Consul rejects a TLS key exchange group")
+internal sealed class KeyExchangeGroup : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -26,14 +25,13 @@ internal sealed class KeyExchangeGroup()
     private static void CheckWords(Agent agent, string key, ScalarValue groups, Report report)
     {
         foreach (var word in groups.Text.Split(',', StringSplitOptions.TrimEntries))
-            if (!TlsCurves.Groups.Contains(word, StringComparer.Ordinal))
+            if (!TlsCurves.Groups.Contains(word))
                 report(
                     agent.SpanOf(groups),
                     $"The agent doesn't start, because Consul {agent.Version} doesn't support "
-                        + $"`{TruncatedText.Truncate(word)}` in `{key}`.",
-                    Suggestion.For(word, TlsCurves.Groups) is { } close
-                        ? $"Did you mean `{close}`?"
-                        : $"Use one or more of {string.Join(", ", TlsCurves.Groups)}."
+                        + $"`{word.Truncate()}` in `{key}`.",
+                    Suggestion.Ask(word, TlsCurves.Groups)
+                        ?? $"Use one or more of {string.Join(", ", TlsCurves.Groups)}."
                 );
     }
 

@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class OldTlsKeys() : LintRule("old-tls-keys", Severity.Warning, "TLS keys belong in the block `tls`")
+internal sealed class OldTlsKeys : LintRule
 {
     /// <param name="Stanza">The block in <c>tls</c>, such as <c>defaults</c>.</param>
     /// <param name="Value">As YAML that is also valid between braces.</param>

@@ -1,11 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ReservedCertificateName()
-    : LintRule(
-        "reserved-certificate-name",
-        Severity.Error,
-        "A certificate would have a name that only servers may have"
-    )
+internal sealed class ReservedCertificateName : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -26,7 +21,7 @@ internal sealed class ReservedCertificateName()
                 report(
                     agent.SpanOf(agent.Config["node_name"]),
                     $"{agent.Name} could act as a server, because its certificate would have the name "
-                        + $"`{TruncatedText.Truncate(name["DNS:".Length..])}`.",
+                        + $"`{name["DNS:".Length..].Truncate()}`.",
                     "Use another name for the node, its address or its load balancer."
                 );
     }

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class SystemTrustStore()
-    : LintRule("system-trust-store", Severity.Warning, "A deployment would replace the system's trusted CAs")
+internal sealed class SystemTrustStore : LintRule
 {
     /// <summary>Of Debian, Red Hat, SUSE and Alpine: src/crypto/x509/root_linux.go of Go, and its links.</summary>
     private static readonly string[] Stores = (

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class TlsMaterialMissing()
-    : AgentRule("tls-material-missing", Severity.Error, "TLS is on, but a CA or certificate is missing")
+internal sealed class TlsMaterialMissing : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class TlsSettingMisplaced()
-    : LintRule("tls-setting-misplaced", Severity.Error, "A TLS setting is in the wrong block")
+internal sealed class TlsSettingMisplaced : LintRule
 {
     /// <summary>Consul rejects these even if they are false (agent/config/builder.go, 1.12.0 to 1.17).</summary>
     private static readonly ImmutableArray<(string Stanza, string Key, string Right)> Refused =

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class TlsSettingsConflict()
-    : LintRule("tls-settings-conflict", Severity.Error, "Agents can't connect to servers because of their TLS settings")
+internal sealed class TlsSettingsConflict : LintRule
 {
     private const int StandardServerPort = 8300;
 

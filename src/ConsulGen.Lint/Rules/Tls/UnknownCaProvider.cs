@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UnknownCaProvider()
-    : ConfigRule("unknown-ca-provider", Severity.Error, "The mesh CA provider is unknown or incomplete")
+internal sealed class UnknownCaProvider : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {
@@ -9,11 +8,11 @@ internal sealed class UnknownCaProvider()
         if (connect["ca_provider"] is not ScalarValue { Text.Length: > 0, HasPlaceholders: false } provider)
             return;
         var known = AllowedValues.CaProviders.KnownTo(agent.Version);
-        if (!known.Contains(provider.Text, StringComparer.Ordinal))
+        if (!known.Contains(provider.Text))
             report(
                 agent.SpanOf(provider),
                 $"The agent doesn't start, because Consul {agent.Version} has no CA provider "
-                    + $"`{TruncatedText.Truncate(provider.Text)}`.",
+                    + $"`{provider.Text.Truncate()}`.",
                 $"Use one of {string.Join(", ", known)}."
             );
         else if (FindProblem(agent, provider.Text, new(connect.Map("ca_config"))) is var (reason, help))

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UnknownTlsVersion()
-    : ConfigRule("unknown-tls-version", Severity.Error, "Consul doesn't know the TLS version")
+internal sealed class UnknownTlsVersion : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {
@@ -10,12 +9,12 @@ internal sealed class UnknownTlsVersion()
         if (
             agent.Config["tls_min_version"]
                 is ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } word
-            && !AllowedValues.TlsVersions.KnownTo(agent.Version).Contains(word.Text, StringComparer.Ordinal)
+            && !AllowedValues.TlsVersions.KnownTo(agent.Version).Contains(word.Text)
         )
             report(
                 agent.SpanOf(word),
                 $"The agent doesn't start, because Consul {agent.Version} doesn't support `tls_min_version: "
-                    + $"{TruncatedText.Truncate(word.Text)}`.",
+                    + $"{word.Text.Truncate()}`.",
                 $"Use one of {string.Join(", ", AllowedValues.TlsVersions.KnownTo(agent.Version))}."
             );
     }

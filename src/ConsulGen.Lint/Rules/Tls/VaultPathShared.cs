@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issues 6819 and 11684. Run with 1.12.9 and Vault 2.0.1.</remarks>
-internal sealed class VaultPathShared()
-    : LintRule("vault-path-shared", Severity.Warning, "Datacenters overwrite each other's mesh CA in Vault")
+internal sealed class VaultPathShared : LintRule
 {
     private const string Key = "intermediate_pki_path";
 

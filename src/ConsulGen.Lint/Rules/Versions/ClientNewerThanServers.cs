@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ClientNewerThanServers()
-    : LocalRule("client-newer-than-servers", Severity.Warning, "A client runs a newer Consul release than a server")
+internal sealed class ClientNewerThanServers : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class EnterpriseWithoutLicense()
-    : LintRule("enterprise-without-license", Severity.Info, "Consul Enterprise servers have no license")
+internal sealed class EnterpriseWithoutLicense : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,12 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class KnownBadRelease()
-    : LintRule(
-        "known-bad-release",
-        Severity.Warning,
-        "A Consul release has a known bug that affects this inventory",
-        reportsList: true
-    )
+internal sealed class KnownBadRelease() : LintRule(reportsList: true)
 {
     public override void Check(Topology topology, Report report)
     {

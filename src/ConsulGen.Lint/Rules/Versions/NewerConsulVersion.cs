@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class NewerConsulVersion()
-    : LintRule("newer-consul-version", Severity.Info, "This Consul release is newer than ConsulGen")
+internal sealed class NewerConsulVersion : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <remarks>This is a warning, because a release can be newer than ConsulGen.</remarks>
-internal sealed class UnknownRelease()
-    : LintRule("unknown-release", Severity.Warning, "This Consul release doesn't exist")
+internal sealed class UnknownRelease : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

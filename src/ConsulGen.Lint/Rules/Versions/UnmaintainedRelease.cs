@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UnmaintainedRelease()
-    : LintRule("unmaintained-release", Severity.Info, "HashiCorp no longer fixes this Consul release")
+internal sealed class UnmaintainedRelease : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

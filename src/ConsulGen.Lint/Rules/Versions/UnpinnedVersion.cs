@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UnpinnedVersion()
-    : LintRule("unpinned-version", Severity.Warning, "Some agents have no Consul version")
+internal sealed class UnpinnedVersion : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class VersionsTooFarApart()
-    : LintRule("versions-too-far-apart", Severity.Warning, "Consul releases in one cluster are too far apart")
+internal sealed class VersionsTooFarApart : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
@@ -26,7 +25,7 @@ internal sealed class VersionsTooFarApart()
             Feature.ManagementPolicyHasPeering,
             Feature.ManagementPolicyHasIdentity,
         ];
-        foreach (var secondary in servers[false].GroupBy(s => s.Datacenter, StringComparer.Ordinal))
+        foreach (var secondary in servers[false].GroupBy(s => s.Datacenter))
             if (
                 secondary.MinBy(s => s.Version) is { } old
                 && servers[true].Where(s => s.Acl.Primary == old.Acl.Primary).MaxBy(s => s.Version) is { } primary

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class LocalityWithoutRegion()
-    : LintRule("locality-without-region", Severity.Error, "A locality has a zone but no region")
+internal sealed class LocalityWithoutRegion : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

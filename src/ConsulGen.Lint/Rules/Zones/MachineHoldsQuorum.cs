@@ -1,12 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class MachineHoldsQuorum()
-    : LintRule(
-        "machine-holds-quorum",
-        Severity.Error,
-        "One machine runs so many servers that its failure stops the datacenter",
-        isForProduction: true
-    )
+internal sealed class MachineHoldsQuorum() : LintRule(isForProduction: true)
 {
     public override void Check(Topology topology, Report report)
     {

@@ -1,20 +1,16 @@
 namespace ConsulGen.Lint;
 
-internal sealed class NoZoneSpread()
-    : LocalRule("no-zone-spread", Severity.Warning, "All servers of a datacenter are in one zone")
+internal sealed class NoZoneSpread : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
         var voters = Voters.Select(datacenter);
         // single-server and even-server-count report datacenters with one or two servers.
-        if (
-            voters.Length >= 3
-            && voters.Select(s => s.Zone).Distinct(StringComparer.Ordinal).ToList() is [{ } zone]
-        )
+        if (voters.Length >= 3 && voters.Select(s => s.Zone).Distinct().ToList() is [{ } zone])
             report(
                 datacenter.ServersSpan,
                 $"All {voters.Length} {new Quorum(voters.Length).VoterNoun(datacenter.ServerCount)}s in "
-                    + $"{datacenter.Name} are in zone `{TruncatedText.Truncate(zone)}`. If this zone fails, "
+                    + $"{datacenter.Name} are in zone `{zone.Truncate()}`. If this zone fails, "
                     + $"{datacenter.Name} has no leader.",
                 "Use at least three zones, so that a majority of the servers is left if one fails."
             );

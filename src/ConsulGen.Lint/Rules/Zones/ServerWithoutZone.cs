@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ServerWithoutZone()
-    : LocalRule("server-without-zone", Severity.Info, "A server has no zone, but other hosts have one")
+internal sealed class ServerWithoutZone : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Lint;
 
-internal sealed class ZoneHoldsQuorum()
-    : LocalRule("zone-holds-quorum", Severity.Warning, "A datacenter stops if one zone fails")
+internal sealed class ZoneHoldsQuorum : LocalRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -12,7 +11,7 @@ internal sealed class ZoneHoldsQuorum()
         // Assumes that servers without a zone survive, so that each finding is certain.
         var largest = voters
             .Where(s => s.Zone is not null)
-            .GroupBy(s => s.Zone ?? "", StringComparer.Ordinal)
+            .GroupBy(s => s.Zone ?? "")
             .Select(z => (Name: z.Key, Count: z.Count()))
             .OrderByDescending(z => z.Count)
             .ThenBy(z => z.Name, StringComparer.Ordinal)
@@ -23,7 +22,7 @@ internal sealed class ZoneHoldsQuorum()
         var most = quorum.Tolerance;
         report(
             datacenter.ServersSpan,
-            $"Zone `{TruncatedText.Truncate(largest.Name)}` has {largest.Count} of the {count} "
+            $"Zone `{largest.Name.Truncate()}` has {largest.Count} of the {count} "
                 + $"{quorum.VoterNoun(datacenter.ServerCount)}s in {datacenter.Name}. If this zone fails, the "
                 + $"remaining servers can't elect a leader.",
             $"Spread the servers over {(count + most - 1) / most} zones, with at most "

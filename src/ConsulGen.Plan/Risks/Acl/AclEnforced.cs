@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Consul's documentation "Bootstrap the ACL system"; github.com/hashicorp/consul issue 14494.</summary>
-internal sealed class AclEnforced()
-    : RiskRule("acl-enforced", Severity.Error, "Servers start to check ACL tokens, or to deny requests without one")
+internal sealed class AclEnforced : RiskRule
 {
     private static readonly ImmutableArray<string> Keys =
     [

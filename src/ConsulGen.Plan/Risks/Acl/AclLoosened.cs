@@ -5,8 +5,7 @@ namespace ConsulGen.Plan;
 /// not, and <c>acl.enabled</c> is false by default. After that rename an anonymous write went from 403 to 200 (run with
 /// 1.10.11).
 /// </summary>
-internal sealed class AclLoosened()
-    : LocalRisk("acl-loosened", Severity.Error, "ACLs are disabled, or requests without a token are allowed")
+internal sealed class AclLoosened : LocalRisk
 {
     private static readonly ImmutableArray<string> Keys =
     [
@@ -28,9 +27,7 @@ internal sealed class AclLoosened()
             var implied = old.Config.Map("acl").Flag("enabled") is null;
             report(
                 // From deny to disabled skips a phase.
-                implied || old.Acl.DeniesByDefault
-                    ? Severity.Error
-                    : Severity.Warning,
+                implied || old.Acl.DeniesByDefault ? Severity.Error : Severity.Warning,
                 first.SpanOf([.. Keys]),
                 $"{AgentCount.Describe(off, "server")} in {datacenter.Name} will disable ACLs. Anyone who can "
                     + "reach the API will have full access."

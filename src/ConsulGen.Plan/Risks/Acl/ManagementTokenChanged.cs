@@ -4,12 +4,7 @@ namespace ConsulGen.Plan;
 /// Run with 1.6.5, 1.8.4 and 1.10.11: the next leader creates the new token as another management token, and the old
 /// one stays valid (<c>initializeACLs</c> of <c>agent/consul/leader.go</c>); github.com/hashicorp/consul issue 5109.
 /// </summary>
-internal sealed class ManagementTokenChanged()
-    : LocalRisk(
-        "management-token-changed",
-        Severity.Warning,
-        "The initial management token changes, but the old one stays valid"
-    )
+internal sealed class ManagementTokenChanged : LocalRisk
 {
     private static readonly ImmutableArray<string> Keys = AclSettings.FirstTokenKeys;
 

@@ -5,12 +5,7 @@ namespace ConsulGen.Plan;
 /// an empty token and reloading the files removes it (agent/token/persistence.go; tried with 1.6.5 and 1.18.2). On
 /// managed hosts, <c>install.sh</c> deletes such a token.
 /// </summary>
-internal sealed class PersistedTokensOverrideFiles()
-    : RiskRule(
-        "persisted-tokens-override-files",
-        Severity.Warning,
-        "Agents can ignore new tokens in their files, because they saved older ones"
-    )
+internal sealed class PersistedTokensOverrideFiles : RiskRule
 {
     public override Timing? ManualTask => Timing.After;
 
@@ -21,7 +16,7 @@ internal sealed class PersistedTokensOverrideFiles()
             var agents = datacenter.Agents.Where(a => SlotsOf(a).Any()).ToList();
             if (agents is not [var first, ..])
                 continue;
-            var slots = agents.SelectMany(SlotsOf).Distinct(StringComparer.Ordinal).ToList();
+            var slots = agents.SelectMany(SlotsOf).Distinct().ToList();
             var keys = slots.ConvertAll(slot => "acl.tokens." + slot);
             report(
                 Severity.Warning,

@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "agent configuration, acl.enable_token_replication"; <c>agent/consul/acl_replication.go</c>:
 /// what the primary does not have is deleted.
 /// </summary>
-internal sealed class TokenReplicationEnabled()
-    : LocalRisk("token-replication-enabled", Severity.Error, "A secondary datacenter starts to replicate ACL tokens")
+internal sealed class TokenReplicationEnabled : LocalRisk
 {
     private static readonly ImmutableArray<string> Keys = ["acl.enable_token_replication", "enable_acl_replication"];
 
@@ -22,8 +21,7 @@ internal sealed class TokenReplicationEnabled()
             Severity.Error,
             first.SpanOf([.. Keys]),
             $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will replicate ACL tokens from the "
-                + $"primary datacenter. Replication deletes every global token that exists only in "
-                + $"{datacenter.Name}.",
+                + $"primary datacenter. Replication deletes every global token that exists only in {datacenter.Name}.",
             $"Run `consul acl token list` in {datacenter.Name}. Create the tokens that you still need in the "
                 + "primary datacenter first.",
             servers.Select(a => a.Name)

@@ -4,12 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "agent configuration, enable_token_persistence" (since 1.4.3): without it, an agent keeps
 /// tokens that were set over the API only in memory.
 /// </summary>
-internal sealed class TokensLostAtRestart()
-    : LocalRisk(
-        "tokens-lost-at-restart",
-        Severity.Warning,
-        "Agents that keep ACL tokens only in memory lose them when they restart"
-    )
+internal sealed class TokensLostAtRestart : LocalRisk
 {
     public override bool InterruptsServices => true;
 

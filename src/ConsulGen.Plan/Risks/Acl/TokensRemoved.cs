@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// A reload drops tokens that are no longer in the files (<c>agent/token/persistence.go</c>). Only tokens that were set
 /// over the API survive, with <c>enable_token_persistence</c>.
 /// </summary>
-internal sealed class TokensRemoved()
-    : LocalRisk("tokens-removed", Severity.Error, "Agents lose their ACL token, but servers require one")
+internal sealed class TokensRemoved : LocalRisk
 {
     private static readonly ImmutableArray<string> Keys =
     [
@@ -24,7 +23,7 @@ internal sealed class TokensRemoved()
         ReportLost(
             (old, next) =>
                 next.Acl.HasToken
-                && next.Acl.ServicesWithoutToken.Except(old.Acl.ServicesWithoutToken, StringComparer.Ordinal)
+                && next.Acl.ServicesWithoutToken.Except(old.Acl.ServicesWithoutToken)
                     .Any(id => old.Services.Any(s => s.Id == id)),
             "services from files"
         );

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Each agent needs the address that another one still has, so no order works.</summary>
-internal sealed class AddressesSwapped()
-    : RiskRule("addresses-swapped", Severity.Error, "Hosts exchange their addresses")
+internal sealed class AddressesSwapped : RiskRule
 {
     public override bool CanBeAccepted => false;
 

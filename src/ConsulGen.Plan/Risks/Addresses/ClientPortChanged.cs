@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>No Consul release moves a listener with a reload.</summary>
-internal sealed class ClientPortChanged()
-    : RiskRule("client-port-changed", Severity.Warning, "A port that programs use on agents is moved or closed")
+internal sealed class ClientPortChanged : RiskRule
 {
     private static readonly ImmutableArray<string> Ports = ["http", "https", "grpc", "grpc_tls", "dns"];
 
@@ -31,8 +30,7 @@ internal sealed class ClientPortChanged()
                     Severity.Warning,
                     first.SpanOf("ports." + port),
                     $"The {port} port of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} "
-                        + $"{Describe(first.Old?.Ports[port], to)}. "
-                        + $"Programs that use the old port will fail.",
+                        + $"{Describe(first.Old?.Ports[port], to)}. Programs that use the old port will fail.",
                     to.IsOpen
                         ? $"Point these programs to port {to} when their agent restarts. To avoid an outage, first "
                             + "switch them to another port that stays open"

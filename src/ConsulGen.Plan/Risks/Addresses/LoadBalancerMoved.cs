@@ -1,12 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Another load balancer that offers the same at the same address counts as the same.</summary>
-internal sealed class LoadBalancerMoved()
-    : RiskRule(
-        "load-balancer-moved",
-        Severity.Warning,
-        "A load balancer stops answering at an address that programs use"
-    )
+internal sealed class LoadBalancerMoved : RiskRule
 {
     public override bool InterruptsServices => true;
 

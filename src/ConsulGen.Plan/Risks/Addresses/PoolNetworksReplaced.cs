@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>A machine of a pool keeps the firewall of its image until it is replaced.</summary>
-internal sealed class PoolNetworksReplaced()
-    : RiskRule("pool-networks-replaced", Severity.Error, "Old and new machines of a pool block each other")
+internal sealed class PoolNetworksReplaced : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {

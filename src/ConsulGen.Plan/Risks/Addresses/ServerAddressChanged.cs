@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Raft's list of peers has addresses. A minority that moves is added again (Raft protocol 3 and autopilot). A majority
 /// that moves finds no leader: github.com/hashicorp/consul issues 1580, 457, 2066 and 2368.
 /// </summary>
-internal sealed class ServerAddressChanged()
-    : LocalRisk("server-address-changed", Severity.Error, "Too many servers change their addresses at once")
+internal sealed class ServerAddressChanged : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

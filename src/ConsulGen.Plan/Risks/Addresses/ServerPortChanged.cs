@@ -3,12 +3,7 @@ namespace ConsulGen.Plan;
 /// <summary>
 /// Raft's list of peers has <c>address:port</c>: github.com/hashicorp/consul issues 1580 and 764.
 /// </summary>
-internal sealed class ServerPortChanged()
-    : LocalRisk(
-        "server-port-changed",
-        Severity.Error,
-        "Servers of a running datacenter change their RPC or gossip port"
-    )
+internal sealed class ServerPortChanged : LocalRisk
 {
     private static readonly ImmutableArray<string> Ports = ["server", "serf_lan", "serf_wan"];
 
@@ -22,10 +17,7 @@ internal sealed class ServerPortChanged()
         var level = isMajority ? Severity.Error : Severity.Warning;
         var ports = string.Join(
             ", ",
-            Moved(first)
-                .Select(p =>
-                    $"`ports.{p}` from {first.Old?.Ports[p]} to {first.New?.Ports[p]}"
-                )
+            Moved(first).Select(p => $"`ports.{p}` from {first.Old?.Ports[p]} to {first.New?.Ports[p]}")
         );
         report(
             level,

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>The deployment asks each server whether it is healthy before it changes the next one.</summary>
-internal sealed class ServerWithoutApi()
-    : RiskRule("server-without-api", Severity.Error, "A server has no HTTP API, which the deployment needs")
+internal sealed class ServerWithoutApi : RiskRule
 {
     public override bool CanBeAccepted => false;
 

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>The running agent decides how it stops, and a running app keeps its address.</summary>
-internal sealed class AppInterrupted()
-    : RiskRule("app-interrupted", Severity.Warning, "An app loses its lock or its connection to the agent")
+internal sealed class AppInterrupted : RiskRule
 {
     public override bool InterruptsServices => true;
 

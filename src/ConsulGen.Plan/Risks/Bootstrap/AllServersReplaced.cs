@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>The deployment finds a datacenter through its servers, and new servers copy the data from them.</summary>
-internal sealed class AllServersReplaced()
-    : RiskRule("all-servers-replaced", Severity.Error, "No server of a running datacenter stays")
+internal sealed class AllServersReplaced : RiskRule
 {
     public override bool CanBeAccepted => false;
 

@@ -4,12 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "Bootstrap parameters, autopilot"; <c>agent/consul/autopilot.go</c>; run with 1.10.11: after
 /// a restart with another <c>min_quorum</c> the old one holds.
 /// </summary>
-internal sealed class AutopilotSetOnLiveDatacenter()
-    : LocalRisk(
-        "autopilot-set-on-live-datacenter",
-        Severity.Info,
-        "A deployment can't write these autopilot settings to Raft"
-    )
+internal sealed class AutopilotSetOnLiveDatacenter : LocalRisk
 {
     private const string Prefix = "autopilot.";
 

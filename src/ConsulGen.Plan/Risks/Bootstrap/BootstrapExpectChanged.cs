@@ -4,15 +4,12 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "Bootstrap a datacenter"; <c>agent/consul/server_serf.go</c>: a server with Raft state never
 /// bootstraps again.
 /// </summary>
-internal sealed class BootstrapExpectChanged()
-    : LocalRisk("bootstrap-expect-changed", Severity.Info, "A running datacenter ignores the new `bootstrap_expect`")
+internal sealed class BootstrapExpectChanged : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         // A derived value follows the number of servers, and needs no warning.
-        var servers = datacenter
-            .KeptServers.Where(s => s.Key("bootstrap_expect") is { Span.Exists: true })
-            .ToList();
+        var servers = datacenter.KeptServers.Where(s => s.Key("bootstrap_expect") is { Span.Exists: true }).ToList();
         if (servers is not [var first, ..])
             return;
         report(

@@ -4,12 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "Bootstrap a datacenter": a server with <c>bootstrap</c> elects itself, even if the
 /// datacenter has a leader.
 /// </summary>
-internal sealed class BootstrapOnLiveDatacenter()
-    : RiskRule(
-        "bootstrap-on-live-datacenter",
-        Severity.Error,
-        "A server of a running datacenter can elect itself leader"
-    )
+internal sealed class BootstrapOnLiveDatacenter : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {

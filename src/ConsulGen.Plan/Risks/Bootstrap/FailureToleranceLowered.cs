@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// An error although the deployment can apply it, because nobody notices the lower tolerance until a server fails.
 /// </summary>
 /// <remarks>Consul's documentation "Consensus protocol, deployment table".</remarks>
-internal sealed class FailureToleranceLowered()
-    : LocalRisk("failure-tolerance-lowered", Severity.Error, "A datacenter will tolerate fewer failures")
+internal sealed class FailureToleranceLowered : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {
@@ -90,9 +89,7 @@ internal sealed class FailureToleranceLowered()
         Func<Agent, string?> place
     ) =>
         voters.All(v => place(v) is { Length: > 0 })
-            ? voters
-                .GroupBy(v => place(v) ?? "", StringComparer.Ordinal)
-                .FirstOrDefault(g => g.Count() > new Quorum(voters.Length).Tolerance)
+            ? voters.GroupBy(v => place(v) ?? "").FirstOrDefault(g => g.Count() > new Quorum(voters.Length).Tolerance)
             : null;
 
     private static string MachineOf(Agent agent) => agent.MachineId.ToString();

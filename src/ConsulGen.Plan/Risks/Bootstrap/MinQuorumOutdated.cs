@@ -4,12 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "Bootstrap parameters, autopilot.min_quorum" (since 1.6.2); github.com/hashicorp/consul issue
 /// 15940.
 /// </summary>
-internal sealed class MinQuorumOutdated()
-    : LocalRisk(
-        "min-quorum-outdated",
-        Severity.Warning,
-        "`autopilot.min_quorum` doesn't match the new number of servers"
-    )
+internal sealed class MinQuorumOutdated : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -3,12 +3,7 @@ namespace ConsulGen.Plan;
 /// <summary>
 /// Run with 1.8.4: with protocol 2 a server calls itself by its address, and Raft's list has ids since protocol 3.
 /// </summary>
-internal sealed class RaftProtocolLowered()
-    : LocalRisk(
-        "raft-protocol-lowered",
-        Severity.Error,
-        "Servers return to a Raft protocol with which they can't become leader"
-    )
+internal sealed class RaftProtocolLowered : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

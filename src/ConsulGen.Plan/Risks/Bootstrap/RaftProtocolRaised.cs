@@ -4,12 +4,7 @@ namespace ConsulGen.Plan;
 /// github.com/hashicorp/consul issue 3580; Consul's documentation "Upgrading specific versions", 1.0.0, "Raft protocol
 /// defaults to 3".
 /// </summary>
-internal sealed class RaftProtocolRaised()
-    : LocalRisk(
-        "raft-protocol-raised",
-        Severity.Error,
-        "Servers switch to Raft protocol 3, which identifies them by ID"
-    )
+internal sealed class RaftProtocolRaised : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {
@@ -37,8 +32,7 @@ internal sealed class RaftProtocolRaised()
                 Severity.Error,
                 first.SpanOf("raft_protocol"),
                 $"The only server in {datacenter.Name} will restart with `raft_protocol: 3`. It would not become "
-                    + $"leader again, because this protocol needs server IDs, which its old Raft data doesn't "
-                    + $"contain.",
+                    + $"leader again, because this protocol needs server IDs, which its old Raft data doesn't contain.",
                 "First add a second server with `raft_protocol: 3`. When it is a voter, restart the old server. "
                     + "`consulgen explain raft-protocol-raised` shows a way without a second server.",
                 raised.Select(s => s.Name)
@@ -48,8 +42,7 @@ internal sealed class RaftProtocolRaised()
                 Severity.Warning,
                 first.SpanOf("raft_protocol"),
                 $"{AgentCount.Describe(raised, "server")} in {datacenter.Name} will switch to `raft_protocol: 3`. "
-                    + "Each one joins Raft again with its ID, and autopilot reports no health until all have "
-                    + "switched.",
+                    + "Each one joins Raft again with its ID, and autopilot reports no health until all have switched.",
                 "Afterwards, check that `consul operator raft list-peers` shows protocol 3 for every server.",
                 raised.Select(s => s.Name)
             );

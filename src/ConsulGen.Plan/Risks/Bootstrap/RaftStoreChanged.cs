@@ -5,8 +5,7 @@ namespace ConsulGen.Plan;
 /// <c>raft.db</c>, even if it has a WAL: <c>setupRaft</c> of <c>agent/consul/server.go</c>, 1.15.0 and later; Consul's
 /// documentation "WAL LogStore backend".
 /// </summary>
-internal sealed class RaftStoreChanged()
-    : LocalRisk("raft-store-changed", Severity.Warning, "Servers change how they store Raft's log")
+internal sealed class RaftStoreChanged : LocalRisk
 {
     public override Timing? ManualTask => Timing.After;
 

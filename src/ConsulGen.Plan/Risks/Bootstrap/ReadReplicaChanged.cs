@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "Read replicas" and "Redundancy zones". In the community edition, such a server still votes
 /// (run with 1.10.11).
 /// </summary>
-internal sealed class ReadReplicaChanged()
-    : LocalRisk("read-replica-changed", Severity.Error, "Servers gain or lose their Raft vote")
+internal sealed class ReadReplicaChanged : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

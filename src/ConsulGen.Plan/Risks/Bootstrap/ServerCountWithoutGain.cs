@@ -1,12 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Consul's documentation "Consensus protocol, deployment table".</summary>
-internal sealed class ServerCountWithoutGain()
-    : LocalRisk(
-        "server-count-without-gain",
-        Severity.Warning,
-        "The new number of servers doesn't raise the failure tolerance, or slows down writes"
-    )
+internal sealed class ServerCountWithoutGain : LocalRisk
 {
     private const int MaxVoters = 7;
 

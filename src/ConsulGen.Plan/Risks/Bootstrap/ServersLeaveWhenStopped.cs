@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "Agent configuration, leave_on_terminate"; github.com/hashicorp/consul issue 454. Three
 /// servers of 1.8.4 and of 1.10.11 that left together did come back (run), but until then fewer and fewer decide.
 /// </summary>
-internal sealed class ServersLeaveWhenStopped()
-    : LocalRisk("servers-leave-when-stopped", Severity.Warning, "Servers will leave the cluster each time they stop")
+internal sealed class ServersLeaveWhenStopped : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

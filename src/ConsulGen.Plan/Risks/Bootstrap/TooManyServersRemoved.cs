@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "Consensus protocol, deployment table" and "Disaster recovery": a majority that is gone does
 /// not come back.
 /// </summary>
-internal sealed class TooManyServersRemoved()
-    : LocalRisk("too-many-servers-removed", Severity.Error, "The change removes more servers than the quorum allows")
+internal sealed class TooManyServersRemoved : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

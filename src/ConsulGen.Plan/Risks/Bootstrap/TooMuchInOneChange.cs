@@ -3,15 +3,14 @@ namespace ConsulGen.Plan;
 /// <summary>
 /// Consul's documentation "Upgrade, general process": one thing at a time, with a snapshot before it.
 /// </summary>
-internal sealed class TooMuchInOneChange()
-    : RiskRule("too-much-in-one-change", Severity.Warning, "The change combines steps that are safer apart")
+internal sealed class TooMuchInOneChange : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
         var balanced = change
             .LoadBalancers.Where(b => b.Old is null || b.New is null || !b.Keys.IsEmpty)
             .Select(b => b.Balancer.Datacenter)
-            .ToHashSet(StringComparer.Ordinal);
+            .ToHashSet();
         foreach (var datacenter in change.Datacenters.Where(d => d.IsLive && d.New is not null))
         {
             var servers = datacenter.KeptServers.Where(s => s.Class >= ChangeClass.Restart).ToList();

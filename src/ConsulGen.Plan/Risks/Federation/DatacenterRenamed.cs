@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Consul can't rename a datacenter: github.com/hashicorp/consul issues 1858 and 727.</summary>
-internal sealed class DatacenterRenamed()
-    : RiskRule("datacenter-renamed", Severity.Error, "A running datacenter gets another name")
+internal sealed class DatacenterRenamed : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {

@@ -1,7 +1,6 @@
 namespace ConsulGen.Plan;
 
-internal sealed class DatacentersChanged()
-    : RiskRule("datacenters-changed", Severity.Warning, "A datacenter is added or removed")
+internal sealed class DatacentersChanged : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {

@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Removing <c>retry_join_wan</c> doesn't separate datacenters: servers save the WAN members in
 /// <c>serf/remote.snapshot</c> and join them again after a restart.
 /// </summary>
-internal sealed class FederationChanged()
-    : RiskRule("federation-changed", Severity.Warning, "Running datacenters are connected in another way, or separated")
+internal sealed class FederationChanged : RiskRule
 {
     private enum Link
     {
@@ -30,7 +29,7 @@ internal sealed class FederationChanged()
             // Without retry_join_wan in a federation that stays, it is wan-link-changed.
             if (servers.Key.Becomes == Link.None && !change.New.AreSeparate)
                 continue;
-            var names = servers.Select(s => s.Agent.Datacenter).Distinct(StringComparer.Ordinal);
+            var names = servers.Select(s => s.Agent.Datacenter).Distinct();
             report(
                 Severity.Warning,
                 change.New.FederationSpan.Exists

@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// A new primary is empty: github.com/hashicorp/consul issue 1186. The servers of the other datacenters replicate it,
 /// and delete what it doesn't have (policies since 1.4.0, configuration entries since 1.5.0).
 /// </summary>
-internal sealed class PrimaryDatacenterChanged()
-    : RiskRule("primary-datacenter-changed", Severity.Error, "A running datacenter gets another primary datacenter")
+internal sealed class PrimaryDatacenterChanged : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
@@ -14,7 +13,7 @@ internal sealed class PrimaryDatacenterChanged()
         var wereSeparate = change
             .Datacenters.SelectMany(d => d.KeptServers)
             .Select(s => s.Old?.Acl.Primary)
-            .Distinct(StringComparer.Ordinal)
+            .Distinct()
             .Skip(1)
             .Any();
         foreach (var datacenter in change.Datacenters)

@@ -1,12 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Servers of other datacenters use a server's WAN address. Join lists are read only at the start.</summary>
-internal sealed class WanLinkChanged()
-    : RiskRule(
-        "wan-link-changed",
-        Severity.Warning,
-        "Servers or mesh gateways change their WAN address, or servers stop joining other datacenters"
-    )
+internal sealed class WanLinkChanged : RiskRule
 {
     private static readonly ImmutableArray<string> Addresses = ["advertise_addr_wan", "serf_wan"];
 
@@ -115,7 +110,7 @@ internal sealed class WanLinkChanged()
         foreach (var (address, agents) in AgentsByAddress.IndexByWanAddress(old.Datacenters))
             known.TryAdd(address, agents);
         var targets = new JoinTargets(known, "serf_wan");
-        var joined = new HashSet<string>(StringComparer.Ordinal);
+        var joined = new HashSet<string>();
         foreach (var server in topology.Datacenters.SelectMany(d => d.Servers))
         {
             if (
@@ -131,7 +126,7 @@ internal sealed class WanLinkChanged()
                 var name in found
                     .Where(t => t.Datacenter != server.Datacenter && counts(t))
                     .Select(t => t.Datacenter)
-                    .Distinct(StringComparer.Ordinal)
+                    .Distinct()
             )
                 joined.UnionWith([name, server.Datacenter]);
         }

@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "Enable gossip encryption on an existing cluster": three rolling restarts, each compatible
 /// with the one before.
 /// </summary>
-internal sealed class GossipEncryptionChanged()
-    : RiskRule("gossip-encryption-changed", Severity.Error, "Gossip encryption is enabled, disabled or enforced")
+internal sealed class GossipEncryptionChanged : RiskRule
 {
     private static readonly ImmutableArray<string> Keys =
     [

@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// An agent uses <c>encrypt</c> only if its data directory has no keyring file (<c>agent/keyring.go</c>; run with 1.6.5
 /// and 1.10.11).
 /// </summary>
-internal sealed class GossipKeyChanged()
-    : RiskRule("gossip-key-changed", Severity.Error, "The gossip key changes for agents without a keyring file")
+internal sealed class GossipKeyChanged : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Two parts of a change can each be safe, but not together in the deployment's order.</summary>
-internal sealed class NoSafeOrder()
-    : RiskRule("no-safe-order", Severity.Error, "The deployment's order would disconnect an agent")
+internal sealed class NoSafeOrder : RiskRule
 {
     public override void Check(TopologyChange change, ImmutableArray<Stage> stages, Report report)
     {

@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// An agent that ran before also finds the others with its gossip snapshot, unless it left or lost its data directory
 /// (run with 1.6.5 and 1.10.11).
 /// </summary>
-internal sealed class RetryJoinServersRemoved()
-    : LocalRisk("retry-join-servers-removed", Severity.Error, "`retry_join` lists too few of the servers that stay")
+internal sealed class RetryJoinServersRemoved : LocalRisk
 {
     private const string Key = "retry_join";
 
@@ -68,8 +67,7 @@ internal sealed class RetryJoinServersRemoved()
                 $"`retry_join` of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} lists {listed} of "
                     + $"the servers that remain after the change. {consequence}",
                 "Remove `retry_join`, so that ConsulGen lists all servers. Or list the servers that remain: "
-                    + $"{string.Join(", ", kept.Select(s => s.Name).Take(3))}"
-                    + $"{(kept.Count > 3 ? " and others" : "")}.",
+                    + $"{string.Join(", ", kept.Select(s => s.Name).Take(3))}{(kept.Count > 3 ? " and others" : "")}.",
                 agents.Select(a => a.Name)
             );
         }

@@ -4,12 +4,7 @@ namespace ConsulGen.Plan;
 /// After each election, the leader writes the entries that don't exist yet: <c>bootstrapConfigEntries</c> of
 /// <c>agent/consul/leader.go</c>; run with 1.10.11.
 /// </summary>
-internal sealed class BootstrapEntriesChanged()
-    : LocalRisk(
-        "bootstrap-entries-changed",
-        Severity.Info,
-        "Changed `config_entries.bootstrap` entries don't reach a running datacenter"
-    )
+internal sealed class BootstrapEntriesChanged : LocalRisk
 {
     public override Timing? ManualTask => Timing.After;
 

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>See <see cref="Intentions"/>.</summary>
-internal sealed class CallsDenied()
-    : RiskRule("calls-denied", Severity.Warning, "Services lose access to each other in the mesh")
+internal sealed class CallsDenied : RiskRule
 {
     public override bool InterruptsServices => true;
 
@@ -54,10 +53,7 @@ internal sealed class CallsDenied()
         Report report
     )
     {
-        var (called, callers) = (
-            calls[0].Destination,
-            calls.Select(c => c.Caller).Distinct(StringComparer.Ordinal).ToList()
-        );
+        var (called, callers) = (calls[0].Destination, calls.Select(c => c.Caller).Distinct().ToList());
         var place = (denying ?? allowing)?.Span is { Exists: true } span
             ? span
             : datacenter.KeptServers.FirstOrDefault()?.SpanOf("default_intention_policy", "acl", "acl_default_policy")
@@ -81,7 +77,7 @@ internal sealed class CallsDenied()
     }
 
     private static string SuggestIntention(string caller, string called, ConsulVersion version) =>
-        AllowedValues.ConfigEntryKinds.KnownTo(version).Contains("service-intentions", StringComparer.Ordinal)
+        AllowedValues.ConfigEntryKinds.KnownTo(version).Contains("service-intentions")
             ? $"config_entries: [{{ kind: service-intentions, name: {called}, sources: [{{ name: {caller}, action: "
                 + "allow }] }]"
             : $"consul intention create {caller} {called}";

@@ -6,8 +6,7 @@ namespace ConsulGen.Plan;
 /// Consul rejects each write or deletion that leaves another entry invalid (agent/consul/state/config_entry.go; tried
 /// with 1.8.4, 1.12.9 and 1.21.4). The deployment repeats rejected ones as long as others succeed.
 /// </summary>
-internal sealed class ConfigEntryRecreated()
-    : RiskRule("config-entry-recreated", Severity.Error, "A configuration entry must be deleted while others change")
+internal sealed class ConfigEntryRecreated : RiskRule
 {
     /// <summary>Each write checks all entries, so larger changes aren't tried.</summary>
     private const int MaxChecks = 250_000;
@@ -42,7 +41,7 @@ internal sealed class ConfigEntryRecreated()
             return;
         var blockers = pending.SelectMany(id => FindBroken(id).Where(other => other != id)).Concat(pending);
         var entry = blockers.Select(id => wanted.GetValueOrDefault(id) ?? present[id]).MaxBy(e => e.Order)!;
-        var name = TruncatedText.Truncate(entry.Name);
+        var name = entry.Name.Truncate();
         report(
             Severity.Error,
             entry.Body.Span,

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <remarks>github.com/hashicorp/consul issue 8582.</remarks>
-internal sealed class EnvoyRestartNeeded()
-    : RiskRule("envoy-restart-needed", Severity.Info, "Running proxies ignore a changed setting until they restart")
+internal sealed class EnvoyRestartNeeded : RiskRule
 {
     public override Timing? ManualTask => Timing.After;
 

@@ -4,12 +4,7 @@ namespace ConsulGen.Plan;
 /// Raft's settings win over the file: <c>initializeCAConfig</c> of agent/consul/leader_connect_ca.go, the same since
 /// 1.2.0; run with 1.18.2.
 /// </summary>
-internal sealed class MeshCaSetOnLiveDatacenter()
-    : LocalRisk(
-        "mesh-ca-set-on-live-datacenter",
-        Severity.Info,
-        "A running service mesh ignores changed CA settings in files"
-    )
+internal sealed class MeshCaSetOnLiveDatacenter : LocalRisk
 {
     /// <remarks>
     /// Run with 1.10.11 and Vault 2.0.1. The command ignores <c>ForceWithoutCrossSigning</c> in the file
@@ -32,9 +27,7 @@ internal sealed class MeshCaSetOnLiveDatacenter()
         var keys = Settings(first).ToList();
         report(
             Severity.Info,
-            keys.Select(k => k.Span).FirstOrDefault(s => s.Exists) is { Exists: true } place
-                ? place
-                : first.Agent.Span,
+            keys.Select(k => k.Span).FirstOrDefault(s => s.Exists) is { Exists: true } place ? place : first.Agent.Span,
             $"{datacenter.Name} ignores the new {string.Join(", ", keys.Select(k => $"`{k.Path}`"))}. A running "
                 + "service mesh reads its CA settings from Raft, not from the configuration files.",
             "Run `consul connect ca get-config >ca.json`, edit the file, and run `consul connect ca set-config "

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>See <see cref="MeshSettings"/> and <see cref="MeshServices"/>.</summary>
-internal sealed class MeshRemoved()
-    : RiskRule("mesh-removed", Severity.Warning, "Services still use a mesh or a proxy that is removed")
+internal sealed class MeshRemoved : RiskRule
 {
     public override bool InterruptsServices => true;
 
@@ -51,7 +50,7 @@ internal sealed class MeshRemoved()
                 || !before.Calls.Any(c => c.Destination == calls.Key)
             )
                 continue;
-            var callers = calls.Select(c => c.Caller).Distinct(StringComparer.Ordinal).ToList();
+            var callers = calls.Select(c => c.Caller).Distinct().ToList();
             report(
                 Severity.Warning,
                 datacenter

@@ -2,8 +2,7 @@ namespace ConsulGen.Plan;
 
 /// <summary>Each reload assigns the automatic ports again, in the order of the service files.</summary>
 /// <remarks>github.com/hashicorp/consul issue 11630; run with 1.10.11 and 1.21.4.</remarks>
-internal sealed class SidecarPortsMove()
-    : RiskRule("sidecar-ports-move", Severity.Warning, "Running sidecars get other ports")
+internal sealed class SidecarPortsMove : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
@@ -19,7 +18,7 @@ internal sealed class SidecarPortsMove()
             report(
                 Severity.Warning,
                 service.First().Span,
-                $"The sidecar of {TruncatedText.Truncate(service.Key)} gets another port, because Consul assigns "
+                $"The sidecar of {service.Key.Truncate()} gets another port, because Consul assigns "
                     + $"automatic ports in the order of the service files. Proxies can then fail with \"Address "
                     + $"already in use\".",
                 "Set `connect.sidecar_service.port` of each existing service to the port that its sidecar has now. "
@@ -50,7 +49,7 @@ internal sealed class SidecarPortsMove()
 
     private static IEnumerable<Service> FindMoved(List<Service> old, List<Service> next)
     {
-        var positions = old.Index().ToLookup(s => s.Item.Id, s => s.Index, StringComparer.Ordinal);
+        var positions = old.Index().ToLookup(s => s.Item.Id, s => s.Index);
         return next.Where((service, position) => positions[service.Id].Any(p => p != position));
     }
 

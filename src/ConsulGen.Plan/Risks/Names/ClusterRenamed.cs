@@ -1,6 +1,6 @@
 namespace ConsulGen.Plan;
 
-internal sealed class ClusterRenamed() : RiskRule("cluster-renamed", Severity.Error, "The inventory gets another name")
+internal sealed class ClusterRenamed : RiskRule
 {
     public override bool CanBeAccepted => false;
 

@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Servers' certificates have the name <c>server.&lt;datacenter&gt;.&lt;domain&gt;</c>: Consul's documentation "TLS
 /// encryption"; github.com/hashicorp/consul issue 3641.
 /// </summary>
-internal sealed class DnsDomainChanged()
-    : LocalRisk("dns-domain-changed", Severity.Error, "The domain of DNS names and server certificates changes")
+internal sealed class DnsDomainChanged : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

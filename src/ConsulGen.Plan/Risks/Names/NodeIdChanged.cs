@@ -5,7 +5,7 @@ namespace ConsulGen.Plan;
 /// issues 4741 and 7445. An agent without <c>node_id</c> creates one at its first start, and keeps it in
 /// <c>data_dir/node-id</c>.
 /// </summary>
-internal sealed class NodeIdChanged() : LocalRisk("node-id-changed", Severity.Error, "An agent gets another node ID")
+internal sealed class NodeIdChanged : LocalRisk
 {
     public override Timing? ManualTask => Timing.Before;
 
@@ -35,9 +35,7 @@ internal sealed class NodeIdChanged() : LocalRisk("node-id-changed", Severity.Er
                         + "`consul leave` there and clear its `data_dir`.",
                     changed.Select(a => a.Name)
                 );
-            var unpinned = agents
-                .Where(a => a.Key("node_id") is { Class: ChangeClass.NoEffect, New: null })
-                .ToList();
+            var unpinned = agents.Where(a => a.Key("node_id") is { Class: ChangeClass.NoEffect, New: null }).ToList();
             if (unpinned is [var second, ..])
                 report(
                     Severity.Warning,
@@ -56,8 +54,7 @@ internal sealed class NodeIdChanged() : LocalRisk("node-id-changed", Severity.Er
                     $"The node ID of {AgentCount.Describe(pinned, isServer ? "server" : "client")} in "
                         + $"{datacenter.Name} is set for the first time. If it isn't the agent's current ID, the "
                         + "agent can't join.",
-                    "Compare it with the file `node-id` in `data_dir`. If they differ, use the "
-                        + "ID in the file.",
+                    "Compare it with the file `node-id` in `data_dir`. If they differ, use the ID in the file.",
                     pinned.Select(a => a.Name)
                 );
         }

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Two nodes with one id cannot both join: github.com/hashicorp/consul issues 13037, 7396 and 9467.</summary>
-internal sealed class NodeIdReused()
-    : RiskRule("node-id-reused", Severity.Error, "A host gets the node ID of another host that stays")
+internal sealed class NodeIdReused : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Source: Consul's documentation "Agent configuration", under each key.</summary>
-internal sealed class BehaviorChanged()
-    : RiskRule("behavior-changed", Severity.Warning, "Agents stop doing something that programs may rely on")
+internal sealed class BehaviorChanged : RiskRule
 {
     /// <param name="Keys">One of these keys, or a key below them, changes.</param>
     /// <param name="Applies">Gets the old and the new agent.</param>
@@ -21,8 +20,7 @@ internal sealed class BehaviorChanged()
         ),
         new(
             ["alt_domain"],
-            (old, next) =>
-                DnsService.DomainsOf(old) is [_, var second] && !DnsService.DomainsOf(next).Contains(second),
+            (old, next) => DnsService.DomainsOf(old) is [_, var second] && !DnsService.DomainsOf(next).Contains(second),
             "no longer answer DNS queries for the old `alt_domain`.",
             "First move all programs and DNS forwarders to a domain that stays."
         ),
@@ -80,7 +78,7 @@ internal sealed class BehaviorChanged()
             ["http_config.block_endpoints"],
             (old, next) =>
                 Texts(next, "http_config", "block_endpoints")
-                    .Except(Texts(old, "http_config", "block_endpoints"), StringComparer.Ordinal)
+                    .Except(Texts(old, "http_config", "block_endpoints"))
                     .Any(),
             "answer 403 for each path that begins with a newly blocked endpoint.",
             "First set `log_level: debug`, and look for requests to these paths."

@@ -3,8 +3,7 @@ namespace ConsulGen.Plan;
 /// <summary>
 /// A reload registers every service of the agent again, with the tags of its file (Consul 1.10 to 1.18).
 /// </summary>
-internal sealed class ChangedTagsReset()
-    : RiskRule("changed-tags-reset", Severity.Info, "Agents replace service tags that another program changed")
+internal sealed class ChangedTagsReset : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
@@ -23,7 +22,7 @@ internal sealed class ChangedTagsReset()
                 $"{first.Name} will {(first.Update == HostUpdate.Reload ? "reload" : "restart")} and reset the tags of "
                     + $"the service {service.Name}. Tags that other programs set through the API are lost.",
                 "After the change, let these programs set their tags again.",
-                group.Select(s => s.Agent.Name).Distinct(StringComparer.Ordinal)
+                group.Select(s => s.Agent.Name).Distinct()
             );
         }
     }

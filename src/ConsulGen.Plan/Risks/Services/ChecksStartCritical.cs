@@ -1,12 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>See <see cref="AddedCheck"/>. The deployment reloads all clients at once.</summary>
-internal sealed class ChecksStartCritical()
-    : RiskRule(
-        "checks-start-critical",
-        Severity.Warning,
-        "New checks hide most instances of a service until they have run"
-    )
+internal sealed class ChecksStartCritical : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
@@ -14,18 +9,13 @@ internal sealed class ChecksStartCritical()
         foreach (var datacenter in change.Datacenters)
         {
             var instances = (datacenter.Old?.Agents ?? [])
-                .SelectMany(a => a.Services.Select(s => s.Name).Distinct(StringComparer.Ordinal))
-                .CountBy(n => n, StringComparer.Ordinal)
-                .ToDictionary(StringComparer.Ordinal);
+                .SelectMany(a => a.Services.Select(s => s.Name).Distinct())
+                .CountBy(n => n)
+                .ToDictionary();
             var beginning = datacenter
                 .Agents.Where(a => a.Class == ChangeClass.Reload && a.Old?.Datacenter == a.New?.Datacenter)
-                .SelectMany(a =>
-                    AddedCheck
-                        .Find(a)
-                        .DistinctBy(c => c.Service, StringComparer.Ordinal)
-                        .Select(c => (Agent: a, Check: c))
-                )
-                .GroupBy(c => c.Check.Service, StringComparer.Ordinal)
+                .SelectMany(a => AddedCheck.Find(a).DistinctBy(c => c.Service).Select(c => (Agent: a, Check: c)))
+                .GroupBy(c => c.Check.Service)
                 .Where(g => g.Count() * 2 > instances[g.Key]);
             foreach (var service in beginning)
             {

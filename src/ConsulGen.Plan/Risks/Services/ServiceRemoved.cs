@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>A reload deregisters a service whose definition is gone: Consul's documentation "consul reload".</summary>
-internal sealed class ServiceRemoved()
-    : RiskRule("service-removed", Severity.Warning, "The last instance of a service is removed")
+internal sealed class ServiceRemoved : RiskRule
 {
     public override bool InterruptsServices => true;
 
@@ -16,12 +15,12 @@ internal sealed class ServiceRemoved()
     {
         if (datacenter.Old is not { } old || datacenter.New is not { } next)
             return;
-        var left = next.Agents.SelectMany(a => a.Services).Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
+        var left = next.Agents.SelectMany(a => a.Services).Select(s => s.Name).ToHashSet();
         var gone = datacenter
             .Agents.Where(a => a.Old is { } before && before.Datacenter == old.Name)
             .SelectMany(a => (a.Old?.Services ?? []).Select(s => (Service: s, Agent: a)))
             .Where(s => !left.Contains(s.Service.Name))
-            .GroupBy(s => s.Service.Name, StringComparer.Ordinal);
+            .GroupBy(s => s.Service.Name);
         var users = NameReference.FindServices(topology).Where(r => (r.TargetDatacenter ?? next.Name) == next.Name);
         foreach (var instances in gone)
             report(
@@ -30,8 +29,7 @@ internal sealed class ServiceRemoved()
                 $"The service {instances.Key} will go from {Quantity.Format(instances.Count(), "instance")} to "
                     + $"none in {datacenter.Name}. Programs that look it up find nothing."
                     + RemainingUsers.Describe(users, instances.Key),
-                "Check that nothing uses it. To rename a service, register both names until all its users have "
-                    + "moved.",
+                "Check that nothing uses it. To rename a service, register both names until all its users have moved.",
                 instances.Select(i => i.Agent.Name)
             );
         ReportTags(datacenter, next, left, report);
@@ -55,13 +53,13 @@ internal sealed class ServiceRemoved()
             .SelectMany(s => TagsOf(s).Select(t => (s.Name, t)))
             .ToHashSet();
         var gone = lost.Where(l => !kept.Contains((l.Service.Name, l.Tag)));
-        foreach (var service in gone.GroupBy(l => l.Service.Name, StringComparer.Ordinal))
+        foreach (var service in gone.GroupBy(l => l.Service.Name))
         {
             var (agent, first, tag) = service.First();
             report(
                 Severity.Info,
                 agent.SpanOf($"services.{first.Id}.tags", "services"),
-                $"No instance of {first.Name} in {datacenter.Name} will have the tag `{TruncatedText.Truncate(tag)}`. "
+                $"No instance of {first.Name} in {datacenter.Name} will have the tag `{tag.Truncate()}`. "
                     + "Lookups with this tag find nothing.",
                 "Check that no DNS name, template or Prometheus job uses the tag.",
                 service.Select(s => s.Agent.Name)

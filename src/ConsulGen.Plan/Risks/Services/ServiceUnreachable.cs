@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>See <see cref="ServiceAddress"/>.</summary>
-internal sealed class ServiceUnreachable()
-    : RiskRule("service-unreachable", Severity.Warning, "Other hosts can no longer reach a service")
+internal sealed class ServiceUnreachable : RiskRule
 {
     public override bool InterruptsServices => true;
 

@@ -4,12 +4,7 @@ namespace ConsulGen.Plan;
 /// The service mesh CA signs <c>auto_encrypt</c> certificates. Servers accept them from agents only with
 /// <c>allow_tls</c> (agent/consul/server.go, since 1.5.2). Otherwise: "remote error: tls: bad certificate".
 /// </summary>
-internal sealed class AutoEncryptRemoved()
-    : LocalRisk(
-        "auto-encrypt-removed",
-        Severity.Error,
-        "Servers stop accepting `auto_encrypt` certificates that clients still use"
-    )
+internal sealed class AutoEncryptRemoved : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -3,8 +3,7 @@ namespace ConsulGen.Plan;
 /// <summary>
 /// Compares only file names, because the files aren't in the inventory: github.com/hashicorp/consul issue 4818.
 /// </summary>
-internal sealed class CaChanged()
-    : LocalRisk("ca-changed", Severity.Error, "Agents get another CA for connections between them")
+internal sealed class CaChanged : LocalRisk
 {
     private static readonly ImmutableArray<string> Keys =
     [

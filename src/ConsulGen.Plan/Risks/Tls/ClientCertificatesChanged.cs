@@ -5,12 +5,7 @@ namespace ConsulGen.Plan;
 /// agents. <c>tls.defaults.verify_incoming</c> applies to gRPC, the older <c>verify_incoming</c> doesn't: Consul's
 /// documentation "agent configuration, tls". <c>consul connect envoy</c> starts Envoy without a client certificate.
 /// </summary>
-internal sealed class ClientCertificatesChanged()
-    : LocalRisk(
-        "client-certificates-changed",
-        Severity.Error,
-        "HTTPS or gRPC starts or stops requiring client certificates"
-    )
+internal sealed class ClientCertificatesChanged : LocalRisk
 {
     private static readonly ImmutableArray<string> Keys =
     [

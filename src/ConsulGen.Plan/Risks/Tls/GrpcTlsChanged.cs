@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <inheritdoc cref="GrpcPorts"/>
-internal sealed class GrpcTlsChanged()
-    : LocalRisk("grpc-tls-changed", Severity.Error, "A gRPC port switches between TLS and plaintext")
+internal sealed class GrpcTlsChanged : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

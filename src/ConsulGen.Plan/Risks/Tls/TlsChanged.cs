@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Checks connections to the servers' RPC port, from agents and from servers of other datacenters. A reload can't
 /// enable or disable TLS: Consul's documentation "Enable TLS on an existing datacenter", and "agent configuration".
 /// </summary>
-internal sealed class TlsChanged()
-    : RiskRule("tls-changed", Severity.Error, "TLS between agents is enabled, disabled or enforced")
+internal sealed class TlsChanged : RiskRule
 {
     private static readonly ImmutableArray<string> Keys =
     [

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>Compares the effective values of keys that neither inventory sets.</summary>
-internal sealed class DefaultChanged()
-    : LocalRisk("default-changed", Severity.Warning, "The new release changes a default that affects this cluster")
+internal sealed class DefaultChanged : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "Upgrade to Consul Enterprise", "Downgrade from Consul Enterprise to the community edition",
 /// and "FIPS 140-2", which doesn't support a migration in place.
 /// </summary>
-internal sealed class EditionChanged()
-    : LocalRisk("edition-changed", Severity.Error, "Agents switch to another edition of Consul")
+internal sealed class EditionChanged : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -1,12 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <remarks>github.com/hashicorp/consul issue 14345.</remarks>
-internal sealed class EnvoyTooOld()
-    : RiskRule(
-        "envoy-too-old",
-        Severity.Warning,
-        "The new Consul release rejects Envoy versions that the old one supports"
-    )
+internal sealed class EnvoyTooOld : RiskRule
 {
     public override bool InterruptsServices => true;
 

@@ -30,7 +30,7 @@ public sealed record UpgradeNote(
             Feature.LicenseInFile,
             Severity.Warning,
             a => a is { IsServer: true, Version.IsEnterprise: true, HasLicense: false },
-            $"Consul Enterprise {Feature.LicenseInFile.Since} and later don't accept a license " + "over the API.",
+            $"Consul Enterprise {Feature.LicenseInFile.Since} and later don't accept a license over the API.",
             "Set `license_path` or `CONSUL_LICENSE`."
         ),
         new(
@@ -269,7 +269,7 @@ public sealed record UpgradeNote(
             .DistinctAgents.SelectMany(IssueConditions.UpstreamsOf)
             .Where(u => DefinitionKeys.IsSet(u, "destination_peer"))
             .Select(u => u.Text("destination_name"))
-            .ToHashSet(StringComparer.Ordinal);
+            .ToHashSet();
         return IssueConditions.HasEntry(topology, "service-defaults", e =>
             e.In("upstream_config").Items("overrides").ToList() is var overrides
             && !overrides.Exists(IssueConditions.IsPeer)

@@ -5,8 +5,7 @@ namespace ConsulGen.Plan;
 /// primary datacenter first), "Upgrade to 1.6.x" (the ACL datacenter last) and "Upgrading specific versions" (1.19:
 /// servers before clients).
 /// </summary>
-internal sealed class UpgradeOrder()
-    : RiskRule("upgrade-order", Severity.Warning, "The agents must be upgraded in a certain order")
+internal sealed class UpgradeOrder : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
@@ -40,11 +39,7 @@ internal sealed class UpgradeOrder()
     /// <summary>Reports clients that will be newer than servers which stay.</summary>
     private static void CheckClientsAhead(TopologyChange change, List<AgentChange> upgraded, Report report)
     {
-        foreach (
-            var clients in upgraded
-                .Where(a => !a.Agent.IsServer)
-                .GroupBy(a => a.Agent.Datacenter, StringComparer.Ordinal)
-        )
+        foreach (var clients in upgraded.Where(a => !a.Agent.IsServer).GroupBy(a => a.Agent.Datacenter))
         {
             if (
                 change.Datacenter(clients.Key)?.New is not { } datacenter
@@ -87,7 +82,7 @@ internal sealed class UpgradeOrder()
                     && a.Agent.Datacenter != primary.Name
                     && UpgradePath.MinorsAhead(a.Agent.Version, oldest) > 0
                 )
-                .GroupBy(a => a.Agent.Datacenter, StringComparer.Ordinal)
+                .GroupBy(a => a.Agent.Datacenter)
         )
         {
             var first = servers.First();

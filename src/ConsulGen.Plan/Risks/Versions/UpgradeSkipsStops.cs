@@ -4,8 +4,7 @@ namespace ConsulGen.Plan;
 /// Consul's documentation "Upgrade instructions": at most two releases at once, and stops at releases with
 /// instructions.
 /// </summary>
-internal sealed class UpgradeSkipsStops()
-    : RiskRule("upgrade-skips-stops", Severity.Error, "The upgrade skips releases that it must not skip")
+internal sealed class UpgradeSkipsStops : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
@@ -33,9 +32,7 @@ internal sealed class UpgradeSkipsStops()
 
                 var hops = UpgradePath.FindHops(servers.Key.Old, servers.Key.New);
                 var keys = UpgradeNote.KeysOf(old);
-                var notes = hops.Select(h =>
-                        (h.To, Text: string.Join(" ", UpgradeNote.For(h, old, change.Old, keys)))
-                    )
+                var notes = hops.Select(h => (h.To, Text: string.Join(" ", UpgradeNote.For(h, old, change.Old, keys))))
                     .Where(n => n.Text.Length > 0)
                     .Select(n => $" For the upgrade to {n.To}: {n.Text}");
                 report(

@@ -1,11 +1,6 @@
 namespace ConsulGen.Plan;
 
-internal sealed class UpgradeToBadRelease()
-    : RiskRule(
-        "upgrade-to-bad-release",
-        Severity.Warning,
-        "The new Consul release has a known bug that affects this cluster"
-    )
+internal sealed class UpgradeToBadRelease : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {

@@ -1,8 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <summary>The preparation must be deployed before the upgrade, while the older release still runs.</summary>
-internal sealed class UpgradeUnprepared()
-    : RiskRule("upgrade-unprepared", Severity.Error, "The upgrade needs a preparation")
+internal sealed class UpgradeUnprepared : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {

@@ -5,8 +5,7 @@ namespace ConsulGen.Plan;
 /// 1.4.0, 1.9.0 and 1.11.0: Consul's documentation "Upgrading specific versions"; github.com/hashicorp/consul issues
 /// 11430 and 5190.
 /// </summary>
-internal sealed class VersionDowngraded()
-    : LocalRisk("version-downgraded", Severity.Error, "Agents return to an older Consul release")
+internal sealed class VersionDowngraded : LocalRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

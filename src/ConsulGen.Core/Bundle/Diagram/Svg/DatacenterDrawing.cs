@@ -43,7 +43,7 @@ internal sealed class DatacenterDrawing
         _columns = [.. box.Zones.Select(z => new Column(z, CreateBoxes(z.Servers), CreateBoxes(z.Clients)))];
         _balancers = [.. CreateBoxes(box.LoadBalancers)];
         _raft = box.Flows.FirstOrDefault(f => f.Kind == FlowKind.Raft);
-        var servers = _columns.SelectMany(c => c.Servers).Select(s => s.Id).ToHashSet(StringComparer.Ordinal);
+        var servers = _columns.SelectMany(c => c.Servers).Select(s => s.Id).ToHashSet();
         _lanes =
         [
             .. box
@@ -117,7 +117,7 @@ internal sealed class DatacenterDrawing
         if (_columns.Count + _balancers.Count == 0)
             svg.Text("line", area.X + Padding, area.Y + 40, "no hosts");
         var left = area.X + ((area.Width - GridWidth - BalancerWidth) / 2);
-        var places = new Dictionary<string, Area>(StringComparer.Ordinal);
+        var places = new Dictionary<string, Area>();
         var x = left;
         foreach (var column in _columns)
         {

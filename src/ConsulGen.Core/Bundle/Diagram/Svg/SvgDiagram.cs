@@ -33,9 +33,7 @@ internal sealed class SvgSheet
     public SvgSheet(TopologyDiagram diagram, int nodeWidth)
     {
         _diagram = diagram;
-        _scrapes = diagram
-            .Flows.Where(f => f.Kind == FlowKind.Scrape)
-            .ToDictionary(f => f.To[0], StringComparer.Ordinal);
+        _scrapes = diagram.Flows.Where(f => f.Kind == FlowKind.Scrape).ToDictionary(f => f.To[0]);
         _datacenters =
         [
             .. diagram.Datacenters.Select(d =>
@@ -127,7 +125,7 @@ internal sealed class SvgSheet
         var buses = new List<(FlowLine Bus, bool IsFirst)>();
         foreach (var (number, pool) in _pools.Index())
         {
-            var members = pool.From.ToHashSet(StringComparer.Ordinal);
+            var members = pool.From.ToHashSet();
             var on = shelves
                 .Select(
                     (shelf, i) =>

@@ -145,10 +145,7 @@ internal sealed class AgentTokens
     }
 
     private static Agent WithAcl(Agent agent, MapValue acl) =>
-        agent with
-        {
-            Config = agent.Config.Select(e => e is { Key: "acl", Value: MapValue } ? acl : e.Value),
-        };
+        agent with { Config = agent.Config.Select(e => e is { Key: "acl", Value: MapValue } ? acl : e.Value) };
 
     /// <summary>
     /// The inventory says <c>tokens: null</c> or <c>tokens: { agent: null }</c>. Agents get their tokens in another

@@ -16,7 +16,7 @@ internal static class DefaultsBody
         )
             reportProblem(
                 entry["protocol"],
-                $"has the unknown protocol `{TruncatedText.Truncate(protocol)}`",
+                $"has the unknown protocol `{protocol.Truncate()}`",
                 "Use one of grpc, http, http2, tcp."
             );
         if (entry["destination"] is MapValue place)

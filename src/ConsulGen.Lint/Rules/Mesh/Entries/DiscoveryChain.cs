@@ -12,7 +12,7 @@ internal sealed class DiscoveryChain
     private readonly EntrySet _entries;
     private readonly string _service;
     private readonly HashSet<(string Service, string Subset)> _resolved = [];
-    private readonly HashSet<string> _open = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _open = [];
     private string? _speaker;
     private bool _needsHttp;
 
@@ -32,7 +32,7 @@ internal sealed class DiscoveryChain
         chain.Route();
         if (chain._needsHttp && chain.Protocol is { } protocol && !IsHttp(protocol))
             chain.Refuse(
-                $"the service {TruncatedText.Truncate(service)} uses the protocol {TruncatedText.Truncate(protocol)}. "
+                $"the service {service.Truncate()} uses the protocol {protocol.Truncate()}. "
                     + $"Routers and splitters need http, http2 or grpc",
                 entries.ProtocolHelp(service, "http")
             );
@@ -54,7 +54,7 @@ internal sealed class DiscoveryChain
             .SelectMany(d => d.Has("service_subset") ? [NameIn(d, service)] : Split(NameIn(d, service)))
             .Select(Redirect)
             .OfType<string>()
-            .Distinct(StringComparer.Ordinal);
+            .Distinct();
 
         IEnumerable<string> Split(string name) =>
             entries
@@ -121,7 +121,7 @@ internal sealed class DiscoveryChain
             return;
         if (!_open.Add(service))
         {
-            Refuse($"the splits of {TruncatedText.Truncate(service)} form a loop", "Change one of the splits.");
+            Refuse($"the splits of {service.Truncate()} form a loop", "Change one of the splits.");
             return;
         }
 
@@ -147,10 +147,7 @@ internal sealed class DiscoveryChain
             CheckProtocol(service);
             if (!passed.Add((service, subset)))
             {
-                Refuse(
-                    $"the redirects of {TruncatedText.Truncate(service)} form a loop",
-                    "Change one of the redirects."
-                );
+                Refuse($"the redirects of {service.Truncate()} form a loop", "Change one of the redirects.");
                 return;
             }
 
@@ -172,15 +169,15 @@ internal sealed class DiscoveryChain
 
             if (subset.Length > 0 && !_entries.HasSubset(service, subset))
                 Refuse(
-                    $"the service {TruncatedText.Truncate(service)} has no subset `{TruncatedText.Truncate(subset)}`",
-                    $"Add the subset to `subsets` in the service-resolver entry for {TruncatedText.Truncate(service)}."
+                    $"the service {service.Truncate()} has no subset `{subset.Truncate()}`",
+                    $"Add the subset to `subsets` in the service-resolver entry for {service.Truncate()}."
                 );
             if (
                 _entries.Find("service-defaults", service)?.Has("external_sni") is true
                 && resolver.Count("redirect", "subsets", "failover") > 0
             )
                 Refuse(
-                    $"{TruncatedText.Truncate(service)} has an `external_sni`, which doesn't work with redirects, "
+                    $"{service.Truncate()} has an `external_sni`, which doesn't work with redirects, "
                         + $"subsets or failover",
                     "Remove these settings from the service-resolver, or remove `external_sni` from its "
                         + "service-defaults."
@@ -220,8 +217,8 @@ internal sealed class DiscoveryChain
             (Protocol, _speaker) = (protocol, service);
         else if (Protocol != protocol)
             Refuse(
-                $"{TruncatedText.Truncate(service)} uses {TruncatedText.Truncate(protocol)}, but "
-                    + $"{TruncatedText.Truncate(_speaker!)} uses {TruncatedText.Truncate(Protocol)}",
+                $"{service.Truncate()} uses {protocol.Truncate()}, but "
+                    + $"{_speaker!.Truncate()} uses {Protocol.Truncate()}",
                 _entries.ProtocolHelp(service, Protocol)
             );
     }

@@ -66,7 +66,7 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
     /// <summary>How to give a service a protocol: in the entry that sets it now, or in a new one.</summary>
     public string ProtocolHelp(string service, string protocol)
     {
-        var (name, word) = (TruncatedText.Truncate(service), TruncatedText.Truncate(protocol));
+        var (name, word) = (service.Truncate(), protocol.Truncate());
         if (Find("service-defaults", service) is { Map.Span: { Exists: true } place })
             return $"If {name} uses {word}, set `protocol: {word}` in its service-defaults at {place.Describe(Span)}.";
         return $"If {name} uses {word}, add `{{ kind: service-defaults, name: {name}, protocol: {word} }}` before this "

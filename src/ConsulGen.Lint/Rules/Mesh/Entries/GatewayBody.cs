@@ -8,7 +8,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
     {
         TlsBody.Check(entry.In("tls"), reportProblem);
         var hasSdsCluster = CheckSds(entry, false);
-        var ports = new HashSet<string>(StringComparer.Ordinal);
+        var ports = new HashSet<string>();
         foreach (var listener in entry.Items("listeners"))
         {
             TlsBody.Check(listener.In("tls"), reportProblem);
@@ -25,7 +25,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
             if (!Protocols.Contains(protocol))
                 reportProblem(
                     listener["protocol"] ?? listener.Map,
-                    $"has a listener with the unknown protocol `{TruncatedText.Truncate(protocol)}`",
+                    $"has a listener with the unknown protocol `{protocol.Truncate()}`",
                     $"Use one of {string.Join(", ", Protocols)}."
                 );
             CheckServices(listener, protocol);
@@ -38,8 +38,8 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
     {
         if (version.Has(Feature.ApiGatewaysNeedListener) && !entry.Has("listeners"))
             reportProblem(entry.Map, "has no listeners", "Add `listeners` with `name`, `port` and `protocol`.");
-        var names = new HashSet<string>(StringComparer.Ordinal);
-        var ports = new Dictionary<string, (string, string)>(StringComparer.Ordinal);
+        var names = new HashSet<string>();
+        var ports = new Dictionary<string, (string, string)>();
         foreach (var listener in entry.Items("listeners"))
         {
             if (!ListenerName().IsMatch(listener.Text("name")))
@@ -51,7 +51,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
             else if (!names.Add(listener.Text("name")))
                 reportProblem(
                     listener["name"],
-                    $"has two listeners with the name `{TruncatedText.Truncate(listener.Text("name"))}`",
+                    $"has two listeners with the name `{listener.Text("name").Truncate()}`",
                     "Rename one of them."
                 );
             if (listener.Text("protocol").ToLowerInvariant() is not ("http" or "tcp"))
@@ -89,7 +89,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
             else if (host.Text is not ("*" or ['*', '.', ..]) && host.Text.Contains('*', StringComparison.Ordinal))
                 reportProblem(
                     host,
-                    $"has the host `{TruncatedText.Truncate(host.Text)}`, but `*` must be the first label",
+                    $"has the host `{host.Text.Truncate()}`, but `*` must be the first label",
                     "Write a host such as `*.example.com`. Consul adds the listener's port itself."
                 );
         foreach (var key in (ReadOnlySpan<string>)["request_headers", "response_headers"])
@@ -101,7 +101,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
 
     public void CheckTerminating(EntryFields entry)
     {
-        var seen = new HashSet<string>(StringComparer.Ordinal);
+        var seen = new HashSet<string>();
         foreach (var service in entry.Items("services"))
         {
             CheckName(service, seen);
@@ -132,8 +132,8 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
                 $"has a {protocol} listener with two services",
                 "Use a separate port for each service, or set `protocol: http`."
             );
-        var seen = new HashSet<string>(StringComparer.Ordinal);
-        var hosts = new HashSet<string>(StringComparer.Ordinal);
+        var seen = new HashSet<string>();
+        var hosts = new HashSet<string>();
         foreach (var service in services)
         {
             CheckName(service, version.Has(Feature.IngressServiceOnce) ? seen : []);
@@ -162,7 +162,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
                     if (!hosts.Add(host.Text))
                         reportProblem(
                             host,
-                            $"has the host `{TruncatedText.Truncate(host.Text)}` twice in one listener",
+                            $"has the host `{host.Text.Truncate()}` twice in one listener",
                             "Remove one of them."
                         );
         }
@@ -177,7 +177,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
         else if (!seen.Add((service.Text("name"), service.Text("namespace")).ToString()))
             reportProblem(
                 service["name"],
-                $"lists the service `{TruncatedText.Truncate(service.Text("name"))}` twice",
+                $"lists the service `{service.Text("name").Truncate()}` twice",
                 "Remove one of them."
             );
     }

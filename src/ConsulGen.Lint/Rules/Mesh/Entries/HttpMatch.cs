@@ -32,8 +32,8 @@ internal static class HttpMatch
             if (http.Text(key) is { Length: > 0 } path && path[0] != '/')
                 reportProblem(
                     http[key],
-                    $"has the path `{TruncatedText.Truncate(path)}`, which doesn't begin with `/`",
-                    $"Write `/{TruncatedText.Truncate(path)}`."
+                    $"has the path `{path.Truncate()}`, which doesn't begin with `/`",
+                    $"Write `/{path.Truncate()}`."
                 );
         if (http.Count("path_exact", "path_prefix", "path_regex") > 1)
             reportProblem(
@@ -60,7 +60,7 @@ internal static class HttpMatch
             if (version.Has(Feature.HttpMethodsChecked) && !IsMethod(method.Text))
                 reportProblem(
                     method,
-                    $"has the unknown HTTP method `{TruncatedText.Truncate(method.Text)}`",
+                    $"has the unknown HTTP method `{method.Text.Truncate()}`",
                     $"Use one or more of {string.Join(", ", Methods)}."
                 );
             else if (!seen.Add(method.Text))

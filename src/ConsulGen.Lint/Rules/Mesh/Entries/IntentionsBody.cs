@@ -16,17 +16,13 @@ internal sealed class IntentionsBody(ConsulVersion version, EntryBody.ReportProb
         CheckWildcard(entry);
         var sources = entry.Items("sources").ToList();
         // Since 1.16.0, an intention can have only a JWT requirement.
-        if (
-            sources.Count == 0
-            && entry["sources"] is null or ListValue { Items.IsEmpty: true }
-            && !entry.Has("jwt")
-        )
+        if (sources.Count == 0 && entry["sources"] is null or ListValue { Items.IsEmpty: true } && !entry.Has("jwt"))
             reportProblem(
                 entry["sources"],
                 "has no `sources`",
                 "Add the calling services, such as `sources: [{ name: web, action: allow }]`."
             );
-        var seen = new HashSet<string>(StringComparer.Ordinal);
+        var seen = new HashSet<string>();
         foreach (var source in sources)
         {
             if (source["name"] is not SecretValue && !source.Has("name"))
@@ -34,7 +30,7 @@ internal sealed class IntentionsBody(ConsulVersion version, EntryBody.ReportProb
             else if (!seen.Add(string.Join('\n', Identity.Select(k => source.Text(k)))))
                 reportProblem(
                     source.Map,
-                    $"lists the source `{TruncatedText.Truncate(source.Text("name"))}` twice",
+                    $"lists the source `{source.Text("name").Truncate()}` twice",
                     "Remove one of them."
                 );
             CheckWildcard(source);
@@ -45,11 +41,7 @@ internal sealed class IntentionsBody(ConsulVersion version, EntryBody.ReportProb
     private void CheckAction(EntryFields entry, EntryFields source)
     {
         if (source.Text("type") is { Length: > 0 } type && type != "consul")
-            reportProblem(
-                source["type"],
-                $"has a source with the unknown type `{TruncatedText.Truncate(type)}`",
-                "Remove `type`."
-            );
+            reportProblem(source["type"], $"has a source with the unknown type `{type.Truncate()}`", "Remove `type`.");
         if (!source.Has("permissions"))
         {
             if (source["action"] is not SecretValue && source.Text("action") is not ("allow" or "deny"))
@@ -100,7 +92,7 @@ internal sealed class IntentionsBody(ConsulVersion version, EntryBody.ReportProb
         if (fields.Text("name") is { Length: > 1 } name && name.Contains('*', StringComparison.Ordinal))
             reportProblem(
                 fields["name"],
-                $"has the name `{TruncatedText.Truncate(name)}`, but `*` can't be a part of a name",
+                $"has the name `{name.Truncate()}`, but `*` can't be a part of a name",
                 "Use the full name of a service, or `*` for all services."
             );
     }

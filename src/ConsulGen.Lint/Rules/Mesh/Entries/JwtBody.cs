@@ -51,11 +51,7 @@ internal static class JwtBody
         else if (isRemote && keys.In("remote")["uri"] is ScalarValue { HasPlaceholders: false } uri)
         {
             if (!Uri.TryCreate(uri.Text, UriKind.Absolute, out _))
-                reportProblem(
-                    uri,
-                    $"has the URI `{TruncatedText.Truncate(uri.Text)}` without a scheme",
-                    "Begin it with https://."
-                );
+                reportProblem(uri, $"has the URI `{uri.Text.Truncate()}` without a scheme", "Begin it with https://.");
         }
         else if (isLocal && keys.In("local").Count("filename", "jwks") != 1)
             reportProblem(

@@ -53,7 +53,7 @@ internal sealed class ProxyBody(EntryBody.ReportProblem reportProblem)
             if (extension.Text("name") is [_, ..] name && !name.StartsWith("builtin/", StringComparison.Ordinal))
                 reportProblem(
                     extension["name"],
-                    $"has the unknown Envoy extension `{TruncatedText.Truncate(name)}`",
+                    $"has the unknown Envoy extension `{name.Truncate()}`",
                     "Write the full name of a built-in extension, such as builtin/lua."
                 );
     }
@@ -63,7 +63,7 @@ internal sealed class ProxyBody(EntryBody.ReportProblem reportProblem)
         if (fields.Text(key) is { Length: > 0 } word && !values.Contains(word))
             reportProblem(
                 fields[key],
-                $"has the unknown value `{TruncatedText.Truncate(word)}` in `{key}`",
+                $"has the unknown value `{word.Truncate()}` in `{key}`",
                 "Use " + string.Join(" or ", values) + "."
             );
     }

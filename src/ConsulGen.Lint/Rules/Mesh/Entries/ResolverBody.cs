@@ -19,7 +19,7 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
         foreach (var subset in entry.In("subsets").Map.Entries.Where(s => !IsSubsetName(s.Key)))
             reportProblem(
                 subset.Value,
-                $"has a subset `{TruncatedText.Truncate(subset.Key)}`, whose name isn't a DNS label in lower case",
+                $"has a subset `{subset.Key.Truncate()}`, whose name isn't a DNS label in lower case",
                 "Use lower-case letters, digits and hyphens, such as `v1-2`."
             );
         if (entry.Text("default_subset") is { Length: > 0 } usual)
@@ -71,7 +71,7 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
             )
                 reportProblem(
                     filter,
-                    $"has a subset `{TruncatedText.Truncate(subset.Key)}` with a syntax error in its `filter`",
+                    $"has a subset `{subset.Key.Truncate()}` with a syntax error in its `filter`",
                     "Write an expression such as `Service.Meta.version == \"1.2\"`."
                 );
     }
@@ -158,7 +158,7 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
         {
             reportProblem(
                 balancer["policy"],
-                $"has the unknown load balancing policy `{TruncatedText.Truncate(policy)}`",
+                $"has the unknown load balancing policy `{policy.Truncate()}`",
                 $"Use one of {string.Join(", ", Policies[1..])}."
             );
             return;
@@ -193,9 +193,9 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
             return;
         reportProblem(
             place,
-            $"uses the subset `{TruncatedText.Truncate(subset)}`, but doesn't define it",
+            $"uses the subset `{subset.Truncate()}`, but doesn't define it",
             Suggestion.For(subset, subsets.Select(s => s.Key)) is { } close
-                ? $"Did you mean `{TruncatedText.Truncate(close)}`?"
+                ? $"Did you mean `{close.Truncate()}`?"
                 : "Define it in `subsets`."
         );
     }

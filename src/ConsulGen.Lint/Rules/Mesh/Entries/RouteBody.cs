@@ -26,7 +26,7 @@ internal sealed class RouteBody(EntryBody.ReportProblem reportProblem)
             if (match.Text("method") is { Length: > 0 } method && !HttpMatch.IsMethod(method))
                 reportProblem(
                     match["method"],
-                    $"matches the unknown method `{TruncatedText.Truncate(method)}`",
+                    $"matches the unknown method `{method.Truncate()}`",
                     "Use a method such as GET."
                 );
             CheckKind(match.In("path"), "path", PathKinds);
@@ -47,7 +47,7 @@ internal sealed class RouteBody(EntryBody.ReportProblem reportProblem)
         if (match.Text("match") is { Length: > 0 } kind && !kinds.Contains(kind))
             reportProblem(
                 match["match"],
-                $"has the unknown match type `{TruncatedText.Truncate(kind)}` in `{place}`",
+                $"has the unknown match type `{kind.Truncate()}` in `{place}`",
                 $"Use one of {string.Join(", ", kinds)}."
             );
     }

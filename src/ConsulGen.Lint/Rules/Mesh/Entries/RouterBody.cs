@@ -28,7 +28,7 @@ internal static class RouterBody
             foreach (var condition in destination.Scalars("retry_on").Where(c => !RetryConditions.Contains(c.Text)))
                 reportProblem(
                     condition,
-                    $"has the unknown condition `{TruncatedText.Truncate(condition.Text)}` in `retry_on`",
+                    $"has the unknown condition `{condition.Text.Truncate()}` in `retry_on`",
                     $"Use one of {string.Join(", ", RetryConditions)}."
                 );
             if (destination.Has("prefix_rewrite") && http.Count("path_exact", "path_prefix") == 0)

@@ -12,7 +12,7 @@ internal static class SplitterBody
             return;
         }
 
-        var seen = new HashSet<string>(StringComparer.Ordinal);
+        var seen = new HashSet<string>();
         // In 1/100 percent, as in Consul; null if a weight is unknown.
         long? sum = 0;
         foreach (var split in splits)

@@ -36,7 +36,7 @@ internal static class TlsBody
                 if (!suite.HasPlaceholders && !CipherSuites.Contains(suite.Text))
                     reportProblem(
                         suite,
-                        $"has the unknown cipher suite `{TruncatedText.Truncate(suite.Text)}`",
+                        $"has the unknown cipher suite `{suite.Text.Truncate()}`",
                         "Use a suite such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256."
                     );
         foreach (var key in (ReadOnlySpan<string>)["tls_min_version", "tls_max_version"])
@@ -46,7 +46,7 @@ internal static class TlsBody
             )
                 reportProblem(
                     version,
-                    $"has the unknown value `{TruncatedText.Truncate(version.Text)}` in `{key}`",
+                    $"has the unknown value `{version.Text.Truncate()}` in `{key}`",
                     $"Use one of {string.Join(", ", Versions)}."
                 );
     }

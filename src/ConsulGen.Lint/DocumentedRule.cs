@@ -1,0 +1,25 @@
+namespace ConsulGen.Lint;
+
+/// <summary>
+/// A lint rule, a risk or a check of <c>audit</c>. Its page <c>NAME.md</c> is beside its class. The page's third line
+/// is the only place that has its severity and title: <c>error, since 0.1.0. Gossip is not encrypted.</c>
+/// </summary>
+public abstract partial class DocumentedRule(string? name = null)
+{
+    /// <summary>By default, the name of the class in kebab-case. Users write it down, so it never changes.</summary>
+    public string Name => field ??= name ?? JsonNamingPolicy.KebabCaseLower.ConvertName(GetType().Name);
+
+    /// <summary>In Markdown.</summary>
+    public virtual string Page => Resources.Text($"rules/{Name}.md", GetType().Assembly);
+
+    /// <summary>For a risk or a check, the highest one that it reports.</summary>
+    public virtual Severity Severity => Enum.Parse<Severity>(Heading.Groups["severity"].ValueSpan, ignoreCase: true);
+
+    /// <summary>One short sentence without a period, for <c>consulgen explain</c>.</summary>
+    public virtual string Title => Heading.Groups["title"].Value;
+
+    private Match Heading => field ??= HeadingLine().Match(Page);
+
+    [GeneratedRegex(@"^(?<severity>error|warning|info), since [\d.]+ (?<title>.+)\.\r?$", RegexOptions.Multiline)]
+    private static partial Regex HeadingLine();
+}
