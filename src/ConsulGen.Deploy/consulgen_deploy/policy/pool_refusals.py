@@ -79,7 +79,7 @@ def find_early_upgrade(facts: Facts, servers: Pool) -> Iterator[str]:
     """Servers must be upgraded before their clients, and a run can't do that for a pool."""
     members = facts.statuses[servers.datacenter].members.values()
     running = [parse_version(member.version)[:2] for member in members if member.is_server and member.status == ALIVE]
-    changing = [host for host in facts.hosts if facts.reports[host.key].running_version not in ("", host.version)]
+    changing = [one for one in facts.hosts if one.is_agent and facts.reports[one.key].running_version != one.version]
     names = [host.name for host in changing if any(parse_version(host.version)[:2] > one for one in running)]
     if names:
         yield (
