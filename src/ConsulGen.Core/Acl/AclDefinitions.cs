@@ -67,7 +67,7 @@ public sealed record AclGrant(string Name, SourceSpan Span, MapValue Source)
     /// <summary>Equal for grants that come from the same places in the inventory.</summary>
     public (SourceSpan, SourceSpan?, SourceSpan?) Key => (Span, Source["policies"]?.Span, Source["roles"]?.Span);
 
-    private IEnumerable<ScalarValue> Names(string key) => (Source[key] as ListValue)?.Items.OfType<ScalarValue>() ?? [];
+    private IEnumerable<ScalarValue> Names(string key) => Source[key].ListItems<ScalarValue>();
 }
 
 /// <summary>An auth method with its binding rules. Consul doesn't replicate these to other datacenters.</summary>

@@ -266,10 +266,7 @@ public sealed class InventoryReader
             _findings.Add(
                 "range-too-large",
                 key.Span,
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"The range `{key.Text.Truncate()}` has more than {Limits.Hosts} hosts."
-                ),
+                $"The range `{key.Text.Truncate()}` has more than {Limits.Hosts} hosts.",
                 "Use a smaller range. Check its first and last number for a typo."
             );
             return;
@@ -325,7 +322,7 @@ public sealed class InventoryReader
         _findings.Add(
             "range-too-large",
             key.Span,
-            string.Create(CultureInfo.InvariantCulture, $"The inventory has more than {Limits.Hosts} hosts."),
+            $"The inventory has more than {Limits.Hosts} hosts.",
             "Use several inventories."
         );
         return false;

@@ -127,7 +127,7 @@ public sealed record NameOwner(string Kind, string Name, string? Datacenter, Map
                 select new NameOwner(kind, service.Text("name") ?? "", defined.Agent.Datacenter, upstream),
             Watch =>
                 from agent in topology.DistinctConfigs
-                from watch in (agent.Config["watches"] as ListValue)?.Items.OfType<MapValue>() ?? []
+                from watch in agent.Config["watches"].ListItems<MapValue>()
                 select new NameOwner(kind, "", agent.Datacenter, watch),
             _ =>
                 from entry in topology.AllConfigEntries

@@ -108,9 +108,7 @@ internal static class DnsIssues
     /// <summary>1.18 can turn it on as an experiment, and 1.19.0 can turn it off.</summary>
     private static bool HasNewDns(Agent agent)
     {
-        var experiments = agent.Config["experiments"] is ListValue list
-            ? list.Items.OfType<ScalarValue>().Select(i => i.Text).ToList()
-            : [];
+        var experiments = agent.Config["experiments"].ListItems<ScalarValue>().Select(i => i.Text).ToList();
         return agent.Version.Has(Feature.NewDnsByDefault)
             ? !experiments.Contains("v1dns")
             : experiments.Contains("v2dns");

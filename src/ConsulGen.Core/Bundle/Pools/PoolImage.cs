@@ -69,8 +69,8 @@ internal sealed class PoolImage
             select MapValue.InOrder(
                 ("name", Text(port.Name)),
                 ("protocol", Text(protocol)),
-                ("from_port", ScalarValue.From(port.Port)),
-                ("to_port", ScalarValue.From(port.LastPort)),
+                ("from_port", port.Port),
+                ("to_port", port.LastPort),
                 ("peer", Text(callers.Id)),
                 ("networks", ListValue.From(callers.IsAnyone ? ["0.0.0.0/0"] : callers.Networks.Select(AddMask)))
             );
@@ -126,7 +126,7 @@ internal sealed class PoolImage
             ("values_command", source["values_command"] ?? new ListValue([])),
             ("values", MapValue.InOrder(_pool.ValueNames.Select(name => (name, (Value)Text(_pool.StandInFor(name)))))),
             ("networks", ListValue.From(_pool.Networks.Where(Network.IsIPv4))),
-            ("servers", ScalarValue.From(_agent.IsServer ? _pool.Size : 0)),
+            ("servers", _agent.IsServer ? _pool.Size : 0),
             ("unit", Text(install.Unit)),
             ("leave_signal", Text(_agent.IsServer ? null : StopBehavior.FindLeaveSignal(_agent))),
             ("firewall_unit", Text(_agent.Firewall is null ? null : ExtraUnit.ForFirewall(_agent).Name)),
@@ -140,7 +140,7 @@ internal sealed class PoolImage
             ("data_dir", Text(_agent.DataDirectory)),
             ("directories", new ListValue([.. directories])),
             ("templates", templates),
-            ("needs_secrets", ScalarValue.From(!secrets.IsEmpty)),
+            ("needs_secrets", !secrets.IsEmpty),
             ("secrets_command", source["secrets_command"] ?? new ListValue([])),
             ("secrets_file", Text(source.Text("secrets_file") ?? Pool.Directory + "/secrets.json")),
             ("secret_files", new ListValue([.. ListSecretFiles()])),

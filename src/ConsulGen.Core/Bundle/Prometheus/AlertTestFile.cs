@@ -7,7 +7,7 @@ internal static class AlertTestFile
         YamlWriter.Write(
             MapValue.InOrder(
                 ("rule_files", ListValue.From(["consul.rules.yml"])),
-                ("evaluation_interval", ScalarValue.From("15s")),
+                ("evaluation_interval", "15s"),
                 ("tests", new ListValue([.. alerts.Select(alert => Test(alert, Cause(alert.Name, model, topology)))]))
             ),
             GeneratedComment.Text + "\nRun: promtool test rules consul.rules.test.yml"
@@ -81,14 +81,14 @@ internal static class AlertTestFile
             )
         );
         var test = MapValue.InOrder(
-            ("eval_time", ScalarValue.From("10m")),
-            ("alertname", ScalarValue.From(alert.Name)),
+            ("eval_time", "10m"),
+            ("alertname", alert.Name),
             ("exp_alerts", new ListValue([expected]))
         );
         var series = cause.Series.DistinctBy(s => s.Name).Select(s => Texts(("series", s.Name), ("values", s.Values)));
         return MapValue.InOrder(
-            ("name", ScalarValue.From(alert.Name)),
-            ("interval", ScalarValue.From("15s")),
+            ("name", alert.Name),
+            ("interval", "15s"),
             ("input_series", new ListValue([.. series])),
             ("alert_rule_test", new ListValue([test]))
         );

@@ -96,9 +96,9 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
     {
         var job = new List<(string, Value)>
         {
-            ("job_name", ScalarValue.From(name)),
-            ("metrics_path", ScalarValue.From("/v1/agent/metrics")),
-            ("scheme", ScalarValue.From(port)),
+            ("job_name", name),
+            ("metrics_path", "/v1/agent/metrics"),
+            ("scheme", port),
             ("params", MapValue.InOrder(("format", ListValue.From(["prometheus"])))),
         };
         AddToken(job, ScrapeToken.FileFor(monitoring, agents[0]));
@@ -136,8 +136,8 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
         var asked = Discoveries(topology.Datacenters.First(d => d.Name == pool.Datacenter), topology.Monitoring!);
         var address = MapValue.InOrder(
             ("source_labels", ListValue.From(["__meta_consul_address"])),
-            ("target_label", ScalarValue.From("__address__")),
-            ("replacement", ScalarValue.From(Address.WithPort("$1", port)))
+            ("target_label", "__address__"),
+            ("replacement", Address.WithPort("$1", port))
         );
         return
         [
@@ -168,9 +168,9 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
             yield break;
         var targets = ListValue.From(servers.Select(s => Address.WithPort(s.Address, NodeExporter)));
         yield return MapValue.InOrder([
-            ("job_name", ScalarValue.From("consul-backup")),
+            ("job_name", "consul-backup"),
             // The backup script sets the labels datacenter and node.
-            ("honor_labels", ScalarValue.From(true)),
+            ("honor_labels", true),
             .. servers is [{ Pool: not null } pool]
                 ? DiscoverPool(pool, NodeExporter, topology)
                 : [("static_configs", new ListValue([MapValue.InOrder(("targets", targets))]))],
@@ -188,9 +188,9 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
             (
                 "labels",
                 MapValue.InOrder([
-                    ("datacenter", ScalarValue.From(agent.Datacenter)),
-                    ("node", ScalarValue.From(agent.NodeName)),
-                    ("role", ScalarValue.From(agent.Role.Name)),
+                    ("datacenter", agent.Datacenter),
+                    ("node", agent.NodeName),
+                    ("role", agent.Role.Name),
                     .. agent.Zone is { } zone
                         ? [("zone", (Value)ScalarValue.From(zone))]
                         : Array.Empty<(string, Value)>(),
@@ -200,13 +200,13 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
 
     private static MapValue ServiceJob(ScrapeJob scrape, List<ConsulEndpoint> asked, bool hasSidecars)
     {
-        var job = new List<(string, Value)> { ("job_name", ScalarValue.From(scrape.Name)) };
+        var job = new List<(string, Value)> { ("job_name", scrape.Name) };
         if (scrape.Interval is not null)
-            job.Add(("scrape_interval", ScalarValue.From(scrape.Interval)));
+            job.Add(("scrape_interval", scrape.Interval));
         if (scrape.MetricsPath is not null)
             AddPathAndQuery(job, scrape.MetricsPath);
         if (scrape.Scheme is not null)
-            job.Add(("scheme", ScalarValue.From(scrape.Scheme)));
+            job.Add(("scheme", scrape.Scheme));
         var tags = ListValue.From([scrape.Tag]);
         job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("tags", tags))])));
         job.Add(("relabel_configs", new ListValue([.. Relabel.Steps(scrape, hasSidecars)])));
@@ -219,7 +219,7 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
     private static void AddPathAndQuery(List<(string, Value)> job, string pathAndQuery)
     {
         var parts = pathAndQuery.Split('?', 2);
-        job.Add(("metrics_path", ScalarValue.From(parts[0])));
+        job.Add(("metrics_path", parts[0]));
         if (parts is not [_, { Length: > 0 } query])
             return;
         var parameters = query
@@ -256,9 +256,9 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
                 AddTls(access, datacenter.Agents, monitoring);
             yield return new ConsulEndpoint(
                 [
-                    ("server", ScalarValue.From(Address.WithPort(asked.Address, asked.Port))),
-                    ("scheme", ScalarValue.From(asked.Scheme)),
-                    ("datacenter", ScalarValue.From(datacenter.Name)),
+                    ("server", Address.WithPort(asked.Address, asked.Port)),
+                    ("scheme", asked.Scheme),
+                    ("datacenter", datacenter.Name),
                 ],
                 access
             );
@@ -275,11 +275,11 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
     {
         var tls = new List<(string, Value)>(3);
         if (ScrapeTls.Ca(monitoring, asked) is { } ca)
-            tls.Add(("ca_file", ScalarValue.From(ca)));
+            tls.Add(("ca_file", ca));
         if (ScrapeTls.Client(monitoring, asked) is var (certificate, key))
-            tls.AddRange([("cert_file", ScalarValue.From(certificate)), ("key_file", ScalarValue.From(key))]);
+            tls.AddRange([("cert_file", certificate), ("key_file", key)]);
         if (serverName is not null)
-            tls.Add(("server_name", ScalarValue.From(serverName)));
+            tls.Add(("server_name", serverName));
         if (tls.Count > 0)
             section.Add(("tls_config", MapValue.InOrder(tls)));
     }
@@ -287,7 +287,7 @@ internal sealed class PrometheusEmitter : ITopologyEmitter
     private static void AddToken(List<(string, Value)> section, string? file)
     {
         if (file is not null)
-            section.Add(("authorization", MapValue.InOrder(("credentials_file", ScalarValue.From(file)))));
+            section.Add(("authorization", MapValue.InOrder(("credentials_file", file))));
     }
 
     /// <summary>A server for service discovery, with its access settings.</summary>
@@ -329,21 +329,15 @@ internal static class ProbeJobs
                     (Value)
                         MapValue.InOrder(
                             ("targets", ListValue.From(g.Targets)),
-                            (
-                                "labels",
-                                MapValue.InOrder(
-                                    ("datacenter", ScalarValue.From(g.Key.Datacenter)),
-                                    ("service", ScalarValue.From(g.Key.Name))
-                                )
-                            )
+                            ("labels", MapValue.InOrder(("datacenter", g.Key.Datacenter), ("service", g.Key.Name)))
                         )
                 )
                 .ToImmutableArray();
             if (groups.IsEmpty)
                 continue;
             yield return MapValue.InOrder(
-                ("job_name", ScalarValue.From("probe-" + key)),
-                ("metrics_path", ScalarValue.From("/probe")),
+                ("job_name", "probe-" + key),
+                ("metrics_path", "/probe"),
                 ("params", MapValue.InOrder(("module", ListValue.From([module])))),
                 ("static_configs", new ListValue(groups)),
                 (
@@ -387,20 +381,20 @@ internal static class Relabel
         yield return MapValue.InOrder(
             ("source_labels", ListValue.From(["__meta_consul_tags"])),
             // Prometheus joins tags with commas, also at both ends.
-            ("regex", ScalarValue.From($"(?s).*,{Escape(scrape.Tag)},.*")),
-            ("action", ScalarValue.From("keep"))
+            ("regex", $"(?s).*,{Escape(scrape.Tag)},.*"),
+            ("action", "keep")
         );
         // No label contains the kind of a service.
         if (hasSidecars)
             yield return MapValue.InOrder(
                 ("source_labels", ListValue.From(["__meta_consul_service"])),
-                ("regex", ScalarValue.From(".+-sidecar-proxy")),
-                ("action", ScalarValue.From("drop"))
+                ("regex", ".+-sidecar-proxy"),
+                ("action", "drop")
             );
         yield return MapValue.InOrder(
             (
                 "regex",
-                ScalarValue.From(
+
                     "__meta_consul_service_metadata_("
                         + (
                             scrape.MetaLabels.IsEmpty
@@ -408,10 +402,10 @@ internal static class Relabel
                                 : string.Join('|', scrape.MetaLabels.Order(StringComparer.Ordinal))
                         )
                         + ")"
-                )
+
             ),
-            ("replacement", ScalarValue.From(scrape.MetaLabels.IsEmpty ? "meta_$1" : "$1")),
-            ("action", ScalarValue.From("labelmap"))
+            ("replacement", scrape.MetaLabels.IsEmpty ? "meta_$1" : "$1"),
+            ("action", "labelmap")
         );
         yield return Copy("__meta_consul_dc", "datacenter");
         yield return Copy("__meta_consul_node", "node");
@@ -421,11 +415,10 @@ internal static class Relabel
         yield return Copy("__meta_consul_service_id", "service_id");
     }
 
-    public static MapValue Set(string to, string text) =>
-        MapValue.InOrder(("target_label", ScalarValue.From(to)), ("replacement", ScalarValue.From(text)));
+    public static MapValue Set(string to, string text) => MapValue.InOrder(("target_label", to), ("replacement", text));
 
     public static MapValue Copy(string from, string to) =>
-        MapValue.InOrder(("source_labels", ListValue.From([from])), ("target_label", ScalarValue.From(to)));
+        MapValue.InOrder(("source_labels", ListValue.From([from])), ("target_label", to));
 
     private static string Escape(string literal)
     {

@@ -45,9 +45,7 @@ public readonly struct MetricsSettings(Agent agent)
     /// <summary>Applies the longest matching prefix, or <c>filter_default</c> if none matches.</summary>
     public bool Allows(string metric)
     {
-        var rules = _telemetry["prefix_filter"] is ListValue list
-            ? list.Items.OfType<ScalarValue>().Select(i => i.Text)
-            : [];
+        var rules = _telemetry["prefix_filter"].ListItems<ScalarValue>().Select(i => i.Text);
         var rule = rules
             .Where(r => r.Length > 1 && r[0] is '+' or '-' && metric.StartsWith(r[1..], StringComparison.Ordinal))
             .MaxBy(r => r.Length);

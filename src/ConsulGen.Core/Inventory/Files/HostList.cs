@@ -152,7 +152,7 @@ internal sealed partial class HostList
 
     private List<ScalarValue> Names(string group, string key)
     {
-        List<ScalarValue> names = [.. (Get(Get(_root, group), key) as ListValue)?.Items.OfType<ScalarValue>() ?? []];
+        List<ScalarValue> names = [.. Get(Get(_root, group), key).ListItems<ScalarValue>()];
         names.ForEach(name => Use(name.Span));
         return names;
     }

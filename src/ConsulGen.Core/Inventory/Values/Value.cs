@@ -22,6 +22,12 @@ public abstract class Value
     /// <summary>Whether it contains null, at any depth.</summary>
     public virtual bool HoldsNull => false;
 
+    public static implicit operator Value(string text) => ScalarValue.From(text);
+
+    public static implicit operator Value(long number) => ScalarValue.From(number);
+
+    public static implicit operator Value(bool flag) => ScalarValue.From(flag);
+
     /// <summary>The scalars and secret references at any depth, or the value itself if it is one.</summary>
     public IEnumerable<Value> Leaves() =>
         this switch
@@ -133,6 +139,13 @@ public sealed class ListValue(ImmutableArray<Value> items) : Value
 
     public static ListValue From(IEnumerable<string> items) =>
         new([.. items.Select(ScalarValue.From)]) { Origin = Origin.Derived };
+}
+
+public static class ValueExtensions
+{
+    /// <summary>The items of this type. Empty if the value is missing, or is not a list.</summary>
+    public static IEnumerable<T> ListItems<T>(this Value? value)
+        where T : Value => value is ListValue list ? list.Items.OfType<T>() : [];
 }
 
 /// <summary>A reference to one of the inventory's <c>secrets</c>. Only hosts know its value.</summary>

@@ -114,11 +114,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
         )
         {
             // Several machines can have the same service, but each agent needs unique IDs.
-            var derived = MapValue.Derived(
-                ("address", ScalarValue.From(facts.Address)),
-                ("id", ScalarValue.From($"{machine.Name}-{key}")),
-                ("name", ScalarValue.From(key))
-            );
+            var derived = MapValue.Derived(("address", facts.Address), ("id", $"{machine.Name}-{key}"), ("name", key));
             var definition = Open(
                 Merge.Prune(Merge.Maps(derived, _types.Fit(value, placeholders.Expand(value), "service.")))
             );

@@ -54,25 +54,25 @@ internal sealed class DerivedKeys(
         // In ordinal order, like the map's keys.
         _keys.Clear();
         if (member.WanAddress is { } wan && Address.IsIP(wan))
-            Add("advertise_addr_wan", ScalarValue.From(wan));
+            Add("advertise_addr_wan", wan);
         // Other agents forget a dead client after this time, and not after three days.
         if (member is { Pool: not null, IsServer: false })
-            Add("advertise_reconnect_timeout", ScalarValue.From("30s"));
+            Add("advertise_reconnect_timeout", "30s");
         // Autopilot removes a dead server only once another one has replaced it.
         if (member is { Pool.Size: var size, IsServer: true })
-            Add("autopilot", MapValue.Derived(("min_quorum", ScalarValue.From(size))));
+            Add("autopilot", MapValue.Derived(("min_quorum", size)));
         if (Pool.BecomesIP(member.Address))
-            Add("bind_addr", ScalarValue.From(member.Address));
+            Add("bind_addr", member.Address);
         // A read replica would elect itself if it expected one server.
         if (member is { IsServer: true, IsReplica: false })
-            Add("bootstrap_expect", ScalarValue.From(member.Pool?.Size ?? local.Count(s => !s.IsReplica)));
+            Add("bootstrap_expect", member.Pool?.Size ?? local.Count(s => !s.IsReplica));
         if (federation.ConnectOf(member) is { } connect)
             Add("connect", connect);
         Add("data_dir", DataDir);
         Add("datacenter", Name(member.Datacenter));
         if (member.NodeId is not null)
             Add("node_id", member.NodeId);
-        Add("node_name", ScalarValue.From(member.Pool?.NodeName ?? member.Name));
+        Add("node_name", member.Pool?.NodeName ?? member.Name);
         if (ports is not null)
             Add("ports", ports);
         if (federation.PrimaryFor(member, declared) is { } primary)
@@ -114,10 +114,10 @@ internal sealed class DerivedKeys(
     {
         var interval = GoDuration.Seconds(monitoring.ScrapeInterval ?? "") ?? 0;
         return MapValue.Derived(
-            ("disable_hostname", ScalarValue.From(true)),
+            ("disable_hostname", true),
             (
                 "prometheus_retention_time",
-                ScalarValue.From(interval > 30 ? FormattableString.Invariant($"{Math.Ceiling(interval * 2)}s") : "60s")
+                interval > 30 ? FormattableString.Invariant($"{Math.Ceiling(interval * 2)}s") : "60s"
             )
         );
     }

@@ -88,15 +88,12 @@ internal sealed class EnvoyProxies
     private static ListValue CreateChecks(MapValue service, string id, int port) =>
         new([
             MapValue.Derived(
-                ("name", ScalarValue.From("Connect Sidecar Listening")),
-                ("tcp", ScalarValue.From(Address.WithPort(DefinitionKeys.FindSidecarAddress(service), port))),
-                ("interval", ScalarValue.From("10s")),
-                ("status", ScalarValue.From("passing"))
+                ("name", "Connect Sidecar Listening"),
+                ("tcp", Address.WithPort(DefinitionKeys.FindSidecarAddress(service), port)),
+                ("interval", "10s"),
+                ("status", "passing")
             ),
-            MapValue.Derived(
-                ("name", ScalarValue.From("Connect Sidecar Aliasing " + id)),
-                ("alias_service", ScalarValue.From(id))
-            ),
+            MapValue.Derived(("name", "Connect Sidecar Aliasing " + id), ("alias_service", id)),
         ]);
 
     private App CreateApp(MapValue service)
@@ -109,12 +106,12 @@ internal sealed class EnvoyProxies
         // These gateways open the ports of their configuration entry, and none without one.
         var listens = port > 0 && service.Text("kind") is not ("api-gateway" or "ingress-gateway");
         var settings = MapValue.Derived(
-            ("proxy_id", ScalarValue.From(id + suffix)),
-            ("proxy_name", ScalarValue.From(FindSidecar(service)?.Text("name") ?? name + suffix)),
-            ("service", ScalarValue.From(DefinitionKeys.SidecarOf(service)?.Service ?? name)),
-            ("is_gateway", ScalarValue.From(DefinitionKeys.IsGateway(service))),
-            ("admin_port", ScalarValue.From(adminPort)),
-            ("port", ScalarValue.From(listens ? port : adminPort))
+            ("proxy_id", id + suffix),
+            ("proxy_name", FindSidecar(service)?.Text("name") ?? name + suffix),
+            ("service", DefinitionKeys.SidecarOf(service)?.Service ?? name),
+            ("is_gateway", DefinitionKeys.IsGateway(service)),
+            ("admin_port", adminPort),
+            ("port", listens ? port : adminPort)
         );
         var appName = "envoy-" + AclPolicies.NameFrom(id);
         return new App(appName, _agent.Settings["envoy"]!.Span, AppPreset.Envoy, settings);

@@ -10,8 +10,8 @@ internal sealed class FederationKeys(
 )
 {
     private static readonly MapValue Connect = MapValue.Derived(
-        ("enable_mesh_gateway_wan_federation", ScalarValue.From(true)),
-        ("enabled", ScalarValue.From(true))
+        ("enable_mesh_gateway_wan_federation", true),
+        ("enabled", true)
     );
 
     private readonly Dictionary<string, ListValue> _gateways = [];

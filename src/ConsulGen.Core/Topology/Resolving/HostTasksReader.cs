@@ -34,7 +34,7 @@ internal sealed class HostTasksReader(FindingBag findings)
             TokenFile = Path("token_file"),
             TextfileDir = Path("textfile_dir") ?? usual.TextfileDir,
             OnEveryServer = block.Text("run_on") == "all",
-            After = [.. (block["after"] as ListValue)?.Items.OfType<ScalarValue>().Select(word => word.Spelling) ?? []],
+            After = [.. block["after"].ListItems<ScalarValue>().Select(word => word.Spelling)],
         };
 
         string? Path(string key)

@@ -72,9 +72,7 @@ internal static class MonitoringReader
             MetricsPath = job.Text("metrics_path"),
             Scheme = job.Text("scheme"),
             Interval = job.Text("scrape_interval"),
-            MetaLabels = job["meta_labels"] is ListValue labels
-                ? [.. labels.Items.OfType<ScalarValue>().Select(l => l.Text)]
-                : [],
+            MetaLabels = [.. job["meta_labels"].ListItems<ScalarValue>().Select(l => l.Text)],
         };
     }
 

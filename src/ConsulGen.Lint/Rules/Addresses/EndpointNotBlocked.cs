@@ -5,9 +5,7 @@ internal sealed class EndpointNotBlocked : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {
-        if (agent.Config.At("http_config", "block_endpoints") is not ListValue prefixes)
-            return;
-        foreach (var prefix in prefixes.Items.OfType<ScalarValue>())
+        foreach (var prefix in agent.Config.At("http_config", "block_endpoints").ListItems<ScalarValue>())
             if (prefix.Text is not (['/', 'v', .., not '*'] or "/v" or "/" or ""))
                 report(
                     agent.SpanOf(prefix),

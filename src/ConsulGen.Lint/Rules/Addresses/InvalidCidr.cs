@@ -2,17 +2,15 @@ namespace ConsulGen.Lint;
 
 internal sealed class InvalidCidr : ConfigRule
 {
-    private static readonly ImmutableArray<string> Lists = ["serf_lan_allowed_cidrs", "serf_wan_allowed_cidrs"];
+    private static readonly ImmutableArray<string> Lists =
+    ["http_config.allow_write_http_from", "serf_lan_allowed_cidrs", "serf_wan_allowed_cidrs"];
 
     protected override void Check(Agent agent, Report report)
     {
-        if (agent.Config.At("http_config", "allow_write_http_from") is ListValue writers)
-            Check(agent, "http_config.allow_write_http_from", writers, report);
         CheckVirtual(agent, "virtual_ip_cidr_v4", isIPv4: true, report);
         CheckVirtual(agent, "virtual_ip_cidr_v6", isIPv4: false, report);
         foreach (var key in Lists)
-            if (agent.Config[key] is ListValue list)
-                Check(agent, key, list, report);
+            Check(agent, key, report);
     }
 
     /// <summary>Consul needs a network of the right family with four addresses or more (run with 2.1).</summary>
@@ -30,13 +28,10 @@ internal sealed class InvalidCidr : ConfigRule
         );
     }
 
-    private static void Check(Agent agent, string key, ListValue list, Report report)
+    private static void Check(Agent agent, string key, Report report)
     {
-        foreach (
-            var item in list
-                .Items.OfType<ScalarValue>()
-                .Where(i => !i.HasPlaceholders && !Network.IsCidr(i.Text.Trim()))
-        )
+        var items = agent.Config.At(key.Split('.')).ListItems<ScalarValue>();
+        foreach (var item in items.Where(i => !i.HasPlaceholders && !Network.IsCidr(i.Text.Trim())))
             report(
                 agent.SpanOf(item),
                 $"`{key}` contains \"{item.Text.Truncate()}\", which is not in CIDR notation. Consul refuses to start.",

@@ -6,20 +6,16 @@ internal sealed class InvalidRecursor : ConfigRule
 
     protected override void Check(Agent agent, Report report)
     {
-        if (agent.Recursors is { } list)
-            foreach (
-                var item in list
-                    .Items.OfType<ScalarValue>()
-                    .Where(i => !i.HasPlaceholders && !i.Text.Contains("{{", StringComparison.Ordinal))
-            )
-                // An entry can contain several addresses.
-                foreach (var part in item.Text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries))
-                    if (Problem(part) is { } problem)
-                        report(
-                            agent.SpanOf(item),
-                            $"`recursors` contains {part.Truncate()}, which is {problem}. Consul refuses to start.",
-                            "Write one DNS server per entry, such as `10.0.0.53` or `10.0.0.53:5353`."
-                        );
+        var items = agent.Recursors.ListItems<ScalarValue>();
+        foreach (var item in items.Where(i => !i.HasPlaceholders && !i.Text.Contains("{{", StringComparison.Ordinal)))
+            // An entry can contain several addresses.
+            foreach (var part in item.Text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries))
+                if (Problem(part) is { } problem)
+                    report(
+                        agent.SpanOf(item),
+                        $"`recursors` contains {part.Truncate()}, which is {problem}. Consul refuses to start.",
+                        "Write one DNS server per entry, such as `10.0.0.53` or `10.0.0.53:5353`."
+                    );
     }
 
     /// <summary>Consul accepts everything else, even names (tried with 1.1.0 to 1.10.11).</summary>

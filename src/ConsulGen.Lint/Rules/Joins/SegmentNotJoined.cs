@@ -23,7 +23,7 @@ internal sealed class SegmentNotJoined : LintRule
     {
         if (client.Config.Text("partition") is not (null or "" or "default"))
             return ("they also have a `partition`", "Remove one of the two keys.");
-        var segments = (server.Config["segments"] as ListValue)?.Items.OfType<MapValue>() ?? [];
+        var segments = server.Config["segments"].ListItems<MapValue>();
         if (segments.FirstOrDefault(s => s.Text("name") == name) is not { } segment)
             return ("the servers don't define it", "Add its name and port to `segments` on the servers.");
         if (

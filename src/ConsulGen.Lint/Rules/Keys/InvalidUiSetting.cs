@@ -70,10 +70,7 @@ internal sealed class InvalidUiSetting : AgentRule
         void CheckEach(string key, Value? setting, Func<string, string?> findProblem, string help)
         {
             var prefix = AgentKeys.Instance.Find("ui_config")?.IsKnownTo(agent.Version) == true ? "ui_config." : "ui_";
-            foreach (
-                var value in (setting as ListValue)?.Items.OfType<ScalarValue>()
-                    ?? (setting is ScalarValue one ? [one] : [])
-            )
+            foreach (var value in setting is ScalarValue one ? [one] : setting.ListItems<ScalarValue>())
                 if (
                     value is { Kind: ScalarKind.String, HasPlaceholders: false }
                     // An empty text in a list is a path too. Tried with 1.10.11.

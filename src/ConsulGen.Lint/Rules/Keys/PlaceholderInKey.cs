@@ -30,18 +30,10 @@ internal sealed class PlaceholderInKey : LintRule
 
     private static void ReportAllKeys(Value value, Report report)
     {
-        switch (value)
-        {
-            case MapValue map:
-                ReportKeys(map, Elsewhere, report);
-                foreach (var entry in map.Entries)
-                    ReportAllKeys(entry.Value, report);
-                break;
-            case ListValue list:
-                foreach (var item in list.Items)
-                    ReportAllKeys(item, report);
-                break;
-        }
+        if (value is MapValue map)
+            ReportKeys(map, Elsewhere, report);
+        foreach (var inner in (value as MapValue)?.Entries.Select(e => e.Value) ?? value.ListItems<Value>())
+            ReportAllKeys(inner, report);
     }
 
     private static void ReportKeys(MapValue map, string help, Report report)

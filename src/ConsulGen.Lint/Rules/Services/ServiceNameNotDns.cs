@@ -27,7 +27,7 @@ internal sealed class ServiceNameNotDns : LintRule
     {
         foreach (var defined in topology.Definitions)
             foreach (var service in defined.Services)
-                foreach (var port in (service["ports"] as ListValue)?.Items.OfType<MapValue>() ?? [])
+                foreach (var port in service["ports"].ListItems<MapValue>())
                     if (
                         port["name"] is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } name } value
                         && DnsLabel.DescribeProblem(name, $"the port `{name.Truncate()}`") is { } problem

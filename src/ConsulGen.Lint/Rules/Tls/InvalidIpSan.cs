@@ -12,16 +12,15 @@ internal sealed class InvalidIpSan : LintRule
     {
         foreach (var agent in topology.DistinctConfigs)
             foreach (var (block, key) in Lists)
-                if (agent.Config.Map(block)[key] is ListValue list)
-                    foreach (var item in list.Items.OfType<ScalarValue>().Where(IsNoAddress))
-                        report(
-                            agent.SpanOf(item),
-                            $"The agent's certificate won't contain `{item.Text.Truncate()}`, because it "
-                                + $"isn't an IP address.",
-                            Address.IsName(item.Text)
-                                ? $"Move it to `{block}.{key.Replace("ip", "dns", StringComparison.Ordinal)}`."
-                                : "Use an IP address, or remove it."
-                        );
+                foreach (var item in agent.Config.Map(block)[key].ListItems<ScalarValue>().Where(IsNoAddress))
+                    report(
+                        agent.SpanOf(item),
+                        $"The agent's certificate won't contain `{item.Text.Truncate()}`, because it "
+                            + $"isn't an IP address.",
+                        Address.IsName(item.Text)
+                            ? $"Move it to `{block}.{key.Replace("ip", "dns", StringComparison.Ordinal)}`."
+                            : "Use an IP address, or remove it."
+                    );
     }
 
     private static bool IsNoAddress(ScalarValue item) => !item.HasPlaceholders && !Pool.BecomesIP(item.Text);

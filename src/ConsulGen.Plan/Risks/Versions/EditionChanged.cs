@@ -15,11 +15,9 @@ internal sealed class EditionChanged : LocalRisk
 
     private static void CheckFips(DatacenterChange datacenter, Report report)
     {
-        var agents = datacenter
-            .Agents.Where(a =>
-                a is { Old: { HasKnownVersion: true } old, New: { } next } && old.Version.IsFips != next.Version.IsFips
-            )
-            .ToList();
+        var agents = datacenter.Agents.FindKept((old, next) =>
+            old.HasKnownVersion && old.Version.IsFips != next.Version.IsFips
+        );
         if (agents is not [var first, ..])
             return;
         report(
@@ -35,21 +33,17 @@ internal sealed class EditionChanged : LocalRisk
 
     private static void Check(DatacenterChange datacenter, bool toEnterprise, Report report)
     {
-        var agents = datacenter
-            .Agents.Where(a =>
-                a is { Old: { HasKnownVersion: true } old, New: { } next }
-                && old.Version.IsEnterprise == !toEnterprise
-                && next.Version.IsEnterprise == toEnterprise
-                && old.Version.IsFips == next.Version.IsFips
-            )
-            .ToList();
+        var agents = datacenter.Agents.FindKept((old, next) =>
+            old.HasKnownVersion
+            && old.Version.IsEnterprise == !toEnterprise
+            && next.Version.IsEnterprise == toEnterprise
+            && old.Version.IsFips == next.Version.IsFips
+        );
         if (agents is not [var first, ..])
             return;
         var hasServers = agents.Exists(a => datacenter.OldServer(a) is not null);
         report(
-            toEnterprise ? Severity.Warning
-                : hasServers ? Severity.Error
-                : Severity.Warning,
+            hasServers && !toEnterprise ? Severity.Error : Severity.Warning,
             first.SpanOf("consul.version"),
             $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will switch to "
                 + (

@@ -40,14 +40,12 @@ internal sealed class UpgradeUnprepared : RiskRule
     {
         var primaries = change.Datacenters.Where(GetsTokenApi).Select(d => d.Name).ToList();
         // The primary's clients restart after the deployment has created the tokens.
-        var agents = change
-            .Agents.Where(a =>
-                a is { Old.Acl.HasDefaultToken: false, New: { } next }
-                && (next.IsServer || !next.Acl.IsInPrimary)
-                && primaries.Exists(p => PrimaryDatacenter.IsPrimary(p, next.Acl.Primary))
-                && GetsGeneratedToken(next)
-            )
-            .ToList();
+        var agents = change.Agents.FindKept((old, next) =>
+            !old.Acl.HasDefaultToken
+            && (next.IsServer || !next.Acl.IsInPrimary)
+            && primaries.Exists(p => PrimaryDatacenter.IsPrimary(p, next.Acl.Primary))
+            && GetsGeneratedToken(next)
+        );
         if (agents is not [var first, ..])
             return;
         report(

@@ -18,10 +18,10 @@ internal sealed class DashboardEmitter : ITopologyEmitter
         {
             panels.Add(
                 Object(
-                    ("id", Number(panels.Count + 1)),
-                    ("type", Text("row")),
-                    ("title", Text(row.Title)),
-                    ("collapsed", ScalarValue.From(false)),
+                    ("id", panels.Count + 1),
+                    ("type", "row"),
+                    ("title", row.Title),
+                    ("collapsed", false),
                     ("panels", List()),
                     ("gridPos", GridPosition(0, y++, Columns, 1))
                 )
@@ -35,15 +35,15 @@ internal sealed class DashboardEmitter : ITopologyEmitter
 
         var dashboard = Object(
             // Grafana identifies dashboards by this, with at most 40 characters.
-            ("uid", Text("consul-" + Content.HashOf(Encoding.UTF8.GetBytes(topology.Name))[..16])),
-            ("title", Text($"Consul {topology.Name}")),
-            ("description", Text(GeneratedComment.Text)),
+            ("uid", "consul-" + Content.HashOf(Encoding.UTF8.GetBytes(topology.Name))[..16]),
+            ("title", $"Consul {topology.Name}"),
+            ("description", GeneratedComment.Text),
             ("tags", ListValue.From(["consul"])),
-            ("schemaVersion", Number(36)),
-            ("editable", ScalarValue.From(true)),
-            ("graphTooltip", Number(1)),
-            ("refresh", Text("30s")),
-            ("time", Object(("from", Text("now-3h")), ("to", Text("now")))),
+            ("schemaVersion", 36),
+            ("editable", true),
+            ("graphTooltip", 1),
+            ("refresh", "30s"),
+            ("time", Object(("from", "now-3h"), ("to", "now"))),
             ("templating", Object(("list", List(Source(), Datacenters())))),
             ("annotations", Object(("list", List()))),
             ("panels", List(panels))
@@ -55,111 +55,69 @@ internal sealed class DashboardEmitter : ITopologyEmitter
     {
         // Grafana needs a first threshold without a value.
         var none = new ScalarValue(ScalarKind.Null, "null");
-        var limits = new List<Value>
-        {
-            Object(("color", Text(panel.HealthyThreshold is null ? "green" : "red")), ("value", none)),
-        };
+        List<Value> limits = [Object(("color", panel.HealthyThreshold is null ? "green" : "red"), ("value", none))];
         if (panel.HealthyThreshold is { } from)
-            limits.Add(Object(("color", Text("green")), ("value", Number(from))));
+            limits.Add(Object(("color", "green"), ("value", from)));
+        var thresholds = Object(("mode", "absolute"), ("steps", List(limits)));
+        var defaults = Object(("unit", panel.Unit), ("min", 0), ("thresholds", thresholds));
         return Object(
-            ("id", Number(id)),
-            ("type", Text(panel.IsNumber ? "stat" : "timeseries")),
-            ("title", Text(panel.Title)),
-            ("description", Text(panel.Description)),
+            ("id", id),
+            ("type", panel.IsNumber ? "stat" : "timeseries"),
+            ("title", panel.Title),
+            ("description", panel.Description),
             ("datasource", Prometheus()),
             ("gridPos", place),
-            (
-                "fieldConfig",
-                Object(
-                    (
-                        "defaults",
-                        Object(
-                            ("unit", Text(panel.Unit)),
-                            ("min", Number(0)),
-                            ("thresholds", Object(("mode", Text("absolute")), ("steps", List(limits))))
-                        )
-                    ),
-                    ("overrides", List())
-                )
-            ),
-            (
-                "options",
-                panel.IsNumber
-                    ? Object(
-                        (
-                            "reduceOptions",
-                            Object(
-                                ("calcs", ListValue.From(["lastNotNull"])),
-                                ("fields", Text("")),
-                                ("values", ScalarValue.From(false))
-                            )
-                        ),
-                        ("textMode", Text(panel.Queries[0].Legend == "{{node}}" ? "name" : "auto")),
-                        ("colorMode", Text("value")),
-                        ("graphMode", Text("none"))
-                    )
-                    : Object(
-                        (
-                            "legend",
-                            Object(
-                                ("displayMode", Text("list")),
-                                ("placement", Text("bottom")),
-                                ("showLegend", ScalarValue.From(true))
-                            )
-                        ),
-                        ("tooltip", Object(("mode", Text("multi")), ("sort", Text("desc"))))
-                    )
-            ),
-            (
-                "targets",
-                List(
-                    panel
-                        .Queries.Index()
-                        .Select(q =>
-                            Object(
-                                ("refId", Text(((char)('A' + q.Index)).ToString())),
-                                ("datasource", Prometheus()),
-                                ("expr", Text(q.Item.Expression)),
-                                ("legendFormat", Text(q.Item.Legend))
-                            )
-                        )
-                )
-            )
+            ("fieldConfig", Object(("defaults", defaults), ("overrides", List()))),
+            ("options", panel.IsNumber ? NumberOptions(panel) : LineOptions()),
+            ("targets", List(panel.Queries.Select(Target)))
         );
     }
 
-    private static MapValue GridPosition(int x, int y, int width, int height) =>
-        Object(("x", Number(x)), ("y", Number(y)), ("w", Number(width)), ("h", Number(height)));
+    private static MapValue NumberOptions(Panel panel) =>
+        Object(
+            ("reduceOptions", Object(("calcs", List("lastNotNull")), ("fields", ""), ("values", false))),
+            ("textMode", panel.Queries[0].Legend == "{{node}}" ? "name" : "auto"),
+            ("colorMode", "value"),
+            ("graphMode", "none")
+        );
 
-    private static MapValue Prometheus() => Object(("type", Text("prometheus")), ("uid", Text("${source}")));
+    private static MapValue LineOptions() =>
+        Object(
+            ("legend", Object(("displayMode", "list"), ("placement", "bottom"), ("showLegend", true))),
+            ("tooltip", Object(("mode", "multi"), ("sort", "desc")))
+        );
+
+    private static MapValue Target(Query query, int index) =>
+        Object(
+            ("refId", $"{(char)('A' + index)}"),
+            ("datasource", Prometheus()),
+            ("expr", query.Expression),
+            ("legendFormat", query.Legend)
+        );
+
+    private static MapValue GridPosition(int x, int y, int width, int height) =>
+        Object(("x", x), ("y", y), ("w", width), ("h", height));
+
+    private static MapValue Prometheus() => Object(("type", "prometheus"), ("uid", "${source}"));
 
     private static MapValue Source() =>
-        Object(
-            ("name", Text("source")),
-            ("label", Text("Prometheus")),
-            ("type", Text("datasource")),
-            ("query", Text("prometheus"))
-        );
+        Object(("name", "source"), ("label", "Prometheus"), ("type", "datasource"), ("query", "prometheus"));
 
     private static MapValue Datacenters() =>
         Object(
-            ("name", Text("datacenter")),
-            ("label", Text("Datacenter")),
-            ("type", Text("query")),
+            ("name", "datacenter"),
+            ("label", "Datacenter"),
+            ("type", "query"),
             ("datasource", Prometheus()),
-            ("query", Text($"label_values(up{{{AlertsModel.Job}}}, datacenter)")),
-            ("refresh", Number(1)),
-            ("sort", Number(1)),
-            ("multi", ScalarValue.From(true)),
-            ("includeAll", ScalarValue.From(true)),
-            ("current", Object(("text", Text("All")), ("value", Text("$__all"))))
+            ("query", $"label_values(up{{{AlertsModel.Job}}}, datacenter)"),
+            ("refresh", 1),
+            ("sort", 1),
+            ("multi", true),
+            ("includeAll", true),
+            ("current", Object(("text", "All"), ("value", "$__all")))
         );
 
     private static MapValue Object(params IEnumerable<(string, Value)> entries) => MapValue.InOrder(entries);
 
     private static ListValue List(params IEnumerable<Value> items) => new([.. items]);
-
-    private static ScalarValue Text(string text) => ScalarValue.From(text);
-
-    private static ScalarValue Number(int number) => ScalarValue.From((long)number);
 }

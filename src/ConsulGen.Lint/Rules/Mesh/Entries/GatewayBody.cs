@@ -157,14 +157,13 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
                     "sets `hosts` for the wildcard service `*`",
                     "Remove `hosts`, or replace `*` with the name of one service."
                 );
-            if (service["hosts"] is ListValue list)
-                foreach (var host in list.Items.OfType<ScalarValue>())
-                    if (!hosts.Add(host.Text))
-                        reportProblem(
-                            host,
-                            $"has the host `{host.Text.Truncate()}` twice in one listener",
-                            "Remove one of them."
-                        );
+            foreach (var host in service["hosts"].ListItems<ScalarValue>())
+                if (!hosts.Add(host.Text))
+                    reportProblem(
+                        host,
+                        $"has the host `{host.Text.Truncate()}` twice in one listener",
+                        "Remove one of them."
+                    );
         }
     }
 

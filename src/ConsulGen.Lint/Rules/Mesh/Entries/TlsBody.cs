@@ -31,14 +31,13 @@ internal static class TlsBody
 
     public static void Check(EntryFields tls, EntryBody.ReportProblem reportProblem)
     {
-        if (tls["cipher_suites"] is ListValue suites)
-            foreach (var suite in suites.Items.OfType<ScalarValue>())
-                if (!suite.HasPlaceholders && !CipherSuites.Contains(suite.Text))
-                    reportProblem(
-                        suite,
-                        $"has the unknown cipher suite `{suite.Text.Truncate()}`",
-                        "Use a suite such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256."
-                    );
+        foreach (var suite in tls["cipher_suites"].ListItems<ScalarValue>())
+            if (!suite.HasPlaceholders && !CipherSuites.Contains(suite.Text))
+                reportProblem(
+                    suite,
+                    $"has the unknown cipher suite `{suite.Text.Truncate()}`",
+                    "Use a suite such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256."
+                );
         foreach (var key in (ReadOnlySpan<string>)["tls_min_version", "tls_max_version"])
             if (
                 tls[key] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } version
