@@ -23,6 +23,8 @@ HOSTS |= {"servers_in", "clients_in", "unmanaged_servers_in", "list_reachable_se
 # The function that makes the same check for pools, and those that it stands in for.
 COUNTERPARTS = {
     "describe_tasks": "count_members list_outdated list_differences VerifyDatacenter",
+    "describe_missing_voters": "list_voting_servers",
+    "read_kv_state": "history.read_state",
     "find_pool_backup": "find_backup lacks_backup",
     "find_pool_refusals": "find_wrong_agents is_leaderless leaderless.find_refusals",
     "find_missing_pool_confirmation": "find_missing_confirmation list_lost starts_empty has_lost_all_data",
@@ -50,7 +52,8 @@ REASONS = {
         describe_link describe_unexpected_datacenters find_unsafe_election may_have_data describe_unreached
         find_promotion list_unsaved_servers report_gossip""",
     "It asks Consul about all members, so that includes the machines of pools.": "AwaitCatalog report_servers",
-    "It can't know how long a pool was off. docs/pools.md lists that.": "list_expired_servers",
+    "It can't know this without SSH, and docs/pools.md says so.": """
+        list_expired_servers list_certificates find_free_bytes""",
     "It can't know from which inventory a machine is, if no run has recorded its files.": "find_unknown_inventory",
 }
 
