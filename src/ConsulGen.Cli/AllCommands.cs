@@ -20,6 +20,8 @@ internal static class AllCommands
         Command<PrepareOptions>(PrepareCommand.Run),
         Command<ApplyOptions>(ApplyCommand.Run),
         Command<StatusOptions>(StatusCommand.Run),
+        Command<ExecOptions>(ExecCommand.Run),
+        Command<RestartOptions>(RestartCommand.Run),
         Command<RecoverOptions>(RecoverCommand.Run),
         Command<RestoreOptions>(RestoreCommand.Run),
         Command<DestroyOptions>(DestroyCommand.Run),

@@ -54,7 +54,7 @@ internal static class CommandRunner
         var end = hasRest ? Array.IndexOf(args, "--") : args.Length;
         var result = parser.ParseArguments(args[..end], [.. AllCommands.Options]);
         if (result.Value is LauncherOptions launcher)
-            launcher.AnsibleArguments = [.. args.Skip(end + 1)];
+            launcher.Rest = [.. args.Skip(end + 1)];
         return result.Value is CommandOptions options
             ? Run(options, context)
             : Explain(args, [.. result.Errors], context);

@@ -7,7 +7,7 @@ namespace ConsulGen.Cli;
 internal static class ExternalProgram
 {
     /// <summary>What shells return for a program that they can't start.</summary>
-    private const int NotFound = 127;
+    public const int NotFound = 127;
 
     public sealed record Result(int ExitCode, byte[] Bytes, string Error)
     {

@@ -63,6 +63,10 @@ internal static class NativeMethods
         }
     }
 
+    /// <param name="signal">SIGHUP or SIGTERM, whose numbers are the same on all systems.</param>
+    public static void SendSignal(int process, PosixSignal signal) =>
+        _ = Kill(process, signal == PosixSignal.SIGHUP ? 1 : 15);
+
     private static bool TryOnLinux(Func<int> call)
     {
         try
@@ -79,6 +83,9 @@ internal static class NativeMethods
 
     [DllImport("libc", EntryPoint = "flock")]
     private static extern int Lock(SafeFileHandle file, int operation);
+
+    [DllImport("libc", EntryPoint = "kill")]
+    private static extern int Kill(int process, int signal);
 
     [DllImport("libc", EntryPoint = "statx")]
     private static extern int StatX(int directory, byte[] path, int flags, uint mask, [Out] ushort[] status);

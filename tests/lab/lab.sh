@@ -125,9 +125,9 @@ plug() { ip link set "$(<"$LAB/run/$1.port")" up; }
 crash() { power_off "$1" KILL; }
 stop() { power_off "$1" RTMIN+4; }
 
-power_off() { # HOST SIGNAL
+power_off() { # HOST [SIGNAL]: without one, it waits until the host has shut down by itself
     local pid
-    pid=$(<"$LAB/run/$1.pid") && kill -s "$2" "$pid"
+    pid=$(<"$LAB/run/$1.pid") && { [[ ! ${2-} ]] || kill -s "$2" "$pid"; }
     while [[ -d /proc/$pid ]]; do sleep 0.05; done
     rm "$LAB/run/$1.pid"
     ip link delete "$(<"$LAB/run/$1.port")"
@@ -300,6 +300,8 @@ mount -t proc proc proc
 mount -t sysfs sysfs sys
 mount -t cgroup2 none sys/fs/cgroup
 mount -t tmpfs tmpfs run
+cat proc/sys/kernel/random/uuid >run/boot_id
+mount --bind run/boot_id proc/sys/kernel/random/boot_id
 mount -t tmpfs tmpfs dev
 mkdir dev/{pts,shm}
 mount -t devpts -o newinstance,ptmxmode=0666,mode=0620,gid=5 devpts dev/pts

@@ -68,6 +68,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
 {
     private readonly Launcher _launcher = new(workspace, options, context);
     private bool _isOutOfDate;
+    private bool _isFirst;
 
     public static int Run(ApplyOptions options, CliContext context)
     {
@@ -107,7 +108,19 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         context.Note($"{result.Summary} {workspace.DescribeSaved(mayCommit: result.HasSucceeded)}".TrimEnd());
         if (result.HasSucceeded && WebUi.ListUrls(workspace.Topology).FirstOrDefault() is { } url)
             context.Note($"The web UI is at {url}");
+        if (result.HasSucceeded && _isFirst && !options.Check)
+            context.Note($"To ask the cluster, run: {DescribeExec()}");
         return code;
+    }
+
+    private string DescribeExec()
+    {
+        List<string> words = ["consulgen", "exec", options.Inventory];
+        if (options.Secrets is { } secrets)
+            words.AddRange(["--secrets", secrets]);
+        if (options.VaultPasswordFile is { } file)
+            words.AddRange(["--vault-password-file", file]);
+        return Shell.Line([.. words, "--", "consul", "members"]);
     }
 
     private ImmutableArray<string>? Confirm(EngineMessage preview)
@@ -122,6 +135,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         else
             Show(preview, gate.Plan, format);
         context.Out.Flush();
+        _isFirst = preview.Sources.Count == 0;
         _isOutOfDate = preview.IsCheck && workspace.ChangedPaths.Any();
         if (gate.Approvals is null || !(preview.IsCheck || IsConfirmed(preview)))
             return null;

@@ -26,8 +26,8 @@ internal abstract class WorkspaceOptions : CommandOptions
 /// <summary>Options of the commands that start the deployment engine.</summary>
 internal abstract class LauncherOptions : WorkspaceOptions
 {
-    /// <summary>What follows <c>--</c> in the command line.</summary>
-    public ImmutableArray<string> AnsibleArguments { get; set; } = [];
+    /// <summary>What follows <c>--</c> in the command line. <c>ansible-playbook</c> gets it.</summary>
+    public ImmutableArray<string> Rest { get; set; } = [];
 
     /// <summary>The engine's variables for these options, without their prefix. It skips null and false.</summary>
     public virtual IEnumerable<(string Name, JsonNode? Value)> ListVariables() => [];

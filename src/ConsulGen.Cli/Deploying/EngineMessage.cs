@@ -6,14 +6,17 @@ namespace ConsulGen.Cli;
 /// <remarks>With <c>init</c>, the generated code would set missing properties to null.</remarks>
 internal sealed class EngineMessage
 {
-    /// <summary>step, wait, line, secrets, preview, decrypt or result. The result is the last message.</summary>
+    /// <summary>step, wait, line, secrets, preview, decrypt, session, or result, which is the last.</summary>
     public string Event { get; set; } = "";
 
-    /// <summary>Of the preview of <c>recover</c> or <c>restore</c>: what may be lost, and the steps.</summary>
+    /// <summary>Of the preview of a command other than <c>apply</c>: its steps, and what may be lost.</summary>
     public string Text { get; set; } = "";
 
     /// <summary>Of a request to decrypt <see cref="Text"/>: its file, for messages.</summary>
     public string Path { get; set; } = "";
+
+    /// <summary>Of a session: for the environment of the user's command. An empty value removes one.</summary>
+    public Dictionary<string, string> Variables { get; set; } = [];
 
     /// <summary>Of a preview: how many hosts the engine has compared with the bundle.</summary>
     public int Compared { get; set; }

@@ -50,7 +50,7 @@ internal sealed class EngineProcess : IDisposable
             ("commit", options is ChangeOptions ? GitRevision.DescribeHead(options.Inventory) : null),
         ]);
         var start = topology.DeployedHosts.Any()
-            ? CreateAnsibleCommand(topology, bundle, [.. arguments, .. options.AnsibleArguments])
+            ? CreateAnsibleCommand(topology, bundle, [.. arguments, .. options.Rest])
             : new ProcessStartInfo("python3", [PathOf("engine/deploy/run.py"), PathOf("variables.json")]);
         foreach (var (name, value) in options.ListAnsibleDefaults())
             start.Environment.TryAdd(name, value);

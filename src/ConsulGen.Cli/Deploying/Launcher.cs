@@ -19,6 +19,9 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     /// <summary>Returns the approvals for what the engine's preview shows, or null to decline it.</summary>
     public Func<EngineMessage, ImmutableArray<string>?> Confirm { get; set; } = _ => null;
 
+    /// <summary>Runs the user's command with these environment variables, and returns when it has ended.</summary>
+    public Action<Dictionary<string, string>> RunSession { get; set; } = _ => { };
+
     /// <summary>For the history: what the confirmed plan changes, in a line. Empty if only its steps say.</summary>
     public string Change { get; set; } = "";
 
@@ -62,11 +65,15 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         Ask(question + " [y/N]", help)?.ToLowerInvariant() is "y" or "yes";
 
     /// <summary>Prints what may be lost, and asks unless options have accepted that.</summary>
-    public bool ConfirmLoss(EngineMessage question, bool isAccepted)
+    public bool ConfirmLoss(EngineMessage question, bool isAccepted) =>
+        ConfirmText(question, isAccepted, "--yes --accept data-lost");
+
+    /// <param name="confirmingOptions">What to add without a terminal.</param>
+    public bool ConfirmText(EngineMessage question, bool isAccepted, string confirmingOptions)
     {
         context.Out.Write(question.Text + "\n");
         context.Out.Flush();
-        return isAccepted || AskYesOrNo("Go on?", "To confirm this, add --yes --accept data-lost.");
+        return isAccepted || AskYesOrNo("Go on?", $"To confirm this, add {confirmingOptions}.");
     }
 
     /// <summary>Prints a result, except its summary.</summary>
@@ -144,6 +151,13 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
                             ["change"] = Change,
                         }
                     );
+                    break;
+                case "session":
+                    if (_interrupts == 0)
+                        RunSession(message.Variables);
+                    // Ctrl-C was meant for that command, and the engine must still clean up.
+                    _handledInterrupts = _interrupts = 0;
+                    engine.Send("ended", true);
                     break;
                 case "decrypt":
                     Decrypt(engine, message);

@@ -15,6 +15,9 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     /// <summary>The columns of the terminal. Null if standard error is none.</summary>
     public Func<int>? TerminalWidth { get; init; }
 
+    /// <summary>The variable <c>TERM</c>, which this process has removed from its own environment.</summary>
+    public string TerminalType { get; init; } = "";
+
     public bool IsQuiet { get; init; }
 
     /// <summary>
@@ -49,7 +52,7 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     public static CliContext ForConsole()
     {
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
-        var takesColor = SupportsColor();
+        var (takesColor, terminalType) = (SupportsColor(), Environment.GetEnvironmentVariable("TERM") ?? "");
         // Otherwise, .NET's console sends an escape sequence to the terminal before the first output.
         if (!OperatingSystem.IsWindows())
             Environment.SetEnvironmentVariable("TERM", null);
@@ -61,6 +64,7 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
         )
         {
             OutputSupportsColor = takesColor,
+            TerminalType = terminalType,
         };
         if (Console.IsErrorRedirected)
             return context;

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from typing import NamedTuple
 
-from .commands import backups, destroy, history, pool_recover, pool_restore, recover, restore, status
+from .commands import backups, destroy, history, pool_recover, pool_restore, recover, restart, restore, session, status
 from .model.bundle import Bundle
 from .model.errors import DeployError
 from .model.options import Options
@@ -124,13 +124,36 @@ STATUS = Workflow(inspect=[LOCK_REACHABLE, status.ShowStatus()], change=[])
 
 HISTORY = Workflow(inspect=[LOCK_REACHABLE, history.ShowHistory()], change=[])
 
+RESTART = Workflow(
+    inspect=[
+        connect.CheckInputs(),
+        LOCK_ALL,
+        survey.decide,
+        restart.SelectHosts(),
+        compare.decide,
+        restart.Refuse(),
+    ],
+    change=[restart.decide],
+    confirm=restart.confirm,
+)
+
+EXEC = Workflow(inspect=[LOCK_REACHABLE, session.RunSession()], change=[])
+
 DESTROY = Workflow(
     inspect=[connect.CheckInputs(), LOCK_ALL, destroy.FindInstalledHosts()],
     change=[destroy.decide, destroy.Summarize()],
 )
 
 
-COMMANDS = {"deploy": DEPLOY, "status": STATUS, "recover": RECOVER, "restore": RESTORE, "destroy": DESTROY}
+COMMANDS = {
+    "deploy": DEPLOY,
+    "status": STATUS,
+    "recover": RECOVER,
+    "restore": RESTORE,
+    "destroy": DESTROY,
+    "restart": RESTART,
+    "exec": EXEC,
+}
 
 
 def choose_workflow(bundle: Bundle, options: Options) -> Workflow:

@@ -12,6 +12,9 @@
 #   fence [A,B]  Keep the agent from talking to exactly these addresses, also after a reboot.
 #   reset        Stop the agent, and move its data aside. It stays off until the next apply.
 #   stop, start  Stop and disable the agent, or start it with the files that it has.
+#   drain        Put the node into maintenance, with the token in DIRECTORY/agent.token. undrain ends that.
+#   restart      Restart the agent with the files that it has. A client doesn't leave the cluster.
+#   halt         Stop the agent in the same way, until the next boot. reboot also reboots the machine.
 #   ping         Ask the agent whether it reaches the servers. The exit code is 3 unless it does.
 #   log          Show the most important error that the service has logged in the last five minutes.
 #
@@ -50,6 +53,7 @@ source "${BASH_SOURCE[0]%/*}/inspect.sh"
 source "${BASH_SOURCE[0]%/*}/apply.sh"
 source "${BASH_SOURCE[0]%/*}/rollback.sh"
 source "${BASH_SOURCE[0]%/*}/recovery.sh"
+source "${BASH_SOURCE[0]%/*}/restart.sh"
 source "${BASH_SOURCE[0]%/*}/main.sh"
 
 main "$@"

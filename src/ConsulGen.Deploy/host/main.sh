@@ -288,7 +288,7 @@ parse_arguments() {
         apply) allowed+=' restart repair keyring admit no-start backup keep-rollback' ;;
         firewall) allowed+=' admit' ;;
         remove) allowed+=' dry-run' ;;
-        rollback | admit | fence | reset | stop | start | ping | log) ;;
+        rollback | admit | fence | reset | stop | start | drain | undrain | restart | halt | reboot | ping | log) ;;
         *) fail 'name a subcommand, such as check or apply; see --help' 2 ;;
     esac
     while shift && (($#)); do

@@ -212,6 +212,7 @@ class Call:
                     self.datacenter.change_peers(address, None)
         elif action == "transfer-leader":
             others = [server for server in self.datacenter.list_electable() if server is not leader]
+            others = [server for server in others if self.query.get("id") in (None, server.data.node_id)]
             if not others:
                 return 500, "leadership transfer timeout"
             self.datacenter.become_leader(self.world.random.choice(others))

@@ -237,6 +237,7 @@ class Datacenter:
                 node["Services"] = {name: {"Service": name} for name in names}
                 node["Services"].update(agent.data.external_services)
                 node["Meta"] = agent.loaded.meta
+                node["Maintenance"] = agent.data.maintenance
                 node["Checks"] = {service: check.status for service, check in agent.checks.items()}
 
     def may_register(self, agent: Agent) -> bool:

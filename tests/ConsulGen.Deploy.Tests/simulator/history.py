@@ -21,7 +21,7 @@ from consulgen_deploy.policy.approvals import compute_approval
 from . import promises
 from .commits import ALL_VARIANTS, BASE, FEDERATED, ROTATIONS, VARIANTS, Variant
 from .installer import SimulatedMachine
-from .model import IS_BLOCKED, BrokenPromise, Store
+from .model import IS_BLOCKED, Agent, BrokenPromise, Store
 from .world import Outcomes, World, load_bundle
 
 TIMEOUT = 45  # seconds. It is longer than the slowest check.
@@ -59,6 +59,7 @@ class Story:
         self.settled_generation = 0  # of the last run that succeeded without a limit
         self.snapshot: Store | None = None
         self.sources: set[str] = set()  # of all inventories that a run has tried
+        self.before_restart: list[Agent] = []  # the processes from before the first try of a restart
         self.failed: set[SimulatedMachine] = set()  # that ever had a fault
 
     def load(self, variant: Variant) -> Bundle:
@@ -277,6 +278,26 @@ class Story:
         accepted = set() if survivors else {"data-lost"}  # Nobody restores beside a cluster that still runs.
         return self.deploy(variant, generation, **{"command": "restore", "accept": accepted, **options})
 
+    def restart(self, variant: Variant = BASE, generation: int = 0, **options: Any) -> Outcomes:
+        """It installs nothing. If it succeeds, it has restarted each agent, and has left none in maintenance."""
+        hosts = [host for host in self.load(variant).contract.hosts.values() if host.is_agent]
+        machines = {host: self.world.machine_of(host) for host in hosts}
+        self.before_restart = self.before_restart or [
+            agent for datacenter in self.world.datacenters.values() for agent in datacenter.agents
+        ]
+        outcomes = self.deploy(variant, generation, command="restart", **options)
+        if self.world.changed:
+            raise BrokenPromise("restart has installed something")
+        if outcomes.is_green and not options.keys() & {"limit", "only_if", "is_check", "fault_at_step"}:
+            for host, machine in machines.items():
+                unit = machine.units.get(self.load(variant).settings_of(host).unit)
+                agent = unit.agent if unit else None
+                if agent is None or agent in self.before_restart or agent.data.maintenance == "consulgen restart":
+                    if f"{host.name} is off or unreachable" not in outcomes.text:
+                        raise BrokenPromise(f"restart was green, but {host.name} is down, old or in maintenance")
+            self.before_restart = []
+        return outcomes
+
     def allow_loss(self) -> None:
         for datacenter in self.world.datacenters.values():
             datacenter.may_lose_data |= not datacenter.has_quorum()
@@ -351,6 +372,8 @@ def invent_events(generator: random.Random) -> Iterator[Event]:
             yield Event("fail", {"fault": "unreachable", "host": generator.choice(VARIANTS[position].clients)})
         if generator.random() < 0.08 and not VARIANTS[position].is_bad:
             yield from invent_disaster(generator, VARIANTS[position], generation)
+        if generator.random() < 0.25:
+            yield from invent_restart(generator, VARIANTS[position], generation, names)
         # A retry, a small change, or an old commit.
         position = (position + generator.choice([0, 0, 1, 1, 1, 2, -1, generator.randrange(len(VARIANTS))])) % len(
             VARIANTS
@@ -396,6 +419,20 @@ def invent_faults(generator: random.Random, names: list[str]) -> Iterator[Event]
         yield Event("heal", {})
 
 
+def invent_restart(generator: random.Random, variant: Variant, generation: int, names: list[str]) -> Iterator[Event]:
+    """The first try can be killed, or meet a fault."""
+    arguments = {"variant": variant, "generation": generation, "reboot": generator.random() < 0.6}
+    surprises = [
+        {"killed_after": generator.randrange(400)},
+        {"fault_at_step": (generator.randint(1, 6), generator.choice(HOST_FAULTS), generator.choice(names))},
+        {generator.choice(["before", "after"]): "false"},
+    ]
+    if generator.random() < 0.7:
+        yield Event("restart", {**arguments, **generator.choice(surprises)})
+        yield Event("wait", {"seconds": generator.choice([0, 30])})
+    yield Event("restart", arguments)
+
+
 def invent_disaster(generator: random.Random, variant: Variant, generation: int) -> Iterator[Event]:
     """Most or all servers fail, or a backup must come back. The command can be killed, and the servers can return."""
     servers = [name.partition("@")[0] for name in variant.servers]
@@ -426,6 +463,8 @@ def invent_federation_events(generator: random.Random) -> Iterator[Event]:
         yield Event("wait", {"seconds": 4})
         yield from invent_federation_fault(generator, servers[damaged])
         arguments: dict[str, Any] = {"variant": variant, "generation": generation, "prune_all": True}
+        if generator.random() < 0.15:
+            yield from invent_restart(generator, variant, generation, servers[damaged])
         if generator.random() < 0.15:
             arguments.update(killed_after=generator.randrange(200))
         if generator.random() < 0.15:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from consulgen_deploy.hosts.machines import CommandResult
 
 from .machine import Firewall, Machine, Unit
-from .model import Installation
+from .model import BrokenPromise, Installation
 
 
 @dataclass
@@ -34,6 +34,14 @@ class SimulatedMachine(Machine):
             lines = ["summary not installed"]
         elif arguments[0] in ("fence", "reset", "stop", "start"):
             lines = self._recover(arguments, conf, unit)
+        elif arguments[0] in ("drain", "undrain"):
+            if not self._set_maintenance(unit, arguments[0] == "drain", files["agent.token"].decode()):
+                return CommandResult(1, "", f"{conf['node'][0]}: can't change the maintenance mode")
+            lines = ["summary done"]
+        elif arguments[0] in ("restart", "halt", "reboot"):
+            assert unit
+            self._restart(unit, arguments[0])
+            lines = ["summary done"]
         elif arguments[0] == "ping":
             lines = [f"reaches_servers {self._ping(unit)}", "summary asked"]
         elif arguments[0] == "log":
@@ -54,6 +62,29 @@ class SimulatedMachine(Machine):
             lines = request.lines
         self.world.count_command()
         return CommandResult(0, "\n".join(lines), "")
+
+    def _set_maintenance(self, unit: Unit | None, is_on: bool, token: str) -> bool:
+        """As in Consul, an earlier reason stays."""
+        agent = unit.agent if unit else None
+        if agent is None or token != agent.loaded.agent_token:
+            return False
+        agent.data.maintenance = (agent.data.maintenance or "consulgen restart") if is_on else ""
+        return True
+
+    def _restart(self, unit: Unit, subcommand: str) -> None:
+        for one in self.units.values() if subcommand == "reboot" else [unit]:
+            if one.agent:
+                datacenter = self.world.datacenter_of(one.agent.host)
+                node = datacenter.log.store.nodes.get(one.agent.name, {}) if datacenter.log else {}
+                if one.installed.host.services and node.get("Maintenance") == "" and not self.world.may_stop_in_dns:
+                    raise BrokenPromise(f"{one.agent.name} was stopped while it was in DNS")
+                with self.world.keeping_quorum(datacenter, f"{one.agent.name} was restarted"):
+                    self.stop(one.agent)
+        if subcommand == "reboot":
+            self.is_on, self.boots_at = False, self.world.now + self.boot_seconds
+        elif subcommand == "restart":
+            self.world.sleep(2)
+            self.start(unit)
 
     def _ping(self, unit: Unit | None) -> str:
         if unit is None or unit.agent is None or not unit.installed.get("api"):

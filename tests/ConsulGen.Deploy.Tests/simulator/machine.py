@@ -9,11 +9,13 @@ import functools
 import ipaddress
 import json
 import re
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from consulgen_deploy.hosts import relay
+from consulgen_deploy.hosts.machines import CommandResult
 from consulgen_deploy.model.errors import Unreachable
 from consulgen_deploy.model.state import Parts
 
@@ -70,6 +72,10 @@ class Machine:
         self.fenced: set[str] = set()
         self.free_bytes = 10**10
         self.served_certificate = ""  # in place of the installed one
+        self.boots = 0
+        self.boots_at: float | None = None  # during a reboot
+        self.boot_seconds = 25.0
+        self.commands: list[str] = []  # of the operator
         self.is_on = True
         self.has_ssh = True
         self.blocks_raft = False
@@ -127,7 +133,8 @@ class Machine:
 
     def power_on(self) -> None:
         """Consul doesn't start without its data directory."""
-        self.is_on = True
+        self.boots += not self.is_on
+        self.is_on, self.boots_at = True, None
         for firewall in self.firewalls.values():
             firewall.has_dropped_admitted |= bool(firewall.admitted)
             firewall.admitted = ()
@@ -162,6 +169,18 @@ class Machine:
 
     def copy_binary(self, source: Path, checksum: str, destination: str) -> None:
         self._connect()
+
+    def run_command(self, command: str) -> CommandResult:
+        """Only `false` fails, and `on ADDRESS` on other machines."""
+        self._connect()
+        if command.endswith("/boot_id"):
+            return CommandResult(0, f"boot-{self.boots}", "")
+        self.commands.append(command)
+        fails = command == "false" or (command.startswith("on ") and command != f"on {self.address}")
+        return CommandResult(int(fails), "", "")
+
+    def forwarding(self, local: Path, remote: str) -> AbstractContextManager[None]:
+        raise Unreachable("The model has no tunnels")
 
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
         self._connect()

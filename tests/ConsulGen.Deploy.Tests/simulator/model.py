@@ -101,6 +101,7 @@ class Data:
     index: int = 0
     peers: dict[str, RaftPeer] = field(default_factory=dict)  # by address
     external_services: dict[str, dict[str, Any]] = field(default_factory=dict)
+    maintenance: str = ""  # its reason
     peers_file: dict[str, RaftPeer] = field(default_factory=dict)  # raft/peers.json
     last_seen: float | None = None  # server_metadata.json: when it was stopped
 

@@ -28,6 +28,11 @@ class StoreCall(Call):
         nodes = self.open_store().nodes
         if what == "node":
             return 200, self.list_checks(name, nodes[name.lower()]) if name.lower() in nodes else []
+        if what == "service":
+            keys = [key for key, node in nodes.items() if name in node["Services"]]
+            checks = {key: self.list_checks(key, nodes[key]) for key in keys}
+            own = {key: [check for check in checks[key] if check["ServiceName"] in ("", name)] for key in keys}
+            return 200, [{"Node": {"Node": key}, "Checks": own[key]} for key in keys]
         checks = [check for key, node in nodes.items() for check in self.list_checks(key, node)]
         return 200, [check for check in checks if check["Status"] == name]
 
@@ -35,9 +40,12 @@ class StoreCall(Call):
         member = self.datacenter.members.get(name.lower())
         checks = [("serfHealth", "", "passing" if member and member.status == 1 else "critical")]
         checks += [(f"service:{service}", service, status) for service, status in node["Checks"].items()]
+        checks += [("_node_maintenance", "", "critical")] if node.get("Maintenance") else []
         keys = ("CheckID", "ServiceName", "Status")
         common = {"Node": name, "Output": "", "Type": "http", "CreateIndex": node["CreateIndex"]}
-        return [{**dict(zip(keys, check)), "Name": check[0], **common} for check in checks]
+        return [
+            {**dict(zip(keys, check)), "Name": check[0], "Notes": node.get("Maintenance"), **common} for check in checks
+        ]
 
     def answer_kv(self, *parts: str) -> Answer:
         kv, key = self.open_store().kv, "/".join(parts)

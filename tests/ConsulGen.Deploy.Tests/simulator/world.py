@@ -86,6 +86,7 @@ class World(Clock):
         self.changed: set[Machine] = set()  # on which the last run has installed something
         self.may_install_blocked = True
         self.may_lose_objects = False  # The operator has confirmed that secondaries copy an empty or older primary.
+        self.may_stop_in_dns = False  # The operator has accepted a restart without maintenance.
         self.harmed: list[Agent] = []  # that worked before this run, or an earlier try, gave them a bad change
         self.before_step: Callable[[str], None] | None = None
         self._bundle: Bundle | None = None
@@ -122,6 +123,9 @@ class World(Clock):
         end = self.now + seconds
         while int(self.now) + 1 <= end:
             self.now = int(self.now) + 1
+            for machine in self.machines.values():
+                if machine.boots_at is not None and self.now >= machine.boots_at:
+                    machine.power_on()
             for datacenter in self.datacenters.values():
                 datacenter.tick()
         self.now = end
@@ -177,6 +181,7 @@ class World(Clock):
         self.use(bundle)
         self.harmed = self.harmed if is_retry else []
         self.command = options.command
+        self.may_stop_in_dns = "no-maintenance" in options.accept
         self.changed = set()
         earlier_runs = {machine.lock.get("run") for machine in self.machines.values()}
         self._commands_left = killed_after

@@ -44,7 +44,8 @@ public sealed class LauncherTests : IDisposable
     public void a_first_start_saves_its_files_and_a_second_run_changes_none()
     {
         var first = Start();
-        Assert.EndsWith("prod is up to date. Commit output/prod. Back up secrets/prod.\n", first.Error);
+        Assert.Contains("prod is up to date. Commit output/prod. Back up secrets/prod.\n", first.Error);
+        Assert.EndsWith("run: consulgen exec prod.yml -- consul members\n", first.Error);
         Assert.EndsWith("prod is up to date.\n", Succeeds(Apply("--yes", "--locked", "--prune", "")).Error);
     }
 
@@ -200,7 +201,7 @@ public sealed class LauncherTests : IDisposable
         Hosts("for name in ('s1', 's2', 's3'): story.fail('unreachable', name)");
 
         var ran = Fails(Run("status"), "leader          unknown", "last backup     unknown");
-        Assert.DoesNotMatch("recover|no leader|No deployment state|has a backup", ran.Out + ran.Error);
+        Assert.DoesNotMatch("recover|no leader|Nothing was deployed|has a backup", ran.Out + ran.Error);
     }
 
     [ConsumerFact("python3")]
@@ -293,6 +294,32 @@ public sealed class LauncherTests : IDisposable
         Assert.EndsWith($"{head} with uncommitted changes", lines[2]);
         Assert.EndsWith(": log_level", lines[3]);
         Assert.Contains("\"is_clean\": false", Succeeds(Run("status", "--history", "--format", "json")).Out);
+    }
+
+    [ConsumerFact("python3")]
+    public void servers_that_share_a_machine_count_together_for_a_reboot()
+    {
+        _scratch.Write(
+            "prod.yml",
+            """
+            consul: { version: 1.21.4, config_dir: "/etc/consul-${index}.d", unit: "consul-${index}" }
+            agent: { data_dir: "/opt/consul-${index}" }
+            datacenters:
+              dc1:
+                servers:
+                  hosts:
+                    s1: { address: 10.0.0.1 }
+                    s2: { address: 10.0.0.1, port_offset: 10000 }
+                    s3: { address: 10.0.0.3 }
+            """
+        );
+        Start();
+
+        Assert.Contains("add --yes. Nothing was changed", Run("restart").Error);
+        Assert.Contains("3 hosts restarted", Succeeds(Run("restart", "--yes")).Error);
+        Fails(Run("restart", "--reboot", "--yes"), "s1, s2 share a machine", "--accept outage");
+        var preview = Succeeds(Run("restart", "--reboot", "--check", "--accept", "outage"));
+        Assert.Contains("Reboot s1, s2, with an outage", preview.Out);
     }
 
     [Fact]

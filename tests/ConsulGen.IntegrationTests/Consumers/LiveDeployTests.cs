@@ -80,6 +80,12 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4")]
     public void apply_manages_a_cluster_through_its_api(string version) => Run("api", version);
 
+    [LabTheory("script")]
+    [ConsulSince("1.7.3", "exec")]
+    [ConsulSince("1.7.3", "restart")]
+    public void a_cluster_is_asked_and_rebooted(string version, string scenario) =>
+        Run(scenario, version, inventoryName: scenario);
+
     [LabTheory("dig", "unbound")]
     [ConsulSince("1.21.4", "pools", "pools")]
     [ConsulSince("1.21.4", "pools-mixed", "pools-mixed")]

@@ -30,7 +30,7 @@ public sealed class HelpTests : IDisposable
     [InlineData("lint x.yml --profile prod", "Unknown value \"prod\" for --profile. Did you mean production?", "lint")]
     [InlineData("build --out x", "build has no option --out. Did you mean --output?", "build")]
     [InlineData("deploy", "Unknown command \"deploy\". Did you mean apply?", "")]
-    [InlineData("restart", "Unknown command \"restart\".", "")]
+    [InlineData("restor", "Unknown command \"restor\". Did you mean restart?", "")]
     [InlineData("recovery", "Unknown command \"recovery\".", "")]
     [InlineData("uninstall", "Unknown command \"uninstall\".", "")]
     [InlineData("transition -o x", "transition needs KIND and OLD.", "transition")]

@@ -17,7 +17,7 @@ from ..model.errors import ApiError, DeployError, Problem, count, list_names
 from ..model.secrets import parse_certificates
 from ..objects.acl import AclObjects
 from ..policy.federation import describe_federation, describe_unexpected_datacenters
-from ..policy.host_actions import compute_hash
+from ..policy.host_actions import compute_hash, describe_interrupted
 from ..policy.leaderless import list_expired_servers
 from ..policy.observations import AgentStatus
 from ..policy.voters import describe_full_disks, describe_missing_voters, find_free_bytes, list_voting_servers
@@ -46,6 +46,7 @@ class ShowStatus(Step):
         result = deployment.result
         result.data = {"datacenters": {name: describe_datacenter(deployment, name) for name in deployment.datacenters}}
         report_federation(deployment)
+        result.errors += map(Problem, describe_interrupted(deployment))
         result.data.update(next_expiry=describe_expiry(deployment), ui=deployment.contract.ui_urls, not_checked=UNSEEN)
         for name, datacenter in result.data["datacenters"].items():
             rows = format_datacenter(datacenter)
@@ -58,7 +59,7 @@ class ShowStatus(Step):
             f"Only servers were asked, so this doesn't cover {', '.join(UNSEEN)}. "
             "`consulgen apply --check` compares the hosts and all objects."
         )
-        result.summary = f"{count(len(result.errors), 'problem')}." if result.errors else "healthy."
+        result.summary = f"{count(len(set(result.errors)), 'problem')}." if result.errors else "healthy."
 
 
 def report_federation(deployment: Deployment) -> None:
@@ -202,8 +203,7 @@ def describe_mesh_ca(deployment: Deployment, datacenter: str) -> str:
             return "none"
         require_signing(deployment.apis[datacenter])
     except ApiError as error:
-        if not deployment.contract.cluster_of(datacenter).federated:  # The proof of the federation knows the cause.
-            deployment.result.add_error(f"{datacenter}: {error}.")
+        deployment.result.add_error(f"{datacenter}: {error}.")
         return "fails"
     return "signs"
 
@@ -270,7 +270,7 @@ def list_outdated(deployment: Deployment, datacenter: str) -> list[str]:
     if required and deployment.state[datacenter].serial:
         deployment.result.add_error(f"The bundle has newer files than {list_names(required)}. Run `consulgen apply`.")
     elif required:
-        deployment.result.add_error(f"No deployment state of {datacenter} was found.")
+        deployment.result.add_error(f"Nothing was deployed to {datacenter} yet, or no server has a record of it.")
     return [host.name for host in outdated]
 
 

@@ -15,7 +15,7 @@ from ..hosts.machines import match_machines
 from ..model.bundle import Bundle
 from ..model.clock import Clock
 from ..model.errors import DeployError
-from ..model.options import parse_options
+from ..model.options import SHELL_COMMANDS, parse_options
 from ..run.deployment import Environment
 from ..run.operator import Launcher, Operator, Result
 from .ansible_shell import AnsibleMachines
@@ -67,10 +67,14 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
         except AnsibleError as error:
             raise DeployError(f"Can't decrypt {path}: {error}") from None
 
+    def get_variable(name: str) -> object:
+        value = variables.get(name)
+        return value if value is None or name in SHELL_COMMANDS else action._templar.template(value)
+
     selected = {str(name) for name in variables["ansible_play_hosts_all"]}
     active = [str(name) for name in variables["ansible_play_hosts"]]
     try:
-        options = parse_options(lambda name: action._templar.template(variables[name]) if name in variables else None)
+        options = parse_options(get_variable)
         options = replace(options, is_check=bool(action._task.check_mode), shows_diff=bool(action._task.diff))
         operator = Launcher(options.launcher) if options.launcher else Operator(show)
         environment = Environment(

@@ -140,7 +140,8 @@ class AnsibleShell:
                 try:
                     result = self._execute(command, data)
                     if STARTED in result.output or not data:
-                        return result._replace(error=result.error.rpartition(STARTED)[2].lstrip())
+                        output, error = (text.rpartition(STARTED)[2].lstrip() for text in result[1:])
+                        return CommandResult(result.exit_code, output, error)
                 except AnsibleError as error:
                     if SLOW_EXIT not in str(error) or not data:
                         raise
@@ -158,6 +159,22 @@ class AnsibleShell:
         with self._connected(), self._temporary_file() as path:
             self._action._transfer_file(str(source), path)
             yield path
+
+    @contextlib.contextmanager
+    def forwarding(self, local: Path, remote: str) -> Iterator[None]:
+        connection = self._action._connection
+        if connection.transport != "ssh":
+            raise Unreachable(
+                f"{self.name} needs Ansible's connection ssh for a tunnel. Use that, or set `deploy.api`."
+            )
+        before = connection.get_option("ssh_extra_args") or ""
+        # With -S none, the socket ends with this command. A shared connection would keep it.
+        added = ["-S", "none", "-L", f"{local}:{remote}", "-oStreamLocalBindUnlink=yes", "-oServerAliveInterval=15"]
+        connection.set_option("ssh_extra_args", f"{before} {shlex.join(added)}")
+        try:
+            yield
+        finally:
+            connection.set_option("ssh_extra_args", before)
 
     def _execute(self, command: str, data: bytes) -> CommandResult:
         """The module `raw` uses the same method."""

@@ -35,12 +35,22 @@ class CommandResult(NamedTuple):
     output: str
     error: str
 
+    def describe_failure(self) -> str:
+        last_lines = (self.error.strip() or self.output.strip()).splitlines()[-5:]
+        return "\n  ".join([f"exit code {self.exit_code}.", *last_lines])
+
 
 class Machine(Protocol):
     """Each method is one round trip, and raises Unreachable if commands can't run there."""
 
     def run_installer(self, arguments: list[str], files: dict[str, bytes]) -> CommandResult:
         """Runs install.sh in a directory with these files."""
+
+    def run_command(self, command: str) -> CommandResult:
+        """With sh, and without input."""
+
+    def forwarding(self, local: Path, remote: str) -> AbstractContextManager[None]:
+        """Meanwhile, the local Unix socket leads to the remote one for as long as a command runs."""
 
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
         """Returns what `handle` of relay.py returns."""
@@ -70,6 +80,8 @@ class Shell(Protocol):
 
     def upload(self, source: Path) -> AbstractContextManager[str]:
         """Provides the path of a temporary copy on the machine."""
+
+    def forwarding(self, local: Path, remote: str) -> AbstractContextManager[None]: ...
 
 
 class NoPython(DeployError):
@@ -126,6 +138,12 @@ class ShellMachine:
 
     def run_installer(self, arguments: list[str], files: dict[str, bytes]) -> CommandResult:
         return self._shell.run(INSTALL + shlex.join(arguments), create_archive(files))
+
+    def run_command(self, command: str) -> CommandResult:
+        return self._shell.run(f"sh -c {shlex.quote(command)} </dev/null")
+
+    def forwarding(self, local: Path, remote: str) -> AbstractContextManager[None]:
+        return self._shell.forwarding(local, remote)
 
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
         name, key = self._shell.name, os.urandom(32).hex()

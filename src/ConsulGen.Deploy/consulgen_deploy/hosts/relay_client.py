@@ -140,6 +140,12 @@ class Relay:
     def read_certificate(self, address: str, tls: dict[str, str], is_rpc: bool) -> dict[str, str]:
         return dict(self._run("read_certificate", address=address, tls=tls, is_rpc=is_rpc))
 
+    def serve_tunnel(self, local: Path) -> None:
+        """Until the first connection to this Unix socket ends, the other ones lead to the agent's API."""
+        remote = f"/run/consulgen-{uuid.uuid4().hex}.sock"
+        with self._machine.forwarding(local, remote):
+            self._run("serve_tunnel", path=remote)
+
     def copy_data(self, name: str) -> str:
         """Returns the path of the copy. The server keeps the last three with this name."""
         return str(self._run("copy_data", name=name))

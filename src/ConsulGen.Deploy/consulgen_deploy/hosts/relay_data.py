@@ -1,4 +1,4 @@
-"""The operations of relay.py for snapshots and Raft data. The engine sends this file too when it needs one of them."""
+"""The operations of relay.py for snapshots, Raft data and tunnels. The engine sends this file when it needs one."""
 
 import contextlib
 import ctypes
@@ -9,20 +9,26 @@ import os
 import pwd
 import re
 import resource
+import select
 import shutil
+import signal
+import socket
+import ssl
 import subprocess
 import tarfile
 import tempfile
+import threading
 import time
 import zlib
 from typing import IO, Any, Dict, List, Set, Tuple
 
-from .relay import DIRECTORY, OPERATIONS, Json, keep_copy, prepare_copy, send_all
+from .relay import CONNECTION_ERRORS, DIRECTORY, OPERATIONS, Json, connect, keep_copy, prepare_copy, send_all
 
 CLONE_NEWNET = 0x40000000  # linux/sched.h
 BLOCK_SIZE = 1 << 20
 LONGEST_MATCH = 1000  # bytes, of the pattern in search_snapshot
 TRIAL_SECONDS = 20 * 60
+GREETING_SECONDS = 15
 
 
 def list_files(_: Json, patterns: List[str]) -> List[List[Any]]:
@@ -203,5 +209,50 @@ def remove_file(_: Json, path: str) -> None:
     os.remove(path)
 
 
-DATA_OPERATIONS = (list_files, copy_data, write_peers, allow_rejoin, search_snapshot, try_snapshot, remove_file)
+def serve_tunnel(agent: Json, path: str) -> None:
+    """Greets the first connection to this Unix socket. Until it ends, passes the other ones to the agent's API."""
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)  # The end of the SSH session also ends that connection.
+    with socket.socket(socket.AF_UNIX) as listener:
+        listener.bind(path)
+        try:
+            # Only the user of the SSH session can connect. It also owns the session's pipes.
+            os.chown(path, int(os.environ.get("SUDO_UID") or os.fstat(1).st_uid), -1)
+            listener.listen(128)
+            if not select.select([listener], [], [], GREETING_SECONDS)[0]:
+                return
+            first = listener.accept()[0]
+            first.sendall(b"\n")
+            while first not in select.select([listener, first], [], [])[0]:
+                threading.Thread(target=forward, args=(listener.accept()[0], agent), daemon=True).start()
+        finally:
+            os.remove(path)
+
+
+def forward(client: socket.socket, agent: Json) -> None:
+    with client, contextlib.suppress(*CONNECTION_ERRORS), contextlib.closing(connect(agent)) as connection:
+        connection.connect()
+        other_end = {client: connection.sock, connection.sock: client}
+        while True:
+            for source in select.select(list(other_end), [], [])[0]:
+                source.setblocking(False)
+                try:
+                    data = source.recv(BLOCK_SIZE)
+                except ssl.SSLWantReadError:  # TLS also has records without data.
+                    continue
+                if not data:
+                    return
+                other_end[source].setblocking(True)
+                other_end[source].sendall(data)
+
+
+DATA_OPERATIONS = (
+    list_files,
+    copy_data,
+    write_peers,
+    allow_rejoin,
+    search_snapshot,
+    try_snapshot,
+    remove_file,
+    serve_tunnel,
+)
 OPERATIONS.update((operation.__name__, operation) for operation in DATA_OPERATIONS)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any, TypedDict
 
@@ -177,6 +178,13 @@ class Contract:
 
     def unmanaged_servers_in(self, datacenter: str) -> list[Host]:
         return [host for host in self._unmanaged_servers if host.datacenter == datacenter]
+
+
+def group_by_datacenter(hosts: Iterable[Host]) -> dict[str, list[Host]]:
+    groups: dict[str, list[Host]] = {}
+    for host in hosts:
+        groups.setdefault(host.datacenter, []).append(host)
+    return groups
 
 
 def parse_version(text: str) -> tuple[int, ...]:

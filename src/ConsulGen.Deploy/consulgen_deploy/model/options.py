@@ -23,8 +23,13 @@ UNKNOWN_INVENTORY = "unknown-inventory"
 UNKNOWN_HEALTH = "unknown-health"
 LONG_OUTAGE = "long-outage"
 PRIMARY_UNREACHABLE = "primary-unreachable"
+NO_MAINTENANCE = "no-maintenance"
+OUTAGE = "outage"
 STORE_HAS_BOTH_KEYS = "store-has-both-keys"
 STORE_HAS_NEW_KEY = "store-has-only-new-key"
+
+# Ansible must not take {{ in these for a template.
+SHELL_COMMANDS = ("consulgen_only_if", "consulgen_before", "consulgen_after")
 
 
 @dataclass(frozen=True)
@@ -49,6 +54,12 @@ class Options:
     datacenter: Set[str] = frozenset()  # the datacenters that the command concerns. Empty for all.
     list: bool = False  # for restore: only list the backups
     history: bool = False  # for status: only list the earlier runs
+    reboot: bool = False  # for restart, like the next four
+    only_if: str = ""
+    before: str = ""
+    after: str = ""
+    drain: int = 10  # seconds
+    token: str = ""  # for exec: its name
     commit: str = ""  # for the history. It ends with -dirty if there are uncommitted changes.
     # What only a launcher such as `consulgen apply` sets:
     launcher: str = ""  # the path of its socket
@@ -134,6 +145,12 @@ PARSERS: dict[str, Callable[[str, object], object]] = {
     "datacenter": parse_names,
     "list": parse_flag,
     "history": parse_flag,
+    "reboot": parse_flag,
+    "only_if": parse_text,
+    "before": parse_text,
+    "after": parse_text,
+    "drain": lambda name, value: 0 if str(value) == "0" else parse_seconds(name, value),
+    "token": parse_text,
     "commit": parse_text,
     "launcher": parse_text,
     "asks": parse_flag,

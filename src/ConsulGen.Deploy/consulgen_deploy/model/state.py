@@ -90,6 +90,16 @@ class SecretHistory:
 
 
 @dataclass(frozen=True)
+class Restart:
+    """How far the command restart has got with a host, until that command has finished."""
+
+    time: int  # Unix time
+    reboots: bool
+    boot_id: str  # from just before the reboot. Empty until then.
+    is_done: bool
+
+
+@dataclass(frozen=True)
 class RunRecord:
     """A run that had steps to execute. `status --history --format json` prints these fields."""
 
@@ -127,6 +137,7 @@ class DatacenterState:
     gossip_key: str = ""  # the fingerprint of the key that the last rotation has made the primary one
     pools: dict[str, dict[str, str]] = field(default_factory=dict)  # by name: the versions of "secrets" and "ca"
     images: dict[str, str] = field(default_factory=dict)  # the source of the files of pools, by their hash
+    restarts: dict[str, Restart] = field(default_factory=dict)  # by the ID of the host
     history: list[RunRecord] = field(default_factory=list)  # oldest first
 
     def encode(self) -> dict[str, Any]:
@@ -147,6 +158,7 @@ class DatacenterState:
             state.lost = {name: HostRecord(**item) for name, item in data["lost"].items()}
             state.attempts = {name: Attempt(**item) for name, item in data["attempts"].items()}
             state.secrets = {name: SecretHistory(**item) for name, item in data["secrets"].items()}
+            state.restarts = {name: Restart(**item) for name, item in data["restarts"].items()}
             state.history = [RunRecord(**item) for item in data["history"]]
         except (KeyError, TypeError):
             raise DeployError(

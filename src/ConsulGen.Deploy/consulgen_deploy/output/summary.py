@@ -8,7 +8,7 @@ from ..model.errors import count, list_names
 from ..policy.differences import describe_keyring
 from ..policy.facts import Facts
 from ..policy.federation import describe_losses, describe_unexpected_datacenters
-from ..policy.host_actions import lacks_gossip_key, skips_acl_objects
+from ..policy.host_actions import describe_interrupted, lacks_gossip_key, skips_acl_objects
 from ..policy.leftovers import describe_leftovers, list_leftovers
 from ..policy.pools import list_pending, list_unknown_members
 from ..run.deployment import Deployment
@@ -41,7 +41,7 @@ def finish_result(deployment: Deployment, deploys: bool, is_complete: bool) -> R
 def add_remaining_work(deployment: Deployment, is_complete: bool) -> None:
     result = deployment.result
     result.notes += [*list_host_notes(deployment), *list_foreign_members(deployment)]
-    result.pending += list_pending_on_hosts(deployment)
+    result.pending += [*list_pending_on_hosts(deployment), *describe_interrupted(deployment)]
     if is_complete:
         report_leftovers(deployment)
         result.pending += [*deployment.progress.waiting_objects.values(), *list_pending_in_omitted(deployment)]

@@ -57,14 +57,19 @@ class CompareHosts(Step):
                     outcome.anticipate_reset()
             elif not isinstance(outcome, Unreachable) or host.is_server:
                 errors += outcome.problems
-            elif host.optional:
-                deployment.result.pending.append(f"{host.name} is off or unreachable. Deploy again when it is back.")
             else:
-                # Some of many clients are always down. The others can change, but the run can't succeed.
-                deployment.result.add_error(f"{outcome}. If the host may be off, set `optional: true`.", host.key)
+                report_unreachable(deployment, host, outcome)
         errors += describe_missing_requirements(deployment)
         if errors:
             raise DeployError(*errors)
+
+
+def report_unreachable(deployment: Deployment, host: Host, error: DeployError) -> None:
+    """Some of many clients are always down. The others can change, but the run can't succeed."""
+    if host.optional:
+        deployment.result.pending.append(f"{host.name} is off or unreachable. Run this again when it is back.")
+    else:
+        deployment.result.add_error(f"{error}. If the host may be off, set `optional: true`.", host.key)
 
 
 def list_hosts_to_compare(deployment: Deployment) -> list[Host]:

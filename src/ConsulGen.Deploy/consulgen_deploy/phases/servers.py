@@ -10,13 +10,15 @@ say. After one snapshot, `decide` orders the servers by Rank. For each, ChangeSe
    passed before, and open new TLS connections. Otherwise it is rolled back, and the run ends.
 """
 
+from __future__ import annotations
+
 import enum
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from ..consul.api import call
 from ..consul.members import is_alive
-from ..consul.raft import find_peer, is_peer, read_peers
+from ..consul.raft import Peer, find_peer, is_peer, read_peers
 from ..hosts.installer import Action
 from ..model.contract import Host
 from ..model.state import HostRecord
@@ -165,11 +167,7 @@ class ChangeServer(Step):
             ).action
         deployment.apis[server.datacenter].avoid(deployment.relays[server.key])
         if action is Action.RESTART:
-            if needs_primary_for_election(deployment, server.datacenter) and leads_now(deployment, server):
-                await_primary(deployment, server.datacenter)
-            if not self.is_broken_and_alone:
-                await_quorum_without(deployment, server)
-            hand_over_leadership(deployment, server)
+            prepare_stop(deployment, [server], needs_quorum=not self.is_broken_and_alone)
         else:
             options = replace(options, restart=False)
         change_hosts(deployment, {server: options})
@@ -177,18 +175,28 @@ class ChangeServer(Step):
         record_node_id(deployment, server)
 
 
-def leads_now(deployment: Deployment, server: Host) -> bool:
-    peers = deployment.retry(f"{server.datacenter} answers", lambda: read_peers(deployment.apis[server.datacenter]))
-    own = find_peer(peers, server)
-    return own is not None and own.is_leader
-
-
-def hand_over_leadership(deployment: Deployment, server: Host) -> None:
-    """Consul 1.15 and later. Without it, the other servers elect a leader after a few seconds."""
-    api = deployment.apis[server.datacenter]
-    peers = deployment.retry(f"{server.datacenter} answers", lambda: read_peers(api))
-    own = find_peer(peers, server)
-    if len(peers) > 1 and own and own.is_leader:
-        [response] = api.send_with_any_token(call("POST", "operator/raft/transfer-leader"))
+def prepare_stop(deployment: Deployment, servers: list[Host], needs_quorum: bool = True) -> None:
+    """Returns once these servers of one datacenter may stop together. Raises DeployError."""
+    datacenter = servers[0].datacenter
+    if needs_primary_for_election(deployment, datacenter) and find_successors(deployment, servers) is not None:
+        await_primary(deployment, datacenter)
+    if needs_quorum:
+        await_quorum_without(deployment, *servers)
+    successors = find_successors(deployment, servers)
+    if successors:  # Before Consul 1.15, this fails, and the other servers elect a leader after a few seconds.
+        target = f"?id={successors[0].id}" if len(servers) > 1 else ""  # Otherwise Raft picks the best one.
+        [response] = deployment.apis[datacenter].send_with_any_token(
+            call("POST", "operator/raft/transfer-leader" + target)
+        )
         if response.ok:
-            await_quorum_without(deployment, server)
+            await_quorum_without(deployment, *servers)
+
+
+def find_successors(deployment: Deployment, servers: list[Host]) -> list[Peer] | None:
+    """The other voters, the most up to date first. None unless one of the servers is the leader now."""
+    datacenter = servers[0].datacenter
+    peers = deployment.retry(f"{datacenter} answers", lambda: read_peers(deployment.apis[datacenter]))
+    others = [peer for peer in peers if not any(is_peer(server, peer) for server in servers)]
+    if not any(peer.is_leader for peer in peers if peer not in others):
+        return None
+    return sorted((peer for peer in others if peer.is_voter), key=lambda peer: -peer.last_index)

@@ -57,6 +57,9 @@ def list_omitted(contract: Contract, options: Options) -> list[str]:
         raise DeployError(
             f"{contract.name} has no datacenter {list_names(unknown)}, only {list_names(contract.datacenters)}."
         )
+    if options.command == "exec":
+        chosen = min(options.datacenter, default=contract.datacenters[0])
+        return [name for name in contract.datacenters if name != chosen]
     if not options.datacenter or options.command in ("restore", "recover"):
         return []
     return [name for name in contract.datacenters if name not in options.datacenter]

@@ -9,7 +9,7 @@ from ..consul.members import describe_membership
 from ..consul.raft import find_ip, find_peer
 from ..hosts.installer import Action, InstallOptions
 from ..model.contract import Contract, Host, fingerprint
-from ..model.state import HostRecord, abbreviate_accessor
+from ..model.state import HostRecord, abbreviate_accessor, identify
 from ..objects.acl import derive_accessor
 from .facts import Facts
 from .leftovers import list_replaced
@@ -210,3 +210,19 @@ def servers_have_bundle(facts: Facts, datacenter: str) -> bool:
 
 def list_server_addresses(contract: Contract, datacenter: str) -> list[str]:
     return [server.address for server in (*contract.servers_in(datacenter), *contract.unmanaged_servers_in(datacenter))]
+
+
+def list_interrupted(facts: Facts) -> list[Host]:
+    """The hosts at which the command restart has stopped."""
+    restarts = (
+        (host, facts.state[host.datacenter].restarts.get(identify(host))) for host in facts.contract.hosts.values()
+    )
+    return [host for host, restart in restarts if restart and not restart.is_done and facts.covers(host.datacenter)]
+
+
+def describe_interrupted(facts: Facts) -> list[str]:
+    command = facts.options.spell_command("restart")
+    return [
+        f"{host.name} can be in maintenance. To finish its restart, run {command} again."
+        for host in list_interrupted(facts)
+    ]

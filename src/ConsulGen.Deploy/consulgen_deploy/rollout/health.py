@@ -22,6 +22,7 @@ from .installing import run_without_files
 Check = dict[str, Any]  # of /v1/health/node
 
 CHECK_FIELDS = ("CheckID", "Name", "Status", "ServiceName", "Output", "Type", "CreateIndex")
+MAINTENANCE_CHECK = "_node_maintenance"  # It is critical, and says nothing about health.
 
 
 def note_health(deployment: Deployment, datacenter: str, hosts: list[Host]) -> dict[Host, Attempt]:
@@ -40,14 +41,18 @@ def note_health(deployment: Deployment, datacenter: str, hosts: list[Host]) -> d
     return attempts
 
 
+def list_critical(checks: list[Check]) -> list[Check]:
+    return [check for check in checks if check["Status"] == "critical" and check["CheckID"] != MAINTENANCE_CHECK]
+
+
 def list_healthy(checks: list[Check], services: set[str]) -> list[str]:
     """ "check:ID" for each check that isn't critical, and "service:NAME" for each service without a critical one.
 
     The node's own checks count as a service without a name.
     """
-    critical = [check for check in checks if check["Status"] == "critical"]
+    critical = list_critical(checks)
     healthy = (services | {check["ServiceName"] for check in checks}) - {check["ServiceName"] for check in critical}
-    passing = [f"check:{check['CheckID']}" for check in checks if check not in critical]
+    passing = [f"check:{check['CheckID']}" for check in checks if check["Status"] != "critical"]
     return sorted(passing + [f"service:{name}" for name in healthy])
 
 
@@ -129,7 +134,7 @@ class HealthGate:
 
     def _find_check_obstacle(self, host: Host, checks: list[Check]) -> Problem | None:
         attempt = self._deployment.state.find_attempt(host)
-        critical = [check for check in checks if check["Status"] == "critical"]
+        critical = list_critical(checks)
         gated = [check for check in critical if attempt and was_healthy(check, attempt)]
         if gated and FAILING_CHECKS not in self._deployment.options.accept:
             return Problem("; ".join(describe_check(host, check) for check in gated), ProblemKind.FAILING_CHECK)

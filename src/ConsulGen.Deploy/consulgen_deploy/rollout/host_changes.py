@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Mapping
 from dataclasses import replace
 
 from ..consul.api import call
 from ..hosts.installer import Action, InstallOptions, Report
 from ..model.clock import format_utc_now
-from ..model.contract import Host
-from ..model.errors import ApiError, DeployError, Problem, ProblemKind, TimedOut, Unreachable
+from ..model.contract import Host, group_by_datacenter
+from ..model.errors import ApiError, DeployError, Problem, ProblemKind, Unreachable
 from ..model.options import FAILING_CHECKS, UNKNOWN_HEALTH
 from ..model.state import Attempt, HostRecord, abbreviate_source, identify
 from ..objects.acl import derive_accessor
@@ -28,6 +27,7 @@ from .installing import describe_log, run_on_host
 from .quorum import await_quorum_without
 
 ROLLBACK_GATE_SECONDS = 20
+GATE_RISKS = {ProblemKind.FAILING_CHECK: FAILING_CHECKS, ProblemKind.UNKNOWN_HEALTH: UNKNOWN_HEALTH}
 
 
 def create_options(
@@ -42,21 +42,15 @@ def create_options(
 def change_hosts(deployment: Deployment, options: dict[Host, InstallOptions]) -> None:
     """The hosts change at the same time. Raises DeployError if one fails, after rolling it back."""
     gated = [host for host in options if host.is_agent and host.datacenter in deployment.statuses]
-    datacenters = dict.fromkeys(host.datacenter for host in gated)
-    for datacenter in datacenters:
-        record_attempts(deployment, datacenter, [host for host in gated if host.datacenter == datacenter])
+    for datacenter, own in group_by_datacenter(gated).items():
+        record_attempts(deployment, datacenter, own)
     unproven = record_ungated_attempts(
         deployment, [host for host in options if host.datacenter not in deployment.statuses]
     )
     record_tokens(deployment, options)
     deployment.save_state()
     reports, errors = apply_files(deployment, options)
-    failures: dict[Host, Problem] = {}
-    for datacenter in datacenters:
-        own = {host: reports[host] for host in gated if host.datacenter == datacenter and host in reports}
-        if own:
-            failures.update(HealthGate(deployment, datacenter, own).find_failures())
-    failures.update(await_proxies(deployment, [host for host in gated if host in reports and host not in failures]))
+    failures = await_gates(deployment, {host: reports[host] for host in gated if host in reports})
     passed = [host for host in reports if host not in failures and host not in unproven]
     for host in passed:
         tested = list_tested_checks(deployment, host, deployment.state.find_attempt(host))
@@ -72,6 +66,14 @@ def change_hosts(deployment: Deployment, options: dict[Host, InstallOptions]) ->
         raise DeployError(*errors)
 
 
+def await_gates(deployment: Deployment, reports: dict[Host, Report]) -> dict[Host, Problem]:
+    """For agents that have just changed. Returns why each one has failed after the timeout."""
+    failures: dict[Host, Problem] = {}
+    for datacenter, own in group_by_datacenter(reports).items():
+        failures.update(HealthGate(deployment, datacenter, {host: reports[host] for host in own}).find_failures())
+    return {**failures, **await_proxies(deployment, [host for host in reports if host not in failures])}
+
+
 def record_tokens(deployment: Deployment, options: dict[Host, InstallOptions]) -> None:
     """Before the hosts get them, because the run can be killed."""
     for host in options:
@@ -84,9 +86,8 @@ def record_tokens(deployment: Deployment, options: dict[Host, InstallOptions]) -
 
 def handle_failure(deployment: Deployment, host: Host, failure: Problem) -> str:
     """Rolls the host back. Returns sentences about that, and about the way out."""
-    risks = {ProblemKind.FAILING_CHECK: FAILING_CHECKS, ProblemKind.UNKNOWN_HEALTH: UNKNOWN_HEALTH}
-    if failure.kind in risks:
-        option = deployment.options.spell_accept(risks[failure.kind])
+    if failure.kind in GATE_RISKS:
+        option = deployment.options.spell_accept(GATE_RISKS[failure.kind])
         return f"{roll_back(deployment, host)} Fix the cause. To deploy it anyway, add {option}."
     log = describe_log(deployment, host)  # A rollback would add the lines of the old files.
     return f"{log} {roll_back(deployment, host)} Fix the cause, and deploy again.{describe_snapshot(deployment, host)}"
@@ -102,7 +103,6 @@ def record_source(deployment: Deployment, datacenter: str) -> None:
 
 def await_proxies(deployment: Deployment, hosts: list[Host]) -> dict[Host, Problem]:
     """Envoy opens its port once it has its configuration. Returns why each host has failed after the timeout."""
-    obstacles = {host: "" for host in hosts if deployment.settings_of(host).has_proxies}
 
     def ask(host: Host) -> str:
         report = run_on_host(
@@ -110,15 +110,7 @@ def await_proxies(deployment: Deployment, hosts: list[Host]) -> dict[Host, Probl
         )
         return "; ".join(f"{host.name}: {text}" for text in report.silent_proxies)
 
-    def find_obstacles() -> list[str]:
-        outcomes = deployment.for_each(list(obstacles), ask)
-        obstacles.clear()
-        obstacles.update((host, str(outcome)) for host, outcome in outcomes.items() if outcome)
-        return list(obstacles.values())
-
-    with contextlib.suppress(TimedOut):
-        deployment.wait_until("the proxies have their configuration", find_obstacles)
-    return {host: Problem(f"{text.rstrip('.')}.", subject=host.key) for host, text in obstacles.items()}
+    return deployment.poll_hosts([host for host in hosts if deployment.settings_of(host).has_proxies], ask)
 
 
 def record_attempts(deployment: Deployment, datacenter: str, hosts: list[Host]) -> None:
@@ -260,7 +252,7 @@ def describe_unusable_secrets(deployment: Deployment, host: Host, record: HostRe
 def is_required_for_quorum(deployment: Deployment, server: Host) -> bool:
     """False if the datacenter has no leader anyway. The rollback can then only help."""
     try:
-        await_quorum_without(deployment, server, ROLLBACK_GATE_SECONDS)
+        await_quorum_without(deployment, server, seconds=ROLLBACK_GATE_SECONDS)
         return False
     except DeployError:
         pass

@@ -20,9 +20,10 @@ def run_on_host(deployment: Deployment, host: Host, arguments: list[str], with_i
     return run_installer(deployment.machine_of(host), host.name, arguments, files)
 
 
-def run_without_files(deployment: Deployment, host: Host, arguments: list[str]) -> Report:
+def run_without_files(deployment: Deployment, host: Host, arguments: list[str], agent_token: str = "") -> Report:
     """Runs a subcommand of install.sh that installs nothing. Raises DeployError."""
-    return run_installer(deployment.machine_of(host), host.name, arguments, pack_settings(deployment.bundle, host))
+    files = {**pack_settings(deployment.bundle, host), "agent.token": agent_token.encode()}
+    return run_installer(deployment.machine_of(host), host.name, arguments, files)
 
 
 def run_on_old_host(deployment: Deployment, record: HostRecord, arguments: list[str]) -> tuple[str, Report] | None:

@@ -37,23 +37,23 @@ class Proof:
         self.voters = [peer for peer in read_peers(self._api) if peer.is_voter]
         self.proven = [peer for peer in self.voters if peer.has_replicated(index)]
 
-    def list_others(self, server: Host | HostRecord) -> list[Peer]:
-        return [peer for peer in self.proven if not is_peer(server, peer)]
+    def list_others(self, *servers: Host | HostRecord) -> list[Peer]:
+        return [peer for peer in self.proven if not any(is_peer(server, peer) for server in servers)]
 
 
-def await_quorum_without(deployment: Deployment, server: Host, seconds: float = 0) -> None:
-    """Returns once stopping the server can't stop writes. Raises DeployError if that isn't so within the timeout."""
-    datacenter = server.datacenter
+def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float = 0) -> None:
+    """Returns once stopping these servers of one datacenter can't stop writes. Raises DeployError after the timeout."""
+    datacenter, names = servers[0].datacenter, list_names(server.name for server in servers)
     proof = Proof(deployment, datacenter)
     expected = list_expected_voters(deployment, datacenter)
     in_inventory = [*deployment.contract.servers_in(datacenter), *deployment.contract.unmanaged_servers_in(datacenter)]
 
     def find_obstacles() -> list[str]:
         proof.update()
-        others = len(proof.list_others(server))
-        own = find_peer(proof.voters, server)
-        if own is None or (not own.is_healthy and others >= compute_quorum(len(proof.voters))):
-            return []  # The write didn't need it.
+        others = len(proof.list_others(*servers))
+        own = [peer for peer in proof.voters if any(is_peer(server, peer) for server in servers)]
+        if not own or (not any(peer.is_healthy for peer in own) and others >= compute_quorum(len(proof.voters))):
+            return []  # The write didn't need them.
         unexpected = [peer.node for peer in proof.voters if not any(is_peer(other, peer) for other in expected)]
         total = len(expected) + len(unexpected)
         required = compute_quorum(total)
@@ -61,18 +61,18 @@ def await_quorum_without(deployment: Deployment, server: Host, seconds: float = 
             required = total - 1  # `consulgen plan` announces this outage.
         if others >= required:
             return []
-        missing = [other.name for other in expected if other is not server and not find_peer(proof.proven, other)]
+        missing = [other.name for other in expected if other not in servers and not find_peer(proof.proven, other)]
         return [
             f"{total} servers should vote in {datacenter}, so {required} others must replicate a new write. "
             f"Still missing: {list_names(missing or unexpected) or 'another server'}"
         ]
 
     try:
-        deployment.wait_until(f"{datacenter} keeps its quorum without {server.name}", find_obstacles, seconds)
+        deployment.wait_until(f"{datacenter} keeps its quorum without {names}", find_obstacles, seconds)
     except TimedOut as error:
         old = [other.name for other in expected if other in deployment.old_hosts and not find_peer(proof.proven, other)]
         raise DeployError(
-            f"{server.name} can't stop: {error} Bring the other servers back first. If one is gone for good, replace "
+            f"{names} can't stop: {error} Bring the other servers back first. If one is gone for good, replace "
             f"it in the inventory, and add {deployment.options.spell('prune', old or ['NAME'])}."
         ) from None
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -13,7 +14,7 @@ from ..hosts.relay_client import Lock, LockLost, Relay, create_lock_holder
 from ..model.bundle import Bundle
 from ..model.clock import Clock
 from ..model.contract import Host
-from ..model.errors import ApiError, DeployError, TimedOut
+from ..model.errors import ApiError, DeployError, Problem, TimedOut
 from ..model.options import Options
 from ..model.secrets import Decrypt, Secrets, Unsaved
 from ..model.state import HostRecord, Parts, to_json
@@ -171,6 +172,20 @@ class Deployment(Facts):
                 self.environment.operator.show_wait(self.hide_secrets(shown))
             # Each question starts programs on a server. One that answers slowly gets more time for its own work.
             self.clock.sleep(min(3, max(0.5 if waited < 15 else 1, self.clock.seconds() - asked_at)))
+
+    def poll_hosts(self, hosts: list[Host], ask: Callable[[Host], str], seconds: float = 0) -> dict[Host, Problem]:
+        """Asks each host until it returns no obstacle and raises none. Returns those left after the timeout."""
+        obstacles = dict.fromkeys(hosts, "")
+
+        def find_obstacles() -> list[str]:
+            outcomes = self.for_each(list(obstacles), ask)
+            obstacles.clear()
+            obstacles.update((host, str(outcome)) for host, outcome in outcomes.items() if outcome)
+            return list(obstacles.values())
+
+        with contextlib.suppress(TimedOut):
+            self.wait_until("the hosts are ready", find_obstacles, seconds)
+        return {host: Problem(f"{text.rstrip('.')}.", subject=host.key) for host, text in obstacles.items()}
 
     def retry(self, goal: str, function: Callable[[], Outcome], seconds: float = 0) -> Outcome:
         """Calls the function until it raises no ApiError. Raises TimedOut like wait_until."""

@@ -64,6 +64,10 @@ class Operator:
             self._print_line(preview["text"])
         return []
 
+    def run_session(self, variables: dict[str, str]) -> None:
+        """Returns when the user's command has ended. An empty value removes a variable from its environment."""
+        raise DeployError("Only `consulgen exec` can run a command.")
+
     def wants_to_stop(self) -> bool:
         """A run must not go on alone after a CI system has killed ansible-playbook."""
         return os.getppid() != self._parent
@@ -100,6 +104,9 @@ class Launcher(Operator):
         self.change = answer.get("change") or ""
         approvals: list[str] | None = answer.get("approvals")
         return approvals
+
+    def run_session(self, variables: dict[str, str]) -> None:
+        self._ask("session", variables=variables)
 
     def decrypt(self, path: Path, content: bytes) -> bytes:
         """For a run without Ansible. Raises DeployError."""

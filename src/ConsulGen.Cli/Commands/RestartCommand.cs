@@ -1,0 +1,62 @@
+using CommandLine;
+
+namespace ConsulGen.Cli;
+
+[Example("consulgen restart prod.yml")]
+[Example("consulgen restart prod.yml --reboot --limit web1")]
+[Example("consulgen restart prod.yml --reboot --if /usr/local/bin/needs-reboot --yes")]
+[CommandGroup("Run a cluster")]
+[Verb("restart", HelpText = "Restart the agents, or reboot their machines, in the safe order. Deploy nothing.")]
+internal sealed class RestartOptions : ChangeOptions
+{
+    [Option("reboot", HelpText = "Reboot the machines, including those of load balancers.")]
+    public bool Reboot { get; set; }
+
+    [Option("if", MetaValue = "COMMAND", HelpText = "Select the hosts on which this succeeds, also with --check.")]
+    public string? If { get; set; }
+
+    [Option("before", MetaValue = "COMMAND", HelpText = "Run this as root on each host, before its agent stops.")]
+    public string? Before { get; set; }
+
+    [Option("after", MetaValue = "COMMAND", HelpText = "Run this as root on each host, once its agent is back.")]
+    public string? After { get; set; }
+
+    [Option("drain", MetaValue = "SECONDS", HelpText = "How long a host is out of DNS before it stops. Default: 10.")]
+    public int? Drain { get; set; }
+
+    [Option("limit", MetaValue = "PATTERN", HelpText = "Restart only these hosts, as in Ansible.")]
+    public string? Limit { get; set; }
+
+    [Option("check", HelpText = "Only show the order.")]
+    public bool Check { get; set; }
+
+    [Option("yes", HelpText = "Don't ask.")]
+    public bool Yes { get; set; }
+
+    public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
+        [
+            .. base.ListVariables(),
+            ("asks", !Yes),
+            ("check", Check),
+            ("reboot", Reboot),
+            ("only_if", If),
+            ("before", Before),
+            ("after", After),
+            ("drain", Drain),
+        ];
+}
+
+internal static class RestartCommand
+{
+    public static int Run(RestartOptions options, CliContext context)
+    {
+        using var workspace = Workspace.Open(options, context);
+        var launcher = new Launcher(workspace, options, context);
+        launcher.Confirm = preview =>
+            launcher.ConfirmText(preview, options.Yes || preview.IsCheck, "--yes") ? [] : null;
+        List<string> arguments = options.Limit is { } limit ? ["--limit", limit] : [];
+        if (options.Check)
+            arguments.Add("--check");
+        return launcher.RunAndReport("restart", arguments);
+    }
+}

@@ -1,0 +1,131 @@
+"""The command `exec`. The engine provides a token and a way to the API, and the launcher runs the user's command."""
+
+from __future__ import annotations
+
+import contextlib
+import contextvars
+import re
+import socket
+import tempfile
+import uuid
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from ..consul.api import call
+from ..hosts.relay_client import Relay
+from ..model.errors import DeployError, list_names
+from ..objects.acl import MANAGEMENT
+from ..policy.host_actions import list_agents
+from ..policy.observations import TokenStatus
+from ..rollout.federation import connect_to_leader
+from ..rollout.step import Step
+from ..rollout.survey import ask_agents
+from ..run.deployment import Deployment
+
+TOKEN_SECONDS = 12 * 3600  # Consul allows 24 hours by default.
+REPLICATION_SECONDS = 45  # An agent remembers for 30 that a policy is missing.
+# Unlike builtin/global-read-only, it exists in old versions too, and can't read the gossip key.
+READ_RULES = 'acl = "read"\noperator = "read"\n' + "".join(
+    f'{kind}_prefix "" {{ policy = "read" }}\n'
+    for kind in ("agent", "event", "key", "node", "query", "service", "session")
+)
+# These would win over the variables that a session sets, or weaken them. An empty value removes a variable.
+CLEARED = dict.fromkeys(["CONSUL_HTTP_TOKEN_FILE", "CONSUL_HTTP_SSL", "CONSUL_HTTP_SSL_VERIFY"], "")
+
+
+class RunSession(Step):
+    def execute(self, deployment: Deployment) -> None:
+        [datacenter] = deployment.datacenters
+        if datacenter not in deployment.apis or all(agent.error for agent in ask_agents(deployment, datacenter)):
+            causes = [*deployment.unreachable.values(), *(agent.error for agent in list_agents(deployment, datacenter))]
+            raise DeployError(f"No agent of {datacenter} answers: {list_names(causes, 3) or 'none can be reached'}.")
+        transport = connect_to_leader(deployment, datacenter).transport
+        with contextlib.ExitStack() as stack:
+            directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="consulgen-")))  # with mode 700
+            token = provide_token(deployment, datacenter, stack)
+            variables = {**CLEARED, "CONSUL_HTTP_ADDR": deployment.options.api, "CONSUL_HTTP_TOKEN": token}
+            if isinstance(transport, Relay):
+                stack.enter_context(open_tunnel(deployment, transport, directory / "api"))
+                variables["CONSUL_HTTP_ADDR"] = f"unix://{directory}/api"
+            elif not deployment.contract.is_primary(datacenter):
+                deployment.show(f"`deploy.api` leads to another datacenter. Give consul -datacenter={datacenter}.")
+            if deployment.secrets_of(datacenter).has("ca.pem"):
+                (directory / "ca.pem").write_text(deployment.secrets_of(datacenter).get("ca.pem"), "utf-8")
+                variables["CONSUL_CACERT"] = str(directory / "ca.pem")
+            deployment.environment.operator.run_session(variables)
+
+
+def provide_token(deployment: Deployment, datacenter: str, stack: contextlib.ExitStack) -> str:
+    """Empty without ACLs. Closing the stack deletes what this has created. Raises DeployError."""
+    name, login = deployment.options.token, deployment.login_of(datacenter)
+    tokens = deployment.bundle.read_acl(deployment.contract.cluster_of(datacenter)).get("tokens", {})
+    if name in tokens:
+        return deployment.secrets_of(datacenter).resolve(tokens[name])
+    if name and name != MANAGEMENT:  # It can be a secret that was passed by mistake, so no message has it.
+        raise DeployError(f"--token needs the name of a token: {list_names([MANAGEMENT, *tokens])}.")
+    if name or not login.token:
+        return login.token
+    if any(agent.token is TokenStatus.ACLS_OFF for agent in list_agents(deployment, datacenter)):
+        return ""
+    try:
+        return create_read_token(deployment, datacenter, stack)
+    except DeployError as error:
+        raise DeployError(f"Can't create a token that only reads: {error}\nAdd --token management.") from None
+
+
+def create_read_token(deployment: Deployment, datacenter: str, stack: contextlib.ExitStack) -> str:
+    """A policy can't expire. So its name has the end of its token, and a later session deletes it if this one can't."""
+    api, now = deployment.apis[datacenter], int(deployment.clock.read_unix_time())
+    description = "For one run of consulgen exec"
+
+    def delete(kind: str, identifier: str) -> None:
+        try:
+            deployment.retry("it is deleted", lambda: api.require(call("DELETE", "acl/{}/{}", kind, identifier)), 10)
+        except DeployError as error:
+            deployment.result.notes.append(f"The temporary {kind} {identifier} wasn't deleted: {error}")
+
+    [policies] = api.require(call("GET", "acl/policies", fields=("ID", "Name")))
+    for old in policies:
+        match = re.fullmatch(r"consulgen-exec-\w{8}-until-(\d+)", old["Name"])
+        if match and int(match[1]) < now:
+            api.send(call("DELETE", "acl/policy/{}", old["ID"]))
+    name = f"consulgen-exec-{uuid.uuid4().hex[:8]}-until-{now + TOKEN_SECONDS}"
+    [policy] = api.require(
+        call("PUT", "acl/policy", body={"Name": name, "Description": description, "Rules": READ_RULES})
+    )
+    stack.callback(delete, "policy", policy["ID"])
+    body = {"Description": description, "Policies": [{"ID": policy["ID"]}], "ExpirationTTL": f"{TOKEN_SECONDS}s"}
+    [token] = api.require(call("PUT", "acl/token", body=body))
+    stack.callback(delete, "token", token["AccessorID"])
+    if not deployment.contract.is_primary(datacenter):
+        request = call("GET", "agent/self", token=token["SecretID"])
+        deployment.retry(f"{datacenter} knows the token", lambda: api.require(request), REPLICATION_SECONDS)
+    return str(token["SecretID"])
+
+
+@contextlib.contextmanager
+def open_tunnel(deployment: Deployment, relay: Relay, path: Path) -> Iterator[None]:
+    """The relay ends with the first connection, and so also if this process is killed. Raises DeployError."""
+    with ThreadPoolExecutor(1) as pool:
+        serving = pool.submit(contextvars.copy_context().run, relay.serve_tunnel, path)
+        while not serving.done():
+            with socket.socket(socket.AF_UNIX) as first:
+                if is_greeted(first, path):
+                    yield
+                    return
+            deployment.clock.sleep(0.1)
+        serving.result()
+    raise DeployError(
+        f"The SSH server of {relay.name} forwards no Unix socket. Allow that with AllowStreamLocalForwarding and "
+        "AllowTcpForwarding in its sshd_config, or set `deploy.api`."
+    )
+
+
+def is_greeted(connection: socket.socket, path: Path) -> bool:
+    """ssh accepts connections before the relay does, and closes them again."""
+    try:
+        connection.connect(str(path))
+        return bool(connection.recv(1))
+    except OSError:
+        return False

@@ -1,0 +1,99 @@
+"""The command restart, in the simulator. Its model fails a run that costs a quorum, or stops a host that is in DNS."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from simulator import commits
+from simulator.world import Outcomes
+from test_stories import Case
+
+
+def list_steps(outcomes: Outcomes) -> list[str]:
+    return [line[2:] for line in outcomes.lines if line.startswith("> ")]
+
+
+class Restarts(Case):
+    def list_in_maintenance(self) -> dict[str, str]:
+        agents = self.story.world.datacenters["dc1"].agents
+        return {agent.name: agent.data.maintenance for agent in agents if agent.data.maintenance}
+
+    def test_the_leader_is_the_last_server_and_clients_follow(self) -> None:
+        leader = self.story.world.datacenters["dc1"].leader.name
+        outcomes = self.story.restart(reboot=True, before="drain", after="undrain")
+        self.succeeds(outcomes, "5 hosts rebooted")
+        self.assertEqual(list_steps(outcomes)[3:], [f"Reboot {leader}", "Reboot web1", "Reboot web2"])
+        for machine in self.story.world.machines.values():
+            self.assertEqual((machine.boots, machine.commands), (1, ["drain", "undrain"]))
+        self.succeeds(self.story.restart(), "5 hosts restarted")
+        self.succeeds(self.story.deploy(), "nothing to do")
+
+    def test_a_check_only_shows_the_order(self) -> None:
+        outcomes = self.story.restart(is_check=True, before="drain")
+        self.succeeds(outcomes, "6. Restart web2", "Nothing was changed")
+        self.assertEqual(self.story.find_machine("web1").commands, [])
+
+    def test_a_condition_selects_hosts(self) -> None:
+        self.assertEqual(list_steps(self.story.restart(only_if="on 10.0.1.2")), ["Restart web2"])
+        self.succeeds(self.story.restart(only_if="false"), "0 hosts restarted")
+
+    def test_it_refuses_while_a_server_is_down_even_if_the_quorum_would_hold(self) -> None:
+        self.succeeds(self.story.deploy(commits.FIVE_SERVERS))
+        self.story.fail("stopped", "server2")
+        for seconds in (0, 60):
+            self.story.wait(seconds)
+            outcomes = self.story.restart(commits.FIVE_SERVERS, limit={"web1"})
+            self.fails(outcomes, "server2", "while a server is down", "Nothing was changed")
+
+    def test_it_refuses_files_that_no_run_has_tested(self) -> None:
+        self.fails(self.story.restart(commits.RESTART), "differ from the inventory", "Nothing was changed")
+        unit = self.story.find_machine("web1").units["consul"]
+        unit.installed = replace(unit.installed, files={**unit.installed.files, "/etc/consul.d/consul.hcl": b"edited"})
+        self.fails(self.story.restart(), "differ from the inventory: web1.")
+
+    def test_the_next_run_goes_on_after_a_host_that_did_not_return(self) -> None:
+        machine = self.story.find_machine("web1")
+        machine.boot_seconds = 1000
+        self.fails(self.story.restart(reboot=True), "web1 didn't come back")
+        self.fails(self.story.restart(reboot=True), "web1 hasn't come back", "Nothing was changed")
+        self.story.wait(1000)
+        self.fails(self.story.deploy(command="status"), "web1 can be in maintenance")
+        self.succeeds(self.story.deploy(), "Pending: web1 can be in maintenance")
+        outcomes = self.story.restart(reboot=True, after="undrain")
+        self.assertEqual(list_steps(outcomes), ["Reboot web1", "Reboot web2"])
+        self.assertEqual((machine.boots, machine.commands, self.list_in_maintenance()), (1, ["undrain"], {}))
+
+    def test_what_was_done_days_ago_does_not_count(self) -> None:
+        self.story.restart(fault_at_step=(5, "unreachable", "web1"))
+        self.story.heal()
+        self.story.world.now += 25 * 3600
+        self.succeeds(self.story.restart(), "5 hosts restarted")
+
+    def test_a_hook_that_fails_stops_the_run_and_the_host_goes_first_in_the_next(self) -> None:
+        for hook in ("before", "after"):
+            self.fails(self.story.restart(limit={"web2"}, **{hook: "false"}), f"--{hook} has failed: exit code 1")
+            self.assertEqual(self.list_in_maintenance(), {"web2": "consulgen restart"})
+        outcomes = self.story.restart(only_if="false")
+        self.assertEqual((list_steps(outcomes), self.list_in_maintenance()), (["Restart web2"], {}))
+
+    def test_the_maintenance_of_others_stays_and_a_service_keeps_its_last_instance(self) -> None:
+        self.story.find_machine("web1").units["consul"].agent.data.maintenance = "a new disk"
+        self.story.wait(2)
+        outcomes = self.story.restart()
+        self.fails(outcomes, "web1 stays in maintenance", "web has no other healthy instance")
+        self.succeeds(self.story.restart(accept={"outage"}), "1 host restarted")
+        self.assertEqual(self.list_in_maintenance(), {"web1": "a new disk"})
+
+    def test_a_run_that_is_killed_at_any_moment_is_finished_by_the_next(self) -> None:
+        for commands in range(20, 330, 17):
+            self.story.restart(reboot=True, killed_after=commands)
+            self.story.wait(45)
+            self.succeeds(self.story.restart(reboot=True))
+
+    def test_a_load_balancer_only_reboots(self) -> None:
+        variant = next(one for one in commits.VARIANTS if one.has_load_balancer and not one.is_bad)
+        self.story = type(self.story)(self.story.directory)
+        self.succeeds(self.story.deploy(variant, new_cluster=True))
+        self.story.wait(40)
+        self.assertNotIn("lb1", self.story.restart(variant).text)
+        self.succeeds(self.story.restart(variant, reboot=True), "Reboot lb1")
