@@ -23,7 +23,7 @@ HOSTS |= {"servers_in", "clients_in", "unmanaged_servers_in", "list_reachable_se
 # The function that makes the same check for pools, and those that it stands in for.
 COUNTERPARTS = {
     "describe_tasks": "count_members list_outdated list_differences VerifyDatacenter",
-    "describe_missing_voters": "list_voting_servers",
+    "describe_missing_voters": "list_voting_servers restart.find_damage",
     "read_kv_state": "history.read_state",
     "find_pool_backup": "find_backup lacks_backup",
     "find_pool_refusals": "find_wrong_agents is_leaderless leaderless.find_refusals",
@@ -33,14 +33,16 @@ COUNTERPARTS = {
     "list_machines_of_removed_pools": "find_old_hosts list_leftovers",
     "list_unfenced": "is_within_reach list_hosts_with_wrong_fences",
     "join_restored_clients": "JoinClients",
+    "describe_pools": """restart.Refuse restart.list_groups restart.group_servers restart.decide restart.Finish
+        RestartHosts list_interrupted""",
     "Summarize": "destroy.decide FindInstalledHosts",
 }
 
 # Why the others need no counterpart, or what they can't know.
 REASONS = {
     "It protects or proves what a run does on a host, and no run changes a pool's machine.": """
-        HealthGate VerifyHosts find_unfinished_command find_foreign_agent find_unconfirmed_removals list_unstarted
-        find_clients_without_api find_closed_firewalls waits_for_operator list_machine_names find_host
+        HealthGate VerifyHosts find_unfinished_command find_foreign_agent find_unconfirmed_removals
+        find_clients_without_api find_closed_firewalls list_machine_names find_host
         list_unknown_names""",
     "It is about servers that a run stops or changes. In a pool, consul-retire proves the quorum.": """
         await_quorum_without had_data list_expected_voters servers_have_bundle list_server_addresses

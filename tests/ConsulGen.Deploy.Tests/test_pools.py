@@ -18,6 +18,7 @@ from consulgen_deploy.consul.members import Member
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import Host
 from consulgen_deploy.policy.pool_refusals import find_early_upgrade
+from consulgen_deploy.run.operator import Operator
 
 
 class PoolOfServers(Case):
@@ -32,6 +33,27 @@ class PoolOfServers(Case):
         self.story.replace_servers()
         self.story.back_up()
         self.fails(self.story.status(), "or its data is lost", "No backup of the deployed data")
+
+    def test_restart_says_to_replace_the_machines(self) -> None:
+        self.fails(self.story.run(command="restart"), "Replace its machines, one at a time", "Nothing was changed")
+
+    def test_exec_deletes_its_token_and_the_policies_that_killed_sessions_have_left(self) -> None:
+        store, found = self.story.datacenter.log.store, []
+        before = set(store.objects), set(store.tokens)
+
+        def look(_: Operator, variables: dict[str, str]) -> None:
+            [link] = store.find_token(variables["CONSUL_HTTP_TOKEN"])["Policies"]
+            found.append((variables["CONSUL_HTTP_ADDR"], "write" in store.objects[f"policy/{link['ID']}"]["Rules"]))
+
+        with mock.patch.object(Operator, "run_session", lambda *_: self.story.world.stop_run()):
+            self.story.run(command="exec")
+        self.story.skip_hours(13)
+        store.tokens = {key: token for key, token in store.tokens.items() if "ExpirationTTL" not in token}
+        self.assertNotEqual(set(store.objects), before[0])
+        with mock.patch.object(Operator, "run_session", look):
+            self.succeeds(self.story.run(command="exec"))
+        self.assertEqual(found, [(self.story.cloud.name, False)])
+        self.assertEqual((set(store.objects), set(store.tokens)), before)
 
     def test_an_old_backup_and_a_pool_without_machines_are_problems(self) -> None:
         self.story.skip_hours(4)

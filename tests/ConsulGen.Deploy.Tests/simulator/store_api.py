@@ -129,7 +129,7 @@ class StoreCall(Call):
         name = name or (self.body["Name"] if kind == "auth-method" else self.world.create_id())
         policy_hash = {"Hash": hash_policy(self.body)} if kind == "policy" else {}
         store.objects[f"{kind}/{name}"] = {**self.body, "ID": name, **policy_hash}
-        return OK
+        return 200, store.objects[f"{kind}/{name}"]
 
     def answer_tokens(self, store: Store, kind: str, accessor: str) -> Answer:
         tokens = store.tokens
@@ -149,8 +149,9 @@ class StoreCall(Call):
         links = [link["Name"] for link in self.body.get("Policies", []) if "Name" in link]
         if any(name not in policies and not name.startswith(("global-", "builtin/")) for name in links):
             return 500, "No such ACL policy"
+        self.body = {"AccessorID": self.world.create_id(), "SecretID": self.world.create_id(), **self.body}
         if not accessor and any(token["SecretID"] == self.body["SecretID"] for token in tokens.values()):
             return 500, "Invalid Token: SecretID is already in use"
         secret = tokens[accessor]["SecretID"] if accessor else self.body["SecretID"]
         tokens[self.body["AccessorID"]] = {**self.body, "SecretID": secret}
-        return OK
+        return 200, tokens[self.body["AccessorID"]]
