@@ -70,7 +70,11 @@ internal static class InstallConf
             Set(text, "app_file", $"{app.Name} {action} {file.Path}");
 
         var secrets = hidden.Names.ConvertAll(name => agent.Secrets[name]);
-        foreach (var path in FindSecretFiles(common.RequiredFiles, secrets, copies, files))
+        // The files that the agent reads and the bundle doesn't have.
+        var paths = common
+            .RequiredFiles.Union(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
+            .Union(copies.Select(copy => copy.Path).OfType<string>());
+        foreach (var path in paths.Where(path => !files.Exists(f => f.Path == path)))
         {
             var (mode, group, isForApp) = AgentPaths.AccessOfSecret(agent, path, secrets.Exists(s => s.Text == path));
             var effect = isForApp ? "none" : "reload";
@@ -83,29 +87,6 @@ internal static class InstallConf
             Set(text, "restart_secret", name);
         Sources(text, copies);
         return text;
-    }
-
-    /// <summary>The files that the agent reads and the bundle doesn't have, without duplicates.</summary>
-    private static List<string> FindSecretFiles(
-        string[] required,
-        List<SecretDefinition> secrets,
-        IReadOnlyList<SecretCopy> copies,
-        List<HostFile> files
-    )
-    {
-        var paths = new List<string>();
-        Array.ForEach(required, Add);
-        foreach (var secret in secrets)
-            Add(secret.Source == SecretSource.File ? secret.Text : null);
-        foreach (var copy in copies)
-            Add(copy.Path);
-        return paths;
-
-        void Add(string? path)
-        {
-            if (path is not null && !paths.Contains(path) && !files.Exists(f => f.Path == path))
-                paths.Add(path);
-        }
     }
 
     private static void SetTokens(StringBuilder text, Agent agent, Topology topology)

@@ -56,22 +56,17 @@ public static class ConfigText
 /// <summary>Collects the entries of a map in which keys can be repeated.</summary>
 internal sealed class ObjectBuilder
 {
-    private readonly List<Entry> _entries = [];
-    private readonly Dictionary<string, int> _places = [];
+    private readonly OrderedDictionary<string, Entry> _entries = [];
     private readonly Dictionary<string, ImmutableArray<Value>.Builder> _joined = [];
 
     /// <summary>For JSON: the last value wins, as in Go.</summary>
     /// <returns>False if it replaced a value.</returns>
     public bool Set(Entry entry)
     {
-        if (_places.TryAdd(entry.Key, _entries.Count))
-        {
-            _entries.Add(entry);
+        if (_entries.TryAdd(entry.Key, entry))
             return true;
-        }
-
         _joined.Remove(entry.Key);
-        _entries[_places[entry.Key]] = entry;
+        _entries[entry.Key] = entry;
         return false;
     }
 
@@ -79,24 +74,20 @@ internal sealed class ObjectBuilder
     /// <returns>False if it replaced a value.</returns>
     public bool Add(Entry entry)
     {
-        if (
-            entry.Value is ScalarValue
-            || !_places.TryGetValue(entry.Key, out var at)
-            || _entries[at].Value is ScalarValue
-        )
+        if (entry.Value is ScalarValue || _entries.GetValueOrDefault(entry.Key) is not { Value: not ScalarValue } old)
             return Set(entry);
 
         if (!_joined.TryGetValue(entry.Key, out var items))
             _joined[entry.Key] = items = ImmutableArray.CreateBuilder<Value>();
         if (items.Count == 0)
-            AddTo(items, _entries[at].Value);
-        AddTo(items, entry.Value);
+            items.AddRange(ItemsOf(old.Value));
+        items.AddRange(ItemsOf(entry.Value));
         return true;
     }
 
     public MapValue Build(SourceSpan span) =>
         MapValue.Sorted(
-            _entries.Select(e =>
+            _entries.Values.Select(e =>
                 _joined.TryGetValue(e.Key, out var items)
                     ? e with { Value = new ListValue(items.ToImmutable()) { Origin = e.Value.Origin } }
                     : e
@@ -104,13 +95,7 @@ internal sealed class ObjectBuilder
             new Origin(span, "")
         );
 
-    private static void AddTo(ImmutableArray<Value>.Builder items, Value value)
-    {
-        if (value is ListValue list)
-            items.AddRange(list.Items);
-        else
-            items.Add(value);
-    }
+    private static ImmutableArray<Value> ItemsOf(Value value) => value is ListValue list ? list.Items : [value];
 }
 
 /// <summary>Limits that no real configuration reaches, against files that would use up memory.</summary>

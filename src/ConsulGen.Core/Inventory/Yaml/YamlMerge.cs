@@ -46,30 +46,24 @@ public static class YamlMerge
         List<(YamlScalar Key, SourceSpan First)> clashes
     )
     {
-        var entries = first.Entries.ToList();
+        var entries = new OrderedDictionary<string, YamlEntry>();
+        foreach (var entry in first.Entries)
+            entries[entry.Key.Text] = entry;
         var duplicates = first.Duplicates.AddRange(second.Duplicates).ToBuilder();
-        var places = new Dictionary<string, int>();
-        for (var i = 0; i < entries.Count; i++)
-            places[entries[i].Key.Text] = i;
         foreach (var entry in second.Entries)
         {
-            if (!places.TryGetValue(entry.Key.Text, out var at))
+            if (!entries.TryGetValue(entry.Key.Text, out var known))
+                entries[entry.Key.Text] = entry;
+            else if (known.Value is YamlMapping a && entry.Value is YamlMapping b)
+                entries[entry.Key.Text] = known with { Value = Merge(a, b, clashes) };
+            else if (!IsSameScalar(known.Value, entry.Value) || entry.Key.Text != "consulgen")
             {
-                places[entry.Key.Text] = entries.Count;
-                entries.Add(entry);
-            }
-            else if (entries[at].Value is YamlMapping a && entry.Value is YamlMapping b)
-            {
-                entries[at] = entries[at] with { Value = Merge(a, b, clashes) };
-            }
-            else if (!IsSameScalar(entries[at].Value, entry.Value) || entry.Key.Text != "consulgen")
-            {
-                clashes.Add((entry.Key, entries[at].Key.Span));
+                clashes.Add((entry.Key, known.Key.Span));
                 duplicates.Add(entry);
             }
         }
 
-        return new YamlMapping(first.Span, [.. entries]) { Duplicates = duplicates.ToImmutable() };
+        return new YamlMapping(first.Span, [.. entries.Values]) { Duplicates = duplicates.ToImmutable() };
     }
 
     // Each file can have `consulgen`, the version of the format.
