@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from unittest import mock
 
 from simulator import commits
 from simulator.world import Outcomes
 from test_stories import Case
+
+from consulgen_deploy.hosts.machines import NoPython
 
 
 def list_steps(outcomes: Outcomes) -> list[str]:
@@ -32,6 +35,10 @@ class Restarts(Case):
         outcomes = self.story.restart(is_check=True, before="drain")
         self.succeeds(outcomes, "6. Restart web2", "Nothing was changed")
         self.assertEqual(self.story.find_machine("web1").commands, [])
+
+    def test_a_client_needs_no_python(self) -> None:
+        with mock.patch.object(self.story.find_machine("web1"), "run_relay", side_effect=NoPython("web1")):
+            self.succeeds(self.story.restart(), "5 hosts restarted")
 
     def test_a_condition_selects_hosts(self) -> None:
         self.assertEqual(list_steps(self.story.restart(only_if="on 10.0.1.2")), ["Restart web2"])

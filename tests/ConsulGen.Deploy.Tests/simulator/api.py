@@ -8,7 +8,7 @@ from urllib.parse import parse_qsl, unquote
 from consulgen_deploy.model.contract import parse_version
 
 from .datacenter import Datacenter
-from .model import Agent, Store, describe_autopilot
+from .model import Agent, BrokenPromise, Store, describe_autopilot
 from .replication import can_reach
 
 Answer = tuple[int, Any]
@@ -130,6 +130,10 @@ class Call:
             services[self.body["ID"]] = {"Service": self.body["Name"], "Port": self.body.get("Port")}
         elif what == "service":
             del services[names[1]]
+        elif what == "maintenance":
+            if not self.agent.host.is_server and self.token != self.agent.loaded.agent_token:
+                raise BrokenPromise(f"{self.agent.name} got another token than its own")
+            self.agent.set_maintenance(self.query["reason"] if self.query["enable"] == "true" else "")
         elif what == "leave":
             with self.world.keeping_quorum(self.datacenter, f"{self.agent.name} left"):
                 self.leave()

@@ -64,11 +64,10 @@ class SimulatedMachine(Machine):
         return CommandResult(0, "\n".join(lines), "")
 
     def _set_maintenance(self, unit: Unit | None, is_on: bool, token: str) -> bool:
-        """As in Consul, an earlier reason stays."""
         agent = unit.agent if unit else None
         if agent is None or token != agent.loaded.agent_token:
             return False
-        agent.data.maintenance = (agent.data.maintenance or "consulgen restart") if is_on else ""
+        agent.set_maintenance("consulgen restart" if is_on else "")
         return True
 
     def _restart(self, unit: Unit, subcommand: str) -> None:

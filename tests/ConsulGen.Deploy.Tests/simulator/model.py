@@ -151,6 +151,10 @@ class Agent:
             next_run = self.world.now + self.world.random.uniform(0, interval)
             self.checks[service] = Check(status, next_run, interval, not loaded.contains(BREAKS_CHECK))
 
+    def set_maintenance(self, reason: str) -> None:
+        """An empty reason ends it. As in Consul, an earlier reason stays."""
+        self.data.maintenance = reason and (self.data.maintenance or reason)
+
     @property
     def is_harmful(self) -> bool:
         return self.is_broken or any(not check.passes for check in self.checks.values())

@@ -1,9 +1,11 @@
 """Takes agents out of DNS with Consul's maintenance mode, which outlives a restart, and puts them back."""
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 from ..consul.api import call
+from ..hosts.machines import NoPython
 from ..model.contract import Host, group_by_datacenter
 from ..model.errors import DeployError, TimedOut, list_names
 from ..model.options import NO_MAINTENANCE, OUTAGE
@@ -60,7 +62,7 @@ def start_maintenance(deployment: Deployment, agents: list[Host]) -> list[Host]:
         reasons.update(read_reasons(deployment, agents))
         return [f"{host.name} is not in maintenance in the catalog" for host in agents if host not in reasons]
 
-    switch(deployment, agents, "drain", find_obstacles)
+    switch(deployment, agents, True, find_obstacles)
     for host, reason in reasons.items():
         if reason != REASON:
             deployment.result.notes.append(f"{host.name} stays in maintenance, which somebody else has started.")
@@ -73,17 +75,22 @@ def end_maintenance(deployment: Deployment, agents: list[Host]) -> None:
     def find_obstacles() -> list[str]:
         return [f"{host.name} is still in maintenance" for host in read_reasons(deployment, agents)]
 
-    switch(deployment, agents, "undrain", find_obstacles)
+    switch(deployment, agents, False, find_obstacles)
     deployment.wait_until("the maintenance has ended", find_obstacles)
 
 
-def switch(
-    deployment: Deployment, agents: list[Host], subcommand: str, find_obstacles: Callable[[], list[str]]
-) -> None:
+def switch(deployment: Deployment, agents: list[Host], is_on: bool, find_obstacles: Callable[[], list[str]]) -> None:
     def run(host: Host) -> None:
+        if not deployment.settings_of(host).api["api"]:
+            raise DeployError(f"{host.name} has no HTTP API, which maintenance mode needs.")
         reference = deployment.settings_of(host).agent_token
         token = deployment.secrets_of(host.datacenter).get(reference) if reference else ""
-        run_without_files(deployment, host, [subcommand], token)
+        # Only servers may see the management token.
+        request = call("PUT", "agent/maintenance?enable={}&reason={}", str(is_on).lower(), REASON)
+        try:
+            deployment.api_of(host).require(request if host.is_server else replace(request, token=token))
+        except NoPython:  # In Consul 1.7, `consul maint` also needs agent:read, which the token lacks.
+            run_without_files(deployment, host, ["drain" if is_on else "undrain"], token)
 
     try:
         require_all(deployment.for_each(agents, run))
