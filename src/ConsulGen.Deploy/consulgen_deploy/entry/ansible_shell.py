@@ -145,12 +145,12 @@ class AnsibleShell:
                 except AnsibleError as error:
                     if SLOW_EXIT not in str(error) or not data:
                         raise
-                self._requires_tty = True
             with self._temporary_file() as path:
                 self._action._transfer_data(path, data)
                 result = self._execute(f"({command}) <{shlex.quote(path)}", b"")
         if STARTED not in result.output:
             raise Unreachable(f"{self.name}: can't become root: {result.output.strip() or result.error.strip()}")
+        self._requires_tty = True  # Only now, because sudo can also fail while a machine shuts down.
         # A terminal mixes both streams.
         return result._replace(error=result.output.rpartition(STARTED)[2].strip()) if result.exit_code else result
 

@@ -140,7 +140,8 @@ class ShellMachine:
         return self._shell.run(INSTALL + shlex.join(arguments), create_archive(files))
 
     def run_command(self, command: str) -> CommandResult:
-        return self._shell.run(f"sh -c {shlex.quote(command)} </dev/null")
+        # With input, it gets no terminal, on which a pager could wait, and a refusal of sudo isn't its exit code.
+        return self._shell.run(f"sh -c {shlex.quote(command)} </dev/null", b"\n")
 
     def forwarding(self, local: Path, remote: str) -> AbstractContextManager[None]:
         return self._shell.forwarding(local, remote)
