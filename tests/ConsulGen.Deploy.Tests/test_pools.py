@@ -164,6 +164,14 @@ class PoolOfClients(Case):
         self.assertTrue(joined)
         self.assertLessEqual(joined, {one.address for one in self.story.cloud.machines})
 
+    def test_a_rotation_that_begins_during_a_restore_has_a_way_out(self) -> None:
+        self.story.lose_quorum()
+        self.story.world.before_step = lambda title: self.story.world.stop_run() if "Restore" in title else None
+        self.fails(self.story.restore_pool(), "killed")
+        self.story.world.before_step = None
+        self.fails(self.story.apply(rotates=True), "would get only the new gossip key")
+        self.story.find_way_out()
+
     def test_a_host_that_starts_empty_during_a_rotation_accepts_both_keys(self) -> None:
         for _ in range(2):
             self.succeeds(self.story.apply(rotates=True))

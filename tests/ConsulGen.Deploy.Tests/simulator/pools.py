@@ -341,7 +341,7 @@ class PoolStory(Story):
             if "consulgen_command=recover" in text:
                 self.recover_pool()
                 self.replace_servers()
-            elif "consulgen_command=restore" in text:
+            elif "consulgen_command=restore" in text and "would get only the new gossip key" not in text:
                 self.restore_pool(prune_all=True)
             elif STAGES[self.stage].store < STAGES[self.stage].secrets:
                 self.is_stage_done |= "Give both keys to the machines" in text
