@@ -49,11 +49,11 @@ internal static class CommandRunner
             settings.AutoVersion = false;
         });
         // A command that starts Ansible passes on what follows --.
-        var launchers = AllCommands.Options.Where(type => type.IsAssignableTo(typeof(LauncherOptions)));
+        var launchers = AllCommands.Options.Where(type => type.IsAssignableTo(typeof(IStartsAnsible)));
         var hasRest = args.Contains("--") && launchers.Any(type => ProgramUsage.Verb(type).Name == args[0]);
         var end = hasRest ? Array.IndexOf(args, "--") : args.Length;
         var result = parser.ParseArguments(args[..end], [.. AllCommands.Options]);
-        if (result.Value is LauncherOptions launcher)
+        if (result.Value is IStartsAnsible launcher)
             launcher.Rest = [.. args.Skip(end + 1)];
         return result.Value is CommandOptions options
             ? Run(options, context)

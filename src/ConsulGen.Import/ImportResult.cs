@@ -9,10 +9,10 @@ public sealed class ImportResult
     private ImportResult(
         IReadOnlyCollection<SourceText> files,
         ImmutableArray<ImportedHost> agents,
-        string inventory,
+        MapValue root,
         ImmutableArray<ImportNote> notes,
         ImportCount count
-    ) => (Files, Agents, Inventory, Notes, Count) = (files, agents, inventory, notes, count);
+    ) => (Files, Agents, Root, Notes, Count) = (files, agents, root, notes, count);
 
     public IReadOnlyCollection<SourceText> Files { get; }
 
@@ -20,7 +20,13 @@ public sealed class ImportResult
     public ImmutableArray<ImportedHost> Agents { get; }
 
     /// <summary>Empty if no agent was found.</summary>
-    public string Inventory { get; }
+    public string Inventory => Root.IsEmpty ? "" : YamlWriter.Write(Root, Comment, forEditing: true);
+
+    /// <summary>The content of <see cref="Inventory"/>.</summary>
+    public MapValue Root { get; }
+
+    /// <summary>The first lines of <see cref="Inventory"/>, with the to-dos.</summary>
+    public string Comment => ImportNote.Comment(Notes);
 
     /// <summary>What couldn't be imported, and what was assumed.</summary>
     public ImmutableArray<ImportNote> Notes { get; }
@@ -72,7 +78,7 @@ public sealed class ImportResult
             findings
         );
         if (hosts.IsEmpty)
-            return new ImportResult(files, hosts, "", ImportNote.FromFindings(findings), count)
+            return new ImportResult(files, hosts, MapValue.Empty, ImportNote.FromFindings(findings), count)
             {
                 Findings = findings.Findings,
             };
@@ -82,8 +88,8 @@ public sealed class ImportResult
         hosts = Assumptions.AddReleases(hosts, findings);
         var notes = ImportNote.FromFindings(findings);
         var federation = Assumptions.InferFederation(hosts);
-        var inventory = InventoryWriter.Write(hosts, federation, reader.Secrets.Sources, ImportNote.Comment(notes));
-        return new ImportResult(files, known, inventory, notes, count)
+        var root = InventoryWriter.Create(hosts, federation, reader.Secrets.Sources);
+        return new ImportResult(files, known, root, notes, count)
         {
             Secrets = reader.Secrets.Texts,
             Values = reader.Secrets.Values,

@@ -4,12 +4,7 @@ namespace ConsulGen.Import;
 internal static class InventoryWriter
 {
     /// <param name="secrets">The inventory's block with this name.</param>
-    public static string Write(
-        ImmutableArray<ImportedHost> hosts,
-        Federation federation,
-        MapValue secrets,
-        string comment
-    )
+    public static MapValue Create(ImmutableArray<ImportedHost> hosts, Federation federation, MapValue secrets)
     {
         var agents = DerivedValues.Without(hosts, federation);
         var levels = HostPlaceholders.In(hosts, [.. hosts.Select((host, i) => Level(host, agents[i]))]);
@@ -27,8 +22,7 @@ internal static class InventoryWriter
             top.Insert(behind, ("secrets", secrets));
         if (hosts.Any(h => h.Found.Host is null))
             top.Insert(0, ("imported", ScalarValue.From(true)));
-        var root = MapValue.InOrder(top.Prepend(("consulgen", ScalarValue.From(1))));
-        return YamlWriter.Write(Written(root), comment, forEditing: true);
+        return (MapValue)Written(MapValue.InOrder(top.Prepend(("consulgen", ScalarValue.From(1)))));
     }
 
     public static string NameOf(Federation federation) =>

@@ -46,22 +46,32 @@ class Keys(KeyCase):
         found = sorted(key for key in self.kv if key.startswith("app/"))
         self.assertEqual(found, ["app/counter", "app/database", "app/rack2"])
 
-    def test_a_key_with_the_same_value_is_adopted(self) -> None:
+    def test_a_key_with_the_same_value_is_adopted_without_a_write(self) -> None:
         self.put("app/database", "db")
-        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune_all=True))
+        self.fails(self.story.deploy(commits.OTHER_KEYS, prune_all=True), "stays as it is", "Nothing was changed")
+        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune_all=True, adopt={"key:app/database"}))
+        self.assertEqual(self.kv["app/database"]["ModifyIndex"], 1)
         self.succeeds(self.story.deploy(prune_all=True), "deleted key app/database", "deleted query web")
 
-    def test_another_value_must_be_accepted(self) -> None:
+    def test_a_released_key_stays_and_is_foreign_again(self) -> None:
+        for _ in range(2):
+            self.succeeds(self.story.deploy(commits.OTHER_KEYS, release={"key:app/rack"}))
+        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune_all=True), "nothing to do")
+        self.assertEqual(self.get("app/rack"), "a")
+        self.fails(self.story.deploy(prune_all=True), "consulgen_adopt=key:app/rack")
+
+    def test_another_value_must_be_adopted(self) -> None:
         self.put("app/database", "theirs")
         outcomes = self.story.deploy(commits.OTHER_KEYS, prune_all=True)
-        self.fails(outcomes, "key:app/database", "consulgen_accept=foreign-values", "Nothing was changed")
-        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune_all=True, accept={"foreign-values"}))
+        self.fails(outcomes, "consulgen_adopt=key:app/database", "Nothing was changed")
+        self.assertNotIn("theirs", outcomes.text)
+        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune_all=True, adopt_all=True))
 
     def test_a_key_that_appears_during_the_run_is_not_overwritten(self) -> None:
         story, bundle = self.story, self.story.load(commits.OTHER_KEYS)
         story.world.before_step = lambda title: self.put("app/database", "theirs")
         outcomes = story.world.run(bundle, story.create_options(commits.OTHER_KEYS, 0, {"prune_all": True}))
-        self.fails(outcomes, "consulgen_accept=foreign-values")
+        self.fails(outcomes, "consulgen_adopt=key:app/database")
         self.assertEqual(self.get("app/database"), "theirs")
 
     def test_a_key_that_appears_just_before_its_creation_is_not_overwritten(self) -> None:
@@ -72,7 +82,7 @@ class Keys(KeyCase):
             return send(api, changes)
 
         with mock.patch.object(keys, "send_in_transactions", send_late):
-            self.fails(self.story.deploy(commits.OTHER_KEYS, prune_all=True), "consulgen_accept=foreign-values")
+            self.fails(self.story.deploy(commits.OTHER_KEYS, prune_all=True), "consulgen_adopt=key:app/database")
         self.succeeds(self.story.deploy(prune_all=True))
         self.assertEqual(self.get("app/database"), "theirs")
 

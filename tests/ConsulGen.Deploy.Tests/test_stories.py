@@ -145,7 +145,7 @@ class Deployments(Case):
         for machine in self.story.world.machines.values():
             machine.state = {}
         self.fails(self.story.deploy(), "consulgen_accept=state-lost", "consulgen_accept=unknown-inventory")
-        self.succeeds(self.story.deploy(accept={"state-lost", "unknown-inventory"}))
+        self.succeeds(self.story.deploy(accept={"state-lost", "unknown-inventory"}, adopt_all=True))
         self.succeeds(self.story.deploy(), "nothing to do")
 
     def test_the_state_of_a_newer_engine_is_not_taken_for_a_lost_one(self) -> None:

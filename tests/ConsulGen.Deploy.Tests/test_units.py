@@ -76,9 +76,12 @@ class Reading(Case):
 class Tokens(Case):
     MARK = " (consulgen prod)"
 
+    OURS = acl.Ownership("!", DatacenterState())
+
     def compare(self, *listed):
         found = mock.Mock(resolve=lambda token: "new", find_previous=lambda token: "previous")
-        changes = acl.compare_tokens({"web": {"policies": ["dns"]}}, listed, self.MARK, found, set())
+        ours = acl.Ownership(self.MARK, DatacenterState())
+        changes = acl.compare_tokens(mock.Mock(), {"web": {"policies": ["dns"]}}, listed, ours, found, set())
         return [(change.verb.value, change.name) for change in changes]
 
     def token(self, secret, name="web", policies=("dns",), mark=MARK):
@@ -108,25 +111,30 @@ class Tokens(Case):
         listed += [self.token("theirs", mark=""), self.token("staging", mark=" (consulgen staging)")]
         self.assertEqual(self.compare(*listed), [("expire", "web"), ("delete", "db")])
 
-    def test_a_foreign_policy_with_our_name_is_an_error(self):
-        listed = [{"ID": "1", "Name": "DNS", "Description": "theirs"}]
-        with self.refuses("policy dns that ConsulGen didn't create"):
-            acl.compare_policies({"dns": {"description": "", "rules": ""}}, listed, "!")
+    def test_a_foreign_policy_with_our_name_keeps_its_id(self):
+        policy = {"ID": "1", "Name": "dns", "Description": "", "Hash": "", "Rules": 'acl="read" # theirs'}
+        api = mock.Mock(require=lambda *_: [policy])
+
+        def compare(rules):
+            [change] = acl.compare_policies(api, {"dns": {"description": "", "rules": rules}}, [policy], self.OURS)
+            return change.is_foreign, change.request and change.request.path, change.details
+
+        self.assertEqual(compare('acl = "read"'), (True, None, ()))
+        self.assertEqual(compare('acl = "write"'), (True, "/v1/acl/policy/1", ('Rules[acl]: "read" -> "write"',)))
 
     def test_the_anonymous_token_is_ours_only_if_we_gave_it_its_rights(self):
         theirs = {"AccessorID": acl.ANONYMOUS_ID, "Description": "Anonymous Token", "Policies": [{"Name": "a"}]}
         ours = {**theirs, "Description": "anonymous!"}
-        self.assertEqual(acl.compare_anonymous(None, [theirs], "!"), [])
-        self.assertEqual(acl.compare_anonymous({"policies": ["a"]}, [ours], "!"), [])
-        self.assertEqual([change.verb.value for change in acl.compare_anonymous(None, [ours], "!")], ["delete"])
-        with self.refuses("rights that ConsulGen didn't give it"):
-            acl.compare_anonymous({"policies": ["a"]}, [theirs], "!")
+        self.assertEqual(acl.compare_anonymous(None, [theirs], self.OURS), [])
+        self.assertEqual(acl.compare_anonymous({"policies": ["a"]}, [ours], self.OURS), [])
+        self.assertEqual([change.verb.value for change in acl.compare_anonymous(None, [ours], self.OURS)], ["delete"])
+        self.assertTrue(acl.compare_anonymous({"policies": ["a"]}, [theirs], self.OURS)[0].is_foreign)
 
     def test_a_duplicate_of_our_binding_rule_goes_and_a_foreign_rule_stays(self):
         rule = {"AuthMethod": "ci", "Description": "all!", "BindType": "role", "BindName": "a"}
         listed = [{**rule, "ID": "1"}, {**rule, "ID": "2"}, {**rule, "ID": "3", "Description": "theirs"}]
         requests = auth_methods.compare_binding_rules(
-            "ci", {"all": {"bind_type": "role", "bind_name": "a"}}, listed, "!"
+            "ci", {"all": {"bind_type": "role", "bind_name": "a"}}, listed, "!", []
         )
         self.assertEqual(requests, [call("DELETE", "acl/binding-rule/2")])
 

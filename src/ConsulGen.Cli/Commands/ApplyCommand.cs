@@ -16,7 +16,7 @@ internal sealed class ApplyOptions : ChangeOptions
     [Option("diff", HelpText = "Also show the changed lines of each file.")]
     public bool Diff { get; set; }
 
-    [Option("yes", HelpText = "Don't ask. Removals need --prune, and a new cluster needs --new-cluster.")]
+    [Option("yes", HelpText = "Don't ask. This doesn't replace --prune, --adopt, --accept or --new-cluster.")]
     public bool Yes { get; set; }
 
     [Option("locked", HelpText = "Fail if the exported hosts, the secrets or the bundle would change.")]
@@ -27,6 +27,15 @@ internal sealed class ApplyOptions : ChangeOptions
 
     [Option("prune-all", HelpText = "Confirm all removals, whatever they are.")]
     public bool PruneAll { get; set; }
+
+    [Option("adopt", MetaValue = "NAMES", HelpText = "Manage these existing objects from now on.")]
+    public string? Adopt { get; set; }
+
+    [Option("adopt-all", HelpText = "Manage all existing objects that the inventory has.")]
+    public bool AdoptAll { get; set; }
+
+    [Option("release", MetaValue = "NAMES", HelpText = "Keep these objects, which the inventory no longer has.")]
+    public string? Release { get; set; }
 
     [Option("new-cluster", HelpText = "Confirm the start of an empty datacenter, and create its secrets.")]
     public bool NewCluster { get; set; }
@@ -56,6 +65,9 @@ internal sealed class ApplyOptions : ChangeOptions
             ("check", Check),
             ("prune", Prune),
             ("prune_all", PruneAll),
+            ("adopt", Adopt),
+            ("adopt_all", AdoptAll),
+            ("release", Release),
             ("new_cluster", NewCluster),
             ("changed", Changed),
             ("datacenter", Datacenter),
@@ -151,6 +163,13 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
                 $"This cluster already runs, but its secrets aren't in {workspace.SecretsDirectory}. Restore them, or "
                     + $"take them over: {workspace.Secrets!.Command("--from", "DIRECTORY")}"
             );
+        // The plan knows only the inventories, so it takes these objects for new or deleted ones.
+        var kept = preview.Differences.Where(d => d.Kind == "ownership").Select(d => d.Subject).ToHashSet();
+        if (plan is not null)
+            plan = plan with
+            {
+                Changes = plan.Changes.RemoveAll(c => !c.PruneNames.IsEmpty && kept.IsSupersetOf(c.PruneNames)),
+            };
         var others = DriftList.Create(preview, plan, workspace.Secrets).ToList();
         if (plan is not null || others.Count > 0 || preview.Steps.Count > 0)
         {
@@ -159,6 +178,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         }
 
         _launcher.Change = string.Join("; ", (plan?.Changes ?? []).Concat(others).Select(Summarize));
+        foreach (var loss in preview.Losses)
+            context.Out.Write($"\nWarning: {SafeText.Sanitize(loss.Text)}.\n");
         foreach (var host in preview.Hosts.Where(host => host.Diff is [_, ..]))
             context.Out.Write($"\n{host.Name}:\n{string.Join('\n', host.Diff!)}\n");
     }
@@ -190,6 +211,12 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             question += $" This starts {HostNames.Short(preview.NewDatacenters)} as new and empty.";
         if (workspace.HasFirstSecrets)
             question += $" This creates {workspace.SecretsDirectory}.";
+        if (preview.Takeovers.Count > 0)
+            question += $" This takes over the running agents of {HostNames.Short(preview.Takeovers)}.";
+        if (preview.Adopt.Count > 0)
+            question += $" This adopts {Quantity.Format(preview.Adopt.Count, "existing object")}.";
+        if (preview.Losses.Count > 0)
+            question += $" This accepts {Quantity.Format(preview.Losses.Count, "warning")}.";
         if (preview.Prune.Count > 0)
             question += $" This removes {HostNames.Short(preview.Prune)}.";
         return question;
@@ -203,6 +230,11 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             words.Add("--new-cluster");
         if (preview.Prune.Count > 0)
             words.AddRange(["--prune", string.Join(',', preview.Prune)]);
+        if (preview.Adopt.Count > 0)
+            words.AddRange(preview.Adopt.Count > 20 ? ["--adopt-all"] : ["--adopt", string.Join(',', preview.Adopt)]);
+        var risks = preview.Losses.Select(l => l.Risk).Concat(preview.Takeovers.Select(_ => PlanGate.UnknownInventory));
+        if (risks.Any())
+            words.AddRange(["--accept", string.Join(',', risks.Union(options.AcceptedRisks))]);
         return $"To apply these changes, add {Shell.Line(words)}.";
     }
 }

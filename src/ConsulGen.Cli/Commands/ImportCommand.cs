@@ -2,17 +2,24 @@ using CommandLine;
 
 namespace ConsulGen.Cli;
 
-[Example("consulgen import --playbook >collect.yml")]
+[Example("consulgen import --api --kv app/ -o prod.yml")]
+[Example("consulgen import --hosts hosts.ini -o prod.yml")]
 [Example("consulgen import consul.d -o imported.yml")]
 [CommandGroup("Start")]
-[Verb("import", HelpText = "Create an inventory from existing Consul configuration.")]
-internal sealed class ImportOptions : CommandOptions
+[Verb("import", HelpText = "Create an inventory from a running cluster, or from the files of agents.")]
+internal sealed class ImportOptions : CommandOptions, IStartsAnsible
 {
-    [Value(0, MetaName = "PATH", HelpText = "The directory that the playbook has collected, or files of agents.")]
+    [Value(0, MetaName = "PATH", HelpText = "Files of agents, or directories with them.")]
     public IEnumerable<string> Paths { get; set; } = [];
 
-    [Option("playbook", HelpText = "Print the Ansible playbook that collects how Consul runs on your hosts.")]
-    public bool Playbook { get; set; }
+    [Option("api", HelpText = "Read the members and objects at CONSUL_HTTP_ADDR. The hosts stay unmanaged.")]
+    public bool Api { get; set; }
+
+    [Option("hosts", MetaValue = "INVENTORY", HelpText = "Read the agents, secrets and objects with Ansible.")]
+    public string? Hosts { get; set; }
+
+    [Option("kv", MetaValue = "PREFIX", HelpText = "Also import the keys below this prefix. You can repeat it.")]
+    public IEnumerable<string> Kv { get; set; } = [];
 
     [Option(
         'o',
@@ -27,39 +34,59 @@ internal sealed class ImportOptions : CommandOptions
 
     [Option("verify", HelpText = "Compare the files with FILE, or with the imported inventory if FILE doesn't exist.")]
     public bool Verify { get; set; }
+
+    public ImmutableArray<string> Rest { get; set; } = [];
+
+    /// <summary>For the run of the engine that reads the cluster's objects.</summary>
+    internal sealed class Reading : LauncherOptions;
 }
 
 internal static class ImportCommand
 {
-    /// <returns>1 if a file can't be read, or if <c>--verify</c> finds a difference or is incomplete.</returns>
+    /// <returns>1 if something can't be read, or if <c>--verify</c> finds a difference or is incomplete.</returns>
     public static int Run(ImportOptions options, CliContext context)
     {
-        if (options.Playbook == options.Paths.Any() || (options.Playbook && options.Verify))
-            throw new InputException("Name a PATH to import, or use --playbook to collect your hosts first.");
-        if (options.Playbook)
-        {
-            Write(options, CollectedHost.Playbook, context);
-            return ExitCode.Ok;
-        }
+        if (((bool[])[options.Api, options.Hosts is not null, options.Paths.Any()]).Count(isSet => isSet) != 1)
+            throw new InputException("Use either --api or --hosts for a running cluster, or name a PATH with files.");
+        if ((options.Api && options.Verify) || (options.Paths.Any() && options.Kv.Any()))
+            throw new InputException("--verify needs --hosts or a PATH, and --kv needs --api or --hosts.");
+        if (options.Paths.Any())
+            return Import(options, ImportInput.From(options.Paths), collected: null, context);
+        // The secrets directory is named after the file.
+        options.Output ??= options.Api ? null : InventoryInput.DefaultPath;
+        if (options is { Force: false, Verify: false } && Path.Exists(options.Output))
+            throw new InputException($"{options.Output} already exists. Use --force to overwrite it.");
+        var cluster = new ClusterImport(options, context);
+        return options.Api
+            ? cluster.ImportFromApi()
+            : cluster.Collect((input, directory) => Import(options, input, directory, context));
+    }
 
-        var input = ImportInput.From(options.Paths);
+    /// <param name="collected">The directory of <c>--hosts</c>.</param>
+    private static int Import(ImportOptions options, ImportInput input, string? collected, CliContext context)
+    {
         var import = ImportResult.FromFiles(input.Files);
         if (import.Hosts == 0)
         {
             WriteNotes(import, input, context);
             if (!import.Notes.Any(n => n.Finding.Rule == ImportRules.DevAgent))
-                context.Error.WriteLine($"consulgen: Found no agent to import in {string.Join(", ", options.Paths)}");
+                context.Error.WriteLine(
+                    $"consulgen: Found no agent to import in {options.Hosts ?? string.Join(", ", options.Paths)}"
+                );
             return ExitCode.Usage;
         }
 
         if (options.Verify && !options.Force && options.Output is { } edited && File.Exists(edited))
             return Verify(import, input, FindingReport.Compile(edited, context), context);
-        Write(options, import.Inventory, context);
+        var isComplete = input.Unread.Count == 0 && import.Notes.All(n => n.Finding.Severity != Severity.Error);
+        var isTakeover = collected is not null && !options.Verify;
+        if (!isTakeover)
+            Write(options, import.Inventory, context);
         if (!options.Quiet)
         {
             WriteNotes(import, input, context);
             context.Error.WriteLine($"Imported {Quantity.Format(import.Hosts, "host")}. {Summary(import.Count)}");
-            if (options.Output is { } file)
+            if (options is { Output: { } file, Hosts: null })
                 context.Error.WriteLine(NextStep(import, options, file));
         }
 
@@ -70,9 +97,8 @@ internal static class ImportCommand
                 Compilation.Run([new SourceText(options.Output ?? "imported.yml", import.Inventory)], "imported"),
                 context
             );
-        return input.Unread.Count > 0 || import.Notes.Any(n => n.Finding.Severity == Severity.Error)
-            ? ExitCode.GateFails
-            : ExitCode.Ok;
+        var code = isTakeover ? new ClusterImport(options, context).ImportFromHosts(import, collected!) : ExitCode.Ok;
+        return isComplete ? code : ExitCode.GateFails;
     }
 
     private static string NextStep(ImportResult import, ImportOptions options, string file)
@@ -151,7 +177,7 @@ internal static class ImportCommand
         }
     }
 
-    private static void Write(ImportOptions options, string text, CliContext context)
+    public static void Write(ImportOptions options, string text, CliContext context)
     {
         if (options.Output is { } file)
             Write(file, text, options.Force);
@@ -160,7 +186,7 @@ internal static class ImportCommand
         context.Out.Flush();
     }
 
-    private static void Write(string path, string text, bool force)
+    public static void Write(string path, string text, bool force)
     {
         if (force && File.Exists(path))
         {

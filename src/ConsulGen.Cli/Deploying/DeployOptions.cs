@@ -23,10 +23,16 @@ internal abstract class WorkspaceOptions : CommandOptions
     public ColorMode Color { get; set; }
 }
 
-/// <summary>Options of the commands that start the deployment engine.</summary>
-internal abstract class LauncherOptions : WorkspaceOptions
+/// <summary>Options of a command that passes more options on to Ansible.</summary>
+internal interface IStartsAnsible
 {
     /// <summary>What follows <c>--</c> in the command line. <c>ansible-playbook</c> gets it.</summary>
+    ImmutableArray<string> Rest { get; set; }
+}
+
+/// <summary>Options of the commands that start the deployment engine.</summary>
+internal abstract class LauncherOptions : WorkspaceOptions, IStartsAnsible
+{
     public ImmutableArray<string> Rest { get; set; } = [];
 
     /// <summary>The engine's variables for these options, without their prefix. It skips null and false.</summary>

@@ -25,9 +25,18 @@ internal static class DriftList
         var objects = changes.SelectMany(change => change.PruneNames).ToHashSet(StringComparer.Ordinal);
         var changing = preview.Hosts.Where(host => host.IsNew).Select(host => host.Key).ToHashSet();
         changing.UnionWith([.. planned, .. preview.NewDatacenters]);
-        var differences = preview.Differences.Where(d => !IsExplained(d)).Select(d => (Action: "", Subject: d.Text));
-        var others = SecretsCommand.Describe(renewals).Concat(differences);
-        return hosts.Concat(others.Select(o => new Change(DifferenceKind.Changed, "", [], o.Subject, o.Action)));
+        return
+        [
+            .. hosts,
+            .. from renewal in SecretsCommand.Describe(renewals)
+            select new Change(DifferenceKind.Changed, "", [], renewal.Subject, renewal.Action),
+            .. from difference in preview.Differences
+            where !IsExplained(difference)
+            select new Change(DifferenceKind.Changed, "", [], difference.Text, "")
+            {
+                Details = [.. difference.Details.Select(line => ("", line))],
+            },
+        ];
 
         bool IsExplained(ClusterDifference difference) =>
             difference.Kind switch

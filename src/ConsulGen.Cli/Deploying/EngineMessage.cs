@@ -6,7 +6,7 @@ namespace ConsulGen.Cli;
 /// <remarks>With <c>init</c>, the generated code would set missing properties to null.</remarks>
 internal sealed class EngineMessage
 {
-    /// <summary>step, wait, line, secrets, preview, decrypt, session, or result, which is the last.</summary>
+    /// <summary>step, wait, line, secrets, preview, decrypt, session, responses, or result, which is the last.</summary>
     public string Event { get; set; } = "";
 
     /// <summary>Of the preview of a command other than <c>apply</c>: its steps, and what may be lost.</summary>
@@ -17,6 +17,9 @@ internal sealed class EngineMessage
 
     /// <summary>Of a session: for the environment of the user's command. An empty value removes one.</summary>
     public Dictionary<string, string> Variables { get; set; } = [];
+
+    /// <summary>Of responses: one for each path that was asked for.</summary>
+    public List<Answer<JsonNode>> Responses { get; set; } = [];
 
     /// <summary>Of a preview: how many hosts the engine has compared with the bundle.</summary>
     public int Compared { get; set; }
@@ -43,6 +46,15 @@ internal sealed class EngineMessage
 
     /// <summary>Of a preview: the names of what its steps remove.</summary>
     public List<string> Prune { get; set; } = [];
+
+    /// <summary>Of a preview: the names of the objects that others have made, and that the inventory has too.</summary>
+    public List<string> Adopt { get; set; } = [];
+
+    /// <summary>Of a preview: what its steps do, or may do, to things that ConsulGen doesn't manage.</summary>
+    public List<Loss> Losses { get; set; } = [];
+
+    /// <summary>Of a preview: the datacenters whose running agents are deployed for the first time.</summary>
+    public List<string> Takeovers { get; set; } = [];
 
     public List<string> NewDatacenters { get; set; } = [];
 
@@ -86,9 +98,13 @@ internal sealed record HostDifference(
     List<string>? Diff
 );
 
-/// <param name="Kind">drift, outdated, old-host or object: see <c>policy/observations.py</c>.</param>
+/// <param name="Kind">drift, outdated, old-host, object or ownership: see <c>policy/observations.py</c>.</param>
 /// <param name="Subject">The key of a host, a datacenter, or an object's name for <c>--prune</c>.</param>
-internal sealed record ClusterDifference(string Kind, string Subject, string Text);
+/// <param name="Details">A line for each field that differs.</param>
+internal sealed record ClusterDifference(string Kind, string Subject, string Text, List<string> Details);
+
+/// <param name="Risk">Its name for <c>--accept</c>.</param>
+internal sealed record Loss(string Risk, string Text);
 
 /// <param name="Kind">Such as <c>wrong-secrets</c>: see <c>model/errors.py</c>.</param>
 internal sealed record EngineError(string Kind, string Text);

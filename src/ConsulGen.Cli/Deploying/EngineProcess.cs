@@ -44,8 +44,9 @@ internal sealed class EngineProcess : IDisposable
         WriteVariables([
             .. variables,
             ("bundle", bundle),
-            ("secrets", topology.RequiredSecrets.IsEmpty ? null : Path.GetFullPath(workspace.SecretsDirectory)),
+            ("secrets", Path.GetFullPath(workspace.SecretsDirectory)),
             ("api", topology.Deploy.Api),
+            ("allow_http", topology.Deploy.AllowsHttp),
             ("launcher", PathOf("socket")),
             ("commit", options is ChangeOptions ? GitRevision.DescribeHead(options.Inventory) : null),
         ]);

@@ -25,6 +25,9 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     /// <summary>For the history: what the confirmed plan changes, in a line. Empty if only its steps say.</summary>
     public string Change { get; set; } = "";
 
+    /// <summary>For the engine's command <c>read</c>. It can send requests until it returns.</summary>
+    public Action<ApiReader> Read { get; set; } = _ => { };
+
     /// <summary>Whether the first steps only read, and aren't shown. That ends with a preview.</summary>
     public bool StartsQuietly { get; init; } = true;
 
@@ -159,6 +162,10 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
                     _handledInterrupts = _interrupts = 0;
                     engine.Send("ended", true);
                     break;
+                case "responses":
+                    Read(paths => Get(engine, paths));
+                    engine.Send("paths", null);
+                    break;
                 case "decrypt":
                     Decrypt(engine, message);
                     break;
@@ -169,6 +176,13 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
 
         _steps.Finish(hasFailed: true);
         throw engine.DescribeFailure();
+    }
+
+    private List<Answer<JsonNode>> Get(EngineProcess engine, IReadOnlyList<string> paths)
+    {
+        engine.Send("paths", JsonText.List(paths));
+        var answer = Receive(engine) ?? throw engine.DescribeFailure();
+        return answer.Errors is [var error, ..] ? throw new DeployException(error.Text) : answer.Responses;
     }
 
     /// <summary>For the engine without Ansible.</summary>

@@ -7,7 +7,7 @@ namespace ConsulGen.Cli;
 /// <param name="Approvals">Null if a plan is blocked.</param>
 internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approvals)
 {
-    private const string UnknownInventory = "unknown-inventory";
+    public const string UnknownInventory = "unknown-inventory";
 
     /// <exception cref="DeployException">A deployed inventory can't be read, and that isn't accepted.</exception>
     public static PlanGate Create(EngineMessage preview, Workspace workspace, ChangeOptions options, CliContext context)

@@ -31,8 +31,11 @@ internal sealed class Workspace : IDisposable
     /// <summary>Null if the inventory needs no secrets, or if they are used as they are.</summary>
     public SecretsRun? Secrets { get; private set; }
 
-    /// <summary>Whether a cluster has no secrets on disk yet.</summary>
-    public bool HasFirstSecrets => Secrets?.Clusters.Exists(c => c.Store.Index is null) is true;
+    /// <summary>Whether a cluster gets its first CA, gossip key or management token.</summary>
+    public bool HasFirstSecrets =>
+        (Secrets?.Clusters ?? []).Exists(c =>
+            c.Store.Index is null && (c.Required.SharedValues.Count > 0 || c.Required.NeedsCa)
+        );
 
     public bool IsSaved { get; private set; }
 

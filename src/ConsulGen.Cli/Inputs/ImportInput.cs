@@ -46,6 +46,15 @@ internal sealed class ImportInput
         return input;
     }
 
+    /// <summary>With the paths below the directory, so that messages don't name a temporary one.</summary>
+    public static ImportInput FromDirectory(string directory)
+    {
+        var input = From([directory]);
+        for (var i = 0; i < input._files.Count; i++)
+            input._files[i] = new SourceText(input._files[i].Path[(directory.Length + 1)..], input._files[i].Text);
+        return input;
+    }
+
     private static string Clean(string path)
     {
         if (path.Length == 0)

@@ -29,8 +29,7 @@ internal sealed class ConnectionSettings
             throw new InputException("CONSUL_HTTP_ADDR must be HOST:PORT, or start with http://, https:// or unix://.");
         Url = parsed;
 
-        var saved = Variable("CONSUL_HTTP_TOKEN_FILE") is { } file ? Read("CONSUL_HTTP_TOKEN_FILE", file).Trim() : "";
-        Token = saved.Length > 0 ? saved : Variable("CONSUL_HTTP_TOKEN")?.Trim();
+        Token = ReadToken(Variable);
         if (Token is not null && Token.AsSpan().ContainsAnyExceptInRange(' ', '~'))
             throw new InputException("The token must be one line of ASCII characters.");
         BasicAuth = Variable("CONSUL_HTTP_AUTH") is { } auth
@@ -78,6 +77,15 @@ internal sealed class ConnectionSettings
     /// <summary>Whether others on the network can read the token or the password.</summary>
     public bool ExposesSecrets =>
         (Token ?? BasicAuth) is not null && !Url.IsLoopback && (Url.Scheme == Uri.UriSchemeHttp || !Verifies);
+
+    /// <summary>The file has priority. Null without a token.</summary>
+    /// <exception cref="InputException">The file can't be read.</exception>
+    public static string? ReadToken(Func<string, string?> variable)
+    {
+        const string File = "CONSUL_HTTP_TOKEN_FILE";
+        var saved = variable(File) is [_, ..] path ? Read(File, path).Trim() : "";
+        return saved.Length > 0 ? saved : variable("CONSUL_HTTP_TOKEN")?.Trim();
+    }
 
     /// <summary>
     /// A policy that trusts <see cref="Authorities"/>, and downloads nothing that a certificate names.

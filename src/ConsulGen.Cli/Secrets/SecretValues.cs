@@ -102,7 +102,6 @@ internal sealed class SecretValues(ClusterUpdate update)
     /// <summary>The value that the agents below <c>--from</c> run with, or the operator's management token.</summary>
     private (string Value, string Origin)? FindCollected(RequiredValue required, string? stored)
     {
-        const string Variable = "CONSUL_HTTP_TOKEN";
         if (update.Run.Collected is not { } collected)
             return null;
         var origin = $"An agent in {update.Run.Options.From}";
@@ -112,8 +111,9 @@ internal sealed class SecretValues(ClusterUpdate update)
                 $"The agents in {update.Run.Options.From} have different values for {required.Name}. Put the right "
                     + $"one into {update.Source?.Describe(required.Reference)}."
             );
+        var own = ConnectionSettings.ReadToken(update.Run.Variable);
         if (values is [] && stored is null && required.Kind == SecretKind.ManagementToken)
-            (origin, values) = ($"The variable {Variable}", update.Run.Variable(Variable) is [_, ..] own ? [own] : []);
+            (origin, values) = ("The variable CONSUL_HTTP_TOKEN", own is [_, ..] ? [own] : []);
         if (values is not [var value])
             return null;
         return FindMistake(required.Kind == SecretKind.GossipKey ? required.Kind : SecretKind.Given, value) is { } fault
@@ -142,6 +142,10 @@ internal sealed class SecretValues(ClusterUpdate update)
     private static string Create(RequiredValue required) =>
         required.Kind switch
         {
+            SecretKind.Given when required.Definition?.Source != SecretSource.Environment => throw new SecretsException(
+                $"Somebody else issues the token {required.Name}. Put it into DIRECTORY/{SecretFiles.Tokens}, and add "
+                    + "--from DIRECTORY to `consulgen secrets`."
+            ),
             SecretKind.Given => throw new SecretsException(
                 $"Set {required.Definition?.Text} in the environment, as the inventory says."
             ),

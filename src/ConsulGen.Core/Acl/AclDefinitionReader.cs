@@ -27,7 +27,8 @@ public sealed partial class AclDefinitionReader
     private AclDefinitions Read(MapValue own, Topology topology)
     {
         var (acl, methods) = (own, new List<AuthMethod>());
-        foreach (var datacenter in topology.Datacenters.Where(d => d.Agents.Any(a => a.Acl.IsOn)))
+        var withAcls = topology.Datacenters.Where(d => topology.Agents.IsEmpty || d.Agents.Any(a => a.Acl.IsOn));
+        foreach (var datacenter in withAcls)
         {
             var local = datacenter
                 .Agents.SelectMany(agent => agent.Apps.Select(app => (Agent: agent, App: app)))
@@ -35,7 +36,7 @@ public sealed partial class AclDefinitionReader
                 .Aggregate(MapValue.Empty, (all, a) => Merge.Maps(all, a.App.RenderAcl(a.Agent)));
             acl = Merge.Maps(local, acl);
             // Secondary datacenters reject a method with global tokens (agent/consul/acl_endpoint.go).
-            var isPrimary = datacenter.Agents.First(a => a.Acl.IsOn).Acl.IsInPrimary;
+            var isPrimary = datacenter.Agents.FirstOrDefault(a => a.Acl.IsOn)?.Acl.IsInPrimary ?? true;
             foreach (var (name, span, body) in Objects(Merge.Maps(local, own), "auth_methods"))
                 methods.Add(new(datacenter.Name, name, span, isPrimary ? body : body.Without("token_locality")));
         }

@@ -10,9 +10,11 @@ internal static class ContractWriter
     {
         var versions = topology.Managed.Agents.Select(a => a.Version).Distinct().Order();
         var reached = topology.Deploy.Api is null ? topology.Managed : topology;
-        var order = PrimaryDatacenter.First(reached).Where(d => d.Hosts.Any()).Select(d => d.Name).ToList();
+        var used = PrimaryDatacenter.First(reached).Where(d => topology.Deploy.Api is not null || d.Hosts.Any());
+        var order = used.Select(d => d.Name).ToList();
         return JsonLines.Write(
             ("name", JsonLines.Format(topology.Name)),
+            ("imported", topology.IsImported ? "true" : "false"),
             ("accepted_risks", JsonLines.Format(topology.AcceptedRisks.Select(Describe))),
             ("versions", JsonLines.Format(versions.Select(v => (v.ToString(), (JsonNode?)Describe(v))))),
             (
@@ -48,18 +50,25 @@ internal static class ContractWriter
             ("until", risk.Until)
         );
 
-    private static JsonObject Describe(ClusterSecrets cluster, List<string> datacenters, Topology topology) =>
-        JsonLines.Map(
+    private static JsonObject Describe(ClusterSecrets cluster, List<string> datacenters, Topology topology)
+    {
+        var token = cluster.ManagementToken ?? FindLegacyToken(cluster, topology);
+        var hasApi = topology.Deploy.Api is not null;
+        var isGuest = token is null && !cluster.HasManagedServers && (hasApi || cluster.Agents.Any(a => a.Acl.IsOn));
+        return JsonLines.Map(
             ("name", cluster.Acl?.Primary ?? datacenters[0]),
             ("secrets", cluster.Directory),
             ("needs_secrets", !cluster.IsEmpty),
             ("datacenters", JsonLines.List(datacenters.Select(name => (JsonNode)name))),
             ("federated", datacenters.Count > 1 && WanPool.Find(topology).Any(pool => Connects(pool, datacenters))),
             ("primaries", DescribePrimaries(cluster, datacenters)),
-            ("gossip_key", Describe(cluster.GossipKey)),
-            ("management_token", Describe(cluster.ManagementToken ?? FindLegacyToken(cluster, topology))),
+            // The tokens of clients can't change the keyring.
+            ("gossip_key", isGuest && !hasApi ? null : Describe(cluster.GossipKey)),
+            ("management_token", Describe(token)),
+            ("is_guest", isGuest ? true : null),
             ("mesh_ca_secrets", DescribeMeshCaSecrets(cluster, datacenters[0], topology))
         );
+    }
 
     /// <summary>The primary datacenter of each secondary one. Null if there is no secondary.</summary>
     private static JsonObject? DescribePrimaries(ClusterSecrets cluster, List<string> datacenters)

@@ -1,29 +1,33 @@
 namespace ConsulGen.Core;
 
 /// <summary>The inventory's <c>deploy</c>. Values that it doesn't set are null.</summary>
-/// <param name="Api">A URL with <c>https</c>, or with <c>http</c> on loopback.</param>
+/// <param name="Api">A URL with <c>https</c>, <c>http</c> or <c>unix</c>.</param>
+/// <param name="AllowsHttp">Whether <paramref name="Api"/> may use <c>http</c> beyond loopback.</param>
 /// <param name="Vendor">Whether the bundle contains the playbook and <c>install.sh</c>.</param>
 public sealed record DeploySettings(
     ScalarValue? AnsibleInventory = null,
     ScalarValue? Secrets = null,
     string? Api = null,
+    bool AllowsHttp = false,
     bool Vendor = true
 )
 {
     public static DeploySettings Read(MapValue map, FindingBag findings)
     {
         var api = map["api"] as ScalarValue;
-        if (api is not null && !IsSafeUrl(api.Text))
+        var allowsHttp = map.Flag("allow_http") is true;
+        if (api is not null && !IsSafeUrl(api.Text, allowsHttp))
             findings.Add(
                 "invalid-address",
                 api.Span,
-                "`deploy.api` must be an `https` URL without a user or a path. Only a loopback address can use `http`.",
-                "Write it like `https://consul.example.org:8501`."
+                "`deploy.api` must be an `https` or `unix` URL without a user. Only a loopback address can use `http`.",
+                "Write it like `https://consul.example.org:8501`. To send tokens unencrypted, set `deploy.allow_http`."
             );
         return new DeploySettings(
             ReadPath("ansible_inventory"),
             ReadPath("secrets"),
             api?.Text.TrimEnd('/'),
+            allowsHttp,
             map["vendor"] is not ScalarValue { Text: "false" }
         );
 
@@ -34,8 +38,11 @@ public sealed record DeploySettings(
     public static string Resolve(string path, SourceSpan span) =>
         path.StartsWith("~/", StringComparison.Ordinal) ? path : ReferencedFiles.Resolve(path, span);
 
-    private static bool IsSafeUrl(string text) =>
+    private static bool IsSafeUrl(string text, bool allowsHttp) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)
-        && url is { UserInfo: "", PathAndQuery: "/", Fragment: "" }
-        && url is { Scheme: "https" } or { Scheme: "http", IsLoopback: true };
+        && url is { UserInfo: "", Query: "", Fragment: "" }
+        && (
+            url is { Scheme: "https" } or { Scheme: "unix", Host: "" }
+            || (url.Scheme == "http" && (allowsHttp || url.IsLoopback))
+        );
 }

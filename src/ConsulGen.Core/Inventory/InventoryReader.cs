@@ -34,7 +34,7 @@ public sealed class InventoryReader
         var inventory = new Inventory(ReadName(root, defaultName))
         {
             HasName = root["name"] is YamlScalar { IsNull: false },
-            IsImported = root["imported"] is YamlScalar flag && CoreSchema.Resolve(flag).Text == "true",
+            IsImported = IsImported(root),
             Deploy = DeploySettings.Read(_values.Map(root, "deploy", "inventory", ValueRules.Plain), _findings),
             Root = level,
             Datacenters = [.. ReadDatacenters(root, level).OrderBy(d => d.Name, StringComparer.Ordinal)],
@@ -103,12 +103,18 @@ public sealed class InventoryReader
                 );
             var settings = new YamlMapping(acl.Span, acl.Entries.RemoveAll(IsAclObject));
             map = new(map.Span, [.. map.Entries.Select(e => e.Key.Text == "acl" ? e with { Value = settings } : e)]);
+            // The preset would give new tokens to agents that have theirs.
+            if (settings.Entries.IsEmpty && IsImported(map))
+                map = new(map.Span, map.Entries.RemoveAll(e => e.Key.Text == "acl"));
         }
 
         EmptyValues.Check(map, isRoot, _findings);
         var values = LevelKey.All.Select(key => _values.Setting(map, key, label)).OfType<Entry>();
         return new Level(label, parent, MapValue.Sorted(values));
     }
+
+    private static bool IsImported(YamlMapping root) =>
+        root["imported"] is YamlScalar flag && CoreSchema.Resolve(flag).Text == "true";
 
     private static bool IsAclObject(YamlEntry entry) => AclDefinitions.Keys.Contains(entry.Key.Text);
 

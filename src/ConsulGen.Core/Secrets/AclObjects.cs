@@ -9,26 +9,43 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
     /// <summary>The inventory's roles, anonymous token and auth methods. Its other objects are in the lists.</summary>
     public AclDefinitions Definitions { get; init; } = AclDefinitions.None;
 
+    /// <summary>The tokens that somebody else creates for managed hosts. A deployment only installs them.</summary>
+    public ImmutableArray<AclToken> GivenTokens { get; init; } = [];
+
+    public bool IsEmpty =>
+        Policies.IsEmpty && Tokens.IsEmpty && Definitions is { Roles: [], AuthMethods: [], Anonymous: null };
+
     /// <summary>
     /// For each primary datacenter with ACLs, unless one of its agents runs a Consul release that can't create tokens
     /// with a chosen secret.
     /// </summary>
     public static ImmutableArray<AclObjects> In(Topology topology) =>
         [
-            .. AclDomain
-                .In(topology)
-                .Where(d => d.Agents.All(a => a.Version.Has(Feature.ChosenTokenSecrets)))
-                .Select(d => For(d, topology)),
+            .. from domain in topology is { Agents: [], Deploy.Api: not null, Datacenters: [var first, ..] }
+                ? [new AclDomain(first.Name.ToLowerInvariant(), [])]
+                : AclDomain.In(topology)
+            where domain.Agents.All(a => a.Version.Has(Feature.ChosenTokenSecrets))
+            let given = For(domain, topology, a => a.IsManaged && !GetsIssuedTokens(a)).Tokens
+            select For(domain, topology, GetsIssuedTokens) with { GivenTokens = given.RemoveAll(t => t.Users.IsEmpty) },
         ];
 
-    private static AclObjects For(AclDomain domain, Topology topology)
+    /// <summary>Nobody would install the tokens of an unmanaged host, unless the inventory has their source.</summary>
+    private static bool GetsIssuedTokens(Agent agent) =>
+        agent.Security.Acl?.Flag("issue_tokens")
+        ?? agent.IsManaged
+            || (
+                agent.Acl.TokenFor("agent") is SecretValue token
+                && agent.Secrets.GetValueOrDefault(token.Name) is { Source: not SecretSource.Generated }
+            );
+
+    private static AclObjects For(AclDomain domain, Topology topology, Func<Agent, bool> includes)
     {
         var policies = new SortedDictionary<string, AclPolicy>(StringComparer.Ordinal);
         var tokens = new OrderedDictionary<string, AclToken>();
         var management = AclDomain.FirstToken(domain.Primary, topology);
         var external = topology.ExternalServices.ToLookup(s => s.Agent.BundlePath, s => s.Service.Name);
         var linked = FindLinkedServices(topology);
-        foreach (var agent in domain.Agents)
+        foreach (var agent in domain.Agents.Where(includes))
         {
             foreach (var rights in topology.Alike.Share(agent, FindTokens))
                 AddToken(agent, rights);
@@ -48,7 +65,9 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
         foreach (var token in definitions.ApiTokens)
             tokens.TryAdd(token.Name, AclToken.FromGrant(token.Name, token));
         var datacenters = domain.Agents.Select(a => a.Datacenter).ToHashSet();
-        var methods = definitions.AuthMethods.RemoveAll(m => !datacenters.Contains(m.Datacenter));
+        var methods = definitions.AuthMethods.RemoveAll(m =>
+            datacenters.Count > 0 && !datacenters.Contains(m.Datacenter)
+        );
         return new AclObjects(domain.Primary, [.. policies.Values], [.. tokens.Values])
         {
             Definitions = definitions with { AuthMethods = methods },

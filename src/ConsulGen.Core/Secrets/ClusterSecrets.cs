@@ -20,7 +20,7 @@ public sealed class ClusterSecrets
         var gossipKey = Agents.Select(a => a.Config["encrypt"]).FirstOrDefault(k => k is not null);
         if (gossipKey is SecretValue or ScalarValue { Text.Length: > 0 })
             GossipKey = AddShared(SecretKind.GossipKey, SecretFiles.GossipKey, gossipKey, topology);
-        if (acl is not null)
+        if (acl is not null && (HasManagedServers || acl.Tokens.Any(t => !t.Users.IsEmpty)))
         {
             var written = AclDomain.FirstToken(acl.Primary, topology);
             ManagementToken = AddShared(SecretKind.ManagementToken, SecretFiles.ManagementToken, written, topology);
@@ -41,7 +41,9 @@ public sealed class ClusterSecrets
     /// <summary>Null without gossip encryption.</summary>
     public SecretLocation? GossipKey { get; }
 
-    /// <summary>Null if <see cref="Acl"/> is.</summary>
+    /// <summary>
+    /// Null if <see cref="Acl"/> is, and if deployments neither manage servers nor create the tokens of agents.
+    /// </summary>
     public SecretLocation? ManagementToken { get; }
 
     /// <summary>The gossip key and the management token, if they are among the <see cref="Values"/>.</summary>
@@ -59,6 +61,8 @@ public sealed class ClusterSecrets
     public IReadOnlyList<SecretCopy> Prometheus => _distribution.Value.Prometheus;
 
     public bool IsEmpty => _shared.Count == 0 && !NeedsCa && !Values.Any();
+
+    internal bool HasManagedServers => Agents.Any(a => a is { IsServer: true, IsManaged: true });
 
     internal IEnumerable<Agent> Agents => Datacenters.SelectMany(d => d.Agents);
 

@@ -38,11 +38,12 @@ internal sealed class SecretDistribution
 
     private void AddTokens(AclObjects acl, List<Agent> agents)
     {
-        foreach (var token in acl.Tokens)
+        var tokens = acl.Tokens.Select(t => (t, SecretKind.Token));
+        foreach (var (token, kind) in tokens.Concat(acl.GivenTokens.Select(t => (t, SecretKind.Given))))
         {
             if (ClusterSecrets.Locate(token).Reference is not { } reference)
                 continue;
-            _values[reference] = new RequiredValue(SecretKind.Token, reference, ClusterSecrets.DefinitionOf(token));
+            _values[reference] = new RequiredValue(kind, reference, ClusterSecrets.DefinitionOf(token));
             foreach (var (agent, secret) in token.Users)
                 _tokenReferences[(agent.Datacenter, agent.Name, secret)] = reference;
             if (token is { App: { } app, Users: [var (host, _)] })
@@ -124,7 +125,8 @@ internal sealed class SecretDistribution
             agent.Config["encrypt"] is SecretValue key && key.Name == name ? SecretKind.GossipKey
             : secret.Source == SecretSource.Generated ? SecretKind.Token
             : SecretKind.Given;
-        if (kind == SecretKind.Given && (secret.Source == SecretSource.File || !agent.IsManaged))
+        var isOnHost = kind == SecretKind.Given && secret.Source == SecretSource.File;
+        if (isOnHost || (kind != SecretKind.GossipKey && !agent.IsManaged))
             return null;
         // With the other tokens, so that rotating all of them after a theft replaces it too.
         var isRecoveryToken = name == GeneratedSecrets.RecoveryToken && secret.Source == SecretSource.Generated;

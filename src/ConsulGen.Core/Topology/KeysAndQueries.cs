@@ -11,11 +11,17 @@ public sealed record PreparedQuery(string Datacenter, string Name, MapValue Defi
 {
     /// <summary>The body for <c>/v1/query</c>. Source: Consul's documentation "Prepared Query HTTP API".</summary>
     public MapValue ToApi() =>
-        MapValue.InOrder(
-            ("Name", ScalarValue.From(Name)),
-            ("Service", Rename(Definition.Without("dns"))),
-            ("DNS", Rename(Definition.Map("dns")))
-        );
+        MapValue
+            .InOrder(
+                ("Name", ScalarValue.From(Name)),
+                ("Template", Rename(Merge.Maps(TemplateType, Definition.Map("template")))),
+                ("Service", Rename(Definition.Without("dns", "template"))),
+                ("DNS", Rename(Definition.Map("dns")))
+            )
+            .Without(Definition["template"] is MapValue ? "" : "Template");
+
+    /// <summary>Consul has only this one.</summary>
+    private static MapValue TemplateType => MapValue.Derived(("type", ScalarValue.From("name_prefix_match")));
 
     private static MapValue Rename(MapValue map) =>
         MapValue.InOrder(
@@ -24,7 +30,7 @@ public sealed record PreparedQuery(string Datacenter, string Name, MapValue Defi
             let value = entry switch
             {
                 { Key: "failover", Value: MapValue failover } => Rename(failover),
-                { Key: "connect" or "nearest_n" or "only_passing" } => entry.Value,
+                { Key: "connect" or "nearest_n" or "only_passing" or "remove_empty_tags" } => entry.Value,
                 _ => ToStrings(entry.Value),
             }
             select (entry.Key == "ttl" ? "TTL" : string.Concat(words), value)

@@ -116,6 +116,8 @@ public sealed record NameOwner(string Kind, string Name, string? Datacenter, Map
                 select new NameOwner(kind, grant.Name, null, grant.Source),
             Query =>
                 from query in topology.PreparedQueries
+                // Consul fills in the variables of a template.
+                where !query.Definition.HasPlaceholders
                 select new NameOwner(kind, query.Name, query.Datacenter, query.Definition),
             Server =>
                 from server in topology.Datacenters.SelectMany(d => d.Servers)

@@ -3,7 +3,19 @@
 from collections.abc import Callable
 from typing import NamedTuple
 
-from .commands import backups, destroy, history, pool_recover, pool_restore, recover, restart, restore, session, status
+from .commands import (
+    backups,
+    destroy,
+    history,
+    pool_recover,
+    pool_restore,
+    read,
+    recover,
+    restart,
+    restore,
+    session,
+    status,
+)
 from .model.bundle import Bundle
 from .model.errors import DeployError
 from .model.options import Options
@@ -139,6 +151,8 @@ RESTART = Workflow(
 
 EXEC = Workflow(inspect=[LOCK_REACHABLE, session.RunSession()], change=[])
 
+READ = Workflow(inspect=[LOCK_REACHABLE, read.AnswerRequests()], change=[])
+
 DESTROY = Workflow(
     inspect=[connect.CheckInputs(), LOCK_ALL, destroy.FindInstalledHosts()],
     change=[destroy.decide, destroy.Summarize()],
@@ -153,6 +167,7 @@ COMMANDS = {
     "destroy": DESTROY,
     "restart": RESTART,
     "exec": EXEC,
+    "read": READ,
 }
 
 

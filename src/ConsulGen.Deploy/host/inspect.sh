@@ -44,6 +44,22 @@ list_security_overrides() { # PATH...
     done
 }
 
+# For each service and check that was registered through the API: the start of the accessor ID that ConsulGen would have
+# given its token (derive_accessor in objects/acl.py), and its ID.
+list_registrations() {
+    local path text token
+    local -A hashes=()
+    [[ $old_data_dir ]] || return 0
+    for path in "$root$old_data_dir"/{services,checks}/*; do
+        read_text "$path" text
+        [[ $text =~ \"Token\":\"([0-9a-fA-F-]{36})\" ]] || continue
+        token=${BASH_REMATCH[1]}
+        [[ $text =~ \"(CheckID|ID)\":\"([[:alnum:]:._@-]+) && $text != *'"ServiceID":"'[!\"]* ]] || continue
+        hashes[$token]=${hashes[$token]-$(printf 'accessor of %s' "$token" | sha256sum)}
+        echo "${hashes[$token]:0:8}-${hashes[$token]:8:4} ${BASH_REMATCH[2]}"
+    done
+}
+
 agent_resolves() { # NAME ADDRESS PORT: asks the agent itself, with a DNS query as in RFC 1035, 4.1
     local label query='\x00\x01\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00' header
     for label in ${1//./ }; do printf -v query '%s\\x%02x%s' "$query" "${#label}" "$label"; done

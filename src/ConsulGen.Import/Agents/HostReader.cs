@@ -216,7 +216,7 @@ internal sealed class HostReader(FindingBag findings)
             Assume(
                 name,
                 "The inventory assumes systemd and the user consul, because import found no unit for",
-                "Collect the hosts with `consulgen import --playbook`, or check the settings below `consul`."
+                "Read the hosts with `consulgen import --hosts`, or check the settings below `consul`."
             );
         if (host.IsWindows)
             findings.Add(

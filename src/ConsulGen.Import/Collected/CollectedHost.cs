@@ -53,7 +53,7 @@ public sealed class CollectedHost
                     ImportRules.NotCarriedOver,
                     SourceSpan.None,
                     $"{datacenter.Key} has members that weren't collected: {HostNames.Short(missing)}.",
-                    "Collect them too, or add them with `managed: false`."
+                    "Add them to your Ansible inventory, or to this one with `managed: false`."
                 );
             var strangers = datacenter.Where(h => h.Found.IsRunning && members[NodeOf(h)] is null).ToList();
             if (strangers.Count > 0 && !members.IsEmpty)
@@ -61,7 +61,7 @@ public sealed class CollectedHost
                     ImportRules.Todo,
                     SourceSpan.None,
                     $"{server.Name} doesn't know {HostNames.Short(strangers.Select(h => h.Name))} as members.",
-                    "If these hosts belong to another cluster, collect each cluster on its own, with --limit."
+                    "If these hosts belong to another cluster, import each one with `-- --limit PATTERN`."
                 );
         }
 
@@ -76,8 +76,8 @@ public sealed class CollectedHost
             _findings.Add(
                 ImportRules.Todo,
                 error.Span,
-                $"The playbook couldn't collect this host: {error.Text.Trim().Split('\n')[0].TrimEnd('.', '\r')}.",
-                "Collect it again. If it has no agent, delete its directory."
+                $"Import couldn't read this host: {error.Text.Trim().Split('\n')[0].TrimEnd('.', '\r')}.",
+                "Import again. If it has no agent, leave it out: add `-- --limit PATTERN`."
             );
         foreach (var agent in (_facts["agents"] as ListValue)?.Items.OfType<MapValue>() ?? [])
         {
@@ -146,8 +146,9 @@ public sealed class CollectedHost
                     ? "This agent is stopped, and import can't read its unit."
                     : "This agent has no unit or supervisor program, so a deployment can't stop it.",
                 running is null
-                    ? "Start it, and collect its host again."
-                    : "Stop it, and deploy its host with --limit. Change one server at a time."
+                    ? "Start it, and import again."
+                    : "If runit or another service manager runs it, put its commands into `consul.service_manager`. "
+                        + "Otherwise, stop it, and deploy its host with --limit. Change one server at a time."
             );
         else if (running is null)
             _findings.Add(ImportRules.Assumed, span, "This agent is stopped. The first deployment starts it.");

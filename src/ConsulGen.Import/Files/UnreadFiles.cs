@@ -14,7 +14,7 @@ internal static partial class UnreadFiles
                 ImportRules.Todo,
                 span,
                 "This file seems to configure agents, but import doesn't read scripts, templates or other formats.",
-                "Collect what runs on the hosts with `consulgen import --playbook`, and import that."
+                "Read what runs on the hosts with `consulgen import --hosts`."
             );
         else
             findings.Add(ImportRules.OtherFile, span, "Import found no settings of agents in this file.");

@@ -34,6 +34,7 @@ class Call:
         self.body: Any = request["body"]
         self.token: str = request["token"]
         self.snapshot_name: str = request["snapshot_name"]
+        self.fields: list[str] = request["fields"]
         self.upload: str = request["upload"]
         path, _, query = request["path"].removeprefix("/v1/").partition("?")
         self.parts = unquote(path).split("/")
@@ -49,6 +50,8 @@ class Call:
             answer: Answer = handler(*self.parts[1:])
         except Refused as refused:
             return refused.answer
+        if self.fields and isinstance(answer[1], list):  # as relay.py does
+            return answer[0], [{name: item.get(name) for name in self.fields} for item in answer[1]]
         return answer
 
     def forward(self) -> Answer:

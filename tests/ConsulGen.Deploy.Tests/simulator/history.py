@@ -317,7 +317,7 @@ class Story:
         """The third promise: once the faults are gone, a run succeeds, or its error names what lets it succeed."""
         self.heal()
         self.wait(20)
-        options: dict[str, Any] = {"prune": set(), "accept": set()}
+        options: dict[str, Any] = {"prune": set(), "accept": set(), "adopt": set()}
         for _ in range(8):
             outcomes = self.deploy(variant, len(ROTATIONS), take_lock=True, **options)
             needs_other_inventory = re.search("keep one old server|leave out new hosts", outcomes.text, re.IGNORECASE)
@@ -332,7 +332,7 @@ class Story:
                 if "move their `data_dir` away" in outcomes.text:
                     for name in re.findall(r"^  (\w+) +has started without", outcomes.text, re.MULTILINE):
                         self.fail("unmounted", name)
-            for name, value in re.findall(r"-e consulgen_(prune|accept|new_cluster)=(\S*[^\s.])", outcomes.text):
+            for name, value in re.findall(r"-e consulgen_(prune|accept|adopt|new_cluster)=(\S*[^\s.])", outcomes.text):
                 if name == "new_cluster":
                     options[name] = True
                 elif value != "NAME":

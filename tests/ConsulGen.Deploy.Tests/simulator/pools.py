@@ -348,6 +348,7 @@ class PoolStory(Story):
                 self.apply(rotates=True)
             else:
                 options["accept"] |= set(re.findall(r"consulgen_accept=(state-lost|unknown-inventory)", text))
+                options["adopt_all"] = "state-lost" in options["accept"]
                 for pool in self.bundle.contract.pools:
                     self.roll_out(pool.name)
                 self.back_up()

@@ -58,6 +58,8 @@ class StoreCall(Call):
             return OK
         if "acquire" in self.query and kv.get(key, {}).get("Session"):
             return 200, False
+        if "cas" in self.query and int(self.query["cas"]) != kv.get(key, {}).get("ModifyIndex", 0):
+            return 200, False
         value = base64.b64encode(json.dumps(self.body).encode()).decode()
         kv[key] = {
             "Key": key,

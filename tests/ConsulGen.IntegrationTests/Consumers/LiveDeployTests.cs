@@ -124,6 +124,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulUpgrade]
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
 
+    [LabTheory("script", "openssl")]
+    [ConsulSince("1.7.3")]
+    public void a_cluster_made_by_hand_is_adopted_without_harm(string version) =>
+        Run("adopt", version, inventoryName: "take-over");
+
     [LabTheory("supervisord")]
     [ConsulSince("1.7.3", "supervisor")]
     [ConsulSince("1.21.4", "mixed")]

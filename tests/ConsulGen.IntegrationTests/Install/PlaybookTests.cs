@@ -14,7 +14,7 @@ public sealed class PlaybookTests : IDisposable
     [ConsumerFact("ansible-lint", "bash")]
     public void it_passes_the_strictest_profile_of_ansible_lint()
     {
-        _directory.Write("prod/collect.yml", Tool.Run("import", "--playbook").Out);
+        _directory.Write("prod/collect.yml", CollectedHost.Playbook);
 
         var ran = Run.Program(
             "ansible-lint",

@@ -142,7 +142,8 @@ public sealed class HelpTests : IDisposable
         var offline = AllCommands.Options.Where(options =>
             !options.IsAssignableTo(typeof(LauncherOptions)) && options != typeof(AuditOptions)
         );
-        foreach (var example in ProgramUsage.FromOptions(offline).Commands.SelectMany(v => v.Examples))
+        var examples = ProgramUsage.FromOptions(offline).Commands.SelectMany(v => v.Examples);
+        foreach (var example in examples.Where(e => !Regex.IsMatch(e, "import --(api|hosts)")))
         {
             var words = example[example.IndexOf("consulgen ", StringComparison.Ordinal)..]
                 .Split('>')[0]

@@ -39,7 +39,7 @@ says 'created policy billing' 'updated policy find' 'updated role operators' 'up
 title 'a foreign role has our name'
 api server1 acl/role -X PUT -d '{"Name": "Readers"}' >/dev/null
 edit 's/^  roles:/&\n    readers: { policies: [find] }/' 's/billing\/: write/other\/: write/'
-fails "role readers that ConsulGen didn't create" deploy
+fails 'consulgen_adopt=role:readers' deploy
 says 'Nothing was changed'
 api server1 "acl/role/$(id_of role Readers)" -X DELETE >/dev/null
 

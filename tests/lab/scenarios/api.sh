@@ -6,9 +6,8 @@ output=$HOME/log # The bundle goes to ~/output.
 
 change 'the other team starts its server' '/server[23]:/d' '/^\(firewall\|backup\|config_entries\)/d' \
     '/service-defaults/d' '/^    clients:/,$d'
-id=$(api server1 acl/policy/name/dns | grep -oPm 1 '^\{"ID":"\K[^"]+')
-api server1 "acl/policy/$id" -X PUT -d '{"Name": "their-dns"}' >/dev/null
-cd && mkdir theirs && cp secrets/{ca.pem,gossip.key,management.token} theirs && rm -r bundles
+cd && mkdir theirs && cp secrets/{ca.pem,gossip.key} theirs && rm -r bundles
+export CONSUL_HTTP_TOKEN_FILE=$HOME/secrets/management.token
 for program in ansible-playbook ansible-vault ssh; do ln -s /bin/false "bin/$program"; done
 echo password >vault-password && export ANSIBLE_VAULT_PASSWORD_FILE=$HOME/vault-password
 

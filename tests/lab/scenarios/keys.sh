@@ -39,9 +39,9 @@ title 'keys of others'
 put near app/same same && put near app/other theirs && put near app/database2 theirs
 head -c 390000 /dev/zero | tr '\0' x >"$HOME/large.txt"
 edit 's|^kv:|&\n  app/same: same\n  app/other: ours\n  app/large: { file: large.txt }|' 's/only_passing: true, //'
-fails '--accept foreign-values' launch apply --yes
+fails '--adopt key:app/other,key:app/same' launch apply --yes
 succeeds answer y bash -c 'launch apply'
-says 'has another value'
+says 'exists already'
 cat "$output"
 check_promise
 

@@ -211,14 +211,9 @@ try_agent_without_unit() {
     title 'an agent that somebody started by hand'
     on server2 'systemctl stop consul && (setsid /opt/start &>/dev/null </dev/null &)'
     eventually on server2 'consul members'
-    fails 'has no unit or supervisor program of its own' bash -c "${commands[4]}" </dev/null
+    fails 'has no unit or supervisor program of its own' consulgen apply prod.yml --check </dev/null
     on server2 'kill $(pgrep -x consul) && while pgrep -x consul >/dev/null; do sleep 1; done; systemctl start consul'
     eventually on server2 'consul kv put key value'
-}
-
-approve() { # OLD NEW: from now on, the guide's last command has the approval of that plan
-    succeeds consulgen plan "$@"
-    commands[5]+=" -e $(grep -o 'consulgen_approval=.*' "$output")"
 }
 
 try_rollback() { # HOST...
@@ -226,14 +221,12 @@ try_rollback() { # HOST...
     title 'the new agent does not start'
     echo '{ extends: prod.yml, name: prod, systemd: { Service: { ExecStartPre: /bin/false } },
       supervisor: { directory: /nothing } }' >broken.yml
-    succeeds consulgen build broken.yml -o broken
     for host; do
         on "$host" "$files" >"$HOME/files"
-        fails 'the old files are back' bash -c "${commands[5]/output/broken} --limit $host" </dev/null
+        fails 'the old files are back' answer y consulgen apply broken.yml -o broken --limit "$host"
         on "$host" "$files" | diff "$HOME/files" -
         eventually on "$host" 'curl -sf localhost:8500/v1/status/leader | grep 8300'
     done
-    approve broken.yml prod.yml # The cluster has recorded the first inventory that was tried.
     list_processes >"$HOME/processes.before"
 }
 
@@ -246,33 +239,36 @@ list_processes >"$HOME/processes.before"
 start_writer server1
 
 cd "$HOME/team" && ln -s ../hosts.ini HOSTS
-mapfile -t commands < <(sed -n '/^```sh/,/^```$/{/^```$/q;/^```/!p}' "$guide")
-((${#commands[@]} == 6))
+mapfile -t commands < <(sed -n '/^## Take over the hosts/,/^```$/p' "$guide" | grep ^consulgen)
+((${#commands[@]} == 2))
 if [[ $LAYOUT == mixed ]]; then
     title 'a host that is unreachable, and one without sudo'
     on server2 'mv /etc/sudoers.d/deploy /root'
-    fails 'fatal: [bastion]' bash -c "${commands[0]}" </dev/null # It can't be its own bastion.
+    consulgen import --hosts HOSTS -o partial.yml &>"$output" </dev/null || true # It can't be its own bastion.
     on server2 'mv /root/deploy /etc/sudoers.d'
-    succeeds consulgen import collected
     says "bastion/consulgen-facts.json" 'Failed to connect' 'server2/consulgen-facts.json' 'dc1 has members that'
 fi
 sed -i "s/^bastion .*/& ansible_ssh_common_args=''/" ../hosts.ini # a host without Consul
-for i in "${!commands[@]}"; do
-    title "${commands[i]}"
-    # The user's Ansible can be verbose.
-    ANSIBLE_VERBOSITY=$((i ? 0 : 4)) succeeds bash -c "${commands[i]}" </dev/null
-    cp "$output" "$HOME/output.$i"
-    ((i == 5)) || list_processes | cmp - "$HOME/processes.before"
-    case $LAYOUT:$i in
-        *:1) consulgen import collected -o prod.yml --verify &>"$HOME/verify" || [[ $LAYOUT == @(zip|mixed) ]] ;;
-        package:3) try_rollback web1 ;;
-        mixed:3) try_agent_without_unit; try_rollback server2 server3 web1 ;;
-    esac
-done
 
-title 'no output has a secret, and only the user can read what was collected'
-[[ ! $(find collected -perm /077) ]]
-{ echo "$key"; grep -rhoE '[0-9a-f-]{36}|xiaopaluliu\w+' collected/*/rootfs || true; } >"$HOME/values"
+title "${commands[0]}"
+mkdir "$HOME/tmp"
+TMPDIR=$HOME/tmp ANSIBLE_VERBOSITY=4 succeeds bash -c "${commands[0]}" </dev/null # The user's Ansible can be verbose.
+cp "$output" "$HOME/output.0"
+consulgen import --hosts HOSTS -o prod.yml --verify &>"$HOME/verify" </dev/null || [[ $LAYOUT == @(zip|mixed) ]]
+list_processes | cmp - "$HOME/processes.before"
+case $LAYOUT in
+    package) try_rollback web1 ;;
+    mixed) try_agent_without_unit; try_rollback server2 server3 web1 ;;
+esac
+
+title "${commands[1]}"
+succeeds answer y bash -c "${commands[1]} --diff"
+cp "$output" "$HOME/output.1"
+
+title 'no output has a secret, and nothing that was collected stays'
+[[ ! $(find "$HOME/tmp" -name 'consulgen-*') ]]
+{ echo "$key"; cat secrets/prod/{*.token,tokens.json} 2>/dev/null | grep -oE '[0-9a-f-]{36}|xiaopaluliu\w+' || true; } \
+    >"$HOME/values"
 [[ ! $(cat "$HOME"/output.? "$HOME/verify" prod.yml | grep -Ff "$HOME/values" -e '@file L' || true) ]]
 
 title 'no secret has changed, and no write is lost'
@@ -280,18 +276,15 @@ eventually is_healthy
 list_secrets | diff "$HOME/secrets.before" -
 check_writes server1
 
-title 'the preview named every restart'
+title 'each agent has restarted'
 list_processes >"$HOME/processes.after"
 has_all_processes
-restarted=$(grep -cvFxf "$HOME/processes.after" "$HOME/processes.before")
-[[ $(grep -E '^\w.* would be restarted' "$HOME/output.4" | cut -d: -f1 | sort -u | wc -l) == "$restarted" ]]
-echo "$restarted restarts"
+[[ ! $(grep -Fxf "$HOME/processes.after" "$HOME/processes.before" || true) ]]
 never_says 'Consul also reads'
 
 title 'a second run changes nothing'
-succeeds bash -c "${commands[5]}" </dev/null
-says 'nothing to do'
-never_says 'changed=[1-9]'
+succeeds consulgen apply prod.yml --check </dev/null
+succeeds consulgen apply prod.yml --yes </dev/null
 list_processes | cmp - "$HOME/processes.after"
 
 title 'a reboot starts no old unit'
@@ -315,11 +308,8 @@ if [[ ${NEXT-} ]]; then
     api server1 'kv/writes?recurse' -X DELETE -o /dev/null
     rm "$HOME/written"
     start_writer server1
-    cp prod.yml deployed.yml
     sed -i "s/version: $VERSION/version: $NEXT/; s/install: external/install: download/" prod.yml
-    approve deployed.yml prod.yml
-    succeeds consulgen build prod.yml
-    succeeds bash -c "${commands[5]} -e consulgen_mirror=http://127.0.0.1:8099" </dev/null
+    succeeds consulgen apply prod.yml --yes --mirror http://127.0.0.1:8099 </dev/null
     [[ $(api server1 agent/members | grep -o "\"build\":\"$NEXT" | wc -l) == "$agents" ]]
     list_secrets | diff "$HOME/secrets.before" -
     check_writes server1

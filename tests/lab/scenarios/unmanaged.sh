@@ -25,3 +25,32 @@ says 'consul restarted' 'web2: removed'
 deploy_clients
 says 'nothing to do'
 [[ $(processes server1 && on server1 'journalctl -t sudo | wc -l') == "$before" ]]
+
+title 'only with tokens that the other team hands over, and that see only their own node'
+edit 's/^name: shop/name: guest/' 's/^acl: .*/acl: { issue_tokens: false }/' '/^config_entries/,+1d' \
+    's/\[1:1\]/[3:4]/g'
+for host in web3 web4; do
+    api server1 acl/policy -X PUT -o /dev/null -d "{\"Name\": \"$host\", \"Rules\":
+        \"node \\\"$host\\\" { policy = \\\"write\\\" } service \\\"web\\\" { policy = \\\"write\\\" }\"}"
+    token=$(api server1 acl/token -X PUT -d "{\"Policies\": [{\"Name\": \"$host\"}]}" | grep -oP '"SecretID":"\K[^"]+')
+    printf '"dc1.%s.%s": "%s"\n' $host agent "$token" $host default "$token"
+done | paste -sd , | sed 's/.*/{&}/' >"$HOME/theirs/tokens.json"
+cd && mv secrets shop && rm -r bundles theirs/management.token
+succeeds consulgen secrets "$INVENTORY" -o "$HOME/secrets" --from "$HOME/theirs"
+[[ ! -e secrets/management.token ]]
+token=$(<"$HOME/shop/management.token")
+their_api() { on server1 "curl -fsS -H @- 127.0.0.1:8500/v1/$1" <<<"X-Consul-Token: $token"; }
+has_instances() { [[ $(their_api catalog/service/web | grep -oP '"Node":"\K\w+' | paste -sd ' ') == "$1" ]]; }
+deploy_clients
+says 'checks only your clients'
+has_instances 'web1 web3 web4'
+succeeds launch status
+edit 's/^agent:/&\n  leave_on_terminate: true\n  alt_domain: test/'
+deploy_clients
+says 'web4: 1 file changed, consul restarted'
+edit 's/\[3:4\]/[4:4]/g'
+deploy_clients -e consulgen_prune=web3
+eventually has_instances 'web1 web4'
+deploy_clients
+says 'nothing to do'
+title 'done'

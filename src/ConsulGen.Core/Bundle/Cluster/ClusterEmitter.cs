@@ -17,7 +17,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
 
     private static IEnumerable<BundleFile> EmitAcl(ClusterSecrets cluster)
     {
-        if (cluster.Acl is not { } acl)
+        if (cluster.Acl is not { } acl || (acl.IsEmpty && cluster.ManagementToken is null))
             yield break;
         foreach (var policy in acl.Policies)
             yield return new BundleFile(

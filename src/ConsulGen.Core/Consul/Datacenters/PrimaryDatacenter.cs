@@ -31,7 +31,7 @@ public static class PrimaryDatacenter
         var known = topology.Datacenters.Where(d => !d.Agents.IsEmpty).ToList();
         return known.Where(d => d.Agents[0].Acl.IsInPrimary).ToList() is { Count: > 0 } deciding
             ? [.. deciding]
-            : [.. known.Take(1)];
+            : [.. known.Concat(topology.Deploy.Api is null ? [] : topology.Datacenters).Take(1)];
     }
 
     /// <summary>

@@ -86,8 +86,8 @@ public sealed partial class InventorySource
 
         List<string> lines = [];
         // A pool's servers have its name in their certificate.
-        if (root["deploy"] is YamlMapping deploy && deploy["api"] is YamlScalar api)
-            lines.Add($"deploy: {{api: {Format(api)}}}");
+        if (root["deploy"] is YamlMapping deploy && deploy["api"] is YamlScalar)
+            lines.Add($"deploy: {Format(deploy.With(deploy.Entries.Where(e => e.Key.Text is "api" or "allow_http")))}");
         var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text)));
         AddLines(new YamlOverride(new FindingBag()).Flatten(kept), "", lines);
         var source = new JsonObject { ["inventory"] = JsonLines.List(lines), ["files"] = new JsonObject(files) };

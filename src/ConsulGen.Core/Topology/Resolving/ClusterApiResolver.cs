@@ -30,8 +30,11 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
     public IEnumerable<PreparedQuery> Queries(DatacenterEntry datacenter)
     {
         foreach (var (name, span, value) in Expand(datacenter, datacenter.PreparedQueries).Entries)
-            // DNS asks in lower case, and Consul ignores the case of a query's name.
-            if (!NamePatterns.IsNode(name) || name.Any(char.IsAsciiLetterUpper))
+            // DNS asks in lower case, and Consul ignores the case of a query's name. That of a template is a prefix.
+            if (
+                !NamePatterns.IsNode((value as MapValue)?["template"] is MapValue ? name + "x" : name)
+                || name.Any(char.IsAsciiLetterUpper)
+            )
                 findings.Add(
                     "invalid-name",
                     span,

@@ -119,7 +119,7 @@ internal sealed class HostResolver
         {
             var pool = new Pool(host.Name, Merge.Prune(placeholders.Expand(host.Pool)), datacenter.Networks);
             if (host.Role == Role.Server && Uri.TryCreate(_inventory.Deploy.Api, UriKind.Absolute, out var api))
-                pool = pool with { Api = api };
+                pool = pool with { Api = api.Host is "" ? null : api };
             // Pools have the same stand-in for their address, but share no machine.
             draft = draft with { Pool = pool, Network = $"{datacenter.Name}/{host.Name}" };
         }

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from dataclasses import asdict, replace
 
-from ..consul.raft import read_peers
 from ..model.clock import format_unix_time
 from ..model.errors import DeployError, list_names
 from ..model.state import RunRecord
@@ -82,7 +81,7 @@ def read_state(deployment: Deployment, datacenter: str) -> None:
     if not servers and deployment.contract.is_primary(datacenter):
         if datacenter not in deployment.apis or not any(agent.leader for agent in ask_agents(deployment, datacenter)):
             raise DeployError(f"The history is in the KV store of {datacenter}, and no agent there names a leader.")
-        read_kv_state(deployment, datacenter, read_peers(deployment.apis[datacenter])[0].node)
+        read_kv_state(deployment, datacenter, "")  # It takes no lock, so it needs no server.
 
 
 def format_run(run: RunRecord) -> list[str]:

@@ -20,7 +20,10 @@ def describe_pools(deployment: Deployment, datacenter: str) -> Json:
     """For a datacenter with a leader, after the deployment state was read. Raises ApiError."""
     if not list_pools(deployment, datacenter):
         return {}
-    if deployment.contract.server_pool and not deployment.state[datacenter].origin:
+    is_unknown = deployment.contract.server_pool and not deployment.state[datacenter].origin
+    if is_unknown and deployment.contract.is_imported and datacenter not in deployment.lost_states:
+        deployment.result.add_error(f"Nothing was deployed to {datacenter} yet. Run `consulgen apply`.")
+    elif is_unknown:
         deployment.result.add_error(
             f"{datacenter} was never deployed, or its data is lost. If its earlier servers had data, run "
             f"{deployment.options.spell_command('restore')} with a backup. Otherwise run `consulgen apply`."

@@ -102,7 +102,8 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
             data.update(
                 describe_pools(deployment, datacenter), failing_checks=list_failing_checks(deployment, datacenter)
             )
-            data["mesh_ca"] = describe_mesh_ca(deployment, datacenter)
+            if not deployment.login_of(datacenter).is_given:  # It needs the right to register a service.
+                data["mesh_ca"] = describe_mesh_ca(deployment, datacenter)
             report_tokens(deployment, datacenter)
     except DeployError as error:
         deployment.result.add_error(str(error))
@@ -168,8 +169,15 @@ def report_missing_leader(deployment: Deployment, datacenter: str, agents: list[
 
 def describe_raft(deployment: Deployment, datacenter: str) -> Json:
     """A leader whose disk stalls keeps its role and answers plain reads, but no consistent one. Raises ApiError."""
+    api, name = deployment.apis[datacenter], deployment.contract.name
+    path = "catalog/nodes?consistent" if api.login.is_given else f"kv/consulgen/{name}/probe?consistent"
+    if api.login.is_given and api.send(call("GET", "operator/raft/configuration"))[0].status == 403:
+        deployment.result.notes.append(f"The token can't see the voters of {datacenter}. That needs `operator` rights.")
+        if deployment.contract.is_primary(datacenter):
+            read_kv_state(deployment, datacenter, "")
+        return {"leader": api.read(call("GET", path), call("GET", "status/leader"))[1]}
     try:
-        deployment.apis[datacenter].read(call("GET", "kv/consulgen/{}/probe?consistent", deployment.contract.name))
+        api.read(call("GET", path))
     except ApiError as error:
         raise ApiError(f"No leader of {datacenter} answers a consistent read. {error}") from None
     peers = read_peers(deployment.apis[datacenter])
@@ -189,7 +197,7 @@ def describe_raft(deployment: Deployment, datacenter: str) -> Json:
 def report_tokens(deployment: Deployment, datacenter: str) -> None:
     """An agent without its token stays alive, and the catalog keeps its last good checks. Raises DeployError."""
     changes = AclObjects().compare(create_scope(deployment, datacenter))
-    texts = [str(change) for change in changes if not change.is_removal]
+    texts = [str(change) for change in changes if not change.is_removal and not change.is_foreign]
     if texts:
         deployment.result.add_error(
             f"{'. '.join(texts[:5])}. Agents can't update the catalog without their rights. Run `consulgen apply`."
@@ -267,7 +275,7 @@ def list_outdated(deployment: Deployment, datacenter: str) -> list[str]:
         if host.datacenter == datacenter and (record is None or record.hash != compute_hash(deployment, host)):
             outdated.append(host)
     required = [host.name for host in outdated if not host.optional]
-    if required and deployment.state[datacenter].serial:
+    if required and deployment.state[datacenter].hosts:
         deployment.result.add_error(f"The bundle has newer files than {list_names(required)}. Run `consulgen apply`.")
     elif required:
         deployment.result.add_error(f"Nothing was deployed to {datacenter} yet, or no server has a record of it.")
@@ -306,8 +314,9 @@ def describe_expiry(deployment: Deployment) -> Json | None:
 
 def format_datacenter(data: Json) -> Iterator[tuple[str, str]]:
     yield "leader", data["leader"] or describe_absence(data["has_leader"])
-    if data["leader"]:
+    if data["voters"] is not None:
         yield "voters", f"{list_names(data['voters'])} (tolerates {count(data['failure_tolerance'], 'failure')})"
+    if data["leader"]:
         yield "failing checks", format_names(data["failing_checks"], 3)
         yield "mesh CA", data["mesh_ca"] or "unknown"
     members = (data["members"] or {}).items()

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any, NamedTuple, Protocol
 from urllib.parse import quote
 
-from ..model.errors import ApiError, Unreachable
+from ..model.errors import ApiError, DeployError, Unreachable
 
 Json = dict[str, Any]
 
@@ -62,6 +62,11 @@ class Login:
 
     token: str
     is_outdated: bool = False  # It is from before a rotation.
+    is_given: bool = False  # The secrets have no management token. This one may have only some rights.
+
+    def lacks_right(self, errors: Sequence[str]) -> bool:
+        """Waiting doesn't help then."""
+        return self.is_given and any("Permission denied" in error for error in errors)
 
     def renew(self, token: str) -> None:
         self.token = token
@@ -121,21 +126,23 @@ class Api:
     def require(self, *requests: Request) -> list[Any]:
         """Returns the bodies. Raises ApiError for any error."""
         name = self.transport.name
-        return take_bodies(name, requests, self.send(*requests), lambda response: response.ok)
+        return self._take_bodies(name, requests, self.send(*requests), lambda response: response.ok)
 
     def read(self, *requests: Request) -> list[Any]:
         """Like require, but with any token that works. The body is None for something that doesn't exist."""
         name = self.transport.name
-        return take_bodies(name, requests, self.send_with_any_token(*requests), is_answer)
+        return self._take_bodies(name, requests, self.send_with_any_token(*requests), is_answer)
 
-
-def take_bodies(
-    name: str, requests: Sequence[Request], responses: list[Response], is_accepted: Callable[[Response], bool]
-) -> list[Any]:
-    for request, response in zip(requests, responses):
-        if not is_accepted(response):
-            raise ApiError(f"{name}: {request.method} {request.path} failed: {response}")
-    return [None if response.status == 404 else response.body for response in responses]
+    def _take_bodies(
+        self, name: str, requests: Sequence[Request], responses: list[Response], is_accepted: Callable[[Response], bool]
+    ) -> list[Any]:
+        for request, response in zip(requests, responses):
+            if not is_accepted(response):
+                text = f"{name}: {request.method} {request.path} failed: {response}"
+                if self.login.lacks_right([text]):
+                    raise DeployError(f"{text}. docs/take-over.md of ConsulGen lists the rights that the token needs.")
+                raise ApiError(text)
+        return [None if response.status == 404 else response.body for response in responses]
 
 
 def is_answer(response: Response) -> bool:

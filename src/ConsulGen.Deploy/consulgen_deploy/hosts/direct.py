@@ -1,41 +1,84 @@
 """Reaches Consul at the URL of `deploy.api`, without SSH."""
 
+from __future__ import annotations
+
+import base64
 import http.client
 import ipaddress
+import os
+import socket
 import ssl
 from dataclasses import replace
+from pathlib import Path
 from urllib.parse import urlsplit
 
 from ..consul.api import Request, Response
 from ..hosts import relay
 from ..model.errors import DeployError
 
+CLIENT_HELP = "If it requires a client certificate, set CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY."
+
+
+def read_operator_token() -> str:
+    """As Consul's CLI does. Empty if there is none. Raises DeployError."""
+    path = os.environ.get("CONSUL_HTTP_TOKEN_FILE")
+    try:
+        token = (Path(path).read_text().strip() if path else "") or os.environ.get("CONSUL_HTTP_TOKEN", "").strip()
+    except (OSError, ValueError):
+        raise DeployError("Can't read the file that CONSUL_HTTP_TOKEN_FILE names.") from None
+    if not (token.isascii() and token.isprintable()):
+        raise DeployError("The token in CONSUL_HTTP_TOKEN or its file must be one line of ASCII characters.")
+    return token
+
+
+class TlsConnection(http.client.HTTPConnection):
+    """The certificate must have the given name, which can differ from that of the host."""
+
+    default_port = 443
+
+    def __init__(self, address: str, context: ssl.SSLContext, server_name: str) -> None:
+        super().__init__(address, timeout=relay.TIMEOUT_SECONDS)
+        self._tls, self._server_name = context, server_name
+
+    def connect(self) -> None:
+        plain = socket.create_connection((self.host, self.port), self.timeout)
+        self.sock = self._tls.wrap_socket(plain, server_hostname=self._server_name or self.host)
+
 
 class DirectTransport:
-    """It trusts only the cluster's CA, follows no redirect, and sends plain HTTP only to this machine."""
+    """It reads the variables of Consul's CLI, except those for the address and for skipping the verification.
 
-    def __init__(self, url: str, ca: str, datacenter: str) -> None:
-        """ca: in PEM. datacenter: the agent at the URL forwards requests to it, unless it is its own."""
+    It follows no redirect, and uses no proxy.
+    """
+
+    def __init__(self, url: str, ca: str, datacenter: str, allows_http: bool = False) -> None:
+        """ca: the cluster's, in PEM. datacenter: the agent at the URL forwards requests to it, unless it is its own."""
         self.name = url
         self._url = urlsplit(url)
-        self._ca = ca
         self._datacenter = datacenter
-        if self._url.scheme == "https" and not ca:
-            raise DeployError(f"{url} can't be verified, because the secrets directory has no ca.pem.")
-        if self._url.scheme != "https" and not is_loopback(self._url.hostname or ""):
+        self._tls = create_tls_context(ca) if self._url.scheme == "https" else None
+        self._trusted = "the cluster's CA" if ca else "CONSUL_CACERT, or else the system's CAs"
+        if not self._tls and self._url.scheme != "unix" and not (allows_http or is_loopback(self._url.hostname or "")):
             raise DeployError(f"{url} would send tokens without encryption. Use https:// in `deploy.api`.")
+        user, _, password = os.environ.get("CONSUL_HTTP_AUTH", "").partition(":")
+        credentials = base64.b64encode(f"{user}:{password}".encode()).decode()
+        self._headers = {"Authorization": f"Basic {credentials}"} if user else {}
 
     def send(self, requests: list[Request]) -> list[Response]:
         responses: list[Response] = []
         connection = self._connect()
         try:
             for request in requests:
-                responses.append(Response(*relay.send(connection, vars(self._forward(request)))))
+                responses.append(Response(*relay.send(connection, vars(self._forward(request)), self._headers)))
+                self._check_proxy(responses[-1])
         except ssl.SSLCertVerificationError as error:
             raise DeployError(
-                f"{self.name} has no valid certificate of this cluster: {error.verify_message}."
+                f"{self.name} has no valid certificate: {error.verify_message.rstrip('.')}. It must be from "
+                f"{self._trusted}, and have the URL's name or that of CONSUL_TLS_SERVER_NAME."
             ) from None
         except relay.CONNECTION_ERRORS as error:
+            if isinstance(error, ssl.SSLError) and "ALERT" in str(error):
+                raise DeployError(f"{self.name} rejects the connection: {error.reason}. {CLIENT_HELP}") from None
             while len(responses) < len(requests):
                 responses.append(Response(0, str(error)))
         finally:
@@ -45,18 +88,47 @@ class DirectTransport:
     def read_file(self, path: str) -> str:
         return ""
 
+    def _check_proxy(self, response: Response) -> None:
+        """Consul's own errors are no web pages."""
+        if response.status in (400, 401, 403) and str(response.body).startswith("<"):
+            fix = "If it requires a password, set CONSUL_HTTP_AUTH." if response.status == 401 else CLIENT_HELP
+            raise DeployError(f"A proxy at {self.name} rejects the request with status {response.status}. {fix}")
+
     def _connect(self) -> http.client.HTTPConnection:
-        if self._url.scheme != "https":
-            return http.client.HTTPConnection(self._url.netloc, timeout=relay.TIMEOUT_SECONDS)
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        context.load_verify_locations(cadata=self._ca)
-        return http.client.HTTPSConnection(self._url.netloc, timeout=relay.TIMEOUT_SECONDS, context=context)
+        if self._tls:
+            return TlsConnection(self._url.netloc, self._tls, os.environ.get("CONSUL_TLS_SERVER_NAME", ""))
+        if self._url.scheme == "unix":
+            return relay.UnixConnection(self._url.path)
+        return http.client.HTTPConnection(self._url.netloc, timeout=relay.TIMEOUT_SECONDS)
 
     def _forward(self, request: Request) -> Request:
-        if "dc=" in request.path:
-            return request
-        separator = "&" if "?" in request.path else "?"
-        return replace(request, path=f"{request.path}{separator}dc={self._datacenter}")
+        path = request.path if self._url.scheme == "unix" else self._url.path.rstrip("/") + request.path
+        if "dc=" in path.partition("?")[2]:
+            return replace(request, path=path)
+        return replace(request, path=f"{path}{'&' if '?' in path else '?'}dc={self._datacenter}")
+
+
+def create_tls_context(ca: str) -> ssl.SSLContext:
+    """Raises DeployError."""
+    variable = os.environ.get
+    files = {
+        "ca": variable("CONSUL_CACERT") or variable("CONSUL_CAPATH"),
+        "cert": variable("CONSUL_CLIENT_CERT"),
+        "key": variable("CONSUL_CLIENT_KEY"),
+    }
+    try:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if ca else relay.create_tls_context({"ca": files["ca"]})
+        context.check_hostname = True
+        if ca:
+            context.load_verify_locations(cadata=ca)
+        if files["cert"]:
+            context.load_cert_chain(files["cert"], files["key"], password="")
+    except OSError:
+        raise DeployError(
+            "CONSUL_CACERT and CONSUL_CLIENT_CERT must name certificates in PEM format, and CONSUL_CLIENT_KEY the "
+            "unencrypted key of the client's certificate."
+        ) from None
+    return context
 
 
 def is_loopback(host: str) -> bool:

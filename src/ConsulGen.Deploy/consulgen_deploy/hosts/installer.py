@@ -82,6 +82,10 @@ class Report:
         self.has_data = "has_data" in values
         self.lost_data = "had_data" in values
         self.node_id = get("node_id")
+        self.registrations: dict[str, list[str]] = {}  # the IDs of services and checks, by their token's accessor
+        for line in values.get("registered", []):
+            accessor, _, name = line.partition(" ")
+            self.registrations.setdefault(accessor, []).append(name)
         self.has_backup = "has_backup" in values
         self.is_backup_unproven = "backup" in values
         self.foreign_files = values.get("foreign", [])

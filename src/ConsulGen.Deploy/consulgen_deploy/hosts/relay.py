@@ -83,7 +83,7 @@ def send_all(agent: Json, requests: List[Json]) -> List[List[Any]]:
     try:
         connection = connect(agent)
         for request in requests:
-            responses.append(send(connection, request))
+            responses.append(send(connection, request, {}))
     except CONNECTION_ERRORS as error:
         while len(responses) < len(requests):
             responses.append([0, "{}: {}".format(agent["api"], error)])
@@ -177,8 +177,8 @@ def await_alert(connection: ssl.SSLSocket) -> str:
     return ""
 
 
-def send(connection: http.client.HTTPConnection, request: Json) -> List[Any]:
-    headers = {"X-Consul-Token": request["token"]} if request["token"] else {}
+def send(connection: http.client.HTTPConnection, request: Json, headers: Dict[str, str]) -> List[Any]:
+    headers = dict(headers, **{"X-Consul-Token": request["token"]}) if request["token"] else dict(headers)
     body = None if request["body"] is None else json.dumps(request["body"])
     if request["timeout"]:
         connection.timeout = request["timeout"]

@@ -110,6 +110,8 @@ class Cluster:
     primaries: dict[str, str] = field(default_factory=dict)  # the one that each secondary datacenter copies
     gossip_key: SecretLocation | None = None
     management_token: SecretLocation | None = None
+    # With ACLs, but without a management token. A run has CONSUL_HTTP_TOKEN, or else the tokens of its clients.
+    is_guest: bool = False
     mesh_ca_secrets: dict[str, SecretLocation] = field(default_factory=dict)  # by their key in `connect.ca_config`
 
     @property
@@ -138,6 +140,7 @@ class AcceptedRisk:
 class Contract:
     def __init__(self, data: dict[str, Any]) -> None:
         self.name: str = data["name"]
+        self.is_imported: bool = data.get("imported", False)  # The cluster ran before ConsulGen.
         self.accepted_risks = [AcceptedRisk(**risk) for risk in data["accepted_risks"]]
         # The oldest version from which servers can upgrade to each version.
         self.upgrades_from: dict[str, str] = {name: item["upgrades_from"] for name, item in data["versions"].items()}

@@ -16,7 +16,10 @@ NEWER_DATA_LOST = "newer-data-lost"
 STATE_LOST = "state-lost"
 FAILING_CHECKS = "failing-checks"
 FOREIGN_SNAPSHOT = "foreign-snapshot"
-FOREIGN_VALUES = "foreign-values"
+IN_USE = "in-use"
+UNKNOWN_USE = "unknown-use"
+LOST_FIELDS = "lost-fields"
+TOKENS_REPLACED = "agent-tokens-replaced"
 NO_FENCE = "lost-servers-stay-off"
 OLD_MACHINES = "old-machines-fail"
 UNKNOWN_INVENTORY = "unknown-inventory"
@@ -38,6 +41,9 @@ class Options:
     new_cluster: bool = False
     prune: Set[str] = frozenset()
     prune_all: bool = False
+    adopt: Set[str] = frozenset()  # names as for `prune`
+    adopt_all: bool = False
+    release: Set[str] = frozenset()  # objects that stay, although the bundle no longer has them
     accept: Set[str] = frozenset()
     approval: Set[str] = frozenset()  # from `consulgen plan`: see policy/approvals.py
     fail_on_drift: bool = False
@@ -47,6 +53,7 @@ class Options:
     mirror: str = "https://releases.hashicorp.com/consul"
     changed: bool = False  # Skip hosts whose hash is the one in the deployment state.
     api: str = ""  # the URL of `deploy.api`
+    allow_http: bool = False  # `deploy.allow_http`
     command: str = "deploy"  # see workflows.py
     destroy: str = ""  # The cluster's name confirms that command.
     lost: Set[str] = frozenset()  # for recover: the servers that are gone for good
@@ -129,6 +136,9 @@ PARSERS: dict[str, Callable[[str, object], object]] = {
     "new_cluster": parse_flag,
     "prune": parse_names,
     "prune_all": parse_flag,
+    "adopt": parse_names,
+    "adopt_all": parse_flag,
+    "release": parse_names,
     "accept": parse_names,
     "approval": parse_names,
     "fail_on_drift": parse_flag,
@@ -138,6 +148,7 @@ PARSERS: dict[str, Callable[[str, object], object]] = {
     "mirror": parse_text,
     "changed": parse_flag,
     "api": parse_text,
+    "allow_http": parse_flag,
     "command": parse_text,
     "destroy": parse_text,
     "lost": parse_names,

@@ -54,7 +54,10 @@ class Secrets:
         self._tables: dict[str, dict[str, Any]] = {}
         self._index: dict[str, dict[str, str]] = {}
         self._fingerprints: dict[str, str] = {}
-        if not cluster.needs_secrets:
+        self.is_first = bool(self._unsaved) and not (self._directory / "index.json").exists()  # This run creates them.
+        # After the last token has left the inventory, the state still has the signature of these secrets.
+        had_secrets = cluster.is_guest and directory and (self._directory / "index.json").exists()
+        if not cluster.needs_secrets and not had_secrets:
             return
         if not directory:
             raise DeployError("This cluster has secrets. Name their directory: -e consulgen_secrets=DIRECTORY")

@@ -5,12 +5,16 @@ from __future__ import annotations
 import base64
 import hashlib
 import uuid
+from dataclasses import dataclass, replace
 
-from ..consul.api import Api, Json, call
+from ..consul.api import Api, Json, Request, call
 from ..model.contract import Cluster, fingerprint
-from ..model.errors import DeployError
+from ..model.errors import list_names
+from ..model.options import IN_USE, TOKENS_REPLACED, UNKNOWN_USE
 from ..model.secrets import Secrets
-from .changes import Change, Verb
+from ..model.state import DatacenterState
+from .changes import Change, Loss, Verb, adopt
+from .fields import describe_differences, find_lost_fields, flatten, flatten_rules
 from .kind import ObjectKind, Scope, Stage
 
 KINDS = ("token", "role", "policy")  # in the order of deletion: tokens go before what they use
@@ -20,6 +24,48 @@ ANONYMOUS_ID = "00000000-0000-0000-0000-000000000002"
 GLOBAL_MANAGEMENT_ID = "00000000-0000-0000-0000-000000000001"  # of Consul's built-in policy
 BUILT_IN = "00000000-0000-0000-0000-"  # starts the IDs of the objects that Consul itself creates
 TOKEN_RIGHTS = ("Policies", "Roles", "ServiceIdentities", "NodeIdentities", "TemplatedPolicies")
+TOKEN_FIELDS = ("AccessorID", "Description", "Local", *TOKEN_RIGHTS)
+
+
+@dataclass(frozen=True)
+class Ownership:
+    """ConsulGen marks the ACL objects that it writes. The state has those that it has adopted as they were."""
+
+    mark: str
+    state: DatacenterState
+
+    @classmethod
+    def from_scope(cls, scope: Scope) -> Ownership:
+        return cls(create_mark(scope.bundle.contract.name), scope.state)
+
+    def includes(self, kind: str, item: Json) -> bool:
+        is_anonymous = item.get("AccessorID") == ANONYMOUS_ID
+        name = ANONYMOUS_NAME if is_anonymous else item.get("Name", "")
+        return has_mark(item, self.mark) or name in self.state.objects.get(kind, {})
+
+    def compare(self, kind: str, name: str, request: Request, current: Json, known: tuple[str, ...]) -> list[Change]:
+        """request: writes the object. known: the fields that an inventory can set."""
+        live, wanted = (self._flatten(item) for item in (current, request.body))
+        details = describe_differences(live, wanted)
+        if not self.includes(kind, current):
+            return [adopt(kind, name, request, details)]
+        losses = find_lost_fields(f"{kind} {name}", live, known)
+        return [Change(Verb.UPDATE, kind, name, request, losses=losses)] if details else []
+
+    def remove(self, kind: str, name: str, path: str, item: Json) -> Change:
+        """path: below acl/. item: the complete object."""
+        body = {**item, "Description": item["Description"].removesuffix(self.mark)}
+        release = call("PUT", "acl/{}", path, body=body) if has_mark(item, self.mark) else None
+        return Change(Verb.DELETE, kind, name, call("DELETE", "acl/{}", path), release=release)
+
+    def add_mark(self, description: str) -> str:
+        return description.removesuffix(self.mark) + self.mark
+
+    def _flatten(self, item: Json) -> Json:
+        links = {key: sorted(link["Name"] for link in item.get(key) or []) for key in ("Policies", "Roles")}
+        own = {"Description": item.get("Description", "").removesuffix(self.mark), **links}
+        fields = flatten({**item, **own, "ID": "", "AccessorID": "", "Local": False, "Rules": ""})
+        return {**fields, **flatten_rules(item.get("Rules", ""))}
 
 
 class AclObjects(ObjectKind):
@@ -30,13 +76,13 @@ class AclObjects(ObjectKind):
     stage = Stage.BEFORE_SERVERS
 
     def is_wanted(self, scope: Scope) -> bool:
-        return scope.datacenter == scope.cluster.primary_datacenter and bool(scope.bundle.read_acl(scope.cluster))
+        return scope.datacenter == scope.cluster.primary_datacenter and manages_acls(scope)
 
     def compare(self, scope: Scope) -> list[Change]:
         if not scope.has_token or not self.is_wanted(scope):
             return []
-        mark = create_mark(scope.bundle.contract.name)
-        return compare_acl(scope.api, scope.bundle.read_acl(scope.cluster), scope.cluster, scope.secrets, mark)
+        wanted = scope.bundle.read_acl(scope.cluster) or {"policies": {}, "tokens": {}}
+        return compare_acl(scope.api, wanted, scope.cluster, scope.secrets, Ownership.from_scope(scope))
 
     def read_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
         mark = create_mark(scope.bundle.contract.name)
@@ -67,6 +113,15 @@ class AclObjects(ObjectKind):
                 scope.state.owners[f"{kind}:{name}"] = item.get("owner", "")
         for name, owner in find_remote_owners(wanted, scope.datacenter).items():
             scope.state.owners[f"policy:{name}"] = wanted["policies"][name].get("owner", owner)
+        if ANONYMOUS_NAME in wanted:
+            scope.state.owners[f"token:{ANONYMOUS_NAME}"] = ""
+
+
+def manages_acls(scope: Scope) -> bool:
+    """Whether the bundle has ACL objects, or an earlier one had some that are still there."""
+    return bool(scope.bundle.read_acl(scope.cluster)) or (
+        not scope.cluster.management_token and any(state.owners for state in scope.cluster_states)
+    )
 
 
 def find_remote_owners(wanted: Json, primary: str) -> dict[str, str]:
@@ -83,7 +138,7 @@ def list_global_objects(api: Api) -> list[tuple[str, Json]]:
     policies, roles, tokens = api.require(
         call("GET", "acl/policies", fields=("ID", "Name", "Description", "Hash")),
         call("GET", "acl/roles"),
-        call("GET", "acl/tokens", fields=("AccessorID", "Description", "Local", *TOKEN_RIGHTS)),
+        call("GET", "acl/tokens", fields=TOKEN_FIELDS),
     )
     lists = {"policy": policies, "role": roles, "token": tokens}
     return [(kind, item) for kind, items in lists.items() for item in items or [] if not item.get("Local")]
@@ -95,7 +150,7 @@ def derive_accessor(secret: str) -> str:
 
 
 def create_mark(bundle_name: str) -> str:
-    """Ends the description of the ACL objects that ConsulGen manages. It never changes others."""
+    """Ends the description of the ACL objects that ConsulGen writes. See Ownership."""
     return f" (consulgen {bundle_name})"
 
 
@@ -103,20 +158,20 @@ def has_mark(item: Json, mark: str) -> bool:
     return str(item.get("Description") or "").endswith(mark)
 
 
-def compare_acl(api: Api, wanted: Json, cluster: Cluster, secrets: Secrets, mark: str) -> list[Change]:
+def compare_acl(api: Api, wanted: Json, cluster: Cluster, secrets: Secrets, ours: Ownership) -> list[Change]:
     """wanted: acl.json of the bundle. Returns the changes in the order in which Consul accepts them."""
     policies, roles, tokens, login = api.require(
         call("GET", "acl/policies?dc={}", cluster.name, fields=("ID", "Name", "Description", "Hash")),
         call("GET", "acl/roles?dc={}", cluster.name),
         # In newer versions, this list contains the secrets. They stay on the server.
-        call("GET", "acl/tokens?dc={}", cluster.name, fields=("AccessorID", "Description", *TOKEN_RIGHTS)),
+        call("GET", "acl/tokens?dc={}", cluster.name, fields=TOKEN_FIELDS),
         call("GET", "acl/token/self"),
     )
-    kept = {login["AccessorID"], ANONYMOUS_ID}
+    mark, kept = ours.mark, {login["AccessorID"], ANONYMOUS_ID}
     wanted = leave_out_adopted_tokens(api, wanted, [t for t in tokens if t["AccessorID"] not in kept], mark, secrets)
-    changes = compare_policies(wanted["policies"], policies, mark)
-    changes += compare_roles(wanted.get("roles", {}), roles or [], mark)
-    changes += compare_anonymous(wanted.get(ANONYMOUS_NAME), tokens, mark)
+    changes = compare_policies(api, wanted["policies"], policies, ours)
+    changes += compare_roles(wanted.get("roles", {}), roles or [], ours)
+    changes += compare_anonymous(wanted.get(ANONYMOUS_NAME), tokens, ours)
     previous = secrets.find_previous(cluster.management_token)
     if previous:
         [response] = api.send(call("GET", "acl/token/self", token=previous))
@@ -128,9 +183,38 @@ def compare_acl(api: Api, wanted: Json, cluster: Cluster, secrets: Secrets, mark
         if accessor not in kept:
             kept.add(accessor)
             changes.append(Change(Verb.EXPIRE, "token", MANAGEMENT, call("DELETE", "acl/token/{}", accessor)))
-    changes += compare_tokens(wanted["tokens"], tokens, mark, secrets, kept)
+    changes += compare_tokens(api, wanted["tokens"], tokens, ours, secrets, kept)
     removals = sorted((change for change in changes if change.is_removal), key=lambda change: KINDS.index(change.kind))
+    removals = add_users(api, cluster, removals, tokens, roles or [], ours)
     return [change for change in changes if not change.is_removal] + removals
+
+
+def add_users(
+    api: Api, cluster: Cluster, removals: list[Change], tokens: list[Json], roles: list[Json], ours: Ownership
+) -> list[Change]:
+    """Consul deletes a policy or role although tokens link to it. They lose its rights."""
+    if all(change.kind == "token" for change in removals):
+        return removals
+    requests = [call("GET", "acl/tokens?dc={}", name, fields=TOKEN_FIELDS) for name in cluster.secondaries]
+    responses = dict(zip(cluster.secondaries, api.send(*requests)))
+    tokens = tokens + [one for answer in responses.values() if answer.ok for one in answer.body if one.get("Local")]
+    silent = [name for name, response in responses.items() if not response.ok]
+    foreign = {f"the token {token['AccessorID']}": token for token in tokens if not ours.includes("token", token)} | {
+        f"the role {role['Name']}": role for role in roles if not ours.includes("role", role)
+    }
+    rights = {name: list_rights(item) for name, item in foreign.items()}
+
+    def find_losses(change: Change) -> tuple[Loss, ...]:
+        link = ({"policy": "Policies", "role": "Roles"}.get(change.kind), change.name)
+        users = [name for name, own in rights.items() if link in own]
+        subject = f"The {change.kind} {change.name}"
+        if users:
+            return (Loss(IN_USE, f"{subject} still gives rights to {list_names(users)}"),)
+        if silent and link[0] and not ours.state.owners.get(change.prune_name):
+            return (Loss(UNKNOWN_USE, f"{subject} may give rights to local tokens of {list_names(silent)}"),)
+        return ()
+
+    return [replace(change, losses=find_losses(change)) for change in removals]
 
 
 def leave_out_adopted_tokens(api: Api, wanted: Json, listed: list[Json], mark: str, secrets: Secrets) -> Json:
@@ -159,17 +243,11 @@ def leave_out_adopted_tokens(api: Api, wanted: Json, listed: list[Json], mark: s
     return {**wanted, "tokens": tokens, "policies": policies}
 
 
-def match_by_name(kind: str, wanted: Json, listed: list[Json], mark: str) -> list[tuple[str, Json]]:
+def match_by_name(kind: str, wanted: Json, listed: list[Json], ours: Ownership) -> list[tuple[str, Json]]:
     """Each wanted name with the cluster's object, which is empty if it is missing. Then our other objects."""
     found = {item["Name"].lower(): item for item in listed}
     pairs = [(name, found.pop(name.lower(), {})) for name in wanted]
-    for name, current in pairs:
-        if current and not has_mark(current, mark):
-            raise DeployError(
-                f"The cluster has the {kind} {name} that ConsulGen didn't create. Rename or delete it. "
-                f"To let ConsulGen overwrite it, end its description with `{mark}`."
-            )
-    return pairs + [(item["Name"], item) for item in found.values() if has_mark(item, mark)]
+    return pairs + [(item["Name"], item) for item in found.values() if ours.includes(kind, item)]
 
 
 def hash_policy(body: Json) -> str:
@@ -178,76 +256,111 @@ def hash_policy(body: Json) -> str:
     return base64.b64encode(hashlib.blake2b(text.encode(), digest_size=32).digest()).decode()
 
 
-def compare_policies(wanted: Json, listed: list[Json], mark: str) -> list[Change]:
-    changes = []
-    for name, current in match_by_name("policy", wanted, listed, mark):
-        if name not in wanted:
-            changes.append(Change(Verb.DELETE, "policy", name, call("DELETE", "acl/policy/{}", current["ID"])))
-            continue
-        body = {"Name": name, "Description": wanted[name]["description"] + mark, "Rules": wanted[name]["rules"]}
-        if not current:
-            changes.append(Change(Verb.CREATE, "policy", name, call("PUT", "acl/policy", body=body)))
-        elif current["Hash"] != hash_policy(body):
-            changes.append(Change(Verb.UPDATE, "policy", name, call("PUT", "acl/policy/{}", current["ID"], body=body)))
+def compare_policies(api: Api, wanted: Json, listed: list[Json], ours: Ownership) -> list[Change]:
+    bodies = {
+        name: {"Name": name, "Description": ours.add_mark(policy["description"]), "Rules": policy["rules"]}
+        for name, policy in wanted.items()
+    }
+    pairs = match_by_name("policy", wanted, listed, ours)
+    changes = [
+        Change(Verb.CREATE, "policy", name, call("PUT", "acl/policy", body=bodies[name]))
+        for name, one in pairs
+        if not one
+    ]
+    pairs = [
+        (name, one) for name, one in pairs if one and (name not in bodies or one["Hash"] != hash_policy(bodies[name]))
+    ]
+    complete = api.require(*(call("GET", "acl/policy/{}", current["ID"]) for _, current in pairs))
+    for (name, _), current in zip(pairs, complete):
+        path = f"policy/{current['ID']}"
+        if name in bodies:
+            request = call("PUT", "acl/{}", path, body=bodies[name])
+            changes += ours.compare("policy", name, request, current, ("Name", "Description", "Rules"))
+        else:
+            changes.append(ours.remove("policy", name, path, current))
     return changes
 
 
-def compare_roles(wanted: Json, listed: list[Json], mark: str) -> list[Change]:
+def compare_roles(wanted: Json, listed: list[Json], ours: Ownership) -> list[Change]:
     changes = []
-    for name, current in match_by_name("role", wanted, listed, mark):
+    for name, current in match_by_name("role", wanted, listed, ours):
         if name not in wanted:
-            changes.append(Change(Verb.DELETE, "role", name, call("DELETE", "acl/role/{}", current["ID"])))
+            changes.append(ours.remove("role", name, f"role/{current['ID']}", current))
             continue
-        body = {"Name": name, "Description": wanted[name].get("description", "") + mark, **list_links(wanted[name])}
-        if not current:
+        body = {
+            "Name": name,
+            "Description": ours.add_mark(wanted[name].get("description", "")),
+            **list_links(wanted[name]),
+        }
+        if current:
+            request = call("PUT", "acl/role/{}", current["ID"], body=body)
+            changes += ours.compare("role", name, request, current, ("Name", "Description", "Policies"))
+        else:
             changes.append(Change(Verb.CREATE, "role", name, call("PUT", "acl/role", body=body)))
-        elif current["Name"] != name or differs(current, body):
-            changes.append(Change(Verb.UPDATE, "role", name, call("PUT", "acl/role/{}", current["ID"], body=body)))
     return changes
 
 
-def compare_anonymous(wanted: Json | None, listed: list[Json], mark: str) -> list[Change]:
+def compare_anonymous(wanted: Json | None, listed: list[Json], ours: Ownership) -> list[Change]:
     """Consul has this token from the start, so only its rights can be set and reset."""
     current = next((token for token in listed if token["AccessorID"] == ANONYMOUS_ID), {"Description": ""})
-    if wanted is None and not has_mark(current, mark):
-        return []
-    if not has_mark(current, mark) and list_rights(current):
-        raise DeployError(
-            "The anonymous token has rights that ConsulGen didn't give it. Remove them. To let ConsulGen "
-            f"overwrite them, end the token's description with `{mark}`."
+    path, empty = f"token/{ANONYMOUS_ID}", {"AccessorID": ANONYMOUS_ID, "Description": "Anonymous Token"}
+    if wanted is None:
+        reset = replace(
+            ours.remove("token", ANONYMOUS_NAME, path, current), request=call("PUT", "acl/{}", path, body=empty)
         )
-    verb = Verb.DELETE
-    body: Json = {"Description": "Anonymous Token"}
-    if wanted is not None:
-        verb = Verb.UPDATE
-        body = {"Description": ANONYMOUS_NAME + mark, **list_links(wanted)}
-    request = call("PUT", "acl/token/{}", ANONYMOUS_ID, body={**body, "AccessorID": ANONYMOUS_ID})
-    return [Change(verb, "token", ANONYMOUS_NAME, request)] if differs(current, body) else []
+        return [reset] if ours.includes("token", current) else []
+    request = call(
+        "PUT", "acl/{}", path, body={**empty, "Description": ANONYMOUS_NAME + ours.mark, **list_links(wanted)}
+    )
+    if not list_rights(current) and not ours.includes("token", current):
+        return [Change(Verb.UPDATE, "token", ANONYMOUS_NAME, request)]
+    # The inventory has no description for it.
+    current = {**current, "Description": ANONYMOUS_NAME + ours.mark * has_mark(current, ours.mark)}
+    return ours.compare("token", ANONYMOUS_NAME, request, current, ("Description", "Policies", "Roles"))
 
 
-def compare_tokens(wanted: Json, listed: list[Json], mark: str, secrets: Secrets, kept: set[str]) -> list[Change]:
+def compare_tokens(
+    api: Api, wanted: Json, listed: list[Json], ours: Ownership, secrets: Secrets, kept: set[str]
+) -> list[Change]:
     """kept: the accessor IDs of other tokens that must stay."""
     found = {token["AccessorID"]: token for token in listed}
-    kept = set(kept)
+    kept, mark = set(kept), ours.mark
     updates, creations, removals = [], [], []
     for name, token in wanted.items():
-        secret = secrets.resolve(token)
+        secret, previous = secrets.resolve(token), secrets.find_previous(token)
         accessor = derive_accessor(secret)
-        kept.update([accessor, derive_accessor(secrets.find_previous(token))])
+        kept.update([accessor, derive_accessor(previous)])
         body = {"AccessorID": accessor, "Description": name + mark, **list_links(token)}
         if token.get("node_identities"):  # Consul before 1.8.1 rejects the key.
             body["NodeIdentities"] = token["node_identities"]
         if accessor not in found:
             request = call("PUT", "acl/token", body={**body, "SecretID": secret})
-            creations.append(Change(Verb.CREATE, "token", name, request))
+            is_of_others = previous and derive_accessor(previous) not in found
+            losses = find_lost_rights(api, name, previous) if is_of_others else ()
+            creations.append(Change(Verb.CREATE, "token", name, request, losses=losses))
         elif differs(found[accessor], body):
-            updates.append(Change(Verb.UPDATE, "token", name, call("PUT", "acl/token/{}", accessor, body=body)))
+            losses = find_lost_fields(
+                f"token {name}", flatten(found[accessor]), (*body, "Policies", "Roles", "NodeIdentities")
+            )
+            request = call("PUT", "acl/token/{}", accessor, body=body)
+            updates.append(Change(Verb.UPDATE, "token", name, request, losses=losses))
     for accessor, token in found.items():
         if accessor not in kept and has_mark(token, mark):
             name = token["Description"].removesuffix(mark)
             verb = Verb.EXPIRE if name in wanted or name == MANAGEMENT else Verb.DELETE
-            removals.append(Change(verb, "token", name, call("DELETE", "acl/token/{}", accessor), accessor=accessor))
+            removal = ours.remove("token", name, f"token/{accessor}", {key: one for key, one in token.items() if one})
+            removals.append(replace(removal, verb=verb, accessor=accessor))
     return updates + creations + removals
+
+
+def find_lost_rights(api: Api, name: str, previous: str) -> tuple[Loss, ...]:
+    """For a token that replaces one from before the takeover."""
+    [old] = api.send(call("GET", "acl/token/self", token=previous))
+    if not old.ok:
+        return ()
+    links = [link["Name"] for key in ("Policies", "Roles") for link in old.body.get(key) or []]
+    rights = list_names(links) or "its identities"
+    return (Loss(TOKENS_REPLACED, f"The token {name} replaces one that has the rights of {rights}"),)
 
 
 def list_links(grant: Json) -> Json:

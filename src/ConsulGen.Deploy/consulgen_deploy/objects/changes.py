@@ -1,7 +1,10 @@
 """A difference between the bundle and an object in Consul, with the request that removes it."""
 
+from __future__ import annotations
+
 import enum
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from ..consul.api import Api, Request, is_agent_failure
 from ..model.errors import ApiError
@@ -12,6 +15,8 @@ class Verb(enum.Enum):
     UPDATE = "update"
     DELETE = "delete"  # needs confirmation
     EXPIRE = "expire"  # deletes the value that a token had before it was rotated
+    ADOPT = "adopt"  # Somebody else has made it, with the bundle's content. Only the deployment state changes.
+    RELEASE = "release"  # in place of DELETE: it stays, and ConsulGen forgets it
 
 
 STATES = {
@@ -19,7 +24,15 @@ STATES = {
     Verb.UPDATE: "differs",
     Verb.DELETE: "is left over",
     Verb.EXPIRE: "still has an old value",
+    Verb.RELEASE: "stays, and ConsulGen no longer manages it",
 }
+
+
+class Loss(NamedTuple):
+    """Harm that a change does or may do to something that ConsulGen doesn't manage."""
+
+    risk: str  # the name that accepts it
+    text: str  # a sentence, without its period
 
 
 @dataclass(frozen=True)
@@ -27,10 +40,13 @@ class Change:
     verb: Verb
     kind: str  # one of the names of its ObjectKind
     name: str
-    request: Request
+    request: Request | None  # None if only the deployment state changes
     agent: str = ""  # the key of the host whose own agent must get the request
     accessor: str = ""  # of a token that is deleted
-    is_foreign: bool = False  # It has another value, and no run has written it.
+    is_foreign: bool = False  # It exists, and ConsulGen doesn't manage it yet. The operator must adopt it.
+    details: tuple[str, ...] = ()  # of a foreign object: a line for each field that differs
+    losses: tuple[Loss, ...] = ()
+    release: Request | None = None  # of a deletion: what removes the mark instead
     is_locked: bool = False  # A session holds the key.
 
     @property
@@ -42,13 +58,18 @@ class Change:
         return f"{self.kind}:{self.name}"
 
     def __str__(self) -> str:
+        subject = f"The {self.kind} {self.name or 'without a name'}"
         if self.is_foreign:
-            return f"The {self.kind} `{self.name}` has another value, which ConsulGen didn't write and would replace"
-        return f"The {self.kind} {self.name} {STATES[self.verb]}"
+            effect = "is overwritten" if self.request else "stays as it is"
+            return f"{subject} exists already. If you adopt it, it {effect}"
+        return f"{subject} {STATES[self.verb]}"
 
 
-def drop_conflicts(changes: list[Change]) -> list[Change]:
-    return [replace(change, is_foreign=False, is_locked=False) for change in changes]
+def adopt(kind: str, name: str, request: Request, details: list[str]) -> Change:
+    """For a foreign object. The request is sent only if there are details, which say what it changes."""
+    if details:
+        return Change(Verb.UPDATE, kind, name, request, is_foreign=True, details=tuple(details))
+    return Change(Verb.ADOPT, kind, name, None, is_foreign=True)
 
 
 @dataclass
@@ -63,10 +84,11 @@ def send_changes(api: Api, changes: list[Change]) -> WriteResult:
 
     Raises ApiError if the agent fails.
     """
-    made = []
+    made = [change for change in changes if not change.request]
+    changes = [change for change in changes if change.request]
     while True:
         failed = []
-        for change, response in zip(changes, api.send(*(change.request for change in changes))):
+        for change, response in zip(changes, api.send(*(change.request for change in changes if change.request))):
             if response.ok:
                 made.append(change)
             else:

@@ -1,17 +1,21 @@
 """Configuration entries.
 
 Consul adds defaults and renames keys, so the deployment state has two fingerprints for each: of what was written, and
-of what Consul returned then. The second is empty if Consul doesn't have the object.
+of what Consul returned then. The second is empty if Consul doesn't have the object. Both are empty for an entry that a
+run was about to write. With the "fields" that Consul returned, a run can tell which ones somebody else has added.
 
 The state also has the CreateIndex of each deleted entry. If Consul has the entry again with that index, a restore has
 brought it back. With another index, it is somebody else's.
 """
 
+from __future__ import annotations
+
 from ..consul.api import Api, Json, Request, Response, call
 from ..model.bundle import Bundle
 from ..model.contract import fingerprint
 from ..model.errors import ApiError
-from .changes import Change, Verb, WriteResult, send_changes
+from .changes import Change, Verb, WriteResult, adopt, send_changes
+from .fields import describe_differences, find_lost_fields, flatten
 from .kind import ObjectKind, Scope
 
 KIND = "entry"
@@ -50,17 +54,16 @@ class ConfigEntries(ObjectKind):
 
     def compare(self, scope: Scope) -> list[Change]:
         wanted = read_entries(scope.bundle, scope.datacenter)
-        return compare_entries(scope.api, wanted, scope.state.records_of(KIND), scope.state.records_of(DELETED))
+        recorded = scope.state.records_of(KIND)
+        # A datacenter that has become the primary one has copied the entries of the old one.
+        copied = {name: one for state in scope.cluster_states for name, one in state.objects.get(KIND, {}).items()}
+        changes = compare_entries(scope.api, wanted, {**copied, **recorded})
+        return changes + list_old_entries(scope.api, wanted, recorded, scope.state.records_of(DELETED))
 
     def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
         wanted, records = read_entries(scope.bundle, scope.datacenter), scope.state.records_of(KIND)
         result = send_changes(scope.api, changes)
-        written = {}
-        for change in result.made:
-            if change.is_removal:
-                records.pop(change.name, None)
-            else:
-                written[change.name] = wanted[change.name]
+        written = {change.name: wanted[change.name] for change in result.made if change.name in wanted}
         records.update(describe_entries(scope.api, written))
         return result
 
@@ -85,6 +88,20 @@ class ConfigEntries(ObjectKind):
         records = scope.state.records_of(KIND)
         for name, entry in read_entries(scope.bundle, scope.datacenter).items():
             records.setdefault(name, {"written": "", "stored": "", "tenancy": find_tenancy(entry)})
+
+    def record_adoption(self, scope: Scope, change: Change) -> None:
+        """`write` has recorded it."""
+
+    def forget(self, scope: Scope, change: Change) -> None:
+        super().forget(scope, change)
+        if change.verb is Verb.RELEASE:
+            scope.state.records_of(DELETED).pop(change.name, None)
+
+    def record_matches(self, scope: Scope, changes: list[Change]) -> None:
+        records, different = scope.state.records_of(KIND), {change.name for change in changes}
+        wanted = read_entries(scope.bundle, scope.datacenter)
+        unwritten = {name for name, record in records.items() if not record["written"]} - different
+        records.update(describe_entries(scope.api, {name: wanted[name] for name in wanted if name in unwritten}))
 
     def record_deletions(self, scope: Scope, changes: list[Change]) -> None:
         recorded, deleted = scope.state.records_of(KIND), scope.state.records_of(DELETED)
@@ -113,14 +130,20 @@ def call_entry(method: str, name: str, tenancy: dict[str, str]) -> Request:
     return call(method, "config/{}?" + query if query else "config/{}", name, *tenancy.values())
 
 
+def read_stored(api: Api, entries: Json) -> Json:
+    """By KIND/NAME. None for an entry that doesn't exist."""
+    bodies = api.read(*(call_entry("GET", name, find_tenancy(entry)) for name, entry in entries.items()))
+    return dict(zip(entries, bodies))
+
+
 def describe_entries(api: Api, entries: Json) -> Json:
     """What the deployment state records for each entry, by KIND/NAME."""
-    bodies = api.read(*(call_entry("GET", name, find_tenancy(entry)) for name, entry in entries.items()))
-    records = {}
-    for (name, entry), body in zip(entries.items(), bodies):
-        stored = fingerprint_stored(body) if body else ""
-        records[name] = {"written": fingerprint(entry), "stored": stored, "tenancy": find_tenancy(entry)}
-    return records
+    return {name: describe_entry(entries[name], body) for name, body in read_stored(api, entries).items()}
+
+
+def describe_entry(entry: Json, body: Json | None) -> Json:
+    stored, fields = fingerprint_stored(body) if body else "", list(flatten(body or {}))
+    return {"written": fingerprint(entry), "stored": stored, "fields": fields, "tenancy": find_tenancy(entry)}
 
 
 def fingerprint_stored(body: Json) -> str:
@@ -142,12 +165,26 @@ def read_create_indexes(api: Api, records: Json) -> dict[str, int]:
     return {name: one.body["CreateIndex"] for name, one in zip(records, responses) if exists(name, one)}
 
 
-def compare_entries(api: Api, entries: Json, recorded: Json, deleted: Json) -> list[Change]:
+def compare_entries(api: Api, entries: Json, recorded: Json) -> list[Change]:
     changes = []
-    for name, record in describe_entries(api, entries).items():
-        if record != recorded.get(name) or not record["stored"]:
-            verb = Verb.UPDATE if record["stored"] else Verb.CREATE
-            changes.append(Change(verb, KIND, name, call("PUT", "config", body=entries[name])))
+    for name, body in read_stored(api, entries).items():
+        request, record = call("PUT", "config", body=entries[name]), recorded.get(name, {})
+        if not body:
+            changes.append(Change(Verb.CREATE, KIND, name, request))
+            continue
+        # The mesh entry has no name in some versions.
+        live, wanted = (flatten({**one, "Name": ""}) for one in (body, entries[name]))
+        if not record.get("written"):
+            details = describe_differences(live, wanted)
+            changes += [adopt(KIND, name, request, details)] if details or not record else []
+        elif record != describe_entry(entries[name], body):
+            losses = find_lost_fields(f"entry {name}", live, [*wanted, *record["fields"]])
+            changes.append(Change(Verb.UPDATE, KIND, name, request, losses=losses))
+    return changes
+
+
+def list_old_entries(api: Api, entries: Json, recorded: Json, deleted: Json) -> list[Change]:
+    changes = []
     indexes = read_create_indexes(api, deleted)
     restored = {name: record for name, record in deleted.items() if indexes.get(name) in record["indexes"]}
     for name, record in {**restored, **recorded}.items():

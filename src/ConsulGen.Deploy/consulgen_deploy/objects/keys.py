@@ -5,14 +5,17 @@ Any write without flags resets a key's flags, so they can't mark our keys. The d
 
 import base64
 import json
+from collections.abc import Container
+from dataclasses import replace
 
 from ..consul.api import Api, Json, Request, call
-from ..model.errors import ApiError, list_names
-from .changes import Change, Verb, WriteResult, drop_conflicts
-from .kind import ObjectKind, Scope, record_ownership
+from ..model.errors import ApiError, count, list_names
+from .changes import Change, Verb, WriteResult
+from .fields import show
+from .kind import ObjectKind, Scope, list_intended, record_ownership
 
 KIND = "key"
-RELEASED = "released key"  # records of keys that were managed until `once` left them to the applications
+RELEASED = "released key"  # records of keys that were managed until `once` or --release left them to others
 # The limits of a transaction (agent/txn_endpoint.go): 64 operations in Consul 1.7, and 512 KiB of JSON.
 MAX_OPERATIONS = 64
 MAX_BYTES = 500_000
@@ -29,11 +32,22 @@ class Keys(ObjectKind):
 
     def compare(self, scope: Scope) -> list[Change]:
         wanted, owned = scope.read_json("kv.json"), set(scope.state.records_of(KIND))
-        changes = compare_keys(scope.api, wanted.get("managed", {}), wanted.get("once", {}), owned)
-        return drop_conflicts(changes) if scope.is_restored else changes
+        intended = list_intended(scope.state, KIND)
+        changes = compare_keys(scope.api, wanted.get("managed", {}), wanted.get("once", {}), owned, intended)
+        return [replace(change, is_locked=False) for change in changes] if scope.is_restored else changes
 
     def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
         return send_in_transactions(scope.api, changes)
+
+    def record_intent(self, scope: Scope) -> None:
+        wanted = {name for part in scope.read_json("kv.json").values() for name in part}
+        names = wanted - scope.state.records_of(KIND).keys()
+        list_intended(scope.state, KIND).update(dict.fromkeys(sorted(names), True))
+
+    def forget(self, scope: Scope, change: Change) -> None:
+        super().forget(scope, change)
+        if change.verb is Verb.RELEASE:  # A restore must not take it back.
+            scope.state.records_of(RELEASED)[change.name] = True
 
     def record_matches(self, scope: Scope, changes: list[Change]) -> None:
         wanted = scope.read_json("kv.json")
@@ -61,7 +75,9 @@ def read_keys(api: Api, names: list[str]) -> Json:
     return {item["Key"]: item for item in items if item["ModifyIndex"]}
 
 
-def compare_keys(api: Api, managed: dict[str, str], once: dict[str, str], owned: set[str]) -> list[Change]:
+def compare_keys(
+    api: Api, managed: dict[str, str], once: dict[str, str], owned: set[str], intended: Container[str] = ()
+) -> list[Change]:
     """managed, once: values by name. The latter are only created. owned: the names that earlier runs have written."""
     wanted = {**managed, **once}
     stored = read_keys(api, sorted(wanted.keys() | owned))
@@ -73,12 +89,22 @@ def compare_keys(api: Api, managed: dict[str, str], once: dict[str, str], owned:
             changes.append(Change(Verb.CREATE, KIND, name, call_key("cas", name, Value=value, Index=0)))
         elif name in managed and (item["Value"] or "") != value:
             request = call_key("cas", name, Value=value, Index=item["ModifyIndex"], Flags=item["Flags"])
-            is_locked = bool(item.get("Session"))
-            changes.append(Change(Verb.UPDATE, KIND, name, request, is_foreign=name not in owned, is_locked=is_locked))
+            change = Change(Verb.UPDATE, KIND, name, request, is_locked=bool(item.get("Session")))
+            if name not in owned:
+                change = replace(change, is_foreign=True, details=describe_value(item["Value"] or "", text))
+            changes.append(change)
+        elif name in managed and name not in owned and name not in intended:
+            changes.append(Change(Verb.ADOPT, KIND, name, None, is_foreign=True))
     for name in sorted((owned - wanted.keys()) & stored.keys()):
         request = call_key("delete-cas", name, Index=stored[name]["ModifyIndex"])
         changes.append(Change(Verb.DELETE, KIND, name, request, is_locked=bool(stored[name].get("Session"))))
     return changes
+
+
+def describe_value(stored: str, text: str) -> tuple[str, ...]:
+    """stored: in Base64. It isn't shown, because others keep secrets in keys, and the output gets into logs."""
+    data = base64.b64decode(stored)
+    return (f"Value: another one, of {count(len(data), 'byte')} -> {show(text)}",)
 
 
 def call_key(verb: str, name: str, **fields: object) -> Request:
@@ -88,15 +114,16 @@ def call_key(verb: str, name: str, **fields: object) -> Request:
 def send_in_transactions(api: Api, changes: list[Change]) -> WriteResult:
     batches: list[list[Change]] = []
     size = 0
-    for change in changes:
-        own_size = len(json.dumps(change.request.body))
+    operations = {change.name: change.request.body[0] for change in changes if change.request}
+    for change in (change for change in changes if change.request):
+        own_size = len(json.dumps(operations[change.name])) + 2
         if not batches or len(batches[-1]) == MAX_OPERATIONS or size + own_size > MAX_BYTES:
             batches.append([])
             size = 0
         batches[-1].append(change)
         size += own_size
-    requests = [call("PUT", "txn", body=[change.request.body[0] for change in batch]) for batch in batches]
-    result = WriteResult()
+    requests = [call("PUT", "txn", body=[operations[change.name] for change in batch]) for batch in batches]
+    result = WriteResult([change for change in changes if not change.request])
     for batch, response in zip(batches, api.send(*requests)):
         if response.ok:
             result.made += batch

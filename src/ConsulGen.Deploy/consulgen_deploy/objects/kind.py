@@ -28,6 +28,7 @@ class Scope:
     bundle: Bundle
     datacenter: str
     state: DatacenterState
+    cluster_states: list[DatacenterState]  # of all datacenters of its cluster
     secrets: Secrets
     hosts: list[Host]  # those that the run has selected
     empty_hosts: list[Host]  # those of them that had no data at the start of the run
@@ -86,7 +87,7 @@ class ObjectKind(abc.ABC):
         """The prune names of the objects that others have made there. Otherwise like `read_replicated`."""
         return []
 
-    # --- The deployment state. A kind whose objects have a mark in Consul needs none of these. ---
+    # --- The deployment state. A kind whose objects have a mark in Consul overrides none of these. ---
 
     def record_intent(self, scope: Scope) -> None:
         """Before the first change, so that a later run can delete what a killed one has written."""
@@ -95,6 +96,14 @@ class ObjectKind(abc.ABC):
     def record_deletions(self, scope: Scope, changes: list[Change]) -> None:
         """Before these objects are deleted."""
         return
+
+    def record_adoption(self, scope: Scope, change: Change) -> None:
+        """The operator has adopted this object, and it has the bundle's content now."""
+        scope.state.records_of(change.kind).setdefault(change.name, True)
+
+    def forget(self, scope: Scope, change: Change) -> None:
+        """The object was deleted or released."""
+        scope.state.records_of(change.kind).pop(change.name, None)
 
     def record_matches(self, scope: Scope, changes: list[Change]) -> None:
         """The objects match the bundle now, except for these changes."""
@@ -109,6 +118,11 @@ class ObjectKind(abc.ABC):
         return {f"{kind}:{name}" for kind in self.names for name in state.objects.get(kind, {})}
 
 
+def list_intended(state: DatacenterState, kind: str) -> Json:
+    """For objects without a mark: those that a run was about to create. With the bundle's value, they are its work."""
+    return state.records_of(f"intended {kind}")
+
+
 def record_ownership(state: DatacenterState, kind: str, wanted: Iterable[str], changes: list[Change]) -> None:
     """For objects without a mark: what has the bundle's value is managed now, and stays so until it is deleted."""
     before = set(state.records_of(kind))
@@ -117,3 +131,5 @@ def record_ownership(state: DatacenterState, kind: str, wanted: Iterable[str], c
     owned |= {change.name for change in changes if change.is_removal}
     state.note_pruned(*(f"{kind}:{name}" for name in before - owned))
     state.objects[kind] = dict.fromkeys(sorted(owned), True)
+    for name in owned:
+        list_intended(state, kind).pop(name, None)

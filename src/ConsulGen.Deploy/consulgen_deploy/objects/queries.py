@@ -1,14 +1,22 @@
 """Prepared queries. They have no check-and-set, and no place for a mark."""
 
-from typing import Any
+from collections.abc import Container
 
-from ..consul.api import Api, call
-from .changes import Change, Verb, drop_conflicts
-from .kind import ObjectKind, Scope, record_ownership
+from ..consul.api import Api, Json, call
+from .changes import Change, Verb, adopt
+from .fields import describe_differences, find_lost_fields, flatten
+from .kind import ObjectKind, Scope, list_intended, record_ownership
 
 KIND = "query"
-# Consul sets these itself. An update that names a query in another case keeps the query.
-IGNORED_KEYS = ("ID", "Name", "CreateIndex", "ModifyIndex", "RaftIndex", "Namespace", "Partition")
+SERVICE_KEYS = ("Service", "OnlyPassing", "Tags", "NodeMeta", "ServiceMeta", "Near", "Connect")
+FAILOVER_KEYS = ("NearestN", "Datacenters")
+# The fields that an inventory can set.
+KNOWN = (
+    "DNS.TTL",
+    "Template",
+    *(f"Service.{key}" for key in SERVICE_KEYS),
+    *(f"Service.Failover[{key}]" for key in FAILOVER_KEYS),
+)
 
 
 class PreparedQueries(ObjectKind):
@@ -19,36 +27,42 @@ class PreparedQueries(ObjectKind):
         return bool(scope.read_json("queries.json"))
 
     def compare(self, scope: Scope) -> list[Change]:
-        changes = compare_queries(scope.api, scope.read_json("queries.json"), set(scope.state.records_of(KIND)))
-        return drop_conflicts(changes) if scope.is_restored else changes
+        owned, intended = set(scope.state.records_of(KIND)), list_intended(scope.state, KIND)
+        return compare_queries(scope.api, scope.read_json("queries.json"), owned, intended)
+
+    def record_intent(self, scope: Scope) -> None:
+        names = scope.read_json("queries.json").keys() - scope.state.records_of(KIND).keys()
+        list_intended(scope.state, KIND).update(dict.fromkeys(sorted(names), True))
 
     def record_matches(self, scope: Scope, changes: list[Change]) -> None:
         record_ownership(scope.state, KIND, scope.read_json("queries.json"), changes)
 
 
-def compare_queries(api: Api, wanted: dict[str, Any], owned: set[str]) -> list[Change]:
+def compare_queries(api: Api, wanted: Json, owned: set[str], intended: Container[str]) -> list[Change]:
     """wanted: bodies by name, in lower case. owned: the names that earlier runs have written."""
     if not wanted and not owned:
         return []
-    stored = {query["Name"].lower(): query for query in api.read(call("GET", "query"))[0] or []}
+    # Many queries can be without a name, but only one template.
+    listed = [query for query in api.read(call("GET", "query"))[0] or [] if query["Name"] or query["Template"]["Type"]]
+    stored = {query["Name"].lower(): query for query in listed}
     changes = []
     for name, body in wanted.items():
         if name not in stored:
             changes.append(Change(Verb.CREATE, KIND, name, call("POST", "query", body=body)))
-        elif drop_defaults(stored[name]) != drop_defaults(body):
-            request = call("PUT", "query/{}", stored[name]["ID"], body=body)
-            changes.append(Change(Verb.UPDATE, KIND, name, request, is_foreign=name not in owned))
+            continue
+        live, request = flatten_query(stored[name]), call("PUT", "query/{}", stored[name]["ID"], body=body)
+        details = describe_differences(live, flatten_query(body))
+        if name not in owned and (details or name not in intended):
+            changes.append(adopt(KIND, name, request, details))
+        elif details:
+            losses = find_lost_fields(f"query {name}", live, KNOWN)
+            changes.append(Change(Verb.UPDATE, KIND, name, request, losses=losses))
     for name in sorted((owned - wanted.keys()) & stored.keys()):
         changes.append(Change(Verb.DELETE, KIND, name, call("DELETE", "query/{}", stored[name]["ID"])))
     return changes
 
 
-def drop_defaults(fields: dict[str, Any]) -> dict[str, Any]:
-    """Consul returns every field, with an empty value if it isn't set."""
-    result = {}
-    for key, value in fields.items():
-        is_struct = isinstance(value, dict) and not key.endswith("Meta")
-        kept = drop_defaults(value) if is_struct else value
-        if kept and key not in IGNORED_KEYS:
-            result[key] = kept
-    return result
+def flatten_query(query: Json) -> Json:
+    """Consul returns every field, also if it is 0. An update that names a query in another case keeps the query."""
+    fields = flatten({**query, "ID": "", "Name": "", "Token": query.get("Token") and "hidden"})
+    return {path: value for path, value in fields.items() if value or "Meta[" in path}

@@ -3,11 +3,12 @@
 As for configuration entries, the deployment state has two fingerprints for each, by HOST/ID.
 """
 
-from dataclasses import replace
+from __future__ import annotations
 
-from ..consul.api import Api, Json, call
+from ..consul.api import Json, call
 from ..model.contract import Host, fingerprint
 from ..model.state import DatacenterState
+from .acl import derive_accessor
 from .changes import Change, Verb, WriteResult, send_changes
 from .kind import ObjectKind, Scope, Stage
 
@@ -31,7 +32,7 @@ class ExternalServices(ObjectKind):
         wanted, records = read_services(scope), scope.state.records_of(KIND)
         agents = {path.partition("/")[0] for path in (*wanted, *records)}
         hosts = [host for host in scope.hosts if host.name in agents]
-        return [change for host in hosts for change in compare_services(scope.api, host, wanted, records)]
+        return [change for host in hosts for change in compare_services(scope, host, wanted, records)]
 
     def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
         result = WriteResult()
@@ -61,26 +62,36 @@ def read_services(scope: Scope) -> Json:
     return {f"{path.split('/')[0]}/{item.get('ID') or item['Name']}": item for path, item in services.items()}
 
 
-def describe_services(api: Api, host: Host, services: Json) -> Json:
+def find_token(scope: Scope, host: Host) -> str | None:
+    """The agent keeps the token of a registration, so it gets its own. After a rotation, it must register again."""
+    reference = scope.bundle.settings_of(host).agent_token
+    return scope.secrets.get(reference) if reference else None
+
+
+def describe_services(scope: Scope, host: Host, services: Json) -> Json:
     """What the deployment state records for each external service of an agent, by HOST/ID."""
     own = {path: service for path, service in services.items() if path.startswith(f"{host.name}/")}
-    catalog = api.read(call("GET", "catalog/node/{}", host.node))[0] if own else None
+    catalog = scope.api.read(call("GET", "catalog/node/{}", host.node))[0] if own else None
     registered = (catalog or {}).get("Services") or {}
     records = {}
     for path, service in own.items():
         found = registered.get(path.partition("/")[2])
         stored = fingerprint([found.get(key) for key in ("Address", "Port", "Tags", "Meta")]) if found else ""
-        records[path] = {"written": fingerprint(service), "stored": stored}
+        records[path] = {
+            "written": fingerprint([service, derive_accessor(find_token(scope, host) or "")]),
+            "stored": stored,
+        }
     return records
 
 
-def compare_services(api: Api, host: Host, services: Json, recorded: Json) -> list[Change]:
-    """The requests are for the host's own agent. The API can be that of any agent in its datacenter."""
+def compare_services(scope: Scope, host: Host, services: Json, recorded: Json) -> list[Change]:
+    """The requests are for the host's own agent."""
     changes = []
-    for path, record in describe_services(api, host, services).items():
+    for path, record in describe_services(scope, host, services).items():
         if record != recorded.get(path) or not record["stored"]:
             verb = Verb.UPDATE if record["stored"] else Verb.CREATE
-            request = call("PUT", "agent/service/register?replace-existing-checks=true", body=services[path])
+            url = "agent/service/register?replace-existing-checks=true"
+            request = call("PUT", url, body=services[path], token=find_token(scope, host))
             changes.append(Change(verb, KIND, path.partition("/")[2], request, host.key))
     for path in recorded:
         agent, _, name = path.partition("/")
@@ -93,20 +104,17 @@ def register(scope: Scope, host: Host, changes: list[Change]) -> WriteResult:
     """A service counts as written once the catalog has it."""
     api, records = scope.connect(host), scope.state.records_of(KIND)
     [registered] = api.require(call("GET", "agent/services"))
-    # The agent keeps the token of a registration, so it gets its own.
-    reference = scope.bundle.settings_of(host).agent_token
-    token = scope.secrets.get(reference) if reference else None
-    to_send = [replace(one, request=replace(one.request, token=token)) for one in changes if not one.is_removal]
+    to_send = [one for one in changes if not one.is_removal]
     to_send += [one for one in changes if one.is_removal and one.name in registered]
     result = WriteResult(rejections=send_changes(api, to_send).rejections)
     if result.rejections:
         return result
-    records.update(describe_services(scope.api, host, read_services(scope)))
+    records.update(describe_services(scope, host, read_services(scope)))
     for change in changes:
         path = f"{host.name}/{change.name}"
-        if change.is_removal:
+        if change.is_removal or change.verb is Verb.RELEASE:
             del records[path]
-        if change.is_removal or records[path]["stored"]:
+        if path not in records or records[path]["stored"]:
             result.made.append(change)
         else:
             result.rejections.append(f"The catalog lacks the service {path}")

@@ -7,7 +7,7 @@ from ..hosts.installer import Action
 from ..model.contract import Host
 from ..model.errors import DeployError, count
 from ..model.options import DATA_LOST
-from ..policy.approvals import list_deployed_sources
+from ..policy.approvals import is_takeover, list_deployed_sources
 from ..policy.differences import lacks_backup, list_differences
 from ..policy.facts import Facts
 from ..policy.federation import describe_federation, describe_losses
@@ -16,6 +16,7 @@ from ..policy.leaderless import is_new_datacenter
 from ..policy.leftovers import list_leftovers
 from ..policy.lost import list_hosts_with_wrong_fences
 from ..policy.observations import Difference, DifferenceKind
+from ..policy.ownership import list_adoptions, list_all_losses
 from ..rollout.step import Phase, list_titles
 from ..rollout.survey import Survey
 from ..run.deployment import Deployment
@@ -33,7 +34,8 @@ def confirm_deployment(deployment: Deployment, phases: list[Phase]) -> bool:
     if deployment.options.asks and preview["steps"] and not deployment.options.is_check:
         for datacenter in deployment.apis:
             Survey(datacenter).execute(deployment)
-        if create_preview(deployment, phases)["differences"] != preview["differences"]:
+        again = create_preview(deployment, phases)
+        if any(again[key] != preview[key] for key in ("differences", "losses")):
             raise DeployError(f"{deployment.contract.name} has changed since the preview. Run the command again.")
     return True
 
@@ -84,6 +86,9 @@ def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any
         "differences": [asdict(difference) for difference in differences],
         "steps": list_titles(deployment, phases),
         "prune": list(dict.fromkeys(leftover.name for leftover in leftovers if leftover.needs_confirmation)),
+        "adopt": list_adoptions(deployment),
+        "losses": [loss._asdict() for loss in list_all_losses(deployment)],
+        "takeovers": [name for name in deployment.datacenters if is_takeover(deployment, name)],
         "new_datacenters": [name for name in deployment.datacenters if is_new_datacenter(deployment, name)],
         **describe_for_planner(deployment),
     }
@@ -145,6 +150,8 @@ def report_differences(deployment: Deployment, preview: dict[str, Any]) -> None:
             deployment.show(line)
         deployment.progress.changed.add(host["key"])
     for difference in preview["differences"]:
-        deployment.show(difference["text"])
+        deployment.show("\n  ".join([difference["text"], *difference["details"]]))
+    for loss in preview["losses"]:
+        deployment.show(loss["text"])
     for number, title in enumerate(preview["steps"], start=1):
         deployment.show(f"Step {number}: {title}")

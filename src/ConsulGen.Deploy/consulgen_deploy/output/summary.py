@@ -41,6 +41,11 @@ def finish_result(deployment: Deployment, deploys: bool, is_complete: bool) -> R
 def add_remaining_work(deployment: Deployment, is_complete: bool) -> None:
     result = deployment.result
     result.notes += [*list_host_notes(deployment), *list_foreign_members(deployment)]
+    if any(map(deployment.has_only_clients, deployment.statuses)):
+        result.notes.append(
+            "Without a management token, the run checks only your clients, and not the servers, the keyring or the "
+            "rights of your tokens."
+        )
     result.pending += [*list_pending_on_hosts(deployment), *describe_interrupted(deployment)]
     if is_complete:
         report_leftovers(deployment)

@@ -7,13 +7,15 @@ from ..model.contract import Host
 from ..model.errors import DeployError, Problem, Unreachable, count, list_names
 from ..policy.host_actions import compute_hash
 from ..policy.lost import list_fenced
+from ..policy.refusals import list_changes
 from ..rollout.installing import check_host
 from ..rollout.step import Step
 from ..run.deployment import Deployment
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:
-    if deployment.options.changed:
+    # Only a host can tell whether it has registered services with a token.
+    if deployment.options.changed and not any(change.accessor for change in list_changes(deployment)):
         yield SkipUnchangedHosts()
     yield CompareHosts()
 

@@ -6,7 +6,8 @@ from dataclasses import dataclass
 
 from ..consul.api import Api, Transport
 from ..consul.raft import compute_quorum
-from ..hosts.direct import DirectTransport
+from ..hosts.client_tokens import ClientTokens
+from ..hosts.direct import DirectTransport, read_operator_token
 from ..hosts.relay_client import Inspection, Relay, WrongMachine
 from ..model.contract import Host
 from ..model.errors import DeployError, Problem, ProblemKind, Unreachable, list_names
@@ -37,6 +38,7 @@ class LockServers(Step):
     requires_servers: bool  # If false, the caller deals with unreachable ones.
 
     def execute(self, deployment: Deployment) -> None:
+        log_in_as_guest(deployment)
         contacts = [host for datacenter in deployment.datacenters for host in list_contacts(deployment, datacenter)]
         # All runs start with the same agent, so that one of two concurrent runs gets all locks.
         for hosts in (contacts[:1], contacts[1:]) if deployment.lock.holder else (contacts,):
@@ -133,10 +135,15 @@ def connect_datacenter(deployment: Deployment, datacenter: str) -> None:
     if servers:
         deployment.stores[datacenter] = DiskStore(deployment.environment.machines, relays, len(servers))
     elif deployment.options.api and not relays:
-        secrets = deployment.secrets_of(datacenter)
-        transports = [
-            DirectTransport(deployment.options.api, secrets.get("ca.pem") if secrets.has("ca.pem") else "", datacenter)
-        ]
+        secrets, options = deployment.secrets_of(datacenter), deployment.options
+        ca = secrets.get("ca.pem") if secrets.has("ca.pem") else ""
+        transports = [DirectTransport(options.api, ca, datacenter, options.allow_http)]
+    elif relays and deployment.has_only_clients(datacenter):  # Their tokens can't write keys.
+        count = len(list_contacts(deployment, datacenter))
+        deployment.stores[datacenter] = DiskStore(deployment.environment.machines, relays, count)
+        tokens = list_client_tokens(deployment, datacenter)
+        transports = [ClientTokens(relay, tokens) for relay in relays]
+        deployment.login_of(datacenter).token = deployment.login_of(datacenter).token or next(iter(tokens.values()), "")
     if transports:
         deployment.apis[datacenter] = Api(
             transports, deployment.login_of(datacenter), deployment.options.request_seconds
@@ -145,8 +152,24 @@ def connect_datacenter(deployment: Deployment, datacenter: str) -> None:
     # The servers of one cluster have no say in the state of another one.
     other_clusters = set(deployment.contract.datacenters) - set(cluster.datacenters)
     for host in contacts:
-        if host.is_server:
+        if datacenter in deployment.stores:
             deployment.state.merge(deployment.inspections[host.key].state, other_clusters)
+
+
+def log_in_as_guest(deployment: Deployment) -> None:
+    for cluster in deployment.contract.clusters:
+        if cluster.is_guest:
+            login = deployment.login_of(cluster.primary_datacenter)
+            login.token, login.is_given = read_operator_token(), True
+            deployment.secrets_of(cluster.primary_datacenter).values.update(filter(None, [login.token]))
+
+
+def list_client_tokens(deployment: Deployment, datacenter: str) -> dict[str, str]:
+    """By node name."""
+    references = {
+        host.node: deployment.settings_of(host).agent_token for host in deployment.contract.clients_in(datacenter)
+    }
+    return {node: deployment.secrets_of(datacenter).get(one) for node, one in references.items() if one}
 
 
 def read_old_servers(deployment: Deployment) -> None:

@@ -12,7 +12,7 @@ from ..objects.table import OBJECT_KINDS
 from ..policy.federation import may_change_keyring
 from ..policy.host_actions import lacks_gossip_key, list_management_tokens, list_pool_tokens
 from ..policy.pools import KeyStep, find_last_key_step, fingerprint_key
-from ..rollout.objects import WriteObjects, compare_objects, needs_write
+from ..rollout.objects import WriteObjects, choose_verb, compare_objects, needs_write
 from ..rollout.step import Step
 from ..run.deployment import Deployment
 
@@ -59,7 +59,7 @@ def decide_for(deployment: Deployment, cluster: Cluster, is_final: bool) -> Iter
 def decide_objects(deployment: Deployment, datacenter: str, is_final: bool) -> Iterator[Step]:
     for kind in OBJECT_KINDS:
         if kind.stage is Stage.BEFORE_SERVERS and needs_write(deployment, kind, datacenter):
-            yield WriteObjects(kind, datacenter, is_final=is_final)
+            yield WriteObjects(kind, datacenter, is_final=is_final, verb=choose_verb(deployment, kind, datacenter))
 
 
 @dataclass

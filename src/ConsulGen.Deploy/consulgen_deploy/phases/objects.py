@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from ..objects.kind import ObjectKind, Stage
 from ..objects.table import OBJECT_KINDS
 from ..policy.leftovers import may_delete_any
-from ..rollout.objects import WriteObjects, create_scope, needs_write
+from ..rollout.objects import WriteObjects, choose_verb, create_scope, needs_write
 from ..rollout.step import Step
 from ..run.deployment import Deployment
 
@@ -26,7 +26,9 @@ def decide(deployment: Deployment, stage: Stage) -> Iterator[Step]:
                 continue
             if needs_write(deployment, kind, datacenter):
                 waits_for_deletions = not kind.retries_rejections and may_delete_any(deployment, datacenter, kind)
-                yield WriteObjects(kind, datacenter, is_final=not waits_for_deletions)
+                yield WriteObjects(
+                    kind, datacenter, is_final=not waits_for_deletions, verb=choose_verb(deployment, kind, datacenter)
+                )
             elif datacenter in deployment.statuses:
                 yield RecordMatches(kind, datacenter)
 

@@ -4,11 +4,13 @@ from collections.abc import Iterator
 
 from ..hosts.installer import Report
 from ..model.errors import DeployError, list_names
+from ..model.options import IN_USE
 from ..policy import refusals
 from ..policy.approvals import find_missing_approvals, find_unknown_inventory
 from ..policy.federation import find_unconfirmed_losses, find_unsafe_election
 from ..policy.leftovers import list_leftovers
-from ..policy.refusals import describe_locks, find_missing_confirmations, find_unconfirmed_removals, list_changes
+from ..policy.ownership import describe_locks, list_adoptions, list_all_losses
+from ..policy.refusals import find_missing_confirmations, find_unconfirmed_removals, list_changes
 from ..rollout.installing import check_host
 from ..rollout.step import Step
 from ..run.deployment import Deployment
@@ -21,9 +23,8 @@ class Refuse(Step):
             deployment.confirmed.prune |= {
                 leftover.name for leftover in list_leftovers(deployment) if leftover.needs_confirmation
             }
-            deployment.confirmed.overwrite |= {
-                change.prune_name for change in list_changes(deployment) if change.is_foreign
-            }
+            deployment.confirmed.adopt.update(list_adoptions(deployment))
+            deployment.confirmed.losses = {loss for loss in list_all_losses(deployment) if loss.risk != IN_USE}
             deployment.confirmed.new_cluster = True
         problems += describe_locks(deployment, list_changes(deployment))
         unconfirmed = [*find_missing_confirmations(deployment), *find_unconfirmed_removals(deployment)]

@@ -24,8 +24,10 @@ class ReportWeakServers(Step):
             if deployment.contract.server_pool:
                 notes.append(f"The free space on the servers of {datacenter} is unknown, because they are a pool.")
             notes += describe_full_disks(deployment, datacenter)
+            if datacenter not in deployment.statuses or deployment.login_of(datacenter).is_given:
+                continue
             try:
-                peers = read_peers(deployment.apis[datacenter]) if datacenter in deployment.statuses else []
+                peers = read_peers(deployment.apis[datacenter])
                 notes += [
                     f"{peer.node} is not a healthy voter." for peer in peers if peer.is_voter and not peer.is_healthy
                 ]

@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from ..model.errors import DeployError
 from ..model.options import UNKNOWN_INVENTORY
 from ..model.state import abbreviate_source
+from ..objects.changes import Verb
 from .facts import Facts
 from .leaderless import is_new_datacenter
 from .pools import list_image_sources, list_pools
@@ -28,9 +29,18 @@ def is_unused(facts: Facts, datacenter: str) -> bool:
     return is_new_datacenter(facts, datacenter) and not facts.state[datacenter].origin
 
 
+def is_takeover(facts: Facts, datacenter: str) -> bool:
+    """Whether agents of an imported cluster are about to be managed. An earlier inventory had at most their names."""
+    state = facts.state[datacenter]
+    if not facts.contract.is_imported or state.hosts or state.pools or datacenter in facts.lost_states:
+        return False
+    has_agents = any(facts.reports[host.key].is_takeover for host in facts.hosts if host.datacenter == datacenter)
+    return has_agents or (facts.contract.server_pool is not None and datacenter in facts.statuses)
+
+
 def list_deployed_sources(facts: Facts) -> list[str]:
     """The inventories that hosts of this run's datacenters may have, the oldest first, and then those of pools."""
-    names = [name for name in facts.datacenters if not is_unused(facts, name)]
+    names = [name for name in facts.datacenters if not is_unused(facts, name) and not is_takeover(facts, name)]
     sources = [source for name in names for source in facts.state[name].sources]
     pools = [pool for name in names for pool in list_pools(facts, name)]
     return list(dict.fromkeys(sources + [source for pool in pools for source in list_image_sources(facts, pool)]))
@@ -61,14 +71,24 @@ def require_approvals(facts: Facts) -> None:
 
 def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     """A restore into new machines can't have a record, so it uses the inventory that it is given."""
-    if facts.state[datacenter].sources or UNKNOWN_INVENTORY in facts.options.accept:
+    if UNKNOWN_INVENTORY in facts.options.accept or is_new_datacenter(facts, datacenter):
         return
-    if is_new_datacenter(facts, datacenter):
+    if is_takeover(facts, datacenter):
+        if not facts.options.asks:
+            yield (
+                f"This run takes over the agents of {datacenter}, so no plan can judge it. Review it with --check "
+                f"--diff. To deploy it, add {facts.options.spell_accept(UNKNOWN_INVENTORY)}."
+            )
+        return
+    if facts.state[datacenter].sources:
         return
     hosts = [host for host in facts.hosts if host.datacenter == datacenter]
     has_agents = any(facts.reports[host.key].has_data or facts.reports[host.key].is_installed for host in hosts)
     has_servers = any(facts.inspections[host.key].has_data for host in facts.list_reachable_servers(datacenter))
-    if has_agents or has_servers or datacenter in facts.lost_states:
+    # Only an object with ConsulGen's mark is deleted or updated without a state. So the KV store has lost that.
+    changes = facts.statuses[datacenter].list_changes("policy", "role") if datacenter in facts.statuses else []
+    has_objects = any(change.verb is not Verb.CREATE and not change.is_foreign for change in changes)
+    if has_agents or has_servers or has_objects or datacenter in facts.lost_states:
         yield (
             f"{datacenter} has no record of the inventory that it runs, so the risks of this deployment are unknown. "
             f"Review it with --check --diff. To deploy it, add {facts.options.spell_accept(UNKNOWN_INVENTORY)}."

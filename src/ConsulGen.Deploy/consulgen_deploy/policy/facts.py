@@ -14,6 +14,7 @@ from ..model.errors import DeployError, list_names
 from ..model.options import DATA_LOST, Options
 from ..model.secrets import Secrets
 from ..model.state import DeploymentState, HostRecord
+from ..objects.changes import Loss
 from .observations import AgentStatus, DatacenterStatus, FederationStatus, Recovery, Snapshot
 
 
@@ -44,10 +45,11 @@ class Confirmations:
     """What the options confirm, and what the operator confirms by answering the question."""
 
     prune: set[str]  # the names of what may be removed
-    overwrite: set[str]  # the prune names of objects that somebody else has written
+    adopt: set[str]  # the prune names of objects that somebody else has made
     new_cluster: bool
     approvals: set[str]  # see approvals.py
     secondaries: set[str] = field(default_factory=set)  # datacenters whose loss an earlier run has confirmed
+    losses: set[Loss] = field(default_factory=set)  # that the question has named
 
 
 def list_omitted(contract: Contract, options: Options) -> list[str]:
@@ -84,7 +86,7 @@ class Facts:
         self.contract = bundle.contract
         self.options = options
         self.confirmed = Confirmations(
-            set(options.prune), set(options.accept), options.new_cluster, set(options.approval)
+            set(options.prune), set(options.adopt), options.new_cluster, set(options.approval)
         )
         self.inventory = inventory
         self.machine_names = match_machines(self.contract, inventory)
@@ -157,6 +159,10 @@ class Facts:
 
     def login_of(self, datacenter: str) -> Login:
         return self._logins[self.contract.cluster_of(datacenter)]
+
+    def has_only_clients(self, datacenter: str) -> bool:
+        """Whether the run reaches another team's cluster only through its own clients, whose disks have its state."""
+        return self.contract.cluster_of(datacenter).is_guest and not self.options.api
 
     def gossip_key_of(self, datacenter: str) -> str:
         """Empty without gossip encryption."""

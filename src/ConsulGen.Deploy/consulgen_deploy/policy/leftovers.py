@@ -150,7 +150,7 @@ def list_unknown_names(facts: Facts) -> list[str]:
             known.update([record.name, record.key, f"datacenter:{name}"])
     for status in facts.statuses.values():
         known.update(change.prune_name for change in status.changes)
-    return sorted(set(facts.options.prune) - known)
+    return sorted({*facts.options.prune, *facts.options.release} - known)
 
 
 def list_machine_names(facts: Facts, record: HostRecord) -> list[str]:

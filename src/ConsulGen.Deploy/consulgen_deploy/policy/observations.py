@@ -12,7 +12,7 @@ from ..consul.origin import Origin
 from ..consul.raft import Peer
 from ..model.contract import Host
 from ..model.state import HostRecord
-from ..objects.changes import Change
+from ..objects.changes import Change, Verb
 
 
 class TokenStatus(enum.Enum):
@@ -115,6 +115,7 @@ class DifferenceKind(str, enum.Enum):
     OUTDATED = "outdated"  # The subject is the key of a host, or a datacenter, that doesn't run the bundle yet.
     OLD_HOST = "old-host"  # The subject is its key.
     OBJECT = "object"  # The subject is its prune name.
+    OWNERSHIP = "ownership"  # The object with this prune name is adopted or released, and not created or deleted.
 
 
 @dataclass(frozen=True)
@@ -122,8 +123,9 @@ class Difference:
     kind: DifferenceKind
     subject: str
     text: str  # a sentence, without its period
+    details: tuple[str, ...] = ()  # lines below it
 
 
 def describe_change(change: Change) -> Difference:
-    kind = DifferenceKind.DRIFT if change.is_foreign else DifferenceKind.OBJECT
-    return Difference(kind, change.prune_name, str(change))
+    kind = DifferenceKind.OWNERSHIP if change.is_foreign or change.verb is Verb.RELEASE else DifferenceKind.OBJECT
+    return Difference(kind, change.prune_name, str(change), change.details)

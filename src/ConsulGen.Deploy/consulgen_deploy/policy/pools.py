@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from ..consul.members import ALIVE, Members
 from ..model.contract import FILES_KEY, SECRETS_KEY, Pool, fingerprint
-from ..model.errors import count
+from ..model.errors import count, list_names
 from ..model.options import STORE_HAS_BOTH_KEYS, STORE_HAS_NEW_KEY
 from .facts import Facts
 
@@ -88,7 +88,18 @@ def describe_store_update(pool: Pool) -> str:
 
 def list_pending(facts: Facts) -> Iterator[str]:
     for pool in facts.contract.pools:
-        if pool.datacenter in facts.statuses:
+        members = facts.statuses[pool.datacenter].members if pool.datacenter in facts.statuses else {}
+        old = [
+            one.name
+            for one in members.values()
+            if one.is_server and one.status == ALIVE and not pool.has_node(one.name)
+        ]
+        if old and pool.size:
+            yield (
+                f"Replace the old servers {list_names(old)} one at a time. {describe_store_update(pool)}. Then start a "
+                "machine from the new image, wait for `consul-ready` on it, and run `consul leave` on one old server."
+            )
+        elif pool.datacenter in facts.statuses:
             yield from describe_tasks(pool, count_machines(facts, pool, list_surveyed_meta(facts, pool)))
     for cluster in facts.clusters:
         datacenter = cluster.primary_datacenter
@@ -147,4 +158,5 @@ def compute_ca_version(facts: Facts, pool: Pool) -> str:
 def is_new_pool_cluster(facts: Facts, datacenter: str) -> bool:
     """Servers that boot without others form a new cluster by themselves, also after all earlier ones were lost."""
     is_known = facts.state[datacenter].serial or datacenter in facts.lost_states
+    is_known = is_known or facts.contract.is_imported
     return facts.contract.server_pool is not None and datacenter in facts.statuses and not is_known

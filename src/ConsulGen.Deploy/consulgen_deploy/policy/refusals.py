@@ -13,7 +13,6 @@ from ..model.errors import Problem, ProblemKind, list_names
 from ..model.options import (
     DATA_LOST,
     FAILING_CHECKS,
-    FOREIGN_VALUES,
     OLD_MACHINES,
     OLDER_SECRETS,
     STATE_LOST,
@@ -25,9 +24,10 @@ from ..objects.changes import Change
 from . import federation, leaderless
 from .facts import Facts
 from .host_actions import lacks_gossip_key, list_agents, list_changed_checks, list_server_addresses
-from .leftovers import describe_leftovers, list_leftovers, list_replaced, list_unknown_names, may_delete, select_changes
+from .leftovers import describe_leftovers, list_leftovers, list_replaced, list_unknown_names, may_delete
 from .lost import find_unfenced_servers
 from .observations import TokenStatus
+from .ownership import describe_unconfirmed
 from .pool_refusals import find_missing_pool_confirmation, find_pool_refusals, list_machines_of_removed_pools
 
 # The key in Host.security and of `consulgen transition`, the name of the risk, and a title.
@@ -61,7 +61,8 @@ def find_refusals(facts: Facts) -> Iterator[str | Problem]:
 
 def find_missing_confirmations(facts: Facts) -> Iterator[str]:
     """Why a run can't go on, although a preview can."""
-    yield from describe_foreign_values(facts, list_changes(facts))
+    for datacenter, status in facts.statuses.items():
+        yield from describe_unconfirmed(facts, datacenter, status.changes)
     for datacenter in facts.datacenters:
         yield from leaderless.find_missing_confirmation(facts, datacenter)
         yield from leaderless.find_long_outage(facts, datacenter)
@@ -91,6 +92,9 @@ def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
         if facts.contract.clients_in(datacenter):
             yield f"Can't reach any agent in {datacenter}. One with an HTTP API must be reachable, or set `deploy.api`."
         return
+    direct = facts.agents.get(f"{datacenter}/")
+    if direct and not direct.leader and not facts.contract.server_pool:
+        yield f"{facts.options.api} doesn't work: {direct.error or f'{datacenter} has no leader'}. Check `deploy.api`."
     for host in facts.hosts:
         agent, report = facts.agents.get(host.key), facts.reports[host.key]
         if host.datacenter != datacenter or agent is None:
@@ -154,7 +158,13 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
         )
         return
     with_leader = [agent for agent in list_agents(facts, datacenter) if agent.leader]
-    if with_leader and not cluster.management_token and all(agent.is_denied for agent in with_leader):
+    if cluster.is_guest:
+        needs_token = bool(facts.bundle.read_acl(cluster)) and not facts.login_of(datacenter).token
+        if needs_token or any(agent.is_denied or agent.token is TokenStatus.REJECTED for agent in with_leader):
+            problem = "rejects the token" if facts.login_of(datacenter).token else "needs a token"
+            yield f"{datacenter} {problem}. Set CONSUL_HTTP_TOKEN or CONSUL_HTTP_TOKEN_FILE."
+            return
+    elif with_leader and not cluster.management_token and all(agent.is_denied for agent in with_leader):
         yield f"{datacenter} needs a token. To turn ACLs off, deploy `default_policy: allow` first."
     is_starting = any(facts.reports[host.key].has_initial_token for host in facts.hosts)
     if with_leader and not is_starting and all(agent.token is TokenStatus.REJECTED for agent in with_leader):
@@ -226,24 +236,7 @@ def find_unknown_names(facts: Facts) -> Iterator[str]:
     if names:
         yield (
             f"{facts.contract.name} never had {list_names(names)}. Check the names and the cluster, and remove these "
-            f"from {facts.options.spell('prune', ['NAMES'])}."
-        )
-
-
-def describe_locks(facts: Facts, changes: list[Change]) -> Iterator[str]:
-    """A write doesn't respect a lock, and a deletion would let a second holder in."""
-    names = [change.name for change in select_changes(facts, changes, deletes=True) if change.is_locked]
-    if names:
-        yield f"A session has locked {list_names(names)}. Stop the lock's holder, or set `once: true` for the key."
-
-
-def describe_foreign_values(facts: Facts, changes: list[Change]) -> Iterator[str]:
-    confirmed = facts.confirmed.overwrite
-    names = [change.prune_name for change in changes if change.is_foreign and change.prune_name not in confirmed]
-    if names and FOREIGN_VALUES not in facts.options.accept:
-        yield (
-            f"Somebody else has written {list_names(names)}, with other values than the inventory's. To replace them, "
-            f"add {facts.options.spell_accept(FOREIGN_VALUES)}."
+            f"from {facts.options.spell('release' if facts.options.release else 'prune', ['NAMES'])}."
         )
 
 
@@ -269,7 +262,11 @@ def find_tokens_in_use(facts: Facts) -> Iterator[str]:
         return
     names = {abbreviate_accessor(change.accessor): change.name for change in deleted}
     omitted = [host for host in facts.contract.hosts.values() if host.datacenter in facts.omitted]
-    hosts = [host for host in (*facts.scope, *omitted) if keeps_token(facts, host, set(names)) is not Answer.NO]
+    hosts = [
+        host
+        for host in (*facts.scope, *omitted, *facts.contract.unmanaged)
+        if keeps_token(facts, host, set(names)) is not Answer.NO
+    ]
     if hosts:
         records = filter(None, map(facts.state.find_record, hosts))
         tokens = sorted({names[token] for record in records for token in record.tokens if token in names})

@@ -17,7 +17,7 @@ from .step import Step
 def decide_repairs(deployment: Deployment, hosts: list[Host]) -> Iterator[Step]:
     """hosts: of one datacenter."""
     status = deployment.statuses.get(hosts[0].datacenter) if hosts else None
-    if status is None:
+    if status is None or deployment.has_only_clients(hosts[0].datacenter):
         return
     agents = [host for host in hosts if host.is_agent and not list_replaced(deployment, host)]
     known = [host for host in agents if host.node.lower() in status.members or find_peer(status.peers, host)]

@@ -1,6 +1,6 @@
 """Writes and deletes the objects that live in Consul, for each kind of objects/table.py in the same way."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..model.errors import DeployError, list_names
 from ..objects.changes import Change, Verb, WriteResult
@@ -8,7 +8,7 @@ from ..objects.kind import ObjectKind, Scope
 from ..objects.table import OBJECT_KINDS
 from ..policy.host_actions import accepts_token
 from ..policy.leftovers import select_changes
-from ..policy.refusals import describe_foreign_values, describe_locks
+from ..policy.ownership import describe_conflicts
 from ..run.deployment import Deployment
 from .step import Step
 
@@ -19,6 +19,7 @@ def create_scope(deployment: Deployment, datacenter: str) -> Scope:
         bundle=deployment.bundle,
         datacenter=datacenter,
         state=deployment.state[datacenter],
+        cluster_states=[deployment.state[name] for name in deployment.contract.cluster_of(datacenter).datacenters],
         secrets=deployment.secrets_of(datacenter),
         hosts=hosts,
         empty_hosts=[
@@ -35,7 +36,16 @@ def create_scope(deployment: Deployment, datacenter: str) -> Scope:
 def compare_objects(deployment: Deployment, datacenter: str) -> list[Change]:
     """Raises ApiError unless Consul answers for all kinds."""
     scope = create_scope(deployment, datacenter)
-    return [change for kind in OBJECT_KINDS for change in kind.compare(scope)]
+    return [change for kind in OBJECT_KINDS for change in compare_kind(deployment, scope, kind)]
+
+
+def compare_kind(deployment: Deployment, scope: Scope, kind: ObjectKind) -> list[Change]:
+    def release(change: Change) -> Change:
+        if change.verb is not Verb.DELETE or change.prune_name not in deployment.options.release:
+            return change
+        return replace(change, verb=Verb.RELEASE, request=change.release, accessor="", is_locked=False, losses=())
+
+    return [release(change) for change in kind.compare(scope)]
 
 
 def needs_write(deployment: Deployment, kind: ObjectKind, datacenter: str) -> bool:
@@ -47,16 +57,24 @@ def needs_write(deployment: Deployment, kind: ObjectKind, datacenter: str) -> bo
     )
 
 
+def choose_verb(deployment: Deployment, kind: ObjectKind, datacenter: str) -> str:
+    """For the title of a step that may write nothing."""
+    status = deployment.statuses.get(datacenter)
+    verbs = {change.verb for change in status.list_changes(*kind.names) if not change.is_removal} if status else set()
+    return verbs.pop().value.title() if verbs in ({Verb.ADOPT}, {Verb.RELEASE}) else "Write"
+
+
 @dataclass
 class WriteObjects(Step):
     kind: ObjectKind
     datacenter: str
     deletes: bool = False  # It also makes the removals that are confirmed.
     is_final: bool = True  # If false, a later step repeats what Consul rejects.
+    verb: str = "Write"
 
     @property
     def title(self) -> str:
-        return f"{'Delete old' if self.deletes else 'Write'} {self.kind.plural} in {self.datacenter}"
+        return f"{'Delete old' if self.deletes else self.verb} {self.kind.plural} in {self.datacenter}"
 
     def execute(self, deployment: Deployment) -> None:
         deployment.wait_until(f"{self.datacenter} has its {self.kind.plural}", lambda: self._write(deployment))
@@ -64,9 +82,9 @@ class WriteObjects(Step):
     def _write(self, deployment: Deployment) -> list[str]:
         """Compares again, because a request that has failed can still have had its effect."""
         scope, status = create_scope(deployment, self.datacenter), deployment.statuses[self.datacenter]
-        changes = self.kind.compare(scope)
+        changes = compare_kind(deployment, scope, self.kind)
         status.replace_changes(self.kind.names, changes)
-        conflicts = [*describe_locks(deployment, changes), *describe_foreign_values(deployment, changes)]
+        conflicts = list(describe_conflicts(deployment, self.datacenter, changes))
         if conflicts:
             raise DeployError(*conflicts)
         selected = select_changes(deployment, changes, self.deletes)
@@ -80,7 +98,7 @@ class WriteObjects(Step):
         self._record(deployment, scope, result)
         if not self.is_final:
             return []
-        if result.rejections and not self.kind.retries_rejections:
+        if result.rejections and (not self.kind.retries_rejections or scope.api.login.lacks_right(result.rejections)):
             raise DeployError(*result.rejections)
         return result.rejections
 
@@ -94,8 +112,13 @@ class WriteObjects(Step):
         for change in result.made:
             if change.accessor:
                 deployment.progress.revoked_tokens.append(change.name)
-            if change.verb is Verb.DELETE:
+            if change.is_foreign:
+                self.kind.record_adoption(scope, change)
+            if change.verb in (Verb.DELETE, Verb.RELEASE):
+                self.kind.forget(scope, change)
                 scope.state.owners.pop(change.prune_name, None)
+            if change.verb is Verb.RELEASE:  # The same command must still be valid.
+                scope.state.note_pruned(change.prune_name)
         self.kind.record_matches(scope, status.list_changes(*self.kind.names))
         deployment.save_state()
 
@@ -104,7 +127,7 @@ def show_changes(deployment: Deployment, datacenter: str, made: list[Change]) ->
     groups: dict[str, list[str]] = {}
     for change in made:
         verb = "delete" if change.is_removal else change.verb.value
-        groups.setdefault(f"{verb}d {change.kind}", []).append(change.name)
+        groups.setdefault(f"{verb.removesuffix('e')}ed {change.kind}", []).append(change.name)
     for text, names in groups.items():
         unique = list(dict.fromkeys(names))
         deployment.show_consul_change(datacenter, f"{text} {list_names(unique)}", len(unique))

@@ -5,7 +5,7 @@ from ..consul.raft import find_ip, find_peer
 from ..model.contract import Host
 from ..model.state import HostRecord, SecretHistory, identify
 from ..objects.table import OBJECT_KINDS
-from ..policy.approvals import is_unused
+from ..policy.approvals import is_takeover, is_unused
 from ..policy.host_actions import list_admitted
 from ..policy.leaderless import has_lost_all_data
 from ..run.deployment import Deployment
@@ -17,10 +17,11 @@ class RecordIntent(Step):
     """Comes before the changes, so that a later run can remove what a killed one has installed."""
 
     def execute(self, deployment: Deployment) -> None:
+        takeovers = [name for name in deployment.datacenters if is_takeover(deployment, name)]
         for host in list_present_hosts(deployment):
             record_host(deployment, host).admits_others |= bool(list_admitted(deployment, host, deployment.old_hosts))
         for datacenter in deployment.datacenters:
-            if not deployment.state[datacenter].sources or is_unused(deployment, datacenter):
+            if not deployment.state[datacenter].sources or is_unused(deployment, datacenter) or datacenter in takeovers:
                 deployment.state[datacenter].sources = [deployment.bundle.read_source()]
             deployment.state[datacenter].cluster_id = deployment.secrets_of(datacenter).cluster_id
             if datacenter in deployment.statuses and has_lost_all_data(deployment, datacenter):

@@ -142,7 +142,11 @@ def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRec
         names = list_names(f"{record.node}.{record.datacenter}" for record in remote)
         deployment.result.notes.append(f"If {names} didn't leave, the WAN pool lists them as failed for three days.")
         remote = []
-    if own or remote:
+    if own and deployment.has_only_clients(datacenter):
+        names = list_names(record.node for record in own)
+        text = f"If the catalog still has {names}, ask the team of the servers to run `consul force-leave -prune`."
+        deployment.result.notes.append(text)
+    elif own or remote:
         deployment.wait_until("the old agents have left", lambda: force_leave(api, datacenter, own + remote))
         nodes = [record.node for record in own if record.node]
         deployment.retry("the old nodes are out of the catalog", lambda: deregister_nodes(api, nodes))

@@ -102,7 +102,8 @@ def ask_agent(deployment: Deployment, datacenter: str, api: Api, election_second
     if status.leader and api.login.token:
         status.token = log_in(deployment, datacenter, api)
     [agent] = api.send_with_any_token(call("GET", "agent/self"))
-    status.is_denied = agent.status == 403
+    is_guest = api.login.is_given and status.token is TokenStatus.ACCEPTED  # It needs no right for the agent.
+    status.is_denied = agent.status == 403 and not is_guest
     if agent.ok and "raft" in agent.body["Stats"]:
         status.security = settings.describe_security(agent.body)
         status.primary = settings.find_primary(agent.body)
@@ -146,17 +147,23 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
     is_primary = deployment.contract.is_primary(datacenter)
     has_servers = bool(deployment.contract.servers_in(datacenter))
     names = sorted({name for host in deployment.scope if host.datacenter == datacenter for name in host.services})
-    members, wan_members, raft, nodes, origin, *instances = api.read(
+    requests = [
         call_members(),
         call_members(wan=has_servers),
-        call("GET", "operator/raft/configuration?consistent"),
         call("GET", "catalog/nodes", fields=("Node", "ID", "Meta")),
-        call_origin(deployment.contract.name),
         *(call("GET", "catalog/service/{}", name, fields=("Node",)) for name in names),
-    )
-    peers = parse_peers(raft)
+    ]
+    if api.login.is_given:  # Only the team that runs the servers needs the right to see the Raft peers.
+        members, wan_members, nodes, *instances = api.read(*requests)
+        peers, origin = [], None
+    else:
+        raft_request = call("GET", "operator/raft/configuration?consistent")
+        raft, origin, members, wan_members, nodes, *instances = api.read(
+            raft_request, call_origin(deployment.contract.name), *requests
+        )
+        peers = parse_peers(raft)
     if is_primary and datacenter not in deployment.statuses:
-        read_kv_state(deployment, datacenter, peers[0].node)
+        read_kv_state(deployment, datacenter, peers[0].node if peers else "")
     keyring = Keyring()
     cluster = deployment.contract.cluster_of(datacenter)
     if cluster.gossip_key and (is_primary or cluster.primary_datacenter not in deployment.statuses):
@@ -187,11 +194,15 @@ def compare_mesh_ca_settings(deployment: Deployment, datacenter: str) -> list[st
 def create_kv_store(deployment: Deployment, datacenter: str) -> KvStore:
     secrets = deployment.secrets_of(datacenter)
     key = secrets.get(SIGNING_KEY) if secrets.has(SIGNING_KEY) else ""
-    return KvStore(deployment.apis[datacenter], deployment.contract.name, key, deployment.lock, deployment.options)
+    store = KvStore(deployment.apis[datacenter], deployment.contract.name, key, deployment.lock, deployment.options)
+    store.accepts_unsigned = secrets.is_first
+    return store
 
 
 def read_kv_state(deployment: Deployment, datacenter: str, server_node: str) -> None:
     """Without managed servers, the lock and the state are in the KV store. Otherwise it only says that there is one."""
+    if deployment.has_only_clients(datacenter):
+        return
     cluster = deployment.contract.cluster_of(datacenter)
     store = create_kv_store(deployment, datacenter)
     is_on_disks = any(deployment.contract.servers_in(name) for name in cluster.datacenters)

@@ -68,6 +68,10 @@ class Operator:
         """Returns when the user's command has ended. An empty value removes a variable from its environment."""
         raise DeployError("Only `consulgen exec` can run a command.")
 
+    def exchange(self, responses: list[dict[str, Any]]) -> list[str]:
+        """For the command read: passes on Consul's answers, and returns the next paths. Empty at the end."""
+        return []
+
     def wants_to_stop(self) -> bool:
         """A run must not go on alone after a CI system has killed ansible-playbook."""
         return os.getppid() != self._parent
@@ -107,6 +111,9 @@ class Launcher(Operator):
 
     def run_session(self, variables: dict[str, str]) -> None:
         self._ask("session", variables=variables)
+
+    def exchange(self, responses: list[dict[str, Any]]) -> list[str]:
+        return self._ask("responses", responses=responses).get("paths") or []
 
     def decrypt(self, path: Path, content: bytes) -> bytes:
         """For a run without Ansible. Raises DeployError."""

@@ -81,11 +81,14 @@ class KvStore:
         self._session = ""
         self._parts: Parts = {}
         self._head: dict[str, Any] = {}  # as this run has read it
+        self._head_index = 0  # its ModifyIndex at the last read
+        self.accepts_unsigned = False  # Earlier runs had no secrets, and so no key.
         self._slot = 0  # The chunks of a new state never overwrite those of the current one.
 
     def read_head(self) -> dict[str, Any]:
         """Empty if no run has written one."""
-        head = self._read(f"{self._prefix}/state")
+        [items] = self._api.read(call("GET", "kv/{}/state?consistent", self._prefix))
+        head, self._head_index = (decode_value(items[0]), items[0]["ModifyIndex"]) if items else ({}, 0)
         return head if isinstance(head, dict) else {}
 
     def mark_as_on_disks(self) -> None:
@@ -100,7 +103,8 @@ class KvStore:
         [items] = self._api.read(call("GET", "kv/{}/state/{}/?recurse", self._prefix, str(self._slot)))
         chunks = [decode_value(item) for item in sorted(items or [], key=lambda item: str(item["Key"]))]
         text = "".join(chunk for chunk in chunks if isinstance(chunk, str))
-        if hmac.compare_digest(self._sign(text).encode(), str(head["signature"]).encode()):
+        keys = [self._signing_key, ""] if self.accepts_unsigned else [self._signing_key]
+        if any(hmac.compare_digest(sign(key, text).encode(), str(head["signature"]).encode()) for key in keys):
             self._parts = parse_parts(text)
             return self._parts
         if STATE_LOST in self._options.accept:
@@ -120,8 +124,9 @@ class KvStore:
             chunk = text[start : start + CHUNK_LENGTH]
             requests.append(call("PUT", "kv/{}/state/{}/{}", self._prefix, str(slot), f"{number:04}", body=chunk))
         self._api.read(*requests)
-        head = {"slot": slot, "signature": self._sign(text), "run": self._lock.run_id}
-        self._api.read(call("PUT", "kv/{}/state", self._prefix, body=head))
+        head = {"slot": slot, "signature": sign(self._signing_key, text), "run": self._lock.run_id}
+        if self._api.read(call("PUT", "kv/{}/state?cas={}", self._prefix, str(self._head_index), body=head)) != [True]:
+            self._lock.lose(f"Another run has changed {self._prefix}/state in the KV store")
         self._parts, self._slot = {**self._parts, **parts}, slot
 
     def verify_lock(self) -> None:
@@ -135,8 +140,9 @@ class KvStore:
             self._lock.lose(f"Another run has changed {self._prefix}/state in the KV store")
 
     def lock(self, node: str) -> None:
-        """node: a server. A session ends when its node leaves. Raises Locked."""
+        """node: a server, or empty for the asked agent. A session ends when its node leaves. Raises Locked."""
         body = {"Name": "consulgen", "Node": node, "Checks": [], "TTL": f"{LOCK_SECONDS}s", "LockDelay": "1ms"}
+        body = {key: value for key, value in body.items() if value != ""}
         [session] = self._api.read(call("PUT", "session/create", body={**body, "Behavior": "delete"}))
         self._session = session["ID"]
         acquire = call("PUT", "kv/{}/lock?acquire={}", self._prefix, self._session, body=self._lock.holder)
@@ -152,12 +158,9 @@ class KvStore:
         if self._session:
             self._api.read(call("PUT", "session/destroy/{}", self._session))
 
-    def _read(self, key: str) -> Any:
-        [items] = self._api.read(call("GET", "kv/{}?consistent", key))
-        return decode_value(items[0]) if items else None
 
-    def _sign(self, text: str) -> str:
-        return hmac.new(self._signing_key.encode(), text.encode(), hashlib.sha256).hexdigest()
+def sign(key: str, text: str) -> str:
+    return hmac.new(key.encode(), text.encode(), hashlib.sha256).hexdigest()
 
 
 def decode_value(item: dict[str, Any]) -> Any:

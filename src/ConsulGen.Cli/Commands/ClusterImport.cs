@@ -1,0 +1,193 @@
+using System.Diagnostics;
+using System.Net;
+using System.Runtime.InteropServices;
+
+namespace ConsulGen.Cli;
+
+/// <summary><c>import --api</c> and <c>import --hosts</c>. They change nothing in the cluster.</summary>
+internal sealed class ClusterImport(ImportOptions options, CliContext context)
+{
+    /// <summary>Of the inventory, and of the directory beside it for long rules and values.</summary>
+    private readonly string? _name = Path.GetFileNameWithoutExtension(options.Output);
+
+    private string InventoryDirectory => Path.GetDirectoryName(Path.GetFullPath(options.Output!))!;
+
+    public int ImportFromApi()
+    {
+        var (cluster, settings) = (ClusterReader.Read(context), new ConnectionSettings(context.Variable));
+        using var client = ApiClient.ForAddress(settings, context);
+        var live = new LiveObjects(paths => Task.WhenAll(paths.Select(p => Get(client, p))).Result, NameDirectory());
+        var (local, primary) = (cluster.Datacenters[0], ClusterInventory.FindPrimary(cluster));
+        var hasAcls = local.Agents[0].Settings.Value!["acl.enabled"] == "true";
+        var reached = cluster.Datacenters.ToLookup(d => (d.Members.Value?.Count ?? d.RaftPeers.Value?.Count) > 0);
+        live.Problems.AddRange(reached[false].Select(d => $"Can't read {d.Name}. {d.RaftPeers.Problem}"));
+        live.Read([.. reached[true].Select(d => d.Name).OrderBy(name => name != primary)], options.Kv, hasAcls);
+        // Consul 1.7 hides what the token can't read, and doesn't say so.
+        if (hasAcls && !MayReadQueries(client))
+            live.Problems.Add($"Prepared queries may be missing. {TokenRights.DescribeMissing("query")}");
+        if (local.Services.Problem is { } problem)
+            live.Problems.Add($"Configuration entries may be missing. {problem}");
+
+        var url = settings.Socket is { } socket ? "unix://" + Path.GetFullPath(socket) : $"{settings.Url}".TrimEnd('/');
+        List<(string, Value)> deploy = [("api", ScalarValue.From(url))];
+        if (settings.Url is { Scheme: "http", IsLoopback: false })
+            deploy.Add(("allow_http", ScalarValue.From(true)));
+        var hosts = ClusterInventory.AddDeploy(ClusterInventory.DescribeMembers(cluster), deploy);
+        return Finish(ClusterInventory.Create(hosts, "Imported by consulgen.\n", live), live);
+    }
+
+    /// <param name="use">Gets the collected files. They have secrets, and are deleted afterwards.</param>
+    public int Collect(Func<ImportInput, string, int> use)
+    {
+        var directory = Directory.CreateTempSubdirectory("consulgen-");
+        PosixSignal[] signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP];
+        var registrations = Array.ConvertAll(signals, signal => PosixSignalRegistration.Create(signal, _ => Delete()));
+        try
+        {
+            var (playbook, collected) = (
+                Path.Join(directory.FullName, "collect.yml"),
+                Path.Join(directory.FullName, "hosts")
+            );
+            File.WriteAllText(playbook, CollectedHost.Playbook);
+            var variables = new JsonObject { ["consulgen_collected"] = collected }.ToJsonString();
+            string[] arguments = ["-i", options.Hosts!, playbook, "-e", variables, .. options.Rest];
+            context.Note($"Reading how Consul runs on the hosts of {options.Hosts}.");
+            var result = context.Progress.Pause(() =>
+                ExternalProgram.Run(new ProcessStartInfo("ansible-playbook", arguments))
+            );
+            return Directory.Exists(collected)
+                ? use(ImportInput.FromDirectory(collected), directory.FullName)
+                : throw new DeployException($"Ansible has reached no host of {options.Hosts}.", result.Error);
+        }
+        finally
+        {
+            Array.ForEach(registrations, registration => registration.Dispose());
+            Delete();
+        }
+
+        void Delete()
+        {
+            if (Directory.Exists(directory.FullName))
+                directory.Delete(recursive: true);
+        }
+    }
+
+    /// <summary>Takes over the secrets, reads the objects through a server, and writes the inventory.</summary>
+    /// <param name="directory">From <see cref="Collect"/>.</param>
+    public int ImportFromHosts(ImportResult import, string directory)
+    {
+        // Neither a to-do nor a mistake of the running cluster matters for reading it.
+        var (draft, hosts) = (Path.Join(directory, _name + ".yml"), Path.GetFullPath(options.Hosts!));
+        var root = ClusterInventory.AddDeploy(import.Root, ("ansible_inventory", ScalarValue.From(hosts)));
+        root = ClusterInventory.IgnoreRules(root, "only to read the cluster", f => f.Severity == Severity.Error);
+        File.WriteAllText(draft, YamlWriter.Write(root));
+        var compilation = FindingReport.Compile(draft, context);
+        if (compilation.Topology is { } topology)
+            TakeOverSecrets(topology, Path.Join(directory, "hosts"));
+
+        var reading = new ImportOptions.Reading
+        {
+            Inventory = draft,
+            Output = Path.Join(directory, "output"),
+            Rest = options.Rest,
+        };
+        var live = compilation.HasErrors ? Fail("The inventory has errors.") : ReadObjects(reading);
+        var relative = Path.GetRelativePath(InventoryDirectory, hosts).Replace('\\', '/');
+        root = ClusterInventory.AddDeploy(import.Root, ("ansible_inventory", ScalarValue.From(relative)));
+        return Finish(ClusterInventory.Create(root, import.Comment, live), live);
+    }
+
+    private LiveObjects ReadObjects(ImportOptions.Reading reading)
+    {
+        using var workspace = Workspace.Open(reading, context);
+        var (topology, launcher) = (workspace.Topology, new Launcher(workspace, reading, context));
+        if (topology.RequiredSecrets.Clusters.Length > 1)
+            return Fail("The hosts belong to several clusters.");
+        LiveObjects? live = null;
+        launcher.Read = read =>
+        {
+            live = new LiveObjects(read, NameDirectory());
+            live.Read(
+                [.. PrimaryDatacenter.First(topology).Select(d => d.Name)],
+                options.Kv,
+                !topology.RequiredSecrets.Acl.IsEmpty
+            );
+        };
+        var result = launcher.Run("read");
+        return result.Errors is [var error, ..] ? Fail(error.Text) : live!;
+    }
+
+    private static LiveObjects Fail(string cause) =>
+        new(_ => [], null) { Problems = { $"Can't read the cluster's objects. {cause}" } };
+
+    private void TakeOverSecrets(Topology topology, string collected)
+    {
+        if (topology.RequiredSecrets.IsEmpty)
+            return;
+        var secrets = new SecretsOptions { Inventory = options.Output!, From = collected };
+        using var run = new SecretsRun(
+            secrets,
+            Duration.Parse(SecretsOptions.DefaultRenewal)!.Value,
+            topology,
+            context
+        );
+        run.Try(() => run.Update(isRepeatable: true));
+        run.Try(run.Save);
+        if (run.Problems.Count > 0)
+            throw new DeployException(
+                "Can't take over the cluster's secrets. Nothing was written.",
+                string.Join('\n', run.Problems).Replace(collected, "the hosts", StringComparison.Ordinal)
+            );
+        context.Note($"The cluster's secrets are in {run.DirectoryPath}. Back it up.");
+    }
+
+    /// <summary>An inventory can't name hidden files.</summary>
+    private string? NameDirectory() => _name is null ? null : Slug.Create(_name) + "-files";
+
+    private int Finish(ClusterInventory inventory, LiveObjects live)
+    {
+        foreach (var (name, text) in inventory.Files)
+        {
+            var path = Path.Join(InventoryDirectory, name);
+            LinkPolicy.Check(path);
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            ImportCommand.Write(path, text, options.Force);
+        }
+
+        ImportCommand.Write(options, inventory.Text, context);
+        foreach (var note in inventory.Notes)
+            context.Note(note);
+        foreach (var problem in live.Problems)
+            context.Error.WriteLine("consulgen: " + SafeText.Sanitize(problem));
+        var todos = inventory.Text.Contains(TodoComments.Mark, StringComparison.Ordinal)
+            ? "resolve the to-dos, and "
+            : "";
+        var next = options.Output is { } file ? $" Next, {todos}run: {Shell.Line("consulgen", "apply", file)}" : "";
+        context.Note($"Imported {Quantity.Format(inventory.Objects, "object")}.{next}");
+        return live.Problems.Count > 0 ? ExitCode.GateFails : ExitCode.Ok;
+    }
+
+    private static bool MayReadQueries(ApiClient client)
+    {
+        try
+        {
+            return client.Authorize(["query"], "").GetAwaiter().GetResult() is [{ Allow: true }];
+        }
+        catch (ApiException e)
+        {
+            throw new InputException(e.Message);
+        }
+    }
+
+    private static async Task<Answer<JsonNode>> Get(ApiClient client, string path)
+    {
+        try
+        {
+            return new(await client.Get<JsonElement, JsonNode?>(path, json => JsonNode.Parse(json.GetRawText())));
+        }
+        catch (ApiException e)
+        {
+            return new(Problem: e.Status == HttpStatusCode.NotFound ? null : e.Message);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+"""What a run would do to objects and tokens that others have made or still use, and whether the operator agrees."""
+
+from collections.abc import Iterator
+
+from ..consul.members import ALIVE
+from ..model.errors import list_names
+from ..model.options import IN_USE, UNKNOWN_USE
+from ..model.state import abbreviate_accessor
+from ..objects.changes import Change, Loss
+from ..objects.services import KIND as SERVICE
+from .facts import Facts
+from .leftovers import find_owner, select_changes
+
+# No agent registers services with these.
+SHARED_TOKENS = ("management", "prometheus", "snapshots")
+
+
+def list_adoptions(facts: Facts) -> list[str]:
+    """The names for the option adopt."""
+    changes = [change for status in facts.statuses.values() for change in status.changes]
+    return list(dict.fromkeys(change.prune_name for change in changes if change.is_foreign))
+
+
+def list_losses(facts: Facts, changes: list[Change]) -> list[Loss]:
+    """Of the changes that the run would make."""
+    selected = select_changes(facts, changes, deletes=True)
+    losses = [loss for change in selected for loss in change.losses]
+    return losses + [loss for change in selected if change.accessor for loss in find_registrations(facts, change)]
+
+
+def list_all_losses(facts: Facts) -> list[Loss]:
+    statuses = [status for name, status in facts.statuses.items() if not facts.is_restoring(name)]
+    return list(dict.fromkeys(loss for status in statuses for loss in list_losses(facts, status.changes)))
+
+
+def find_registrations(facts: Facts, token: Change) -> Iterator[Loss]:
+    """An agent keeps the token with which a service was registered through its API. If that is deleted, the catalog
+    keeps the service's last health for good. Consul's API doesn't show these tokens, but the agent's disk does.
+    """
+    users = []
+    for host in facts.hosts:
+        external = facts.state[host.datacenter].objects.get(SERVICE, {})  # The run registers these again.
+        names = facts.reports[host.key].registrations.get(abbreviate_accessor(token.accessor), [])
+        users += [f"{name} on {host.name}" for name in names if f"{host.name}/{name}" not in external]
+    if users:
+        text = f"The old token {token.name} has registered {list_names(users)}. Register them again with another token"
+        yield Loss(IN_USE, text)
+    # The other tokens belong to hosts or pools, and have a dot in their name.
+    elif "." not in token.name and token.name not in SHARED_TOKENS and not find_owner(facts, token):
+        seen = {(host.datacenter, host.node.lower()) for host in facts.hosts}
+        seen |= {(record.datacenter, record.node.lower()) for record in facts.old_hosts}
+        unseen = [
+            member.name
+            for datacenter, status in facts.statuses.items()
+            for name, member in status.members.items()
+            if member.status == ALIVE and (datacenter, name) not in seen
+        ]
+        if unseen or facts.omitted or not facts.hosts:
+            where = list_names([*unseen, *facts.omitted]) or "any agent"
+            yield Loss(UNKNOWN_USE, f"Consul can't tell whether the old token {token.name} is in use on {where}")
+
+
+def describe_locks(facts: Facts, changes: list[Change]) -> Iterator[str]:
+    """A write doesn't respect a lock, and a deletion would let a second holder in."""
+    names = [change.name for change in select_changes(facts, changes, deletes=True) if change.is_locked]
+    if names:
+        yield f"A session has locked {list_names(names)}. Stop the lock's holder, or set `once: true` for the key."
+
+
+def describe_unconfirmed(facts: Facts, datacenter: str, changes: list[Change]) -> Iterator[str]:
+    """After a restore, the inventory wins."""
+    if facts.is_restoring(datacenter):
+        return
+    options = facts.options
+    foreign = [change for change in changes if change.is_foreign and change.prune_name not in facts.confirmed.adopt]
+    if foreign and not options.adopt_all:
+        names = list(dict.fromkeys(change.prune_name for change in foreign))
+        lines = [line for change in foreign for line in (f"{change}.", *(f"  {text}" for text in change.details))]
+        option = options.spell("adopt", names) if len(names) <= 20 else options.spell("adopt_all")
+        yield "\n".join([*([] if options.is_check else lines), f"To let ConsulGen manage these objects, add {option}"])
+    for loss in list_losses(facts, changes):
+        if loss.risk not in options.accept and loss not in facts.confirmed.losses:
+            yield f"{loss.text}. To go on anyway, add {options.spell_accept(loss.risk)}."
+
+
+def describe_conflicts(facts: Facts, datacenter: str, changes: list[Change]) -> Iterator[str]:
+    yield from describe_locks(facts, changes)
+    yield from describe_unconfirmed(facts, datacenter, changes)

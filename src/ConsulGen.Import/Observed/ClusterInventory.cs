@@ -1,0 +1,170 @@
+namespace ConsulGen.Import;
+
+/// <summary>The inventory of a running cluster, with its objects.</summary>
+/// <param name="Files">Long rules and values, by their paths from the inventory's directory.</param>
+/// <param name="Objects">How many it has.</param>
+/// <param name="Notes">A sentence for each reason why objects were left out.</param>
+public sealed record ClusterInventory(string Text, Dictionary<string, string> Files, int Objects, List<string> Notes)
+{
+    /// <summary>Further names are only counted.</summary>
+    private const int MaxNames = 50;
+
+    /// <summary>The members as unmanaged hosts, with the settings that decide which objects they can have.</summary>
+    public static MapValue DescribeMembers(ObservedCluster cluster)
+    {
+        var settings = cluster.Datacenters[0].Agents[0].Settings.Value!;
+        var oldest = cluster.Datacenters[0].Members.Value!.Min(member => member.Version) ?? ConsulVersion.Recommended;
+        var hasAcls = settings["acl.enabled"] == "true";
+        var acl = MapValue.Derived(
+            ("enabled", ScalarValue.From(true)),
+            ("default_policy", ScalarValue.From(settings["acl.default_policy"] ?? "allow"))
+        );
+        var agent = MapValue
+            .Derived(("acl", acl), ("primary_datacenter", ScalarValue.From(FindPrimary(cluster))))
+            .Without(hasAcls ? "" : "acl", cluster.Datacenters.Count > 1 ? "" : "primary_datacenter");
+        var members = (
+            from datacenter in cluster.Datacenters
+            from member in datacenter.Members.Value ?? [.. (datacenter.RaftPeers.Value ?? []).Select(ToMember)]
+            where member.IsAlive || member.HasFailed
+            let host = new ImportedHost(member.Name, datacenter.Name, member.IsServer, member.Addr, SourceSpan.None)
+            {
+                Found = new FoundAgent(new ImportPath("", null), null, []),
+            }
+            let consul = MapValue.Derived(("version", ScalarValue.From($"{member.Version ?? oldest}")))
+            select (Host: host, Level: MapValue.Derived(("consul", consul), ("agent", agent)))
+        ).ToList();
+        var root = MapValue.InOrder([
+            ("consulgen", ScalarValue.From(1)),
+            ("imported", ScalarValue.From(true)),
+            ("managed", ScalarValue.From(false)),
+            .. InventoryTree.Create(
+                [.. members.Select(m => m.Host)],
+                [.. members.Select(m => m.Level.Without(agent.IsEmpty ? "agent" : ""))]
+            ),
+        ]);
+        return IgnoreRules(root, "the API doesn't show these settings", finding =>
+            finding.Rule.Split('-') is [_, "token", "missing"] or ["path" or "port", "collision"]
+        );
+
+        static Member ToMember(RaftPeer peer) =>
+            new(peer.Node, peer.Address[..Math.Max(0, peer.Address.LastIndexOf(':'))].Trim('[', ']'), 1, new("consul"));
+    }
+
+    /// <summary>Adds the rules with such findings to <c>lint.ignore</c>.</summary>
+    public static MapValue IgnoreRules(MapValue root, string reason, Func<Finding, bool> isIgnored)
+    {
+        var findings = Compilation.Run([new SourceText("imported.yml", YamlWriter.Write(root))], "imported").Findings;
+        var ignored = findings.Where(isIgnored).Select(f => f.Rule).Distinct().Order(StringComparer.Ordinal);
+        var entries = ignored.Select(rule => new LiveObject(rule, ["lint", "ignore", rule], ScalarValue.From(reason)));
+        return Insert(root, entries, depth: 0);
+    }
+
+    public static string FindPrimary(ObservedCluster cluster) =>
+        cluster.Datacenters[0].Agents[0].Settings.Value!["primary_datacenter"] ?? cluster.Datacenters[0].Name;
+
+    /// <summary>Adds the objects, except those for which the inventory would have an error.</summary>
+    /// <param name="hosts">The inventory without objects.</param>
+    /// <param name="comment">Its first lines.</param>
+    public static ClusterInventory Create(MapValue hosts, string comment, LiveObjects live)
+    {
+        var objects = live.Objects.OrderBy(o => o.Title, StringComparer.Ordinal).ToList();
+        var leftOut = live.LeftOut.ToList();
+        // Without one object, another one can get an error, such as a role without its policy.
+        while (FindRejected(hosts, objects) is { Count: > 0 } rejected)
+        {
+            leftOut.AddRange(rejected.Select(r => (r.Key, $"an inventory can't have it. {r.Value.TrimEnd('.')}")));
+            objects.RemoveAll(o => rejected.ContainsKey(o.Title));
+        }
+
+        var notes = leftOut
+            .Distinct()
+            .GroupBy(item => item.Reason, item => item.Title)
+            .Select(titles => $"Left out {string.Join(", ", Limit(titles))}. Reason: {titles.Key}.")
+            .Order(StringComparer.Ordinal)
+            .Select(SafeText.Sanitize)
+            .ToList();
+        string[] tokens =
+            live.Tokens.Count == 0
+                ? []
+                : ["These tokens stay as they are:", .. Limit(live.Tokens).Select(t => "- " + t)];
+        var lines = live.Problems.Concat(notes).Concat(tokens).Select(line => SafeText.Sanitize(line) + "\n");
+        return new(Write(hosts, objects, comment + string.Concat(lines)), ListFiles(objects), objects.Count, notes);
+    }
+
+    /// <summary>Adds the block <c>deploy</c> after the first keys.</summary>
+    public static MapValue AddDeploy(MapValue root, params IEnumerable<(string Key, Value Value)> deploy) =>
+        MapValue.InOrder(
+            root.Entries.Select(e => (e.Key, e.Value))
+                .Append((Key: "deploy", Value: MapValue.InOrder(deploy)))
+                .OrderBy(e => e.Key is not ("consulgen" or "imported" or "managed" or "deploy"))
+        );
+
+    private static IEnumerable<string> Limit(IEnumerable<string> names) =>
+        names.Order(StringComparer.Ordinal).ToList() is var all && all.Count > MaxNames
+            ? [.. all.Take(MaxNames), $"and {all.Count - MaxNames} more"]
+            : all;
+
+    private static Dictionary<string, string> ListFiles(List<LiveObject> objects) =>
+        objects
+            .Where(o => o.FileText is not null)
+            .ToDictionary(o => ((MapValue)o.Body).Text("file")!, o => o.FileText!);
+
+    private static string Write(MapValue hosts, List<LiveObject> objects, string? comment) =>
+        YamlWriter.Write(Insert(hosts, objects, depth: 0), comment, forEditing: true);
+
+    /// <param name="objects">The first <paramref name="depth"/> keys of their paths lead to the map.</param>
+    private static MapValue Insert(MapValue map, IEnumerable<LiveObject> objects, int depth)
+    {
+        var entries = new OrderedDictionary<string, Value>(
+            map.Entries.Select(e => KeyValuePair.Create(e.Key, e.Value))
+        );
+        foreach (var own in objects.GroupBy(o => o.Path[depth]))
+            entries[own.Key] =
+                own.First().Path.Length == depth + 1 ? own.First().Body
+                : (depth, own.Key) is (0, "config_entries") ? new ListValue([.. own.Select(o => o.Body)])
+                : Insert(map.Map(own.Key), own, depth + 1);
+        return MapValue.InOrder(entries.Select(e => (e.Key, e.Value)));
+    }
+
+    /// <summary>The first error of each object, by its title.</summary>
+    private static Dictionary<string, string> FindRejected(MapValue hosts, List<LiveObject> objects)
+    {
+        var (source, files) = (new SourceText("imported.yml", Write(hosts, objects, null)), ListFiles(objects));
+        var compilation = Compilation.Run([source], "imported", read: (path, _) =>
+            new FileResult(files.TryGetValue(path, out var text) ? new SourceText(path, text) : null)
+        );
+        var root = YamlReader.Read(source, new FindingBag());
+        var entries = objects.Where(o => o.Path[0] == "config_entries").Select(o => o.Title).ToList();
+        var titles = objects.ToDictionary(o => string.Join('\n', o.Path), o => o.Title);
+        var rejected = new Dictionary<string, string>();
+        foreach (var error in compilation.Findings.Where(f => f.Severity == Severity.Error && f.Rule != Limits.Rule))
+        {
+            var title =
+                error.Span.Source == source
+                    ? Locate(root, error.Span, "").Select(titles.GetValueOrDefault).FirstOrDefault(t => t is not null)
+                    : objects
+                        .Find(o => o.FileText is not null && ((MapValue)o.Body).Text("file") == error.Span.Path)
+                        ?.Title;
+            if (title is not null)
+                rejected.TryAdd(title, error.Message);
+        }
+
+        return rejected;
+
+        // The paths that lead to a position, from the shortest to the longest.
+        IEnumerable<string> Locate(YamlNode? node, SourceSpan span, string parent)
+        {
+            var children = node switch
+            {
+                YamlMapping map => map.Entries.Select(e => (Key: e.Key.Text, e.Key.Span, e.Value)),
+                YamlSequence list when parent == "config_entries\n" => entries.Zip(list.Items, (title, item) =>
+                    (title, item.Span, item)
+                ),
+                _ => [],
+            };
+            return children.LastOrDefault(c => SourceSpan.Compare(c.Span, span) <= 0) is ({ } key, _, var child)
+                ? Locate(child, span, $"{parent}{key}\n").Prepend(parent + key)
+                : [];
+        }
+    }
+}

@@ -1,0 +1,417 @@
+namespace ConsulGen.Import;
+
+/// <summary>Sends GET requests to Consul. An answer has neither a value nor a problem for the status 404.</summary>
+/// <param name="paths">Below <c>/v1/</c>, with their queries.</param>
+public delegate IReadOnlyList<Answer<JsonNode>> ApiReader(IReadOnlyList<string> paths);
+
+/// <summary>An object of a running cluster, as an inventory has it.</summary>
+/// <param name="Title">Such as "policy billing".</param>
+/// <param name="Path">Its keys in the inventory. An entry has its title in place of an index.</param>
+internal sealed record LiveObject(string Title, string[] Path, Value Body)
+{
+    /// <summary>The text of the file that <c>file</c> in its body names.</summary>
+    public string? FileText { get; init; }
+}
+
+/// <summary>
+/// Reads the policies, roles, auth methods, configuration entries, prepared queries and keys of a cluster. It renames
+/// all of their fields, so that <see cref="ClusterInventory"/> notices those that an inventory can't have.
+/// </summary>
+/// <param name="directory">For long rules and values, from the inventory's directory. Null to keep them in it.</param>
+public sealed partial class LiveObjects(ApiReader read, string? directory)
+{
+    private const string Secret = "it seems to contain a secret";
+    private const int MaxInlineRules = 6;
+    private const int MaxInlineValue = 80;
+
+    /// <summary>Consul sets these itself. <c>objects/fields.py</c> skips the same.</summary>
+    private static readonly string[] DerivedKeys =
+        "CreateIndex ModifyIndex RaftIndex Hash Precedence Status LegacyID LegacyCreateTime LegacyUpdateTime".Split(
+            ' '
+        );
+
+    /// <summary>Users choose the keys below these, and an empty value there has a meaning.</summary>
+    private static readonly string[] FreeMaps = "Meta NodeMeta ServiceMeta Config Add Set Arguments".Split(' ');
+
+    /// <summary>The end of a key's name that shows that a program keeps its data beside it.</summary>
+    private static readonly (string Ending, string Owner)[] StorageKeys =
+    [
+        ("core/keyring", "Vault"),
+        ("/initialize", "Patroni"),
+    ];
+
+    internal List<LiveObject> Objects { get; } = [];
+
+    /// <summary>The title of each object that isn't imported, with the reason.</summary>
+    internal List<(string Title, string Reason)> LeftOut { get; } = [];
+
+    /// <summary>The accessor ID and description of each token that no login has created.</summary>
+    internal List<string> Tokens { get; } = [];
+
+    /// <summary>What couldn't be read, in sentences.</summary>
+    public List<string> Problems { get; } = [];
+
+    /// <param name="datacenters">The primary one comes first.</param>
+    /// <param name="prefixes">Of the keys to read.</param>
+    public void Read(IReadOnlyList<string> datacenters, IEnumerable<string> prefixes, bool hasAcls)
+    {
+        try
+        {
+            ReadAll(datacenters, prefixes, hasAcls);
+        }
+        catch (Exception e) when (e is FormatException or InvalidCastException or InvalidOperationException)
+        {
+            Problems.Add("Can't read all objects, because an answer is not what Consul sends.");
+        }
+    }
+
+    private void ReadAll(IReadOnlyList<string> datacenters, IEnumerable<string> prefixes, bool hasAcls)
+    {
+        var primary = Query(datacenters[0]);
+        if (hasAcls)
+        {
+            ReadPolicies(primary);
+            foreach (var role in List("the roles", "acl/roles" + primary))
+                AddGrant($"role {role["Name"]}", ["acl", "roles", $"{role["Name"]}"], role);
+            ReadTokens(primary);
+            ReadAuthMethods(datacenters);
+        }
+
+        ReadEntries(primary);
+        foreach (var datacenter in datacenters)
+        {
+            string[] level = datacenters.Count > 1 ? ["datacenters", datacenter] : [];
+            var place = datacenters.Count > 1 ? " in " + datacenter : "";
+            foreach (var query in List("the prepared queries" + place, "query" + Query(datacenter)))
+                AddQuery(query, level, place);
+            var paths = prefixes.Select(p =>
+                string.Join('/', p.TrimStart('/').Split('/').Select(Uri.EscapeDataString))
+            );
+            var keys = List("the keys" + place, [.. paths.Select(p => $"kv/{p}{Query(datacenter)}&recurse")]);
+            if (keys.Count == 0 && prefixes.Any())
+                LeftOut.Add(("keys" + place, "there are none with this prefix, or the token can't list them"));
+            AddKeys([.. keys.DistinctBy(key => $"{key["Key"]}")], level, place);
+        }
+    }
+
+    private static string Query(string datacenter) => "?dc=" + Uri.EscapeDataString(datacenter);
+
+    /// <summary>The items of all answers. An answer can also be one item. Consul 1.7 lacks many features.</summary>
+    private List<JsonObject> List(string subject, params IReadOnlyList<string> paths)
+    {
+        var answers = paths.Count > 0 ? read(paths) : [];
+        foreach (var problem in answers.Select(a => a.Problem).OfType<string>().Where(p => !IsOff().IsMatch(p)).Take(1))
+            Problems.Add($"Can't read {subject}. {problem}");
+        return
+        [
+            .. answers.SelectMany(a => a.Value as JsonArray ?? (IEnumerable<JsonNode?>)[a.Value]).OfType<JsonObject>(),
+        ];
+    }
+
+    private static bool IsBuiltIn(JsonNode? id) =>
+        $"{id}".StartsWith("00000000-0000-0000-0000-", StringComparison.Ordinal);
+
+    private void ReadPolicies(string query)
+    {
+        var listed = List("the policies", "acl/policies" + query).Where(policy => !IsBuiltIn(policy["ID"]));
+        foreach (var policy in List("the policies", [.. listed.Select(p => $"acl/policy/{p["ID"]}{query}")]))
+        {
+            var (name, text, findings) = ($"{policy["Name"]}", $"{policy["Rules"]}", new FindingBag());
+            var path =
+                $"{directory}/policies/{Slug.CreateCaseSafe(name)}.{(text.TrimStart() is ['{', ..] ? "json" : "hcl")}";
+            var rules = AclRuleReader.ReadFile(new SourceText(path, text), findings);
+            var isLong = rules.Length > MaxInlineRules || Comment().IsMatch(text);
+            var hasFile = directory is not null && isLong;
+            var body = Rename(Convert(policy).Without("ID", "Name", "Rules"));
+            var reason =
+                LooksSecret(text) ? Secret
+                : body["datacenters"] is not null ? "an inventory can't limit a policy to some datacenters"
+                : rules.DistinctBy(r => r.Subject).Count() < rules.Length ? "it has two rules for the same name"
+                : findings.Findings is [var first, ..] ? $"its rules have a mistake: {first.Message.TrimEnd('.')}"
+                : null;
+            var own = hasFile ? [("file", ScalarValue.From(path))] : rules.GroupBy(r => r.Resource).Select(Describe);
+            Add($"policy {name}", ["acl", "policies", name], Append(body, own), reason, hasFile ? text : null);
+        }
+
+        static (string, Value) Describe(IGrouping<string, AclRule> rules) =>
+            (
+                rules.Key,
+                rules.First().Label is null
+                    ? ScalarValue.From(rules.First().Access)
+                    : MapValue.InOrder(rules.Select(rule => (rule.Label!, DescribeAccess(rule))))
+            );
+
+        static Value DescribeAccess(AclRule rule) =>
+            rule.Intentions is { } intentions
+                ? MapValue.InOrder(
+                    ("policy", ScalarValue.From(rule.Access)),
+                    ("intentions", ScalarValue.From(intentions))
+                )
+                : ScalarValue.From(rule.Access);
+    }
+
+    private void AddGrant(string title, string[] path, JsonObject grant, params string[] skipped)
+    {
+        var body = Rename(Convert(grant).Without(["ID", "Name", .. skipped]));
+        Add(title, path, body.Select(e => e.Key is "policies" or "roles" ? ListNames(e.Value) : e.Value));
+
+        static Value ListNames(Value links) =>
+            ListValue.From(((ListValue)links).Items.OfType<MapValue>().Select(link => link.Text("Name") ?? "").Order());
+    }
+
+    private void ReadTokens(string query)
+    {
+        foreach (var token in List("the tokens", "acl/tokens" + query))
+        {
+            var (id, description) = ($"{token["AccessorID"]}", $"{token["Description"]}");
+            if (token["AuthMethod"] is { } method && $"{method}".Length > 0)
+                LeftOut.Add(($"login tokens of {method}", "programs get them by logging in"));
+            else if (id != ObservedToken.Anonymous)
+                Tokens.Add(
+                    $"{id} {(LooksSecret(description) ? "" : TruncatedText.Truncate(description, 70))}".TrimEnd()
+                );
+            else if (token["Policies"] is JsonArray { Count: > 0 } || token["Roles"] is JsonArray { Count: > 0 })
+                AddGrant(
+                    "anonymous token",
+                    ["acl", "anonymous"],
+                    token,
+                    "AccessorID",
+                    "SecretID",
+                    "Description",
+                    "CreateTime"
+                );
+        }
+    }
+
+    /// <summary>Consul doesn't replicate them, but an inventory gives the same ones to each datacenter.</summary>
+    private void ReadAuthMethods(IReadOnlyList<string> datacenters)
+    {
+        const string Subject = "the auth methods";
+        var methods =
+            from query in datacenters.Select(Query)
+            from name in List(Subject, "acl/auth-methods" + query).Select(method => $"{method["Name"]}")
+            let escaped = Uri.EscapeDataString(name)
+            from method in List(Subject, $"acl/auth-method/{escaped}{query}")
+            group Describe(method, List(Subject, $"acl/binding-rules{query}&authmethod={escaped}")) by name;
+        foreach (var all in methods)
+        {
+            var body = all.First();
+            var reason =
+                body.Text("type") != "jwt" ? "an inventory has only the type jwt"
+                : all.Count(other => ValueComparison.AreEqual(body, other)) < datacenters.Count
+                    ? "the datacenters have different ones"
+                : null;
+            Add($"auth method {all.Key}", ["acl", "auth_methods", all.Key], body.Without("type"), reason);
+        }
+
+        static MapValue Describe(JsonObject method, List<JsonObject> rules)
+        {
+            var body = Rename(Convert(method).Without("Name"))
+                .Select(e => e.Key == "max_token_ttl" ? Shorten(e.Value) : e.Value);
+            var named = rules
+                .Select(rule => Rename(Convert(rule).Without("ID", "AuthMethod", "Description")))
+                .OrderBy(rule => string.Join(' ', rule.Texts()), StringComparer.Ordinal)
+                .Select((rule, i) => ($"rule-{i + 1}", (Value)rule));
+            return rules.Count == 0 ? body : Append(body, [("binding_rules", MapValue.InOrder(named))]);
+        }
+
+        static Value Shorten(Value duration) =>
+            GoDuration.Seconds($"{duration}") is { } seconds && seconds % 60 == 0
+                ? ScalarValue.From(seconds % 3600 == 0 ? $"{seconds / 3600}h" : $"{seconds / 60}m")
+                : duration;
+    }
+
+    private void ReadEntries(string query)
+    {
+        var kinds = AllowedValues.ConfigEntryKinds.KnownTo(ConsulVersion.Newest).Where(k => k != "bound-api-gateway");
+        foreach (var entry in List("the configuration entries", [.. kinds.Select(kind => $"config/{kind}{query}")]))
+        {
+            var title = $"entry {entry["Kind"]}/{entry["Name"] ?? entry["Kind"]}";
+            var hasOldMeta = (entry["Sources"] as JsonArray ?? []).Any(s =>
+                s?["LegacyMeta"] is JsonObject { Count: > 0 }
+            );
+            var reason = hasOldMeta ? "its intentions have metadata that only Consul's old API can write" : null;
+            var fields = Convert(entry).Entries.OrderBy(e => (e.Key != "Kind", e.Key != "Name"));
+            var body = MapValue.InOrder(fields.Select(e => (e.Key, EscapedPlaceholders.Escape(e.Value))));
+            Add(title, ["config_entries", title], body, reason);
+        }
+
+        // Since Consul 1.9, these are the entries of the kind service-intentions.
+        if (read(["config/service-intentions" + query])[0].Value is null)
+            foreach (var intention in List("the intentions", "connect/intentions" + query))
+                LeftOut.Add(
+                    (
+                        $"intention {intention["SourceName"]} => {intention["DestinationName"]}",
+                        "an inventory has intentions only for Consul 1.9 and later"
+                    )
+                );
+    }
+
+    private void AddQuery(JsonObject query, string[] level, string place)
+    {
+        var (name, all) = ($"{query["Name"]}".ToLowerInvariant(), Convert(query, dropsZero: true));
+        var body = Append(
+                Rename(all.Map("Service")),
+                Rename(all.Without("ID", "Name", "Service")).Entries.Select(e => (e.Key, e.Value))
+            )
+            .Select(e =>
+                e.Key is "failover" or "dns" or "template" ? Rename(((MapValue)e.Value).Without("Type")) : e.Value
+            );
+        var reason =
+            all["Token"] is not null ? "it has a token"
+            : all["Session"] is not null ? "it belongs to a program's session"
+            : null;
+        Add($"query \"{name}\"{place}", [.. level, "prepared_queries", name], EscapedPlaceholders.Escape(body), reason);
+    }
+
+    private void AddKeys(List<JsonObject> keys, string[] level, string place)
+    {
+        var owned = (
+            from key in keys.Select(key => $"{key["Key"]}")
+            from storage in StorageKeys
+            where key.EndsWith(storage.Ending, StringComparison.Ordinal)
+            select (Prefix: key[..^storage.Ending.TrimStart('/').Length], storage.Owner)
+        )
+            .Append((Prefix: "consulgen/", Owner: "ConsulGen"))
+            .ToList();
+        foreach (var key in keys)
+        {
+            var (name, bytes) = ($"{key["Key"]}", System.Convert.FromBase64String($"{key["Value"]}"));
+            if (owned.Find(o => name.StartsWith(o.Prefix, StringComparison.Ordinal)) is ({ } prefix, var owner))
+            {
+                LeftOut.Add(($"keys below \"{prefix}\"{place}", $"they belong to {owner}"));
+                continue;
+            }
+
+            var text = Encoding.UTF8.GetString(bytes);
+            var hasFile =
+                directory is not null
+                && (text.Length > MaxInlineValue || text.Contains('\n', StringComparison.Ordinal));
+            var reason =
+                $"{key["Session"]}".Length > 0 ? "a program has locked it"
+                : $"{key["Flags"]}" != "0" ? "it has flags, which an inventory can't set"
+                : !System.Text.Unicode.Utf8.IsValid(bytes) || NotText().IsMatch(text) ? "its value isn't plain text"
+                : name.Split('/').Any(SecretNames.IsName) || SecretWord().IsMatch(name) || LooksSecret(text) ? Secret
+                : null;
+            var path = $"{directory}/kv{(level is [_, var datacenter] ? "/" + datacenter : "")}/{NameFile(name)}";
+            var body = hasFile
+                ? MapValue.InOrder(("file", ScalarValue.From(path)))
+                : EscapedPlaceholders.Escape(ScalarValue.From(text));
+            Add($"key {name}{place}", [.. level, "kv", name], body, reason, hasFile ? text : null);
+        }
+
+        // A key can also be the prefix of others, so its file can't be in their directory.
+        static string NameFile(string key) =>
+            Slug.CreateCaseSafe(
+                key.Contains("--", StringComparison.Ordinal)
+                    ? key + "/"
+                    : key.Replace("/", "--", StringComparison.Ordinal)
+            );
+    }
+
+    private void Add(string title, string[] path, Value body, string? reason = null, string? fileText = null)
+    {
+        // The rules of a policy have the names of keys and services, and files are checked as a whole.
+        var hasSecret = path is not ["acl", "policies", _] && fileText is null && HasSecret(body);
+        if ((reason ?? (hasSecret ? Secret : null)) is { } cause)
+            LeftOut.Add((title, cause));
+        else
+            Objects.Add(new LiveObject(title, path, body) { FileText = fileText });
+    }
+
+    private static bool HasSecret(Value value) =>
+        value switch
+        {
+            MapValue map => map.Entries.Any(e =>
+                (SecretNames.IsName(e.Key) && e.Value is ScalarValue { Kind: ScalarKind.String }) || HasSecret(e.Value)
+            ),
+            ListValue list => list.Items.Any(HasSecret),
+            _ => LooksSecret($"{value}"),
+        };
+
+    private static bool LooksSecret(string text) =>
+        SecretNames.ContainsSecret(text)
+        || SecretForm().IsMatch(text)
+        || Field()
+            .Matches(text)
+            .Any(field => SecretNames.IsName(field.Groups[1].Value) || field.Groups[1].Value == "secret");
+
+    /// <summary>Without empty values, and without what Consul sets itself.</summary>
+    private static MapValue Convert(JsonObject json, bool isFree = false, bool dropsZero = false)
+    {
+        var entries =
+            from field in json
+            where isFree || !(DerivedKeys.Contains(field.Key) || IsDefault(field.Key, $"{field.Value as JsonValue}"))
+            let value = ConvertNode(field.Value, isFree || FreeMaps.Contains(field.Key))
+            where
+                isFree
+                || !IsEmpty(value)
+                || (
+                    value is MapValue
+                    && json.Parent is not null
+                    && json.GetPath().EndsWith(".Subsets", StringComparison.Ordinal)
+                )
+            select (field.Key, value);
+        return MapValue.InOrder(entries);
+
+        static bool IsDefault(string key, string text) =>
+            (key, text) is ("Namespace" or "Partition", "default") or ("Type", "consul");
+
+        bool IsEmpty(Value value) =>
+            value
+                is MapValue { IsEmpty: true }
+                    or ListValue { Items: [] }
+                    or ScalarValue { Kind: ScalarKind.Null }
+                    or ScalarValue { Text: "" }
+                    or ScalarValue { Kind: ScalarKind.Boolean, Text: "false" }
+            || (dropsZero && value is ScalarValue { Kind: ScalarKind.Integer, Text: "0" });
+
+        Value ConvertNode(JsonNode? node, bool isInFreeMap) =>
+            node switch
+            {
+                JsonObject map => Convert(map, isInFreeMap, dropsZero),
+                JsonArray list => new ListValue([.. list.Select(item => ConvertNode(item, isInFreeMap))]),
+                null => new ScalarValue(ScalarKind.Null, "null"),
+                _ => node.GetValueKind() switch
+                {
+                    JsonValueKind.String => ScalarValue.From($"{node}"),
+                    JsonValueKind.Number => new ScalarValue(
+                        long.TryParse($"{node}", out _) ? ScalarKind.Integer : ScalarKind.Float,
+                        $"{node}"
+                    ),
+                    var kind => ScalarValue.From(kind == JsonValueKind.True),
+                },
+            };
+    }
+
+    /// <summary>From Consul's spelling of the keys to the inventory's, on one level.</summary>
+    private static MapValue Rename(MapValue map) =>
+        MapValue.InOrder(map.Entries.Select(e => (JsonNamingPolicy.SnakeCaseLower.ConvertName(e.Key), e.Value)));
+
+    private static MapValue Append(MapValue map, IEnumerable<(string, Value)> others) =>
+        MapValue.InOrder(map.Entries.Select(e => (e.Key, e.Value)).Concat(others));
+
+    [GeneratedRegex("invalid config entry kind|must be enabled|[Ll]ocal tokens")]
+    private static partial Regex IsOff();
+
+    [GeneratedRegex(@"(^|\s)(#|//|/\*)")]
+    private static partial Regex Comment();
+
+    /// <summary>Control characters, and the byte order mark, which a file would lose.</summary>
+    [GeneratedRegex(@"[\p{Cc}-[\t\r\n]]|\A\uFEFF")]
+    private static partial Regex NotText();
+
+    [GeneratedRegex("secret|credential", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex SecretWord();
+
+    /// <summary>A private key, a JWT, a token of Vault or Consul, a key of AWS, or a gossip key.</summary>
+    [GeneratedRegex(
+        @"PRIVATE KEY-----|\beyJ[\w-]{8,}\.eyJ|\bhv[sb]\.[\w-]{20}|\bAKIA[A-Z0-9]{16}"
+            + @"|\A\s*([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[A-Za-z0-9+/]{22,}={1,2})\s*\z"
+    )]
+    private static partial Regex SecretForm();
+
+    /// <summary>The name of a field with a text, in JSON, YAML, HCL or an INI file.</summary>
+    [GeneratedRegex("""(?<![\w/-])([\w-]{4,64})["']?[ \t]*[:=][ \t]*["']?[^\s"'{\[$]""")]
+    private static partial Regex Field();
+}

@@ -1,0 +1,75 @@
+namespace ConsulGen.Tests.Commands;
+
+/// <summary>What <c>import</c> makes of Consul's answers. <c>LiveImportTests</c> and the lab ask a real one.</summary>
+public sealed class ImportObjectsTests
+{
+    private static readonly MapValue Hosts = MapValue.InOrder(
+        ("consulgen", ScalarValue.From(1)),
+        ("deploy", MapValue.InOrder(("api", ScalarValue.From("http://127.0.0.1:8500")))),
+        ("datacenters", MapValue.InOrder(("dc1", MapValue.Empty), ("dc2", MapValue.Empty)))
+    );
+
+    private static ClusterInventory Import(params (string Path, string Json)[] answers)
+    {
+        var known = answers.ToDictionary(a => a.Path, a => a.Json);
+        var live = new LiveObjects(
+            paths => [.. paths.Select(p => new Answer<JsonNode>(JsonNode.Parse(known.GetValueOrDefault(p, "[]"))))],
+            "files"
+        );
+        live.Read(["dc1", "dc2"], ["app"], hasAcls: true);
+        return ClusterInventory.Create(Hosts, "", live);
+    }
+
+    private static ClusterInventory ImportKey(string name, string value)
+    {
+        var text = Convert.ToBase64String(Encoding.UTF8.GetBytes(value));
+        return Import(("kv/app?dc=dc2&recurse", $$"""[{"Key": "{{name}}", "Flags": 0, "Value": "{{text}}"}]"""));
+    }
+
+    [Theory]
+    [InlineData("app/db/password", "planted")]
+    [InlineData("app/secrets/db", "planted")]
+    [InlineData("app/url", "postgres://app:planted@db/app")]
+    [InlineData("app/settings", "db:\n  password: planted\n")]
+    [InlineData("app/settings", "{\"apiKey\": \"planted\"}")]
+    [InlineData("app/id", "0a1b2c3d-0000-4000-8000-000000000000")]
+    [InlineData("app/tls", "-----BEGIN EC PRIVATE KEY-----\nplanted")]
+    public void a_key_that_looks_secret_is_named_and_left_out(string name, string value)
+    {
+        var inventory = ImportKey(name, value);
+
+        Assert.Contains($"Left out key {name} in dc2. Reason: it seems to contain a secret.", inventory.Notes);
+        Assert.Equal((0, 0), (inventory.Objects, inventory.Files.Count));
+        Assert.DoesNotContain("planted", inventory.Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("True")]
+    [InlineData("0640")]
+    [InlineData("${HOME} and $${HOME}")]
+    [InlineData("two\r\nlines: ${x}")]
+    public void a_value_stays_as_it_is_in_its_own_datacenter(string value)
+    {
+        var inventory = ImportKey("app/a", value);
+
+        var compilation = Compilation.Run(
+            [new SourceText("prod.yml", inventory.Text)],
+            "prod",
+            read: (path, _) => new FileResult(new SourceText(path, inventory.Files[path]))
+        );
+        Assert.Equal([("dc2", value)], compilation.Topology!.KvPairs.Select(pair => (pair.Datacenter, pair.Value)));
+    }
+
+    [Fact]
+    public void an_object_that_needs_one_that_is_left_out_is_left_out_too()
+    {
+        var inventory = Import(
+            ("acl/policies?dc=dc1", """[{"ID": "1"}]"""),
+            ("acl/policy/1?dc=dc1", """{"Name": "a/b", "Rules": "operator = \"read\""}"""),
+            ("acl/roles?dc=dc1", """[{"Name": "r", "Policies": [{"Name": "a/b"}]}, {"Name": "s", "New": 1}]""")
+        );
+
+        Assert.Equal(0, inventory.Objects);
+        Assert.Equal(["policy a/b", "role r", "role s"], inventory.Notes[1..].Select(note => note[9..].Split('.')[0]));
+    }
+}
