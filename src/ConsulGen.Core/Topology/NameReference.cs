@@ -116,8 +116,7 @@ public sealed record NameOwner(string Kind, string Name, string? Datacenter, Map
                 select new NameOwner(kind, grant.Name, null, grant.Source),
             Query =>
                 from query in topology.PreparedQueries
-                // Consul fills in the variables of a template.
-                where !query.Definition.HasPlaceholders
+                where !query.Definition.HasPlaceholders // Consul fills in the variables of a template.
                 select new NameOwner(kind, query.Name, query.Datacenter, query.Definition),
             Server =>
                 from server in topology.Datacenters.SelectMany(d => d.Servers)

@@ -99,7 +99,7 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
                 .OrderBy(e => e.Key is not ("consulgen" or "imported" or "managed" or "deploy"))
         );
 
-    private static IEnumerable<string> Limit(IEnumerable<string> names) =>
+    private static List<string> Limit(IEnumerable<string> names) =>
         names.Order(StringComparer.Ordinal).ToList() is var all && all.Count > MaxNames
             ? [.. all.Take(MaxNames), $"and {all.Count - MaxNames} more"]
             : all;
