@@ -26,8 +26,9 @@ public sealed class LiveImportTests(ITestOutputHelper log)
         foreach (var bundle in files)
         {
             var entries = bundle.Where(f => f.Contains("/config/", StringComparison.Ordinal)).Select(File.ReadAllText);
-            if (entries.Count(seen.Add) == 0)
+            if (seen.IsSupersetOf(entries))
                 continue;
+            seen.UnionWith(entries);
             // This version or edition may lack a kind or a key.
             var written = entries.Where(e => agents.Send("s1", "PUT", "/v1/config", e, Root).Status == 200);
             var names = written.Select(e => JsonNode.Parse(e)!).Select(e => $"{e["Kind"]}/{e["Name"] ?? e["Kind"]}");

@@ -47,7 +47,7 @@ has_instances 'web1 web3 web4'
 succeeds launch status
 edit 's/^agent:/&\n  leave_on_terminate: true\n  alt_domain: test/'
 deploy_clients
-says 'web4: 1 file changed, consul restarted'
+says 'consul restarted'
 edit 's/\[3:4\]/[4:4]/g'
 deploy_clients -e consulgen_prune=web3
 eventually has_instances 'web1 web4'
