@@ -100,7 +100,10 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     public string Paint(string text, string tone)
     {
         var isLog = options.Color == ColorMode.Auto && context.TerminalWidth is null;
-        return new LocationText(!isLog && FindingReport.UseColor(options.Color, context)).Paint(text, tone);
+        var hasColor = !isLog && FindingReport.UseColor(options.Color, context);
+        if (context.Error is SanitizingWriter error)
+            error.AllowsColor = hasColor;
+        return new LocationText(hasColor).Paint(text, tone);
     }
 
     /// <summary>Runs a command whose logic and text are all in the engine.</summary>

@@ -317,7 +317,8 @@ public sealed class LauncherTests : IDisposable
 
         Assert.Contains("add --yes. Nothing was changed", Run("restart").Error);
         Assert.Contains("3 hosts restarted", Succeeds(Run("restart", "--yes")).Error);
-        Fails(Run("restart", "--reboot", "--yes"), "s1, s2 share a machine", "--accept outage");
+        var refused = Run("restart", "--reboot", "--yes", "--color", "always");
+        Fails(refused, "\u001b[31;1mError:\u001b[0m s1, s2 share a machine", "--accept outage");
         var preview = Succeeds(Run("restart", "--reboot", "--check", "--accept", "outage"));
         Assert.Contains("Reboot s1, s2, with an outage", preview.Out);
     }
