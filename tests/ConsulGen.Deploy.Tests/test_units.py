@@ -147,7 +147,7 @@ class Variables(unittest.TestCase):
 
 
 class Snapshots(Case):
-    ORIGIN = Origin("dc1", "0123abcd", "prod", "1.21.4", "", "10.0.0.1,fd00::2")
+    ORIGIN = Origin("dc1", "0123abcd", "prod", "1.21.4", "", "10.0.0.1,fd00::2", "")
 
     def setUp(self):
         super().setUp()

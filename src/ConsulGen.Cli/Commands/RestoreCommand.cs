@@ -21,12 +21,6 @@ internal sealed class RestoreOptions : DisasterOptions
     [Option("datacenter", MetaValue = "NAME", HelpText = "Required if the inventory has several.")]
     public string? Datacenter { get; set; }
 
-    [Option("prune", MetaValue = "NAMES", HelpText = "Confirm the removal of these hosts and objects.")]
-    public string? Prune { get; set; }
-
-    [Option("prune-all", HelpText = "Confirm all removals, whatever they are.")]
-    public bool PruneAll { get; set; }
-
     [Option("new-cluster", HelpText = "Let other datacenters start empty, if they have lost their data too.")]
     public bool NewCluster { get; set; }
 
@@ -37,8 +31,6 @@ internal sealed class RestoreOptions : DisasterOptions
             ("list", List),
             ("check", Check),
             ("datacenter", Datacenter),
-            ("prune", Prune),
-            ("prune_all", PruneAll),
             ("new_cluster", NewCluster),
         ];
 }
@@ -52,30 +44,6 @@ internal static class RestoreCommand
             options.List || options.Check
                 ? Workspace.Open(options, context)
                 : Workspace.Prepare(options, mayCreateSecrets: _ => false, context);
-        var launcher = new Launcher(workspace, options, context);
-        launcher.Confirm = Confirm;
-        var result = launcher.Run("restore", options.Check ? ["--check"] : []);
-        var code = launcher.Report(result);
-        context.Note($"{result.Summary} {workspace.DescribeSaved(mayCommit: result.HasSucceeded)}".TrimEnd());
-        return code;
-
-        ImmutableArray<string>? Confirm(EngineMessage preview)
-        {
-            var gate = PlanGate.Create(preview, workspace, options, context);
-            var format = new PlanTextFormat(FindingReport.UseColor(options.Color, context), context.Out);
-            if (gate.Plan is { } plan)
-            {
-                context.Out.Write("A restore also deploys the inventory, which differs from the deployed one:\n\n");
-                format.WritePreview(plan, [], []);
-                context.Out.WriteLine();
-            }
-
-            if (gate.Approvals is null)
-                context.Out.WriteLine("Undo that change for the restore, or accept its risk with --accept NAME.");
-            if (gate.Approvals is null || !launcher.ConfirmLoss(preview, options.Yes))
-                return null;
-            workspace.Save();
-            return gate.Approvals;
-        }
+        return DisasterRun.Run("restore", options.Check ? ["--check"] : [], workspace, options, context);
     }
 }

@@ -30,6 +30,9 @@ internal sealed class EngineMessage
     /// <summary>Of a preview: whether the run changes nothing. Options for Ansible can say that too.</summary>
     public bool IsCheck { get; set; }
 
+    /// <summary>Of a preview: whether the run installs the bundle.</summary>
+    public bool Deploys { get; set; }
+
     /// <summary>Of a preview: the hosts that a limit selects, such as <c>dc1/web1</c>. Null without a limit.</summary>
     public HashSet<string>? Selected { get; set; }
 

@@ -9,7 +9,9 @@ from .commands import (
     history,
     pool_recover,
     pool_restore,
+    promotion,
     read,
+    rebuild,
     recover,
     restart,
     restore,
@@ -62,6 +64,7 @@ DEPLOY = Workflow(
         survey.decide,  # Ask the cluster.
         survey.ReportWeakServers(),
         compare.decide,  # Compare each host with the bundle.
+        promotion.InspectPromotion(),
         secondaries.SurveyFederation(),  # Ask the datacenters about each other.
         refusals.Refuse(),  # Stop if the change isn't safe, or isn't confirmed.
     ],
@@ -70,6 +73,8 @@ DEPLOY = Workflow(
         secondaries.decide,  # Save the secondary datacenters that are about to copy other data.
         fences.decide,  # Move the data of lost servers aside, or keep all agents away from them.
         prepare.decide,  # Copy Consul, and let new hosts through the firewalls.
+        rebuild.decide,  # Only for the command recover: an empty primary datacenter copies a secondary.
+        promotion.decide,  # Make a secondary datacenter the primary one.
         credentials.plan_credentials_before_servers,  # Install the gossip key, and create tokens.
         leaders.decide_primaries,  # Start datacenters that have no leader.
         restore.decide_primary,  # Only for the command restore.
@@ -81,6 +86,7 @@ DEPLOY = Workflow(
         fences.decide_after_repair,  # and let them reach the primary.
         restore.decide_secondary,
         servers.decide_secondaries,
+        promotion.decide_end,
         objects.decide_after_servers,  # Write auth methods, configuration entries, keys and the like.
         clients.decide,  # Reload agents, and change clients and load balancers, in batches.
         objects.decide_after_clients,  # Register external services.
@@ -107,6 +113,7 @@ RESTORE = Workflow(
         restore.ChooseSnapshot(),  # Choose the snapshot, and check it.
         survey.decide,
         compare.decide,
+        promotion.InspectPromotion(),
         secondaries.SurveyFederation(),
         refusals.Refuse(),
     ],
@@ -127,6 +134,23 @@ LIST_BACKUPS = Workflow(inspect=[LOCK_REACHABLE, backups.ListBackups()], change=
 CHECK_SNAPSHOT = Workflow(inspect=[LOCK_REACHABLE, backups.TrySnapshot()], change=[])
 
 RECOVER = Workflow(inspect=[LOCK_REACHABLE, recover.FindSurvivors()], change=[recover.decide], confirm=recover.confirm)
+
+# `recover` goes on with this if the primary datacenter has no data left.
+REBUILD_PRIMARY = Workflow(
+    inspect=[
+        connect.CheckInputs(),
+        rebuild.SelectDatacenters(),
+        survey.decide,
+        compare.decide,
+        rebuild.ChooseSource(),
+        secondaries.SurveyFederation(),
+        rebuild.Refuse(),
+        refusals.Refuse(),
+    ],
+    change=DEPLOY.change,
+    confirm=rebuild.confirm,
+    deploys=True,
+)
 
 RECOVER_POOL = Workflow(
     inspect=[LOCK_REACHABLE, pool_recover.FindSurvivor()], change=[pool_recover.SaveStaleSnapshot()]

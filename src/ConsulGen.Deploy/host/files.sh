@@ -70,6 +70,10 @@ list_secrets() {
         add_path generated "$work_dir/initial.json" 640 root "${conf[group]}" none "$path"
         if [[ ! -e $root$path ]]; then require restart; fi
     fi
+    # Settings for a part of one run, such as the promotion of a datacenter. Consul reads this file last.
+    if [[ -f $host_dir/temporary.json ]]; then
+        add_path generated "$host_dir/temporary.json" 640 root "${conf[group]}" restart "$config_dir/zz-temporary.json"
+    fi
 }
 
 fill_app_files() { # @token@ stands for the app's token, which is in secrets/app:NAME

@@ -51,6 +51,12 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void datacenters_are_cut_off_and_lost(string version) =>
         Run("datacenters", version, inventoryName: "datacenters");
 
+    [LabTheory("jq", "openssl")]
+    [ConsulSince("1.21.4", "primary-rebuild")]
+    [ConsulSince("1.21.4", "primary-promotion")]
+    public void a_lost_primary_is_replaced(string version, string scenario) =>
+        Run(scenario, version, inventoryName: "primary");
+
     [LabTheory("chromium", "node", "certutil")]
     [ConsulSince("1.21.4")]
     public void the_web_ui_opens_after_a_login(string version) => Run("ui", version, inventoryName: "ui");

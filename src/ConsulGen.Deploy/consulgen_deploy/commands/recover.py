@@ -22,6 +22,7 @@ from ..policy.facts import Facts
 from ..policy.host_actions import list_addresses
 from ..policy.lost import can_fence, find_host, find_inspection, is_exposed, list_lost_servers
 from ..policy.observations import Recovery
+from ..policy.promotion import is_lost_primary
 from ..rollout.installing import run_on_old_host, run_without_files
 from ..rollout.records import record_host
 from ..rollout.step import Phase, Step
@@ -74,6 +75,10 @@ class FindSurvivors(Step):
     def execute(self, deployment: Deployment) -> None:
         if deployment.is_limited:
             raise DeployError(f"{deployment.contract.name} can't be recovered with --limit.")
+        named = [name for name in deployment.datacenters if name in deployment.options.datacenter]
+        deployment.rebuilt = next((name for name in named if is_lost_primary(deployment, name)), "")
+        if deployment.rebuilt:
+            return
         for datacenter in list_datacenters_of_lost(deployment):
             if deployment.state[datacenter].unfinished == "recover" or not has_leader(deployment, datacenter):
                 deployment.recoveries.append(examine_datacenter(deployment, datacenter))

@@ -8,11 +8,12 @@ from ..consul.members import call_members, is_alive, parse_members
 from ..model.contract import SERVER, Host
 from ..model.errors import DeployError, list_names
 from ..model.state import HostRecord
+from ..objects.acl import close_bootstrap
 from ..objects.owned import adopt_owned
 from ..output.preview import confirm_loss, describe_for_planner
 from ..phases import servers
 from ..policy.facts import Facts
-from ..policy.federation import describe_losses
+from ..policy.federation import describe_losses, find_old_primary
 from ..policy.host_actions import is_up, list_addresses, list_management_tokens
 from ..policy.leaderless import has_lost_all_data, is_new_datacenter, list_lost
 from ..policy.leftovers import find_owner
@@ -20,13 +21,14 @@ from ..policy.lost import describe_missing_fences, is_within_reach, list_lost_se
 from ..policy.observations import Snapshot
 from ..policy.pools import list_pools
 from ..rollout.contacts import ignore_lost_servers
-from ..rollout.installing import check_host
+from ..rollout.installing import compare_again
 from ..rollout.objects import create_scope
 from ..rollout.records import record_host
 from ..rollout.snapshots import TakeSnapshot
 from ..rollout.step import Phase, Step
 from ..rollout.survey import SurveyAgain, ask_agents
 from ..run.deployment import Deployment
+from . import promotion
 from .backups import check_snapshot, choose_snapshot, provide_on_server
 
 CLIENTS_JOINED = 5  # They tell the other clients.
@@ -50,6 +52,7 @@ def decide(deployment: Deployment, snapshot: Snapshot) -> Iterator[Step]:
     yield JoinClients(datacenter)
     yield TakeSnapshot(datacenter, f"{datacenter}-before-restore-{deployment.lock.run_id}")
     yield RestoreSnapshot(snapshot)
+    yield from promotion.decide(deployment)  # if the snapshot is from before the datacenter became the primary
 
 
 def decide_end(deployment: Deployment) -> Iterator[Step]:
@@ -66,11 +69,26 @@ class ChooseSnapshot(Step):
             raise DeployError(f"{deployment.contract.name} can't be restored with --limit.")
         snapshot = choose_snapshot(deployment)
         deployment.snapshot = replace(snapshot, origin=check_snapshot(deployment, snapshot))
-        datacenter = deployment.snapshot.datacenter
-        if has_lost_all_data(deployment, datacenter):  # Some can run, with the data of a new and empty cluster.
-            for host in list_lost(deployment, datacenter):
-                deployment.state.mark_as_lost(record_host(deployment, host))
-            ignore_lost_servers(deployment, datacenter)
+        give_up_empty_servers(deployment, deployment.snapshot.datacenter)
+
+
+def give_up_empty_servers(deployment: Deployment, datacenter: str) -> None:
+    """Some can run, with the data of a new and empty cluster."""
+    if has_lost_all_data(deployment, datacenter):
+        for host in list_lost(deployment, datacenter):
+            deployment.state.mark_as_lost(record_host(deployment, host))
+        ignore_lost_servers(deployment, datacenter)
+
+
+def give_up_old_servers(deployment: Deployment, datacenter: str, unrecorded: list[HostRecord]) -> None:
+    """Before a datacenter starts empty. Raises DeployError if one of them could come back without a fence."""
+    recorded = [record for record in deployment.old_hosts if record.datacenter == datacenter and record.node_id]
+    for record in recorded + unrecorded:
+        deployment.state.mark_as_lost(record)
+    lost = [record for record in list_lost_servers(deployment) if not is_within_reach(deployment, record)]
+    obstacle = describe_missing_fences(deployment, lost)
+    if obstacle:
+        raise DeployError(obstacle)
 
 
 def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
@@ -79,12 +97,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     lines = [f"This replaces all data of {datacenter} with {deployment.snapshot}. Newer writes are lost."]
     if is_new_datacenter(deployment, datacenter):
         deployment.state[datacenter].unfinished = "restore"
-        for record in list_earlier_servers(deployment, deployment.snapshot):
-            deployment.state.mark_as_lost(record)
-        lost = [record for record in list_lost_servers(deployment) if not is_within_reach(deployment, record)]
-        obstacle = describe_missing_fences(deployment, lost)
-        if obstacle:
-            raise DeployError(obstacle)
+        give_up_old_servers(deployment, datacenter, list_unrecorded_servers(deployment, deployment.snapshot))
         lines.append("The servers start empty. Hosts with systemd are fenced off from the old ones.")
     lines += [f"{text}." for text in describe_losses(deployment, datacenter)]
     primary = deployment.contract.cluster_of(datacenter).primary_datacenter
@@ -93,13 +106,12 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     return confirm_loss(deployment, lines, phases, **describe_for_planner(deployment))
 
 
-def list_earlier_servers(deployment: Deployment, snapshot: Snapshot) -> list[HostRecord]:
+def list_unrecorded_servers(deployment: Deployment, snapshot: Snapshot) -> list[HostRecord]:
     """If all disks are gone, so is the deployment state. Then only the snapshot knows them."""
     datacenter = snapshot.datacenter
-    records = [record for record in deployment.old_hosts if record.datacenter == datacenter and record.node_id]
     known = {"", *list_addresses(deployment.contract.all_hosts), *list_addresses(deployment.old_hosts)}
     addresses = [one for one in (snapshot.origin.servers if snapshot.origin else "").split(",") if one not in known]
-    return records + [HostRecord(datacenter, address, "restored", SERVER, "", address) for address in addresses]
+    return [HostRecord(datacenter, address, "restored", SERVER, "", address) for address in addresses]
 
 
 @dataclass
@@ -165,9 +177,7 @@ class RestoreSnapshot(Step):
         makes all agents register again."""
         for server in self._list_affected_servers(deployment):
             if server.key in deployment.progress.applied:
-                deployment.progress.applied.remove(server.key)
-                deployment.reports[server.key] = check_host(deployment, server, deployment.old_hosts)
-                deployment.inspections[server.key] = deployment.relay_of(server).inspect()
+                compare_again(deployment, server)
             record_host(deployment, server).must_restart = True
 
 
@@ -203,7 +213,10 @@ def adopt_restored_data(deployment: Deployment, datacenter: str, left_over: set[
     SurveyAgain(datacenter).execute(deployment)
     origin = deployment.statuses[datacenter].origin
     deployment.state[datacenter].origin = origin.id if origin else ""
+    deployment.state[datacenter].primary = origin.primary if origin else ""
     deployment.save_state(repairs_copies=True)
+    if find_old_primary(deployment, datacenter) and deployment.login_of(datacenter).token:
+        deployment.retry("the ACL bootstrap is closed", lambda: close_bootstrap(deployment.apis[datacenter]))
     deployment.confirmed.prune |= list_removals(deployment, datacenter) - left_over
 
 

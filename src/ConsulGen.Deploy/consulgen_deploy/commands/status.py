@@ -20,6 +20,7 @@ from ..policy.federation import describe_federation, describe_unexpected_datacen
 from ..policy.host_actions import compute_hash, describe_interrupted
 from ..policy.leaderless import list_expired_servers
 from ..policy.observations import AgentStatus
+from ..policy.refusals import describe_unfinished
 from ..policy.voters import describe_full_disks, describe_missing_voters, find_free_bytes, list_voting_servers
 from ..rollout.contacts import list_contacts
 from ..rollout.federation import survey_federation
@@ -113,9 +114,8 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
             data["members"] = count_members(deployment, datacenter, parse_members(members))
     except ApiError as error:
         deployment.result.add_error(str(error))
-    command = deployment.state[datacenter].unfinished  # Without managed servers, only a leader provides the state.
-    if command:
-        deployment.result.add_error(f"`{command}` hasn't finished. Run {deployment.options.spell_command(command)}.")
+    if deployment.state[datacenter].unfinished:  # Without managed servers, only a leader provides the state.
+        deployment.result.add_error(describe_unfinished(deployment, datacenter))
     has_leader = Answer.YES if data["leader"] else report_missing_leader(deployment, datacenter, agents)
     pool = deployment.contract.server_pool
     has_backup, backup_age = (

@@ -13,6 +13,7 @@ from ..model.errors import DeployError, list_names
 from ..model.options import NEWER_DATA_LOST, NO_FENCE, Options
 from ..model.state import HostRecord
 from ..policy.facts import Facts
+from ..policy.leaderless import spell_restore
 from ..policy.lost import describe_missing_fences, find_host, find_inspection
 from ..policy.observations import Recovery
 from ..policy.voters import had_data, has_data
@@ -150,7 +151,7 @@ def find_obstacle(facts: Facts, recovery: Recovery) -> str:
     if not survivors:
         return (
             "No reachable server has data to recover from. Bring one back, or mount its volume. Otherwise stop Consul "
-            f"on all servers, move their `data_dir` away, and run {options.spell_command('restore')}."
+            f"on all servers, move their `data_dir` away, and run {spell_restore(facts, recovery.datacenter)}."
         )
     unnamed = [record.name for record in recovery.lost if not is_named(facts, record)]
     if unnamed:

@@ -2,18 +2,27 @@
 
 from __future__ import annotations
 
+import base64
+import secrets
 import uuid
 from typing import NamedTuple
 
 from ..model.errors import ApiError
 from .api import ANONYMOUS, Api, Request, call
+from .settings import normalize_key
 
 LINK_SECONDS = 12  # Consul gives up on a connection to another server after 10 (agent/pool/pool.go).
+BUILT_IN_CA = "consul"  # the provider
+# The DER of an EC private key on the curve P-256, before and after its 32 bytes (RFC 5915).
+KEY_PREFIX = bytes.fromhex("30310201010420")
+KEY_SUFFIX = bytes.fromhex("a00a06082a8648ce3d030107")
+CURVE_ORDER = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
 
 
 class MeshRoot(NamedTuple):
     trust_domain: str
     id: str
+    is_built_in: bool  # Consul's own CA has made it, and not Vault or the like.
 
 
 def list_unreachable(api: Api, datacenters: list[str]) -> list[str]:
@@ -41,7 +50,9 @@ def read_mesh_root(api: Api) -> MeshRoot | None:
         return None
     if not response.ok:
         raise ApiError(f"the roots of its service mesh can't be read: {response}")
-    return MeshRoot(response.body["TrustDomain"], response.body["ActiveRootID"])
+    # Consul names a root after the provider, as in "Vault CA Primary Cert" (agent/consul/leader_connect_ca.go).
+    is_built_in = all(root["Name"].startswith("Consul CA") for root in response.body["Roots"] or [] if root["Active"])
+    return MeshRoot(response.body["TrustDomain"], response.body["ActiveRootID"], is_built_in)
 
 
 def require_signing(api: Api) -> None:
@@ -50,3 +61,19 @@ def require_signing(api: Api) -> None:
     [response] = api.send_with_any_token(call("GET", "agent/connect/ca/leaf/consulgen-{}", uuid.uuid4().hex[:12]))
     if not response.ok:
         raise ApiError(f"its service mesh CA signs no certificate: {response}")
+
+
+def create_ca_key() -> str:
+    """In PEM. Consul derives the public key itself."""
+    number = 1 + secrets.randbelow(CURVE_ORDER - 1)
+    text = base64.b64encode(KEY_PREFIX + number.to_bytes(32, "big") + KEY_SUFFIX).decode()
+    return f"-----BEGIN EC PRIVATE KEY-----\n{text[:64]}\n{text[64:]}\n-----END EC PRIVATE KEY-----\n"
+
+
+def replace_ca_key(api: Api, key: str) -> None:
+    """Makes a new root. The trust domain stays, and the old root stays trusted. Raises ApiError."""
+    [stored] = api.require(call("GET", "connect/ca/configuration"))
+    replaced = ("privatekey", "privatekeytype", "privatekeybits", "rootcert")
+    config = {name: value for name, value in (stored["Config"] or {}).items() if normalize_key(name) not in replaced}
+    body = {"Provider": BUILT_IN_CA, "Config": {**config, "PrivateKey": key}}
+    api.require(call("PUT", "connect/ca/configuration", body=body))

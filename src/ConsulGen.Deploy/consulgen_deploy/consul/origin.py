@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from .api import Request, call
 
-PATTERN = r"consulgen-origin ([\w.-]+) ([0-9a-f]{8}) ([\w.-]+) (\d+\.\d+\.\d+) ([\w-]*) ([\da-f.:,]*);"
+PATTERN = r"consulgen-origin ([\w.-]+) ([0-9a-f]{8}) ([\w.-]+) (\d+\.\d+\.\d+) ([\w-]*) ([\da-f.:,]*) ([\w.-]*);"
 
 
 class Origin(NamedTuple):
@@ -21,6 +21,7 @@ class Origin(NamedTuple):
     version: str  # the newest one among its servers
     cluster_id: str  # of the secrets directory. Empty without secrets.
     servers: str  # their IP addresses, with commas. A restore into other machines fences these off.
+    primary: str  # the datacenter that it copies. Empty in a primary one.
 
 
 def call_origin(bundle_name: str, origin: Origin | None = None) -> Request:

@@ -13,7 +13,7 @@ from ..rollout.contacts import unlock
 from ..rollout.step import Phase, list_steps, list_titles
 from ..run.deployment import Deployment, Environment
 from ..run.operator import Result
-from ..workflows import Workflow, choose_workflow
+from ..workflows import REBUILD_PRIMARY, Workflow, choose_workflow
 
 
 def run_command(bundle: Bundle, options: Options, environment: Environment) -> Result:
@@ -33,6 +33,9 @@ def run_workflow(deployment: Deployment, workflow: Workflow) -> Result:
     try:
         try:
             run_phases(deployment, workflow.inspect)
+            if deployment.rebuilt:  # Only the servers show which kind of recovery it is.
+                workflow = REBUILD_PRIMARY
+                run_phases(deployment, workflow.inspect)
             if workflow.confirm(deployment, workflow.change) and not deployment.options.is_check:
                 if workflow.deploys:
                     require_approvals(deployment)  # the one gate of all commands, with or without a launcher

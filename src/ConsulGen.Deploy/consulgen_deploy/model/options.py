@@ -28,6 +28,7 @@ LONG_OUTAGE = "long-outage"
 PRIMARY_UNREACHABLE = "primary-unreachable"
 NO_MAINTENANCE = "no-maintenance"
 OUTAGE = "outage"
+PRIMARY_CHANGED = "primary-datacenter-changed"
 STORE_HAS_BOTH_KEYS = "store-has-both-keys"
 STORE_HAS_NEW_KEY = "store-has-only-new-key"
 
@@ -93,6 +94,9 @@ class Options:
     def spell_command(self, command: str) -> str:
         """To follow the word "run"."""
         return f"`consulgen {command}`" if self.launcher else f"the playbook with -e consulgen_command={command}"
+
+    def spell_rebuild(self, datacenter: str) -> str:
+        return f"{self.spell_command('recover')} with {self.spell('datacenter', [datacenter])}"
 
 
 def parse_options(get_variable: Callable[[str], object]) -> Options:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 from ..consul.api import Api, Json, Request, call
 from ..model.contract import Cluster, fingerprint
-from ..model.errors import list_names
+from ..model.errors import ApiError, list_names
 from ..model.options import IN_USE, TOKENS_REPLACED, UNKNOWN_USE
 from ..model.secrets import Secrets
 from ..model.state import DatacenterState
@@ -94,17 +94,18 @@ class AclObjects(ObjectKind):
                 contents.setdefault(f"{kind}:{name}", []).append(content)
         return {name: fingerprint(sorted(values, key=str)) for name, values in contents.items()}
 
-    def list_foreign_replicated(self, scope: Scope, api: Api) -> list[str]:
+    def read_foreign_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
         mark = create_mark(scope.bundle.contract.name)
         if not scope.has_token or not self.is_wanted(scope):
-            return []
+            return {}
         [login] = api.require(call("GET", "acl/token/self"))
-        names = []
+        contents = {}
         for kind, item in list_global_objects(api):
             identifier = item.get("AccessorID") or item["ID"]
             if not has_mark(item, mark) and not identifier.startswith(BUILT_IN) and identifier != login["AccessorID"]:
-                names.append(f"{kind}:{item.get('Name') or identifier}")
-        return names
+                content = item["Hash"] if kind == "policy" else sorted(list_rights(item))
+                contents[f"{kind}:{item.get('Name') or identifier}"] = fingerprint([identifier, content])
+        return contents
 
     def record_intent(self, scope: Scope) -> None:
         wanted = scope.bundle.read_acl(scope.cluster) if self.is_wanted(scope) else {}
@@ -380,9 +381,26 @@ def differs(current: Json, body: Json) -> bool:
 def rotate_management_token(api: Api, token: str, mark: str, keeps_old: bool) -> None:
     """The API logs in with an older token. That gets the mark, so it is deleted once the secrets have dropped it."""
     [old] = api.require(call("GET", "acl/token/self"))
-    body = {"Description": MANAGEMENT + mark, "Policies": [{"ID": GLOBAL_MANAGEMENT_ID}]}
     if not keeps_old:
-        api.require(call("PUT", "acl/token/{}", old["AccessorID"], body={**body, "AccessorID": old["AccessorID"]}))
+        mark_as_old_management_token(api, old["AccessorID"], mark)
     [existing] = api.send(call("GET", "acl/token/{}", derive_accessor(token)))
     if not existing.ok:
-        api.require(call("PUT", "acl/token", body={**body, "AccessorID": derive_accessor(token), "SecretID": token}))
+        body = {**describe_management_token(derive_accessor(token), mark), "SecretID": token}
+        api.require(call("PUT", "acl/token", body=body))
+
+
+def mark_as_old_management_token(api: Api, accessor: str, mark: str) -> None:
+    api.require(call("PUT", "acl/token/{}", accessor, body=describe_management_token(accessor, mark)))
+
+
+def describe_management_token(accessor: str, mark: str) -> Json:
+    return {"AccessorID": accessor, "Description": MANAGEMENT + mark, "Policies": [{"ID": GLOBAL_MANAGEMENT_ID}]}
+
+
+def close_bootstrap(api: Api) -> None:
+    """Consul allows one. Raises ApiError unless that is used up afterwards."""
+    [response] = api.send(call("PUT", "acl/bootstrap"))
+    if response.ok:
+        api.require(call("DELETE", "acl/token/{}", response.body["AccessorID"]))
+    elif "no longer allowed" not in str(response.body):
+        raise ApiError(f"{api.transport.name} doesn't say whether the ACL bootstrap is closed: {response}")

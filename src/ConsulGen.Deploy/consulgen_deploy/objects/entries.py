@@ -53,6 +53,8 @@ class ConfigEntries(ObjectKind):
         return bool(read_entries(scope.bundle, scope.datacenter))
 
     def compare(self, scope: Scope) -> list[Change]:
+        if scope.datacenter in scope.cluster.secondaries:  # It can have records from its time as a primary.
+            return []
         wanted = read_entries(scope.bundle, scope.datacenter)
         recorded = scope.state.records_of(KIND)
         # A datacenter that has become the primary one has copied the entries of the old one.
@@ -77,12 +79,12 @@ class ConfigEntries(ObjectKind):
             if exists(name, response)
         }
 
-    def list_foreign_replicated(self, scope: Scope, api: Api) -> list[str]:
+    def read_foreign_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
         responses = api.send_with_any_token(*(call("GET", "config/{}", kind) for kind in REPLICATED_KINDS))
         lists = [response.body for kind, response in zip(REPLICATED_KINDS, responses) if exists(kind, response)]
         wanted = read_entries(scope.bundle, scope.datacenter)
-        names = [name_entry(entry) for entries in lists for entry in entries or []]
-        return [f"{KIND}:{name}" for name in names if name not in wanted]
+        found = {name_entry(entry): entry for entries in lists for entry in entries or []}
+        return {f"{KIND}:{name}": fingerprint_stored(entry) for name, entry in found.items() if name not in wanted}
 
     def record_intent(self, scope: Scope) -> None:
         records = scope.state.records_of(KIND)

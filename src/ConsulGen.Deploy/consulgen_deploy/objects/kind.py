@@ -83,9 +83,9 @@ class ObjectKind(abc.ABC):
         """
         return {}
 
-    def list_foreign_replicated(self, scope: Scope, api: Api) -> list[str]:
-        """The prune names of the objects that others have made there. Otherwise like `read_replicated`."""
-        return []
+    def read_foreign_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
+        """Like `read_replicated`, for the objects that others have made."""
+        return {}
 
     # --- The deployment state. A kind whose objects have a mark in Consul overrides none of these. ---
 

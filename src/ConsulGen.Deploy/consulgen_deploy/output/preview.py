@@ -60,7 +60,7 @@ def ask_operator(deployment: Deployment, preview: dict[str, Any]) -> bool:
 
 def describe_for_planner(facts: Facts) -> dict[str, Any]:
     """What a launcher needs to plan and approve the change of the inventory."""
-    return {"sources": list_deployed_sources(facts), "harmless_risks": list_harmless_risks(facts)}
+    return {"deploys": True, "sources": list_deployed_sources(facts), "harmless_risks": list_harmless_risks(facts)}
 
 
 def list_harmless_risks(facts: Facts) -> list[str]:
@@ -130,7 +130,7 @@ def list_all_differences(facts: Facts) -> list[Difference]:
         if is_unproven(facts, host):
             texts.append(f"{host.name} hasn't passed the health gate of its last change")
         if host in wrong_fences:
-            texts.append(f"{host.name} needs other fences against lost servers")
+            texts.append(f"{host.name} needs other fences")
         differences += [Difference(DifferenceKind.DRIFT, host.key, text) for text in texts]
     return differences
 

@@ -77,7 +77,7 @@ class LiftOldFences(Step):
 
     @property
     def title(self) -> str:
-        return f"Update the fences against lost servers on {list_names(record.name for record in self.records)}"
+        return f"Update the fences on {list_names(record.name for record in self.records)}"
 
     def execute(self, deployment: Deployment) -> None:
         for record in self.records:
@@ -96,7 +96,7 @@ class UpdateFences(Step):
 
     @property
     def title(self) -> str:
-        return f"Update the fences against lost servers on {count(len(self.hosts), 'host')}"
+        return f"Update the fences on {count(len(self.hosts), 'host')}"
 
     def execute(self, deployment: Deployment) -> None:
         errors = []

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from ..consul.origin import Origin, call_origin
 from ..model.contract import Host, parse_version
 from ..objects.owned import publish_owned
+from ..policy.federation import find_copied_datacenter
 from ..policy.host_actions import list_addresses, list_admitted
 from ..policy.leftovers import list_leftovers
 from ..rollout.host_changes import record_source, record_success
@@ -61,9 +62,10 @@ class RecordOrigin(Step):
         versions = [parse_version(member.version) for member in status.members.values() if member.is_server]
         version = ".".join(map(str, max(versions)))
         servers = ",".join(list_addresses(record for record in state.hosts.values() if record.is_server))
-        origin = Origin(self.datacenter, state.origin, deployment.contract.name, version, state.cluster_id, servers)
+        name, primary = deployment.contract.name, find_copied_datacenter(deployment, self.datacenter)
+        origin = Origin(self.datacenter, state.origin, name, version, state.cluster_id, servers, primary)
         if origin != status.origin:
-            request = call_origin(deployment.contract.name, origin)
+            request = call_origin(name, origin)
             deployment.retry(
                 f"{self.datacenter} accepts a write", lambda: deployment.apis[self.datacenter].read(request)
             )

@@ -11,7 +11,7 @@ from ..consul.api import Login
 from ..model.errors import list_names
 from ..policy.federation import describe_federation, list_unsaved_secondaries, names_leader
 from ..policy.host_actions import accepts_token
-from ..rollout.federation import list_foreign_objects, list_missing_tokens, survey_federation
+from ..rollout.federation import list_missing_tokens, read_foreign_objects, survey_federation
 from ..rollout.records import record_host
 from ..rollout.snapshots import TakeSnapshot
 from ..rollout.step import Step
@@ -36,7 +36,7 @@ class SurveyFederation(Step):
     def _survey_secondary(self, deployment: Deployment, name: str, primary: str) -> None:
         status = deployment.federation[name]
         if name in deployment.state[primary].unsaved_secondaries:
-            status.foreign_objects = deployment.retry(f"{name} answers", lambda: list_foreign_objects(deployment, name))
+            status.foreign_objects = deployment.retry(f"{name} answers", lambda: list_losses(deployment, name, primary))
         if primary in deployment.omitted and accepts_token(deployment, name):
             status.missing_tokens = list_missing_tokens(deployment, name)
 
@@ -71,3 +71,11 @@ class SaveSecondary(TakeSnapshot):
                 f"What {name} had before it copied {primary}, including its service mesh CA, is in "
                 f"{deployment.progress.snapshots[name]}."
             )
+
+
+def list_losses(deployment: Deployment, secondary: str, primary: str) -> list[str]:
+    """The prune names of the objects of others that it would lose, or get with other content. Raises ApiError."""
+    source = (deployment.rebuilt == primary and deployment.state[primary].source) or primary
+    is_known = source in deployment.statuses and not (deployment.snapshot and deployment.is_restoring(source))
+    kept = read_foreign_objects(deployment, source) if is_known else {}
+    return [name for name, content in read_foreign_objects(deployment, secondary).items() if kept.get(name) != content]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ..consul.api import Login
+from ..consul.api import Json, Login
 from ..hosts.installer import Report
 from ..hosts.machines import match_machines
 from ..hosts.relay_client import Inspection
@@ -27,6 +27,7 @@ class Progress:
     changed: set[str] = field(default_factory=set)  # hosts on which anything has changed
     opened_firewalls: set[str] = field(default_factory=set)  # hosts whose new rules were loaded early
     with_initial_token: set[str] = field(default_factory=set)  # servers that have the management token in a file
+    temporary_settings: dict[str, Json] = field(default_factory=dict)  # that the servers of a datacenter get for now
     # By datacenter: the services whose new checks have passed on a healthy host.
     proven_checks: dict[str, set[str]] = field(default_factory=dict)
     reports: list[tuple[Host, Report]] = field(default_factory=list)  # of each change
@@ -114,6 +115,7 @@ class Facts:
         self.lost_states: set[str] = set()  # primary datacenters that had a deployment state, and have none
         self.unmarked_states: set[str] = set()  # primary datacenters whose KV store doesn't say that there is one
         self.recoveries: list[Recovery] = []  # for the command recover
+        self.rebuilt = ""  # the primary datacenter that the command recover gives the data of a secondary
         self.snapshot: Snapshot | None = None  # for the command restore
 
         self.progress = Progress()
@@ -126,6 +128,7 @@ class Facts:
     def omit(self, datacenter: str) -> None:
         self.omitted.append(datacenter)
         self.datacenters.remove(datacenter)
+        self.connected = [name for name in self.connected if name != datacenter]
         self.scope = [host for host in self.scope if host.datacenter != datacenter]
 
     def covers(self, datacenter: str) -> bool:
@@ -169,13 +172,14 @@ class Facts:
         return self.secrets_of(datacenter).resolve(self.contract.cluster_of(datacenter).gossip_key)
 
     def is_restoring(self, datacenter: str) -> bool:
+        """Whether the run replaces its data, with a snapshot or with that of a secondary."""
         if self.contract.server_pool:
             return self.options.command == "restore"
-        return self.snapshot is not None and self.snapshot.datacenter == datacenter
+        return datacenter == (self.snapshot.datacenter if self.snapshot else self.rebuilt)
 
     def accepts_loss(self, datacenter: str) -> bool:
         """For a restore, the option means the restored datacenter. Others also need the option for a new cluster."""
-        is_meant = self.snapshot is None or self.confirmed.new_cluster
+        is_meant = not (self.snapshot or self.rebuilt) or self.confirmed.new_cluster
         return self.is_restoring(datacenter) or (is_meant and DATA_LOST in self.options.accept)
 
     def hide_secrets(self, text: str) -> str:

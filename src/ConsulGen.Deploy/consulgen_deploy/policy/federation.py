@@ -1,6 +1,6 @@
 """What datacenters that share their data must prove, and what a run must not do to them."""
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 
 from ..consul.members import ALIVE, Members
 from ..hosts.installer import Action
@@ -161,9 +161,8 @@ def find_missing_tokens(facts: Facts, datacenter: str) -> Iterator[str]:
 def list_unsaved_secondaries(facts: Facts, cluster: Cluster) -> list[str]:
     """Those that have data, and would copy a primary datacenter that is empty, older, or new to them."""
     primary = cluster.primary_datacenter
-    is_reset = facts.covers(primary) and (
-        facts.is_restoring(primary) or is_new_datacenter(facts, primary) or has_lost_all_data(facts, primary)
-    )
+    is_empty = facts.covers(primary) and (is_new_datacenter(facts, primary) or has_lost_all_data(facts, primary))
+    is_reset = is_empty or facts.is_restoring(primary) or (facts.covers(primary) and find_old_primary(facts, primary))
     recorded = facts.state[primary].unsaved_secondaries if facts.covers(primary) else []
     names = []
     for name in cluster.secondaries:
@@ -181,30 +180,31 @@ def may_have_data(facts: Facts, secondary: str) -> bool:
     return (is_recorded or has_servers or names_leader(facts, secondary)) and not is_new_datacenter(facts, secondary)
 
 
-def describe_losses(facts: Facts, primary: str) -> Iterator[str]:
+def describe_losses(facts: Facts, primary: str, left_out: Container[str] = ()) -> Iterator[str]:
     """A sentence without a period for each secondary datacenter."""
     for name in facts.state[primary].unsaved_secondaries:
+        if name in left_out:
+            continue
         if not names_leader(facts, name):
             yield describe_unreached(facts, primary, name)
             continue
         objects = facts.federation[name].foreign_objects if name in facts.federation else []
         text = f"{name} will copy {primary}, and delete the global ACL objects and the entries that {primary} lacks"
-        if objects and not facts.is_restoring(primary):
+        if objects and not facts.snapshot:
             text += f", such as {list_names(objects, 20)}"
         yield f"{text}. Its service mesh gets the CA of {primary}. A snapshot of {name} is saved first"
 
 
 def describe_unreached(facts: Facts, primary: str, secondary: str) -> str:
     text = f"{secondary} can't save a snapshot now, and would delete the global objects that {primary} lacks. "
-    servers = facts.contract.servers_in(primary)
-    if not servers or any(facts.settings_of(host).service_manager != "systemd" for host in servers):
+    if not can_fence_servers(facts, primary):
         return text + f"Without systemd, no fence can keep it from copying {primary}"
     return text + f"{primary} stays fenced off from it until a full deployment has saved its snapshot"
 
 
 def find_unconfirmed_losses(facts: Facts, datacenter: str) -> Iterator[str]:
-    """A restore has its own question. What an earlier run has recorded was confirmed then."""
-    if facts.snapshot or DATA_LOST in facts.options.accept:
+    """A restore and a rebuild have their own question. What an earlier run has recorded was confirmed then."""
+    if facts.snapshot or facts.rebuilt or DATA_LOST in facts.options.accept:
         return
     names = set(facts.state[datacenter].unsaved_secondaries) - facts.confirmed.secondaries
     harmless = {name for name, one in facts.federation.items() if name in facts.statuses and not one.foreign_objects}
@@ -213,15 +213,22 @@ def find_unconfirmed_losses(facts: Facts, datacenter: str) -> Iterator[str]:
         yield f"{losses}To go on, add {facts.options.spell_accept(DATA_LOST)}."
 
 
-def find_promotion(facts: Facts, datacenter: str) -> Iterator[str]:
-    """Consul then signs no mesh certificate, and lets anybody bootstrap its ACLs again."""
-    if datacenter in facts.contract.cluster_of(datacenter).primaries or not facts.contract.servers_in(datacenter):
-        return
-    agents = [agent for agent in list_agents(facts, datacenter) if agent.primary]
-    if any(agent.has_mesh or agent.security["acl"] for agent in agents):
-        old = agents[0].primary
-        yield (
-            f"{datacenter} is a secondary datacenter of {old}, and ConsulGen can't promote it. Keep "
-            f"`primary_datacenter`. If {old} is lost, give it new servers, and run "
-            f"{facts.options.spell_command('restore')}."
-        )
+def can_fence_servers(facts: Facts, datacenter: str) -> bool:
+    servers = facts.contract.servers_in(datacenter)
+    return bool(servers) and all(facts.settings_of(host).service_manager == "systemd" for host in servers)
+
+
+def find_copied_datacenter(facts: Facts, datacenter: str) -> str:
+    """The one that it copies, or has copied before its promotion began. In lower case. Empty if there is none."""
+    if is_new_datacenter(facts, datacenter):
+        return ""
+    running = (agent.primary for agent in list_agents(facts, datacenter) if agent.primary)
+    return next(running, facts.state[datacenter].primary)
+
+
+def find_old_primary(facts: Facts, datacenter: str) -> str:
+    """Empty unless the bundle promotes the datacenter."""
+    is_secondary = datacenter in facts.contract.cluster_of(datacenter).primaries
+    return (
+        "" if is_secondary or not facts.contract.servers_in(datacenter) else find_copied_datacenter(facts, datacenter)
+    )

@@ -73,11 +73,19 @@ def find_empty_cluster(facts: Facts, datacenter: str) -> Iterator[str]:
     if not has_lost_all_data(facts, datacenter) or was_restored_by_hand or (status and facts.accepts_loss(datacenter)):
         return
     text = f"{datacenter} runs, but all of its servers have lost their data. If it is on volumes, stop Consul, and "
-    text += f"mount them. Otherwise run {facts.options.spell_command('restore')}. To go on without the data, "
+    text += f"mount them. Otherwise run {spell_restore(facts, datacenter)}. To go on without the data, "
     if status:
         yield f"{text}add {spell_empty_start(facts)}."
     else:  # It has no management token.
         yield f"{text}stop Consul on all servers, move their `data_dir` away, and deploy again."
+
+
+def spell_restore(facts: Facts, datacenter: str) -> str:
+    """The ways to get data back, to follow the word "run"."""
+    cluster, text = facts.contract.cluster_of(datacenter), facts.options.spell_command("restore")
+    if datacenter == cluster.primary_datacenter and cluster.secondaries:
+        return f"{text}, or copy what a secondary datacenter has: run {facts.options.spell_rebuild(datacenter)}"
+    return text
 
 
 def spell_empty_start(facts: Facts) -> str:
@@ -114,10 +122,9 @@ def describe_lost_quorum(facts: Facts, datacenter: str, lost: list[Host], intact
     text = "".join(f"{host.name} had data, but {facts.settings_of(host).data_dir} has none now. " for host in lost)
     text += f"{datacenter} has no leader, and only {intact} of {expected} servers have their data, which is no quorum. "
     text += "If the data is on volumes, mount them. Otherwise run "
-    text += f"{facts.options.spell_command('recover' if intact else 'restore')}."
     if intact:
-        return text
-    return f"{text} To start an empty datacenter, add {spell_empty_start(facts)}."
+        return f"{text}{facts.options.spell_command('recover')}."
+    return f"{text}{spell_restore(facts, datacenter)}. To start an empty datacenter, add {spell_empty_start(facts)}."
 
 
 def find_missing_confirmation(facts: Facts, datacenter: str) -> Iterator[str]:
@@ -129,7 +136,7 @@ def find_missing_confirmation(facts: Facts, datacenter: str) -> Iterator[str]:
         yield (
             f"{datacenter} has no data on {list_names(host.name for host in servers)}. To start a new, empty "
             f"datacenter, deploy without --limit, and add {facts.options.spell('new_cluster')}. If it had data, run "
-            f"{facts.options.spell_command('restore')}. To replace all servers, keep one old server in a first "
+            f"{spell_restore(facts, datacenter)}. To replace all servers, keep one old server in a first "
             "deployment."
         )
 

@@ -31,7 +31,7 @@ def find_host(facts: Facts, record: HostRecord) -> Host | None:
 
 def is_within_reach(facts: Facts, record: HostRecord) -> bool:
     """Whether this run can make sure that the machine at its address doesn't have the old data."""
-    if facts.is_limited or facts.options.command == "recover" or not facts.covers(record.datacenter):
+    if facts.is_limited or facts.recoveries or not facts.covers(record.datacenter):
         return False
     if find_host(facts, record):
         return record.key in facts.inspections
@@ -75,9 +75,10 @@ def describe_missing_fences(facts: Facts, lost: list[HostRecord]) -> str:
 def list_fenced(facts: Facts, host: Host) -> list[str]:
     """The addresses that the host must not talk to after this run."""
     lost = [record for record in list_lost_servers(facts) if not is_within_reach(facts, record)]
-    fenced = [record for record in lost if is_exposed(facts, host, record)]
-    unsaved = list_unsaved_servers(facts, host.datacenter) if host.is_server else []
-    return list(list_addresses([*fenced, *unsaved])) if (fenced or unsaved) and can_fence(facts, host) else []
+    addresses = set(list_addresses(record for record in lost if is_exposed(facts, host, record)))
+    if host.is_server:
+        addresses.update(list_fenced_datacenters(facts, host.datacenter))
+    return sorted(addresses) if addresses and can_fence(facts, host) else []
 
 
 def list_unsaved_servers(facts: Facts, primary: str) -> list[Host | HostRecord]:
@@ -92,7 +93,9 @@ def list_unsaved_servers(facts: Facts, primary: str) -> list[Host | HostRecord]:
 def list_kept_fences(facts: Facts, record: HostRecord) -> list[str]:
     """Those of an old server that it keeps in this run. It can't get new ones."""
     lost = [one for one in list_lost_servers(facts) if not is_within_reach(facts, one)]
-    needed = list_addresses([*lost, *list_unsaved_servers(facts, record.datacenter)])
+    needed = list(list_addresses(lost))
+    if record.datacenter in facts.contract.datacenters:
+        needed += list_fenced_datacenters(facts, record.datacenter)
     return [address for address in record.fenced if address in needed]
 
 
@@ -114,3 +117,9 @@ def list_hosts_with_wrong_fences(facts: Facts) -> list[Host]:
 def find_inspection(facts: Facts, record: HostRecord) -> Inspection | None:
     """Of the server's machine. None if that is unreachable."""
     return facts.inspections.get(record.key if find_host(facts, record) else record.id)
+
+
+def list_fenced_datacenters(facts: Facts, datacenter: str) -> list[str]:
+    """The addresses of those that its servers must avoid: a former primary, and secondaries without a snapshot."""
+    primary = facts.contract.cluster_of(datacenter).primary_datacenter
+    return [*facts.state[primary].old_primary_servers, *list_addresses(list_unsaved_servers(facts, datacenter))]

@@ -15,11 +15,12 @@ from ..model.options import (
     FAILING_CHECKS,
     OLD_MACHINES,
     OLDER_SECRETS,
+    PRIMARY_CHANGED,
     STATE_LOST,
     UNKNOWN_HEALTH,
 )
 from ..model.secrets import list_public_keys
-from ..model.state import abbreviate_accessor
+from ..model.state import REBUILD, abbreviate_accessor
 from ..objects.changes import Change
 from . import federation, leaderless
 from .facts import Facts
@@ -29,6 +30,7 @@ from .lost import find_unfenced_servers
 from .observations import TokenStatus
 from .ownership import describe_unconfirmed
 from .pool_refusals import find_missing_pool_confirmation, find_pool_refusals, list_machines_of_removed_pools
+from .promotion import find_promotion_refusals
 
 # The key in Host.security and of `consulgen transition`, the name of the risk, and a title.
 PHASED_CHANGES = (
@@ -50,7 +52,7 @@ def find_refusals(facts: Facts) -> Iterator[str | Problem]:
         yield from find_risks(facts, datacenter)
         yield from leaderless.find_refusals(facts, datacenter)
         yield from find_pool_refusals(facts, datacenter)
-        yield from federation.find_promotion(facts, datacenter)
+        yield from find_promotion_refusals(facts, datacenter)
         yield from federation.find_missing_tokens(facts, datacenter)
         yield from federation.find_hosts_with_other_key(facts, datacenter)
         yield from find_unfenced_servers(facts, datacenter)
@@ -77,14 +79,26 @@ def find_missing_confirmations(facts: Facts) -> Iterator[str]:
 
 def find_unfinished_command(facts: Facts, datacenter: str) -> Iterator[str]:
     command = facts.state[datacenter].unfinished
-    text = f"{datacenter} is in the middle of `{command}`. To finish that, run {facts.options.spell_command(command)}."
+    text = describe_unfinished(facts, datacenter)
     if command == "recover" and not facts.is_restoring(datacenter):
         yield text
     elif command == "restore" and not facts.accepts_loss(datacenter):
         yield f"{text} To go on with the data that it has now, add {facts.options.spell_accept(DATA_LOST)}."
+    # A secondary must not get its replication token back while its primary has only a part of its objects.
+    primary = facts.contract.cluster_of(datacenter).primary_datacenter
+    is_given_up = facts.covers(primary) and facts.accepts_loss(primary)
+    if facts.state[primary].unfinished == REBUILD and not is_given_up:
+        yield describe_unfinished(facts, primary)
     lost = [host.name for host in facts.hosts if host.datacenter == datacenter and facts.state.is_lost(host)]
     if lost and facts.is_limited:
         yield f"{list_names(lost)} can only come back if all hosts lift their fences. Deploy without --limit."
+
+
+def describe_unfinished(facts: Facts, datacenter: str) -> str:
+    command, options = facts.state[datacenter].unfinished, facts.options
+    if command == REBUILD:
+        return f"{datacenter} is in the middle of its rebuild. To finish that, run {options.spell_rebuild(datacenter)}."
+    return f"{datacenter} is in the middle of `{command}`. To finish that, run {options.spell_command(command)}."
 
 
 def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
@@ -190,6 +204,9 @@ def find_risks(facts: Facts, datacenter: str) -> Iterator[str]:
 def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, list[Host], str]]:
     """Yields the name, the hosts and a text. One server that differs from the others only needs a repair."""
     servers = facts.contract.servers_in(datacenter)
+    old_primary = federation.find_old_primary(facts, datacenter)
+    if old_primary and datacenter != facts.rebuilt:
+        yield PRIMARY_CHANGED, servers, f"{datacenter} would become the primary datacenter in place of {old_primary}."
     running = [host for host in servers if host.key in facts.agents and facts.agents[host.key].security]
     for kind, name, title in PHASED_CHANGES:
         steps = [host.security[kind] - find_running_phase(facts, host, kind) for host in running]

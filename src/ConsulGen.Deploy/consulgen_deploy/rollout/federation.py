@@ -65,8 +65,7 @@ def ask_member(deployment: Deployment, datacenter: str, targets: list[str]) -> F
             return status
         is_comparable = cluster.secondaries and len(deployment.list_covered(cluster)) > 1 and primary in deployment.apis
         if is_comparable and accepts_token(deployment, datacenter) == accepts_token(deployment, primary):
-            scope = create_scope(deployment, primary)
-            status.objects = dict(item for kind in OBJECT_KINDS for item in kind.read_replicated(scope, api).items())
+            status.objects = read_managed_objects(deployment, datacenter)
         if accepts_token(deployment, primary) and not accepts_token(deployment, datacenter):
             status.errors.append("it doesn't accept the management token")
         status.mesh_root = read_mesh_root(api)
@@ -77,11 +76,11 @@ def ask_member(deployment: Deployment, datacenter: str, targets: list[str]) -> F
     return status
 
 
-def list_foreign_objects(deployment: Deployment, secondary: str) -> list[str]:
-    """Those that others have made, and that replication can delete. Raises ApiError if that is unknown."""
-    primary, api = deployment.contract.cluster_of(secondary).primary_datacenter, deployment.apis[secondary]
-    scope = replace(create_scope(deployment, secondary), datacenter=primary)
-    return [name for kind in OBJECT_KINDS for name in kind.list_foreign_replicated(scope, api)]
+def read_foreign_objects(deployment: Deployment, datacenter: str) -> dict[str, str]:
+    """Those that others have made, and that replication can delete: see ObjectKind.read_foreign_replicated."""
+    primary, api = deployment.contract.cluster_of(datacenter).primary_datacenter, deployment.apis[datacenter]
+    scope = replace(create_scope(deployment, datacenter), datacenter=primary)
+    return dict(item for kind in OBJECT_KINDS for item in kind.read_foreign_replicated(scope, api).items())
 
 
 def list_missing_tokens(deployment: Deployment, datacenter: str) -> list[str]:
@@ -123,3 +122,10 @@ def await_primary(deployment: Deployment, secondary: str) -> None:
         deployment.wait_until(f"{secondary} reaches {primary}", find_obstacles)
     except TimedOut as error:
         raise DeployError(f"{error} {describe_unsafe_election(deployment, secondary)}") from None
+
+
+def read_managed_objects(deployment: Deployment, datacenter: str) -> dict[str, str]:
+    """Those that replication copies: see ObjectKind.read_replicated."""
+    scope = create_scope(deployment, deployment.contract.cluster_of(datacenter).primary_datacenter)
+    api = deployment.apis[datacenter]
+    return dict(item for kind in OBJECT_KINDS for item in kind.read_replicated(scope, api).items())

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import replace
 
 from ..hosts.installer import Report, pack_host, pack_old_host, pack_settings, run_installer
@@ -17,6 +18,9 @@ from ..run.deployment import Deployment
 def run_on_host(deployment: Deployment, host: Host, arguments: list[str], with_initial_token: bool = False) -> Report:
     """Runs install.sh with the host's files and secrets. Raises DeployError."""
     files = pack_host(deployment.bundle, host, deployment.secrets_of(host.datacenter), with_initial_token)
+    settings = deployment.progress.temporary_settings.get(host.datacenter)
+    if settings and host.is_server:
+        files["temporary.json"] = json.dumps(settings, indent=2).encode()
     return run_installer(deployment.machine_of(host), host.name, arguments, files)
 
 
@@ -64,3 +68,10 @@ def check_host(deployment: Deployment, host: Host, admitted: list[HostRecord]) -
     if deployment.options.shows_diff:
         arguments.append("--diff")
     return run_on_host(deployment, host, ["check", *arguments])
+
+
+def compare_again(deployment: Deployment, server: Host) -> None:
+    """So that a later phase can change it a second time."""
+    deployment.progress.applied.discard(server.key)
+    deployment.reports[server.key] = check_host(deployment, server, deployment.old_hosts)
+    deployment.inspections[server.key] = deployment.relay_of(server).inspect()

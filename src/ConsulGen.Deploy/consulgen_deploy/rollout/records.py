@@ -6,6 +6,7 @@ from ..model.contract import Host
 from ..model.state import HostRecord, SecretHistory, identify
 from ..objects.table import OBJECT_KINDS
 from ..policy.approvals import is_takeover, is_unused
+from ..policy.federation import find_copied_datacenter
 from ..policy.host_actions import list_admitted
 from ..policy.leaderless import has_lost_all_data
 from ..run.deployment import Deployment
@@ -27,6 +28,7 @@ class RecordIntent(Step):
             if datacenter in deployment.statuses and has_lost_all_data(deployment, datacenter):
                 deployment.state[datacenter].origin = ""
             record_peers(deployment, datacenter)
+            deployment.state[datacenter].primary = find_copied_datacenter(deployment, datacenter)
             if not deployment.is_restoring(datacenter):
                 deployment.state[datacenter].unfinished = ""  # The operator has given it up.
         for datacenter in deployment.apis:

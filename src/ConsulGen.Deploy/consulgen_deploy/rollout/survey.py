@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 from ..consul import settings
 from ..consul.api import ANONYMOUS, Api, call
+from ..consul.federation import BUILT_IN_CA
 from ..consul.keyring import Keyring, read_keyring
 from ..consul.members import call_members, parse_members, parse_node_meta
 from ..consul.origin import call_origin, parse_origin
@@ -107,9 +108,12 @@ def ask_agent(deployment: Deployment, datacenter: str, api: Api, election_second
     if agent.ok and "raft" in agent.body["Stats"]:
         status.security = settings.describe_security(agent.body)
         status.primary = settings.find_primary(agent.body)
-        status.has_mesh = bool(settings.flatten_config(agent.body).get("ConnectEnabled"))
+        config = settings.flatten_config(agent.body)
+        status.mesh_ca = (config.get("ConnectCAProvider") or BUILT_IN_CA) if config.get("ConnectEnabled") else ""
+        status.replicates_tokens = bool(config.get("ACLTokenReplication"))
+        status.saves_tokens = bool(config.get("ACLTokens", {}).get("EnablePersistence"))
         status.log_position = settings.find_log_position(agent.body)
-        ca_file = settings.flatten_config(agent.body).get("CAFile")
+        ca_file = config.get("CAFile")
         authorities = parse_certificates(api.transport.read_file(ca_file)) if ca_file else []
         status.ca_keys = {certificate.key for certificate in authorities}
         status.ca_expires = max((certificate.expires for certificate in authorities), default="")

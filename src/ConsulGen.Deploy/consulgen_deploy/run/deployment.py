@@ -60,6 +60,11 @@ class Deployment(Facts):
         self.differences = 0  # that a run with --check has found
         self.result = Result()
 
+    def omit(self, datacenter: str) -> None:
+        super().omit(datacenter)
+        self.apis.pop(datacenter, None)
+        self.stores.pop(datacenter, None)
+
     # --- Machines and agents ---
 
     def machine_of(self, host: Host) -> Machine:

@@ -1,8 +1,8 @@
 namespace ConsulGen.Plan;
 
 /// <summary>
-/// A new primary is empty: github.com/hashicorp/consul issue 1186. The servers of the other datacenters replicate it,
-/// and delete what it doesn't have (policies since 1.4.0, configuration entries since 1.5.0).
+/// A new primary is empty unless it was a secondary: github.com/hashicorp/consul issue 1186. The other datacenters
+/// replicate it, and delete what it doesn't have (policies since 1.4.0, configuration entries since 1.5.0).
 /// </summary>
 internal sealed class PrimaryDatacenterChanged : RiskRule
 {
@@ -21,24 +21,35 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
             var servers = datacenter.KeptServers.FindKept((old, next) => old.Acl.Primary != next.Acl.Primary);
             if (servers is not [{ Old: { } before, New: { } after } first, ..])
                 continue;
+            var (from, to) = (before.Acl.Primary, after.Acl.Primary);
+            var isPromotion = change.Datacenter(to)?.KeptServers.Any(s => s.Old?.Acl.Primary == from) is true;
+            if (isPromotion && datacenter.Name != to)
+                continue;
             var derived = after.Acl.PrimaryValue is { Span.Exists: false };
-            report(
-                Severity.Error,
-                derived
-                    ? change.Datacenter(after.Acl.Primary)?.New?.Span ?? first.Agent.Span
-                    : first.SpanOf("primary_datacenter", "acl_datacenter"),
-                $"For the servers in {datacenter.Name}, the primary datacenter will change from {before.Acl.Primary} "
-                    + $"to {after.Acl.Primary}{(derived ? ", the first in alphabetical order" : "")}. Consul doesn't "
-                    + "copy ACLs, intentions and configuration entries to the new primary, and the service mesh gets "
-                    + "another CA.",
-                wereSeparate
-                        ? $"First export policies, roles, tokens and configuration entries from {before.Acl.Primary}, "
-                            + $"and create them in {after.Acl.Primary}."
-                    : derived ? $"Set `agent.primary_datacenter: {before.Acl.Primary}` at the top of the inventory."
-                    : "Keep the current primary datacenter. If it must change, first export policies, roles, tokens "
-                        + "and configuration entries, and create them in the new one.",
-                servers.Select(a => a.Name)
-            );
+            var reason = derived ? ", the first in alphabetical order" : "";
+            var keep = derived
+                ? $"Set `agent.primary_datacenter: {from}` at the top of the inventory."
+                : $"Keep {from} as the primary datacenter.";
+            var export =
+                $"export policies, roles, tokens and configuration entries from {from}, and create them in {to}.";
+            var (message, help) = isPromotion
+                ? (
+                    $"{to}{(derived ? reason + "," : "")} will become the primary datacenter in place of {from}. It "
+                        + "keeps its copies of policies, roles, global tokens, intentions and configuration entries, "
+                        + $"but doesn't get the keys, local tokens and auth methods of {from}. A service mesh gets a "
+                        + "new root, and keeps trusting the old one.",
+                    $"{keep} If it is lost, `consulgen recover --datacenter {from}` can rebuild it on empty servers."
+                )
+                : (
+                    $"For the servers in {datacenter.Name}, the primary datacenter will change from {from} to "
+                        + $"{to}{reason}. Consul doesn't copy ACLs, intentions and configuration entries to the new "
+                        + "primary, and the service mesh gets another CA.",
+                    wereSeparate ? $"First {export}" : $"{keep} If it must change, first {export}"
+                );
+            var span = derived
+                ? change.Datacenter(to)?.New?.Span ?? first.Agent.Span
+                : first.SpanOf("primary_datacenter", "acl_datacenter");
+            report(Severity.Error, span, message, help, servers.Select(a => a.Name));
         }
     }
 
@@ -68,8 +79,7 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
                 $"{datacenter.Name} will be removed, but it is still the primary datacenter of "
                     + $"{AgentCount.Describe(orphans, "server")}. ACLs and configuration entries can't be changed any "
                     + "more, and mesh certificates expire.",
-                $"Keep {datacenter.Name}. Or first make another datacenter the primary, and create its policies, "
-                    + "roles, tokens and configuration entries there.",
+                $"Keep {datacenter.Name}. Or promote another datacenter: set `agent.primary_datacenter` to its name.",
                 orphans.Select(o => o.Name)
             );
         }

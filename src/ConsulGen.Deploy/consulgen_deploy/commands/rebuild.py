@@ -1,0 +1,192 @@
+"""The command `recover`, for a primary datacenter that has lost all data.
+
+Its empty servers start as a secondary of a datacenter that has a copy, and are then promoted. Meanwhile the secondaries
+have a replication token that doesn't exist. With the real one, they would delete what the primary hasn't copied yet.
+"""
+
+import uuid
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ..consul.api import call
+from ..consul.federation import read_mesh_root
+from ..consul.members import ALIVE
+from ..model.contract import Host
+from ..model.errors import DeployError, list_names
+from ..model.state import REBUILD
+from ..objects.acl import list_global_objects
+from ..output.preview import confirm_loss, describe_for_planner
+from ..phases import leaders
+from ..phases.connect import omit_unreachable, require_servers
+from ..policy.facts import Facts
+from ..policy.federation import describe_losses, names_leader
+from ..policy.host_actions import accepts_token, list_addresses
+from ..policy.leaderless import is_new_datacenter
+from ..policy.promotion import list_obstacles
+from ..rollout.federation import connect_to_leader, read_foreign_objects, read_managed_objects
+from ..rollout.host_changes import require_all
+from ..rollout.step import Phase, Step
+from ..rollout.survey import SurveyAgain
+from ..run.deployment import Deployment
+from .backups import list_backups
+from .promotion import UseTemporarySettings, survey_mesh_root
+from .restore import JoinClients, give_up_empty_servers, give_up_old_servers
+
+
+def decide(deployment: Deployment) -> Iterator[Step]:
+    datacenter = deployment.rebuilt
+    source = deployment.state[datacenter].source if datacenter else ""
+    if source:
+        secondaries = deployment.contract.cluster_of(datacenter).secondaries
+        yield StopReplication([name for name in secondaries if names_leader(deployment, name)])
+        acl = {"enable_token_replication": True, "tokens": {"replication": deployment.login_of(source).token}}
+        yield UseTemporarySettings(datacenter, {"primary_datacenter": source, "acl": acl})
+        yield from leaders.decide(deployment, datacenter)
+        yield JoinClients(datacenter)
+        yield AwaitCopy(datacenter, source)
+
+
+class SelectDatacenters(Step):
+    def execute(self, deployment: Deployment) -> None:
+        omit_unreachable(deployment)
+        for datacenter in deployment.datacenters:
+            require_servers(deployment, datacenter)
+        give_up_empty_servers(deployment, deployment.rebuilt)
+
+
+class ChooseSource(Step):
+    """A run that continues keeps the choice. Once the primary has the copy, there is none."""
+
+    def execute(self, deployment: Deployment) -> None:
+        datacenter, state = deployment.rebuilt, deployment.state[deployment.rebuilt]
+        secondaries = deployment.contract.cluster_of(datacenter).secondaries
+        working = [name for name in secondaries if name in deployment.statuses and accepts_token(deployment, name)]
+        if is_new_datacenter(deployment, datacenter):
+            if not working:
+                raise DeployError(
+                    *(f"{cause}." for cause in deployment.unreachable.values()),
+                    f"{datacenter} can only copy a secondary datacenter that has a leader, accepts the management "
+                    f"token, and whose servers are all reachable. Repair one, or run "
+                    f"{deployment.options.spell_command('restore')}.",
+                )
+            state.source = max(working, key=lambda name: self._find_position(deployment, name))
+        if state.source and state.source not in working:
+            raise DeployError(
+                f"{datacenter} has begun to copy {state.source}, which doesn't answer. Bring it back. Or stop Consul "
+                f"on the servers of {datacenter}, move their `data_dir` away, and run this command again."
+            )
+        state.unfinished = REBUILD
+
+    def _find_position(self, deployment: Deployment, secondary: str) -> int:
+        """The primary's Raft index of the last ACL object that it has copied. A new leader has forgotten it."""
+        api = connect_to_leader(deployment, secondary)
+        [status] = deployment.retry(f"{secondary} answers", lambda: api.require(call("GET", "acl/replication")))
+        return max(int(status[f"Replicated{kind}Index"]) for kind in ("", "Role", "Token"))
+
+
+class Refuse(Step):
+    def execute(self, deployment: Deployment) -> None:
+        datacenter, source = deployment.rebuilt, deployment.state[deployment.rebuilt].source
+        if not source:
+            return
+        survey_mesh_root(deployment, source)
+        obstacles = [*list_obstacles(deployment, datacenter, source), *self._list_running(deployment, source)]
+        for name in deployment.contract.cluster_of(datacenter).secondaries:
+            for server in deployment.contract.servers_in(name) if names_leader(deployment, name) else []:
+                agent = deployment.agents[server.key]
+                if agent.error:
+                    obstacles.append(f"{server.name} doesn't answer. Start Consul there.")
+                elif not agent.saves_tokens or not deployment.settings_of(server).has_replication_token:
+                    obstacles.append(f"{server.name} needs `enable_token_persistence`, and its token from ConsulGen.")
+        if obstacles:
+            other_way = f"To use a backup, run {deployment.options.spell_command('restore')}."
+            raise DeployError(" ".join([f"{datacenter} can't be rebuilt from {source}.", *obstacles, other_way]))
+
+    def _list_running(self, facts: Facts, source: str) -> Iterator[str]:
+        members = facts.statuses[source].wan_members
+        for record in facts.old_hosts:
+            member = members.get(f"{record.node}.{facts.rebuilt}".lower())
+            is_running = member and member.status == ALIVE and member.address in list_addresses([record])
+            if is_running and record.id not in facts.inspections:
+                yield f"{record.name} still runs, and may have the data. Make it reachable, or switch it off."
+
+
+def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
+    datacenter, source = deployment.rebuilt, deployment.state[deployment.rebuilt].source
+    lines = [f"This finishes the rebuild of {datacenter}."]
+    if source:
+        lines = [
+            f"{datacenter} has lost its data. It gets the policies, roles, global tokens, configuration entries and "
+            f"intentions of {source}, and then the inventory's keys and other objects.",
+            f"What only {datacenter} had is lost: its other keys, local tokens, auth methods, prepared queries, "
+            f"external services, `exported-services` and peerings, and changes that {source} hadn't copied yet.",
+        ]
+    if is_new_datacenter(deployment, datacenter):
+        give_up_old_servers(deployment, datacenter, [])
+        backups = list_backups(deployment, datacenter)
+        found = f"{backups[-1].server.name} has a backup from {backups[-1].written_at} UTC." if backups else ""
+        command = (
+            f"{deployment.options.spell_command('restore')} with {deployment.options.spell('datacenter', [datacenter])}"
+        )
+        lines.append(f"{found or 'Its servers have no backup.'} To use a backup instead, run {command}.")
+    harmless = {name for name, status in deployment.federation.items() if not status.foreign_objects}
+    lines += [f"{text}." for text in describe_losses(deployment, datacenter, harmless)]
+    return confirm_loss(deployment, lines, phases, **describe_for_planner(deployment))
+
+
+@dataclass
+class StopReplication(Step):
+    """install.sh deletes the saved token when the phase `servers` restarts them."""
+
+    secondaries: list[str]
+
+    @property
+    def title(self) -> str:
+        return f"Stop the replication in {list_names(self.secondaries)}"
+
+    def execute(self, deployment: Deployment) -> None:
+        def stop(server: Host) -> None:
+            request = call("PUT", "agent/token/replication", body={"Token": str(uuid.uuid4())})
+            deployment.retry(f"{server.name} answers", lambda: deployment.api_of(server).require(request))
+
+        require_all(
+            deployment.for_each(
+                [one for name in self.secondaries for one in deployment.contract.servers_in(name)], stop
+            )
+        )
+
+
+@dataclass
+class AwaitCopy(Step):
+    datacenter: str
+    source: str
+
+    @property
+    def title(self) -> str:
+        return f"Wait until {self.datacenter} has copied {self.source}"
+
+    def describe_sequel(self, deployment: Deployment) -> str:
+        return (
+            f"Restart {self.datacenter} as the primary. A service mesh gets a new root, and keeps trusting the old one"
+        )
+
+    def execute(self, deployment: Deployment) -> None:
+        SurveyAgain(self.datacenter).execute(deployment)
+        deployment.wait_until(f"{self.datacenter} has copied {self.source}", lambda: self._find_obstacles(deployment))
+        state = deployment.state[self.datacenter]
+        state.source, state.primary = "", self.source.lower()
+        deployment.save_state()
+
+    def _find_obstacles(self, deployment: Deployment) -> list[str]:
+        wanted, found = (self._read(deployment, name) for name in (self.source, self.datacenter))
+        missing = [name for name, content in wanted.items() if found.get(name) != content]
+        return [f"{self.datacenter} lacks {list_names(missing)}"] if missing else []
+
+    def _read(self, deployment: Deployment, datacenter: str) -> dict[str, object]:
+        api = deployment.apis[datacenter]
+        return {
+            **read_managed_objects(deployment, datacenter),
+            **read_foreign_objects(deployment, datacenter),
+            "some ACL objects": len(list_global_objects(api)),
+            "the root of the service mesh": read_mesh_root(api),
+        }

@@ -1,0 +1,73 @@
+"""When a secondary datacenter may become the primary one, or give its data to a primary that has lost its own.
+
+HashiCorp documents neither. So both are refused wherever the lab hasn't shown that they work.
+"""
+
+from collections.abc import Iterator
+
+from ..consul.federation import BUILT_IN_CA
+from ..model.contract import Host, parse_version
+from ..model.errors import list_names
+from ..model.options import NO_FENCE
+from ..model.state import REBUILD
+from .facts import Facts
+from .federation import can_fence_servers, find_old_primary, names_leader
+from .host_actions import list_agents
+from .leaderless import list_old_servers_with_data
+from .voters import has_data
+
+OLDEST_VERSION = "1.21.0"  # Consul 1.7.3 needs two new roots, and signs invalid certificates in between.
+
+
+def find_promotion_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
+    old = find_old_primary(facts, datacenter)
+    if not old or datacenter == facts.rebuilt:
+        return
+    obstacles = list(list_obstacles(facts, datacenter, datacenter))
+    if facts.is_limited:
+        obstacles.append("A run with --limit can't do that. Leave out the limit.")
+    if datacenter not in facts.statuses:
+        obstacles.append(f"{datacenter} has no leader. First repair it with the old `primary_datacenter`.")
+    unfenced = [name for name in facts.datacenters if not can_fence_servers(facts, name)]
+    if facts.state[datacenter].old_primary_servers and unfenced and NO_FENCE not in facts.options.accept:
+        obstacles.append(
+            f"Without systemd, no fence keeps {old} from returning as a second primary. Make sure that its servers "
+            f"stay off, and add {facts.options.spell_accept(NO_FENCE)}."
+        )
+    if obstacles:
+        yield " ".join([f"{datacenter} can't become the primary datacenter in place of {old}.", *obstacles])
+
+
+def list_obstacles(facts: Facts, primary: str, source: str) -> Iterator[str]:
+    """Sentences. source: the datacenter whose objects the primary keeps or gets."""
+    cluster, agents = facts.contract.cluster_of(primary), list_agents(facts, source)
+    unmanaged = [host.name for name in cluster.datacenters for host in facts.contract.unmanaged_servers_in(name)]
+    if unmanaged:
+        yield f"ConsulGen can't change the servers {list_names(unmanaged)}."
+    if cluster.management_token and any(agent.primary and not agent.replicates_tokens for agent in agents):
+        yield f"{source} has no copy of the global tokens, because it runs without `enable_token_replication`."
+    providers = {agent.mesh_ca for agent in agents if agent.mesh_ca}
+    root = facts.statuses[source].mesh_root if source in facts.statuses else None
+    if providers - {BUILT_IN_CA} or cluster.mesh_ca_secrets or (root and not root.is_built_in):
+        yield "The service mesh has an external CA, which ConsulGen can't move."
+    servers = [*facts.contract.servers_in(primary), *facts.contract.servers_in(source)]
+    if (providers or cluster.management_token) and any(runs_old_consul(facts, host) for host in servers):
+        yield f"That needs Consul {OLDEST_VERSION} or later."
+    silent = [name for name in facts.state[primary].unsaved_secondaries if not names_leader(facts, name)]
+    if silent and not can_fence_servers(facts, primary):
+        yield f"{list_names(silent)} doesn't answer, and a fence against it needs systemd. Bring it back first."
+
+
+def runs_old_consul(facts: Facts, server: Host) -> bool:
+    running = facts.reports[server.key].running_version if server.key in facts.reports else ""
+    return min(parse_version(server.version), parse_version(running or server.version)) < parse_version(OLDEST_VERSION)
+
+
+def is_lost_primary(facts: Facts, datacenter: str) -> bool:
+    """Whether `recover` can only rebuild it from a secondary, or has begun to."""
+    cluster, servers = facts.contract.cluster_of(datacenter), facts.contract.servers_in(datacenter)
+    if datacenter != cluster.primary_datacenter or not cluster.secondaries or not servers:
+        return False
+    are_empty = all(host.key in facts.inspections and not has_data(facts, host) for host in servers)
+    is_lost = are_empty and not list_old_servers_with_data(facts, datacenter)
+    return is_lost or facts.state[datacenter].unfinished == REBUILD
