@@ -11,6 +11,8 @@ from simulator.model import BrokenPromise
 from simulator.world import Outcomes
 from test_stories import DIRECTORY, Case
 
+from consulgen_deploy.model.errors import DeployError
+
 BASE, RESTART, OTHER_ENTRIES, ONE_MORE_CLIENT, REPLACED_SERVER = commits.FEDERATED
 DC1, DC2 = ["server1", "server2", "server3"], ["far1", "far3", "far4"]
 
@@ -154,7 +156,96 @@ class EmptyPrimary(Federation):
         self.fails(outcomes, "no fence there", "Nothing was changed")
         self.succeeds(self.story.restore(ONE_MORE_CLIENT, datacenter={"dc1"}), "left out dc2")
 
-    def test_a_secondary_is_not_promoted(self) -> None:
-        cluster = self.story.load(ONE_MORE_CLIENT).contract.clusters[0]
-        with mock.patch.object(cluster, "primaries", {}):
-            self.fails(self.story.deploy(ONE_MORE_CLIENT), "can't promote it", "Nothing was changed")
+
+class LostPrimary(Federation):
+    PROMOTE = {"accept": {"primary-datacenter-changed"}, "prune_all": True, "take_lock": True}
+
+    def check_survivors(self, *datacenters: str) -> None:
+        for name in datacenters:
+            datacenter = self.story.world.datacenters[name]
+            self.assertTrue(self.has_hand_made_policy(name))
+            self.assertTrue(datacenter.can_sign())
+            self.assertEqual(datacenter.log.store.mesh_root.rstrip("+"), self.trust_domain)
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.trust_domain = self.story.world.datacenters["dc1"].log.store.mesh_root
+
+    def test_it_is_rebuilt_on_other_servers(self) -> None:
+        self.story.lose_primary(DC1, "disk_lost")
+        self.fails(self.story.deploy(ONE_MORE_CLIENT), "consulgen_command=recover with -e consulgen_datacenter=dc1")
+        outcomes = self.story.rebuild(REPLACED_SERVER, prune_all=True, accept=set())
+        self.fails(outcomes, "What only dc1 had is lost", "consulgen_command=restore", "Nothing was changed")
+        self.succeeds(self.story.rebuild(REPLACED_SERVER, prune_all=True))
+        self.check_survivors("dc1", "dc2", "dc3")
+        self.succeeds(self.story.deploy(REPLACED_SERVER), "nothing to do")
+        self.fails(self.story.rebuild(REPLACED_SERVER), "nothing to recover")
+
+    def test_a_rebuild_names_a_backup(self) -> None:
+        self.story.run_backup()
+        self.story.lose_primary(DC1, "unmounted")
+        self.fails(self.story.rebuild(ONE_MORE_CLIENT, accept=set()), "has a backup from")
+
+    def test_the_simulator_notices_secondaries_that_go_on_replicating(self) -> None:
+        self.story.lose_primary(DC1, "disk_lost")
+        with mock.patch("consulgen_deploy.commands.rebuild.StopReplication.execute"):
+            self.assertRaisesRegex(BrokenPromise, "has lost", self.story.rebuild, ONE_MORE_CLIENT)
+
+    def test_the_simulator_notices_an_open_bootstrap(self) -> None:
+        self.story.lose_primary(DC1, "off")
+        with mock.patch("consulgen_deploy.commands.promotion.derive_bootstrap_token", return_value=""):
+            self.assertRaisesRegex(BrokenPromise, "bootstrap", self.story.deploy, commits.PROMOTED, **self.PROMOTE)
+
+    def test_no_deployment_interferes_with_an_unfinished_rebuild(self) -> None:
+        self.story.lose_primary(DC1, "disk_lost")
+        with mock.patch("consulgen_deploy.commands.rebuild.AwaitCopy.execute", side_effect=DeployError("Stopped.")):
+            self.fails(self.story.rebuild(ONE_MORE_CLIENT), "Stopped.")
+        for datacenter in (set(), {"dc2"}):
+            self.fails(self.story.deploy(ONE_MORE_CLIENT, datacenter=datacenter), "in the middle of its rebuild")
+        self.fails(self.status(), "in the middle of its rebuild")
+        self.succeeds(self.story.rebuild(ONE_MORE_CLIENT))
+
+    def test_a_secondary_that_is_off_stays_fenced_off_from_a_rebuilt_primary(self) -> None:
+        self.story.lose_primary(DC1, "disk_lost")
+        self.switch_off(["third1"])
+        self.succeeds(self.story.rebuild(ONE_MORE_CLIENT), "left out dc3", "fenced off")
+        self.story.heal()
+        self.story.wait(30)
+        self.succeeds(self.story.deploy(ONE_MORE_CLIENT), "dc3-before-replication")
+        self.check_survivors("dc1", "dc2", "dc3")
+
+    def test_neither_way_works_without_token_replication_or_with_another_ca(self) -> None:
+        self.story.lose_primary(DC1, "disk_lost")
+        for key, value, text in (
+            ("ACLTokenReplication", False, "enable_token_replication"),
+            ("ConnectCAProvider", "vault", "external CA"),
+        ):
+            flatten = lambda agent, change={key: value}: {**agent["DebugConfig"], **change}  # noqa: E731
+            with mock.patch("consulgen_deploy.consul.settings.flatten_config", flatten):
+                self.fails(self.story.rebuild(ONE_MORE_CLIENT), text, "Nothing was changed")
+                self.fails(self.story.deploy(commits.PROMOTED, **self.PROMOTE), text, "Nothing was changed")
+
+    def test_a_secondary_is_promoted_and_the_old_primary_is_fenced_off(self) -> None:
+        self.story.lose_primary(DC1, "off")
+        self.fails(self.story.deploy(commits.PROMOTED, prune_all=True), "primary-datacenter-changed")
+        self.succeeds(self.story.deploy(commits.PROMOTED, **self.PROMOTE))
+        self.check_survivors("dc2", "dc3")
+        self.succeeds(self.story.deploy(commits.PROMOTED), "nothing to do")
+        for server in [*DC2, "third1"]:
+            self.assertEqual(self.story.find_machine(server).fenced, {"10.0.0.1", "10.0.0.2", "10.0.0.3"})
+
+    def test_a_running_primary_changes_places_with_a_secondary_and_back(self) -> None:
+        self.story.lose_primary(DC1, "none")
+        self.succeeds(self.story.deploy(commits.SWITCHED, **self.PROMOTE))
+        self.check_survivors("dc1", "dc2", "dc3")
+        self.succeeds(self.story.deploy(BASE, **self.PROMOTE))
+        self.check_survivors("dc1", "dc2", "dc3")
+
+    def test_a_backup_from_before_a_promotion_is_promoted_again(self) -> None:
+        leader = self.story.world.datacenters["dc2"].find_leader()
+        backup = f"{leader.host.name}:{leader.machine.save_backup(leader)}"
+        self.story.lose_primary(DC1, "off")
+        self.succeeds(self.story.deploy(commits.PROMOTED, **self.PROMOTE))
+        self.succeeds(self.story.restore(commits.PROMOTED, datacenter={"dc2"}, snapshot=backup))
+        self.assertTrue(self.story.world.datacenters["dc2"].log.store.is_bootstrapped)
+        self.check_survivors("dc2", "dc3")

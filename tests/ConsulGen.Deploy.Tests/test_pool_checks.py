@@ -48,11 +48,12 @@ REASONS = {
         await_quorum_without had_data list_expected_voters servers_have_bundle list_server_addresses
         list_server_faults find_foreign_servers""",
     "A pool of servers has its own workflow for `recover` and `restore`.": """
-        list_backups ListBackups choose_datacenter choose_snapshot list_earlier_servers RestoreSnapshot
+        list_backups ListBackups choose_datacenter choose_snapshot list_unrecorded_servers RestoreSnapshot
         recover.decide FinishRecovery has_leader list_datacenters_of_lost examine_datacenter find_obstacle""",
     "It is about servers of several datacenters, and a pool of servers has only one.": """
-        describe_link describe_unexpected_datacenters find_unsafe_election may_have_data describe_unreached
-        find_promotion list_unsaved_servers report_gossip""",
+        describe_link describe_unexpected_datacenters find_unsafe_election may_have_data
+        list_unsaved_servers report_gossip can_fence_servers find_old_primary list_obstacles is_lost_primary
+        InspectPromotion UseTemporarySettings StopReplication rebuild.Refuse""",
     "It asks Consul about all members, so that includes the machines of pools.": "AwaitCatalog report_servers",
     "It can't know this without SSH, and docs/pools.md says so.": """
         list_expired_servers list_certificates find_free_bytes""",

@@ -92,6 +92,14 @@ class Call:
             self.datacenter.write()
         return log.store
 
+    def open_global_store(self) -> Store:
+        """A secondary datacenter forwards writes to its primary."""
+        store, leader = self.open_store(), self.require_leader()
+        source = find_source(leader) if leader.primary and self.method != "GET" else store
+        if source is None:
+            raise Refused(500, "No path to datacenter")
+        return source
+
     def answer_status(self, _: str) -> Answer:
         leader = self.datacenter.find_leader()
         return 200, leader.raft if leader and self.agent.can_replicate(leader) and self.knows(leader) else ""
@@ -109,10 +117,15 @@ class Call:
         )
 
     def answer_connect(self, *parts: str) -> Answer:
-        if parts != ("ca", "roots") or not self.has_mesh():
+        if not self.has_mesh():
             return 500, "Connect must be enabled in order to use this endpoint"
-        root = self.open_store().mesh_root
-        return 200, {"TrustDomain": root, "ActiveRootID": root}
+        store = self.open_store()
+        if parts == ("ca", "roots"):
+            roots = [{"Name": "Consul CA Primary Cert", "Active": True}]
+            return 200, {"TrustDomain": store.mesh_root.rstrip("+"), "ActiveRootID": store.mesh_root, "Roots": roots}
+        if self.method == "PUT" and not self.require_leader().primary:
+            store.mesh_root = store.mesh_key = store.mesh_root + "+"
+        return 200, {"Provider": "consul", "Config": {}}
 
     def has_mesh(self) -> bool:
         return parse_version(self.agent.host.version or "0.0.0") >= (1, 14)
@@ -137,6 +150,8 @@ class Call:
             if not self.agent.host.is_server and self.token != self.agent.loaded.agent_token:
                 raise BrokenPromise(f"{self.agent.name} got another token than its own")
             self.agent.set_maintenance(self.query["reason"] if self.query["enable"] == "true" else "")
+        elif what == "token":
+            self.agent.data.replication_token = self.body["Token"]
         elif what == "leave":
             with self.world.keeping_quorum(self.datacenter, f"{self.agent.name} left"):
                 self.leave()
@@ -159,6 +174,8 @@ class Call:
             "PrimaryDatacenter": agent.primary or agent.host.datacenter,
             "ConnectEnabled": self.has_mesh(),
             "ACLsEnabled": acl > 0,
+            "ACLTokenReplication": agent.started_with.find_setting("enable_token_replication") == "true",
+            "ACLTokens": {"EnablePersistence": True},
             "ACLDefaultPolicy": "deny" if acl == 2 else "allow",
             **{f"Autopilot{key}": value for key, value in describe_autopilot(agent.started_with).items()},
         }

@@ -49,6 +49,8 @@ class Variant:
     has_load_balancer: bool = False
     has_second_datacenter: bool = False
     far_hosts: int = 0  # With a number, there are three datacenters, and dc2 has that many clients.
+    primary: str = "dc1"
+    left_out: str = ""  # a datacenter
     has_firewall: bool = True
     has_slow_check: bool = False
     sets_autopilot: bool = False
@@ -62,7 +64,7 @@ class Variant:
 
     def __str__(self) -> str:
         flags = [name for name, value in vars(self).items() if value is True]
-        return f"[{' '.join([*self.servers, *self.clients, *flags])} {self.far_hosts}]"
+        return f"[{' '.join([*self.servers, *self.clients, *flags])} {self.far_hosts} {self.primary} -{self.left_out}]"
 
 
 # Fixed ones for tests that tell a story.
@@ -128,7 +130,9 @@ FEDERATED = [
     replace(THREE_DATACENTERS, reloads=True, clients=CLIENTS[1]),
     replace(THREE_DATACENTERS, servers=SERVERS[1], has_second_service=True),
 ]
-ALL_VARIANTS = [*VARIANTS, *FEDERATED]
+SWITCHED = replace(THREE_DATACENTERS, primary="dc2")
+PROMOTED = replace(SWITCHED, left_out="dc1")
+ALL_VARIANTS = [*VARIANTS, *FEDERATED, SWITCHED, PROMOTED]
 
 
 def describe_hosts(names: tuple[str, ...], network: int) -> dict[str, Any]:
@@ -155,7 +159,7 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
     agent: dict[str, Any] = {
         "data_dir": "/opt/consul/data" if variant.moves_data else "/opt/consul",
         "client_addr": "0.0.0.0",
-        "primary_datacenter": "dc1",
+        "primary_datacenter": variant.primary,
         "node_meta": {"rack": "b" if variant.reloads else "a"},
         "disable_coordinates": variant.restarts,
         "reconnect_timeout": "99h" if variant.breaks_agent else "72h",
@@ -198,6 +202,7 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
             },
         }
         inventory["datacenters"]["dc3"] = {"servers": {"hosts": {"third1": {"address": "10.3.0.1"}}}}
+    inventory["datacenters"].pop(variant.left_out, None)
     return inventory
 
 
@@ -213,6 +218,9 @@ def list_commands(directory: Path) -> list[list[str]]:
         replace(BASE, far_hosts=2, servers=SERVERS[2], clients=("web1", "web2", "web3", "web4"))
     )
     everything["datacenters"]["dc1"]["clients"]["hosts"]["app3"] = {"address": "10.0.1.9"}
+    # Only a secondary has replication tokens.
+    everything["agent"]["primary_datacenter"] = "dc4"
+    everything["datacenters"]["dc4"] = {"servers": {"hosts": {"fourth1": {"address": "10.4.0.1"}}}}
     (directory / "all.yml").write_text(json.dumps(everything))
     secrets = ["secrets", f"{directory}/all.yml", "--quiet", "-o"]
     commands.append([*secrets, f"{directory}/secrets0", "--new-cluster"])

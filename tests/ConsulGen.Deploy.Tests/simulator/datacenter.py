@@ -117,10 +117,12 @@ class Datacenter:
         self.replication = Replication(self)
         log.store.datacenter = self.name
         log.store.epoch = log.store.epoch or f"{self.name} at {self.world.now}"
-        log.store.mesh_root = log.store.mesh_root or ("" if server.primary else log.store.epoch)
+        if not log.store.mesh_root and not server.primary:
+            log.store.mesh_root = log.store.mesh_key = log.store.epoch
         log.store.autopilot = log.store.autopilot or describe_autopilot(server.started_with)
-        token = server.started_with.initial_token or server.started_with.configured_token
-        if token and all(other["SecretID"] != token for other in log.store.tokens.values()):
+        token = server.started_with.configured_token or server.started_with.initial_token
+        if token and not server.primary and log.store.find_token(token) is None:
+            log.store.is_bootstrapped = True
             accessor = self.world.create_id()
             rights = [{"Name": "global-management"}]
             log.store.tokens[accessor] = {
@@ -129,6 +131,9 @@ class Datacenter:
                 "Description": "",
                 "Policies": rights,
             }
+        is_open = len(log.store.tokens) > 1 and not log.store.is_bootstrapped and not server.primary
+        if is_open and self.world.command != "restore":
+            raise BrokenPromise(f"anybody can bootstrap the ACLs of {self.name}")
         self.write()
 
     # --- Each second ---
@@ -254,7 +259,11 @@ class Datacenter:
         return next(filter(None, (store.find_token(secret) for store in stores if store)), None)
 
     def can_sign(self) -> bool:
-        return self.leader is not None and (not self.leader.primary or bool(self.replication.epoch))
+        if self.leader is None or self.log is None:
+            return False
+        return (
+            bool(self.replication.epoch) if self.leader.primary else self.log.store.mesh_key == self.log.store.mesh_root
+        )
 
     # --- What a test can do ---
 

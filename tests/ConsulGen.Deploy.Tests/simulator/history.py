@@ -19,7 +19,7 @@ from consulgen_deploy.model.options import Options
 from consulgen_deploy.policy.approvals import compute_approval
 
 from . import promises
-from .commits import ALL_VARIANTS, BASE, FEDERATED, ROTATIONS, VARIANTS, Variant
+from .commits import ALL_VARIANTS, BASE, FEDERATED, PROMOTED, ROTATIONS, SWITCHED, VARIANTS, Variant
 from .installer import SimulatedMachine
 from .model import IS_BLOCKED, Agent, BrokenPromise, Store
 from .world import Outcomes, World, load_bundle
@@ -108,7 +108,8 @@ class Story:
         outcomes = self.world.run(bundle, options, limit, killed_after, during_question=during_question)
         self.log.append(outcomes.text)
         self._note_abandoned(installed, outcomes)
-        if options.is_check or options.command not in ("deploy", "restore"):
+        is_rebuilt = options.command == "recover" and "accepts writes again" not in outcomes.text
+        if options.is_check or not (options.command in ("deploy", "restore") or is_rebuilt):
             return outcomes
         if failed:  # The fault can have come after the last check.
             self.settled_generation = generation if outcomes.is_green and limit is None else self.settled_generation
@@ -137,6 +138,8 @@ class Story:
                 for name in list(machine.units):
                     abandon(machine, name)
         self.world.may_lose_objects |= "data-lost" in values.get("accept", ())
+        if "data-lost" in values.get("accept", ()) and values.get("command") != "recover":
+            self.world.kept_objects.clear()
         approved = set() if variant.breaks_dns else self.sources
         self.world.may_install_blocked = (
             not variant.breaks_dns or not has_record or bool(self.list_hosts_with(IS_BLOCKED))
@@ -298,6 +301,19 @@ class Story:
             self.before_restart = []
         return outcomes
 
+    def lose_primary(self, servers: list[str], fault: str) -> None:
+        """What all secondaries have must survive a rebuild and a promotion."""
+        for name in servers:
+            self.fail(fault, name)
+        stores = [one.log.store for name, one in self.world.datacenters.items() if name != "dc1" and one.log]
+        common = set.intersection(*(set(store.objects) for store in stores))
+        self.world.kept_objects = {key for key in common if key.startswith(HAND_MADE)}
+
+    def rebuild(self, variant: Variant, generation: int = 0, **options: Any) -> Outcomes:
+        self.allow_loss()
+        defaults = {"command": "recover", "datacenter": {"dc1"}, "accept": {"data-lost"}, "take_lock": True}
+        return self.deploy(variant, generation, **{**defaults, **options})
+
     def allow_loss(self) -> None:
         for datacenter in self.world.datacenters.values():
             datacenter.may_lose_data |= not datacenter.has_quorum()
@@ -313,18 +329,22 @@ class Story:
         if log:
             log.store.kv.clear()
 
-    def find_way_out(self, variant: Variant) -> None:
+    def find_way_out(self, variant: Variant, generation: int = len(ROTATIONS)) -> None:
         """The third promise: once the faults are gone, a run succeeds, or its error names what lets it succeed."""
         self.heal()
         self.wait(20)
         options: dict[str, Any] = {"prune": set(), "accept": set(), "adopt": set()}
         for _ in range(8):
-            outcomes = self.deploy(variant, len(ROTATIONS), take_lock=True, **options)
+            outcomes = self.deploy(variant, generation, take_lock=True, **options)
             needs_other_inventory = re.search("keep one old server|leave out new hosts", outcomes.text, re.IGNORECASE)
             if outcomes.is_green or needs_other_inventory:
                 return
-            if "consulgen_command=recover" in outcomes.text:
-                outcomes = self.recover(variant, len(ROTATIONS))
+            if "consulgen_command=recover with" in outcomes.text and self.world.kept_objects:
+                outcomes = self.rebuild(variant, generation, prune_all=True)
+                if outcomes.is_green:
+                    continue
+            elif re.search("consulgen_command=recover(?! with)", outcomes.text):
+                outcomes = self.recover(variant, generation)
                 if outcomes.is_green:
                     continue
                 if "is no longer in the inventory" in outcomes.text:
@@ -487,6 +507,33 @@ def invent_federation_events(generator: random.Random) -> Iterator[Event]:
             arguments.update(datacenter=generator.choice([set(servers) - {damaged}, {generator.choice(list(servers))}]))
         yield Event("deploy", arguments)
     yield Event("find_way_out", {"variant": variant})
+    if generator.random() < 0.6:
+        yield from invent_loss_of_primary(generator, variant)
+
+
+def invent_loss_of_primary(generator: random.Random, variant: Variant) -> Iterator[Event]:
+    """It is rebuilt, or dc2 is promoted. Each attempt can be killed, or meet a fault."""
+    is_rebuilt, servers = generator.random() < 0.5, [*variant.servers, "far1", "far3", "far4", "third1"]
+    yield Event("make_policy", {})
+    yield Event("wait", {"seconds": generator.choice([1, 4, 4])})
+    faults = ["disk_lost", "unmounted"] if is_rebuilt else ["off", "off", "none"]
+    yield Event("lose_primary", {"servers": list(variant.servers), "fault": generator.choice(faults)})
+    variant = generator.choice([variant, FEDERATED[-1]] if is_rebuilt else [PROMOTED, PROMOTED, SWITCHED])
+    for _ in range(generator.randint(1, 3)):
+        arguments: dict[str, Any] = {"variant": variant, "generation": len(ROTATIONS), "prune_all": True}
+        if generator.random() < 0.2:
+            yield Event("fail", {"fault": "off", "host": "third1"})
+        if generator.random() < 0.6:
+            arguments.update(killed_after=generator.randrange(400))
+        elif generator.random() < 0.4:
+            fault = generator.choice(["off", "stopped", "start_fails", "slow"])
+            arguments.update(fault_at_step=(generator.randint(1, 16), fault, generator.choice(servers)))
+        if is_rebuilt:
+            yield Event("rebuild", arguments)
+        else:
+            yield Event("deploy", {**arguments, "accept": {"primary-datacenter-changed"}, "take_lock": True})
+        yield Event("wait", {"seconds": generator.choice([1, 30])})
+    yield Event("find_way_out", {"variant": variant})
 
 
 def invent_federation_fault(generator: random.Random, servers: list[str]) -> Iterator[Event]:
@@ -519,13 +566,13 @@ def play(directory: Path, seed: int, events: list[Event], kind: type[Story] = St
 
 
 def shrink(directory: Path, seed: int, events: list[Event], kind: type[Story]) -> list[Event]:
-    """Leaves out events for as long as a promise stays broken."""
-    played = sum(line.startswith("--- ") for line in play(directory, seed, events, kind)[0].log)
-    events = events[:played]
+    """Leaves out events for as long as the same promise stays broken."""
+    story, broken = play(directory, seed, events, kind)
+    events = events[: sum(line.startswith("--- ") for line in story.log)]
     position = len(events) - 2
     while position > 0:
         shorter = events[:position] + events[position + 1 :]
-        if play(directory, seed, shorter, kind)[1]:
+        if re.sub(r"\d", "", play(directory, seed, shorter, kind)[1]) == re.sub(r"\d", "", broken):
             events = shorter
         position -= 1
     return events

@@ -68,7 +68,9 @@ class Store:
     autopilot: dict[str, Any] = field(default_factory=dict)
     datacenter: str = ""
     epoch: str = ""  # A restore changes it.
-    mesh_root: str = ""
+    mesh_root: str = ""  # its trust domain, and a plus for each rotation
+    mesh_key: str = ""  # the root whose key it has
+    is_bootstrapped: bool = False
 
     def find_token(self, secret: str) -> dict[str, Any] | None:
         return next((token for token in self.tokens.values() if token["SecretID"] == secret), None)
@@ -103,6 +105,7 @@ class Data:
     external_services: dict[str, dict[str, Any]] = field(default_factory=dict)
     maintenance: str = ""  # its reason
     peers_file: dict[str, RaftPeer] = field(default_factory=dict)  # raft/peers.json
+    replication_token: str = ""  # that the API has set
     last_seen: float | None = None  # server_metadata.json: when it was stopped
 
 

@@ -132,6 +132,8 @@ def compare_cluster(
             yield f"{name} has other entries"
             continue
         store = datacenter.log.store
+        if not world.kept_objects <= set(store.objects):
+            yield f"{name} lacks objects that all secondaries had"
         for key, value in bundle.read_json(f"cluster/{name}/kv.json").get("managed", {}).items():
             if base64.b64decode(store.kv.get(key, {}).get("Value", "")).decode() != value:
                 yield f"{name} has another value for {key}"

@@ -25,14 +25,16 @@ class Replication:
         source = find_source(leader)
         if source is None or int(leader.world.now) % LAG_SECONDS:
             return
-        token = leader.loaded.find_setting("replication")
+        token = leader.data.replication_token or leader.loaded.find_setting("replication")
         if token and source.find_token(token) is None:
             return
         self.epoch = self.epoch or source.epoch
         is_current = self.epoch == source.epoch
+        had_tokens = len(own.tokens) > 1
         self._check_losses(own, source)
         copy_objects(source.tokens, own.tokens, is_current)
-        copy_objects(source.objects, own.objects, is_current, prefixes=("policy/", "role/"))
+        if had_tokens:  # Each kind is copied by itself, so an empty datacenter can have one before the others.
+            copy_objects(source.objects, own.objects, is_current, prefixes=("policy/", "role/"))
         copy_objects(source.entries, own.entries, is_current)
         own.entry_indexes.update(source.entry_indexes)
         if is_current:
@@ -44,7 +46,8 @@ class Replication:
         for key in own.objects.keys() - source.objects.keys():
             snapshots = (store for machine in world.machines.values() for store in machine.snapshots.values())
             is_saved = (key in store.objects for store in snapshots if store.datacenter == self.datacenter.name)
-            if key.startswith(HAND_MADE) and not (world.may_lose_objects and any(is_saved)):
+            is_allowed = world.may_lose_objects and any(is_saved) and key not in world.kept_objects
+            if key.startswith(HAND_MADE) and not is_allowed:
                 raise BrokenPromise(f"{self.datacenter.name} has lost {key} without a confirmation or a snapshot")
 
 

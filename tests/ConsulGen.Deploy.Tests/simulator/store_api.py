@@ -100,7 +100,7 @@ class StoreCall(Call):
         return 200, {"ID": self.world.create_id()}
 
     def answer_config(self, *parts: str) -> Answer:
-        store, name = self.open_store(), "/".join(parts)
+        store, name = self.open_global_store(), "/".join(parts)
         entries = store.entries
         if self.method == "PUT":
             name = f"{self.body['Kind']}/{self.body.get('Name') or self.body['Kind']}"
@@ -116,7 +116,15 @@ class StoreCall(Call):
         return (200, {**entries[name], "CreateIndex": store.entry_indexes[name]}) if self.method == "GET" else OK
 
     def answer_acl(self, kind: str, name: str = "") -> Answer:
-        store = self.open_store()
+        store = self.open_global_store()
+        if kind == "replication":
+            return 200, {f"Replicated{name}Index": len(store.objects) for name in ("", "Role", "Token")}
+        if kind == "bootstrap":
+            if store.is_bootstrapped:
+                return 403, "ACL bootstrap no longer allowed"
+            store.is_bootstrapped, accessor = True, self.world.create_id()
+            store.tokens[accessor] = {"AccessorID": accessor, "SecretID": accessor, "Description": "Bootstrap Token"}
+            return 200, store.tokens[accessor]
         if kind.startswith("token"):
             return self.answer_tokens(store, kind, name)
         if kind.endswith("s"):

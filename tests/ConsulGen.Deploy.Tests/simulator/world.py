@@ -87,6 +87,7 @@ class World(Clock):
         self.may_install_blocked = True
         self.may_lose_objects = False  # The operator has confirmed that secondaries copy an empty or older primary.
         self.may_stop_in_dns = False  # The operator has accepted a restart without maintenance.
+        self.kept_objects: set[str] = set()  # that all secondaries had when the primary was lost
         self.harmed: list[Agent] = []  # that worked before this run, or an earlier try, gave them a bad change
         self.before_step: Callable[[str], None] | None = None
         self._bundle: Bundle | None = None
@@ -240,6 +241,9 @@ class World(Clock):
             parts = archive["secrets.json"].decode().split("@")
             parts[1::2] = [secrets.get(name, name) for name in parts[1::2]]
             files[f"{directory}/secrets.json"], effects[f"{directory}/secrets.json"] = "".join(parts).encode(), "reload"
+        if "temporary.json" in archive:  # It comes first, because it wins.
+            path = f"{directory}/zz-temporary.json"
+            files, effects[path] = {path: archive["temporary.json"], **files}, "restart"
         host = self._bundle.contract.hosts[f"{conf['datacenter'][0]}/{conf['node'][0]}"]
         installation = Installation(host, conf, files, effects)
         installation.cluster_id = parse_conf(archive["secrets.conf"]).get("cluster_id", [""])[0]
@@ -252,7 +256,7 @@ class World(Clock):
         installation.initial_token = archive.get("management.token", b"").decode().strip()
         if installation.initial_token:
             files[f"{directory}/initial-management.json"], effects[f"{directory}/initial-management.json"] = b"", "none"
-        elif host.is_server:  # The inventory can name the first token itself.
+        if host.is_server:  # The inventory can name the first token itself.
             installation.configured_token = installation.find_setting("(?:initial_management|master|acl_master_token)")
         return installation
 

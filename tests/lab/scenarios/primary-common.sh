@@ -53,19 +53,25 @@ start_cluster() { # with objects and certificates that ConsulGen didn't make, an
     done &>"$HOME/answers" &
 }
 
-kill_at() { # TEXT SECONDS OPTION OF launch...: kills the run that long after it has printed the text
+kill_at() { # TEXT SECONDS OPTION OF launch...: kills the run that long after such a step has begun
     local pid
     : >"$output"
     launch "${@:3}" &>"$output" &
     pid=$!
-    until grep -qF "$1" "$output"; do
+    until grep -q "^$1" "$output"; do
         kill -0 $pid
         sleep 0.2
     done
     sleep "$2"
+    title "killed after: $(tail -n 1 "$output")"
     pkill -KILL -f 'ansible-playbook|consulgen(.dll)? (apply|recover)'
     wait $pid || true
-    title "killed after: $(tail -n 1 "$output")"
+}
+
+describe_replication() { # HOST: and fails
+    api "$1" acl/replication
+    on "$(leader "$1")" 'journalctl -u consul --no-pager -o cat | grep "replication\|rpc" | tail -n 30'
+    return 1
 }
 
 check_federation() { # PRIMARY OTHER...: a server of each datacenter
@@ -86,7 +92,7 @@ check_federation() { # PRIMARY OTHER...: a server of each datacenter
     on "$1" '! ls /etc/consul.d/{zz-temporary,initial-management}.json' 2>/dev/null
     put "$1" acl/policy "{\"Name\": \"after-$SECONDS\"}" | jq -r .ID >"$HOME/policy"
     for host; do
-        eventually api "$host" "acl/policy/$(<"$HOME/policy")"
+        eventually api "$host" "acl/policy/$(<"$HOME/policy")" || describe_replication "$host"
     done
     api "$1" "acl/policy/$(<"$HOME/policy")" -X DELETE >/dev/null
     echo "The programs in dc2 got these answers: $(sort "$HOME/answers" | uniq -c | xargs)"
