@@ -64,6 +64,9 @@ public sealed record DatacenterEntry(string Name, SourceSpan Span, ImmutableArra
     /// <summary>In natural order of names.</summary>
     public ImmutableArray<ExternalMachine> External { get; init; } = [];
 
+    /// <summary>Its own <c>config_entries</c>, in the order of the file.</summary>
+    public ImmutableArray<MapValue> ConfigEntries { get; init; } = [];
+
     /// <summary>Its <c>kv</c>, merged into that of the inventory.</summary>
     public MapValue Kv { get; init; } = MapValue.Empty;
 
@@ -152,12 +155,18 @@ public enum Federation
 
     /// <summary>Each datacenter is a separate cluster.</summary>
     None,
+
+    /// <summary>Each datacenter is a separate cluster, and is peered with each other one.</summary>
+    Peering,
 }
 
 /// <summary>The inventory's <c>federation</c>.</summary>
 /// <param name="Span">None if it isn't set, which means <see cref="Federation.Wan"/>.</param>
 public readonly record struct FederationChoice(Federation Kind, SourceSpan Span)
 {
+    /// <summary>Whether the datacenters share no ACLs, secrets and configuration entries.</summary>
+    public bool AreSeparate => Kind is Federation.None or Federation.Peering;
+
     /// <summary>The schema check reports other words.</summary>
     public static FederationChoice Read(YamlMapping root)
     {
@@ -171,6 +180,7 @@ public readonly record struct FederationChoice(Federation Kind, SourceSpan Span)
             "wan" => new(Federation.Wan, scalar.Span),
             "mesh_gateways" => new(Federation.MeshGateways, scalar.Span),
             "none" => new(Federation.None, scalar.Span),
+            "peering" => new(Federation.Peering, scalar.Span),
             _ => default,
         };
     }

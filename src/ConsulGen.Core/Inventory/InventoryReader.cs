@@ -50,19 +50,18 @@ public sealed class InventoryReader
                 ? _values.ReadMap(new(acl.Span, [.. acl.Entries.Where(IsAclObject)]), "inventory", ValueRules.Lines)
                 : MapValue.Empty,
             Lint = _values.Map(root, "lint", "inventory", ValueRules.Plain),
-            ConfigEntries = root["config_entries"] is YamlSequence entries
-                ?
-                [
-                    .. entries
-                        .Items.OfType<YamlMapping>()
-                        .Select(e => _values.ReadMap(e, "inventory", ValueRules.Lines | ValueRules.Secrets)),
-                ]
-                : [],
+            ConfigEntries = ReadEntries(root, "inventory"),
             Risks = RiskAcceptance.Read(root, _findings),
         };
         _traits.ReportUnused();
         return inventory;
     }
+
+    private ImmutableArray<MapValue> ReadEntries(YamlMapping map, string label) =>
+        [
+            .. from entry in (map["config_entries"] as YamlSequence)?.Items.OfType<YamlMapping>() ?? []
+            select _values.ReadMap(entry, label, ValueRules.Lines | ValueRules.Secrets),
+        ];
 
     private string ReadName(YamlMapping root, string defaultName)
     {
@@ -164,6 +163,7 @@ public sealed class InventoryReader
                     ? new SourceReader(_findings).Read("networks", _values.Read(networks, level.Label, default))
                     : [],
                 External = [.. ReadExternal(map, level).OrderBy(m => m.Name, NaturalOrder.Instance)],
+                ConfigEntries = ReadEntries(map, level.Label),
                 Kv = Inherit("kv", ValueRules.Lines),
                 PreparedQueries = Inherit("prepared_queries", ValueRules.Plain),
             };

@@ -3,7 +3,8 @@ namespace ConsulGen.Core;
 /// <summary>A configuration entry that is written to the running cluster.</summary>
 /// <param name="Name">Empty if it has none.</param>
 /// <param name="Body">In the user's spelling, with kind and name.</param>
-public sealed record ConfigEntry(string Kind, string Name, MapValue Body)
+/// <param name="Datacenter">The one that defines it for itself. Null if it is for all.</param>
+public sealed record ConfigEntry(string Kind, string Name, MapValue Body, string? Datacenter = null)
 {
     /// <summary>
     /// The order in which entries must be written, because some need others: protocols before routes, and subsets

@@ -30,6 +30,9 @@ public sealed record PreparedQuery(string Datacenter, string Name, MapValue Defi
             let value = entry switch
             {
                 { Key: "failover", Value: MapValue failover } => Rename(failover),
+                { Key: "targets", Value: ListValue targets } => new ListValue([
+                    .. targets.Items.OfType<MapValue>().Select(Rename),
+                ]),
                 { Key: "connect" or "nearest_n" or "only_passing" or "remove_empty_tags" } => entry.Value,
                 _ => ToStrings(entry.Value),
             }

@@ -21,7 +21,8 @@ public sealed record NameReference(ScalarValue Name, NameOwner Owner, EntryField
     private static readonly (string Owner, NameKind Kind, string Paths)[] Places =
     [
         (NameOwner.Grant, NameKind.Policy, "policies"),
-        (NameOwner.Query, NameKind.Datacenter, "failover.datacenters"),
+        (NameOwner.Query, NameKind.Datacenter, "failover.datacenters failover.targets.datacenter"),
+        (NameOwner.Query, NameKind.Peer, "failover.targets.peer"),
         (NameOwner.Query, NameKind.Service, "service"),
         (NameOwner.Server, NameKind.Datacenter, "acl_datacenter primary_datacenter"),
         (NameOwner.Upstream, NameKind.Datacenter, "datacenter"),
@@ -133,6 +134,6 @@ public sealed record NameOwner(string Kind, string Name, string? Datacenter, Map
             _ =>
                 from entry in topology.AllConfigEntries
                 where entry.Kind == kind
-                select new NameOwner(kind, entry.Name, null, entry.Body),
+                select new NameOwner(kind, entry.Name, entry.Datacenter, entry.Body),
         };
 }

@@ -67,7 +67,7 @@ public sealed class Topology
     public SourceSpan FederationSpan => Federation.Span;
 
     /// <summary>Whether the datacenters are separate clusters.</summary>
-    public bool AreSeparate => Federation.Kind == Core.Federation.None;
+    public bool AreSeparate => Federation.AreSeparate;
 
     /// <summary>
     /// The secrets as the inventory defines them. <see cref="Agent.Secrets"/> has the paths of each host.
@@ -130,6 +130,14 @@ public sealed class Topology
 
     /// <summary>In the order of the inventory.</summary>
     public ImmutableArray<ConfigEntry> ConfigEntries { get; init; } = [];
+
+    /// <summary>Those of <see cref="ConfigEntries"/> that it gets. Its own replace those with the same name.</summary>
+    public IEnumerable<ConfigEntry> EntriesIn(string datacenter)
+    {
+        var own = ConfigEntries.Where(e => e.Datacenter == datacenter).ToList();
+        var replaced = own.Select(e => (e.Kind, e.Name)).ToHashSet();
+        return ConfigEntries.Where(e => e.Datacenter is null && !replaced.Contains((e.Kind, e.Name))).Concat(own);
+    }
 
     /// <summary><see cref="ConfigEntries"/>, then the entries in <c>config_entries.bootstrap</c> of servers.</summary>
     public ImmutableArray<ConfigEntry> AllConfigEntries => _allEntries.Value;

@@ -20,7 +20,7 @@ public sealed class Intentions
                 : null,
             null
         );
-        foreach (var entry in reported.ConfigEntries)
+        foreach (var entry in reported.EntriesIn(datacenter.Name))
             Add(new EntryFields(entry.Body), isWritten: true);
         // The leader writes bootstrap entries only if they don't exist yet.
         foreach (var server in reported.Agents.Where(a => a.IsServer))

@@ -33,6 +33,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     public const string ExternalService = "external service";
     public const string Key = "key";
     public const string Query = "prepared query";
+    public const string Peer = "peering";
 
     public static readonly ImmutableArray<string> AclTypes = [Token, Policy, Role, AuthMethod];
 
@@ -48,7 +49,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         var remaining = change.New.RequiredSecrets.Acl.Select(a => a.Primary).ToHashSet();
         var same = FindSameTokens(change);
         var old = List(change.Old, same).Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
-        old = old.Where(o => o.Type is not (Key or Query) || change.Datacenter(o.Scope)?.New is not null);
+        old = old.Where(o => o.Type is not (Key or Query or Peer or Entry) || IsKept(o.Scope));
         var (before, after) = (ById(old), ById(List(change.New, same)));
         return
         [
@@ -61,6 +62,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
                 || !ValueComparison.AreEqual(a.Body, b.Body)
             select pair,
         ];
+
+        bool IsKept(string datacenter) => datacenter.Length == 0 || change.Datacenter(datacenter)?.New is not null;
     }
 
     /// <summary>
@@ -102,9 +105,10 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             .. topology.RequiredSecrets.Acl.SelectMany(acl => List(acl, skipped)),
             .. topology.ConfigEntries.Select(entry => new ClusterObject(
                 Entry,
-                "",
+                entry.Datacenter ?? "",
                 $"{entry.Kind} {NameOf(entry)}"
-                    + string.Concat(Tenancy.Options(entry.Body).Select(o => $", {o[1..].Replace('=', ' ')}")),
+                    + string.Concat(Tenancy.Options(entry.Body).Select(o => $", {o[1..].Replace('=', ' ')}"))
+                    + (entry.Datacenter is { } own ? $" in {own}" : ""),
                 $"entry:{entry.Kind}/{NameOf(entry)}"
             )
             {
@@ -132,6 +136,9 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             .. from query in topology.PreparedQueries
             let name = AddDatacenter(query.Name, query.Datacenter, topology)
             select new ClusterObject(Query, query.Datacenter, name, "query:" + query.Name) { Body = query.Definition },
+            .. from peering in PeeringSide.Find(topology)
+            let name = $"{peering.Peer.Name} in {peering.Local.Name}"
+            select new ClusterObject(Peer, peering.Local.Name, name, "peering:" + peering.Peer.Name),
         ];
 
     private static string AddDatacenter(string name, string datacenter, Topology topology) =>

@@ -56,18 +56,33 @@ public sealed record FailureOutcome(
     ImmutableArray<string> LostListeners
 )
 {
-    public static ImmutableArray<FailureOutcome> Simulate(Topology topology, IReadOnlyList<Failure> failures) =>
-        [
-            .. topology
-                .AsRegistered()
-                .Datacenters.Select(d =>
-                    Simulate(
-                        d,
-                        host => failures.Any(f => f.Affects(host)),
-                        failures.Any(f => f.Kind == "datacenter" && f.Names.Contains(d.Name))
-                    )
-                ),
-        ];
+    /// <summary>
+    /// Imported services whose peer has no leader, such as <c>web of dc2</c>. Consul keeps their last state, so they
+    /// stay healthy in DNS (run with 1.21.4).
+    /// </summary>
+    public ImmutableArray<string> StaleImports { get; private init; } = [];
+
+    public static ImmutableArray<FailureOutcome> Simulate(Topology topology, IReadOnlyList<Failure> failures)
+    {
+        topology = topology.AsRegistered();
+        var outcomes = topology.Datacenters.ToDictionary(
+            d => d.Name,
+            d =>
+                Simulate(
+                    d,
+                    host => failures.Any(f => f.Affects(host)),
+                    failures.Any(f => f.Kind == "datacenter" && f.Names.Contains(d.Name))
+                )
+        );
+        var stale = (
+            from peering in PeeringSide.Find(topology)
+            where outcomes[peering.Local.Name].Servers.HasQuorum && !outcomes[peering.Peer.Name].Servers.HasQuorum
+            from service in ServiceOutcome.Simulate(peering.Peer, _ => false)
+            where peering.Imports(service.Name, topology)
+            select (Importer: peering.Local.Name, Text: $"{service.Name} of {peering.Peer.Name}")
+        ).ToLookup(import => import.Importer, import => import.Text);
+        return [.. topology.Datacenters.Select(d => outcomes[d.Name] with { StaleImports = [.. stale[d.Name]] })];
+    }
 
     private static FailureOutcome Simulate(Datacenter datacenter, Func<Host, bool> fails, bool isGone)
     {

@@ -49,6 +49,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         AddBalancers(StageAction.Replace, HostUpdate.Replace);
         AddBalancers(StageAction.Add, HostUpdate.Add);
         AddIf(objects.Writes(ClusterObjects.ExternalService), StageAction.RegisterServices);
+        AddIf(objects.Writes(ClusterObjects.Peer), StageAction.EstablishPeerings);
 
         var removed = change.Agents.Where(a => a.New is null && !change.IsAbandoned(a.Agent.Datacenter)).ToList();
         Add(StageAction.Remove, removed.Where(a => !a.Agent.IsServer));

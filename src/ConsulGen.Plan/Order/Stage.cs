@@ -36,6 +36,7 @@ public enum StageAction
     WriteKeys,
 
     RegisterServices,
+    EstablishPeerings,
 
     /// <summary>Deletes old objects in Consul.</summary>
     Prune,

@@ -190,6 +190,7 @@ public static class PlanText
             StageAction.Restart => $"restart {hosts}{pace}{outcome}",
             StageAction.Remove => $"remove {hosts}{pace}{outcome}",
             StageAction.WriteEntries => "write the configuration entries",
+            StageAction.EstablishPeerings => "establish the peerings",
             StageAction.WriteKeys => "write the keys and prepared queries",
             StageAction.RegisterServices => "register the external services",
             _ => "delete "

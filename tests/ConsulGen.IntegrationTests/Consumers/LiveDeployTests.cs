@@ -57,6 +57,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void a_lost_primary_is_replaced(string version, string scenario) =>
         Run(scenario, version, inventoryName: "primary");
 
+    [LabTheory("dig", "jq", "openssl", "prometheus")]
+    [ConsulSince("1.21.4")]
+    public void peerings_are_established_and_repaired(string version) =>
+        Run("peering", version, inventoryName: "peering");
+
     [LabTheory("chromium", "node", "certutil")]
     [ConsulSince("1.21.4")]
     public void the_web_ui_opens_after_a_login(string version) => Run("ui", version, inventoryName: "ui");

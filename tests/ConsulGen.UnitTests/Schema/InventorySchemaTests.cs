@@ -38,6 +38,7 @@ public class InventorySchemaTests
             "traits",
             "networks",
             "external_services",
+            "config_entries",
             "kv",
             "prepared_queries",
             "hosts",

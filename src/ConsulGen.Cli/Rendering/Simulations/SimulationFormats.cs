@@ -26,6 +26,8 @@ internal sealed class SimulationTextFormat : ISimulationFormat
                 );
             foreach (var listener in outcome.LostListeners)
                 output.WriteLine($"  load balancer {listener}: unavailable");
+            foreach (var import in outcome.StaleImports)
+                output.WriteLine($"  imported service {import}: stays healthy in DNS, whatever happens to it");
         }
     }
 
@@ -101,6 +103,7 @@ internal sealed class SimulationJsonFormat : ISimulationFormat
             ["lost_servers"] = JsonText.List(outcome.LostServers),
             ["services"] = JsonText.List(outcome.Services.Select(Describe)),
             ["lost_listeners"] = JsonText.List(outcome.LostListeners),
+            ["stale_imports"] = JsonText.List(outcome.StaleImports),
         };
 
     private static JsonObject Describe(ServiceOutcome service) =>

@@ -13,6 +13,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
             .. EmitServices(topology),
             .. topology.KvPairs.GroupBy(pair => pair.Datacenter).Select(EmitKeys),
             .. topology.PreparedQueries.GroupBy(query => query.Datacenter).Select(EmitQueries),
+            .. PeeringSide.Find(topology).GroupBy(peering => peering.Local.Name).Select(EmitPeerings),
         ];
 
     private static IEnumerable<BundleFile> EmitAcl(ClusterSecrets cluster)
@@ -70,7 +71,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
 
     private static IEnumerable<BundleFile> EmitEntries(Topology topology) =>
         from datacenter in topology.ConfigEntries.IsEmpty ? [] : PrimaryDatacenter.FindAuthoritative(topology)
-        from file in topology.ConfigEntries.GroupBy(FileOf, StringComparer.OrdinalIgnoreCase)
+        from file in topology.EntriesIn(datacenter.Name).GroupBy(FileOf, StringComparer.OrdinalIgnoreCase)
         select new BundleFile(
             $"cluster/{datacenter.Name}/config/{file.Key}.json",
             new Content(JsonWriter.Write(BodyOf(file.First())))
@@ -97,6 +98,12 @@ internal sealed class ClusterEmitter : ITopologyEmitter
         new(
             $"cluster/{queries.Key}/queries.json",
             JsonWriter.Write(MapValue.InOrder(queries.Select(query => (query.Name, (Value)query.ToApi()))))
+        );
+
+    private static BundleFile EmitPeerings(IGrouping<string, PeeringSide> sides) =>
+        new(
+            $"cluster/{sides.Key}/peerings.json",
+            JsonWriter.Write(MapValue.InOrder(sides.Select(p => (p.Peer.Name, (Value)(p.Dials ? "dial" : "accept")))))
         );
 
     /// <summary>The names sort in the order in which Consul accepts the entries.</summary>

@@ -124,6 +124,14 @@ internal static class DiagramBuilder
 
     private static IEnumerable<Flow> Wan(Topology topology, Dictionary<string, string> boxOf)
     {
+        if (PeeringSide.Find(topology).ToList() is [_, ..] peerings)
+        {
+            var acceptors = peerings.Where(p => !p.Dials).SelectMany(p => p.Local.Servers);
+            ImmutableArray<string> peers = [.. peerings.Select(p => boxOf[p.Local.Name]).Distinct()];
+            var port = PortLabels.Describe(acceptors, PeeringSide.Port);
+            yield return new Flow(FlowKind.Wan, peers, [], ["peering " + port]);
+        }
+
         foreach (var (members, isCertain) in WanPool.Find(topology))
         {
             var servers = members.SelectMany(d => d.Servers).ToList();

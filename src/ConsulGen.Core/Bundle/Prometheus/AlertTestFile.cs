@@ -42,6 +42,7 @@ internal static class AlertTestFile
                 [(Series("consul_mesh_active_root_ca_expiry", Server), "3600x60")],
                 datacenter
             ),
+            "ConsulPeeringDown" => OnLeader("consul_peering_healthy", $", peer_name=\"{model.Peers[^1]}\""),
             "ConsulBackupLate" => new(model.Backups.Select(LastBackup), datacenter),
             "ConsulSlowLeaderContact" => new(
                 [(Series("consul_raft_leader_lastContact", Quantile), "400x60")],
@@ -57,8 +58,8 @@ internal static class AlertTestFile
         string Up(string name) =>
             $"up{{datacenter=\"{dc}\", instance=\"{name}:8500\", {AlertsModel.Job}, node=\"{name}\"{Server}}}";
 
-        AlertCause OnLeader(string metric) =>
-            new([(Series(metric), "0x60"), leader.LeaderSeries(dc, "n1")], datacenter);
+        AlertCause OnLeader(string metric, string labels = "") =>
+            new([(Series(metric, labels), "0x60"), leader.LeaderSeries(dc, "n1")], datacenter);
 
         (string, string) LastBackup(BackupAgeModel backup) =>
             (

@@ -41,6 +41,9 @@ internal sealed class AlertsModel(Topology topology)
     public bool HasMeshRoot =>
         topology.Agents.Any(a => a.IsServer && a.Mesh.IsOn && a.Version.Has(Feature.ExpiryMetrics));
 
+    /// <summary>The datacenters that are peered with each other.</summary>
+    public List<string> Peers => [.. PeeringSide.Find(topology).Select(p => p.Local.Name).Distinct()];
+
     public List<BackupAgeModel> Backups =>
         [
             .. from datacenter in topology.Datacenters

@@ -140,20 +140,28 @@ public sealed class Connections
         {
             if (agent.Ports[name.Name].Number is not (> 0 and var port))
                 continue;
-            var from = new List<Callers>();
+            var callers = new List<Callers>();
             if (name.Name is "server" or "serf_lan" || (name.Name is "serf_wan" && agent.Pool is not null))
-                from.Add(side.Agents);
+                callers.Add(side.Agents);
             // In the WAN pool, servers also probe the others of their own datacenter, at their WAN addresses.
             if (name.Name is "serf_wan")
-                from.Add(side.WanServers.Sources.Length > side.Servers.Sources.Length ? side.WanServers : side.Servers);
+                callers.Add(
+                    side.WanServers.Sources.Length > side.Servers.Sources.Length ? side.WanServers : side.Servers
+                );
             if (AcrossDatacenters.Contains(name.Name) && agent.IsServer && !agent.Mesh.FederatesThroughGateways)
-                from.AddRange(side.ServersElsewhere(_sides));
+                callers.AddRange(side.ServersElsewhere(_sides));
+            if (name.Name == PeeringSide.Port && agent.IsServer)
+                callers.AddRange(
+                    from peering in PeeringSide.Find(_topology)
+                    where peering.Local.Name == agent.Datacenter && !peering.Dials
+                    select _sides[peering.Peer.Name].WanServers
+                );
             if (side.Balancers.TryGetValue((name.Name, agent.IsServer), out var balancers))
-                from.Add(balancers);
+                callers.Add(balancers);
             if (_prometheus is not null && IsScraped(agent, name.Name))
-                from.Add(_prometheus);
-            from.AddRange(Allowed(agent, name.Name));
-            yield return new OpenPort(name.Name, port, port, name.Udp, [.. from]);
+                callers.Add(_prometheus);
+            callers.AddRange(Allowed(agent, name.Name));
+            yield return new OpenPort(name.Name, port, port, name.Udp, [.. callers]);
         }
 
         foreach (var (first, last, isGateway) in ProxiesOf(agent))

@@ -10,19 +10,17 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
     private readonly ExpansionLimit _room = new(Limits.ExpandedText, findings);
     private readonly ExpandedTypes _types = new(findings);
 
-    public ImmutableArray<ConfigEntry> Entries(Inventory inventory)
-    {
-        if (inventory.ConfigEntries.IsEmpty)
-            return [];
-        var placeholders = PlaceholdersOf(inventory.Root);
-        return
+    public ImmutableArray<ConfigEntry> Entries(Inventory inventory) =>
         [
-            .. inventory
-                .ConfigEntries.Select(e => Open(Merge.Prune(placeholders.Expand(e))))
-                .Where(e => !e.IsEmpty)
-                .Select(e => new ConfigEntry(EntryKeys.Text(e, "kind"), EntryKeys.Text(e, "name"), e)),
+            .. Entries(inventory.ConfigEntries, inventory.Root, null),
+            .. inventory.Datacenters.SelectMany(d => Entries(d.ConfigEntries, d.Level!, d.Name)),
         ];
-    }
+
+    private IEnumerable<ConfigEntry> Entries(ImmutableArray<MapValue> written, Level level, string? datacenter) =>
+        from entry in written
+        let body = Open(Merge.Prune(PlaceholdersOf(level).Expand(entry)))
+        where !body.IsEmpty
+        select new ConfigEntry(EntryKeys.Text(body, "kind"), EntryKeys.Text(body, "name"), body, datacenter);
 
     public IEnumerable<KvPair> Keys(DatacenterEntry datacenter, ReferencedFiles files) =>
         new KvReader(files, findings).Read(datacenter.Name, Expand(datacenter, datacenter.Kv));
@@ -43,6 +41,13 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
                 );
             else if (value is MapValue definition && definition["service"] is not ScalarValue { Text.Length: > 0 })
                 findings.Add("missing-key", span, $"The query `{name}` has no `service`.", "Name the service to find.");
+            else if (value is MapValue query && query.Map("failover").Entries is [_, .., { Key: "targets" } targets])
+                findings.Add(
+                    "value-not-allowed",
+                    targets.KeySpan,
+                    "Consul rejects a query that has `targets` together with `datacenters` or `nearest_n`.",
+                    "Keep only `targets`, and add each datacenter to it as `{ datacenter: NAME }`."
+                );
             else if (value is MapValue complete)
                 yield return new PreparedQuery(datacenter.Name, name, complete);
     }

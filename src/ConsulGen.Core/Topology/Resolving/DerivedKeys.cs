@@ -53,6 +53,8 @@ internal sealed class DerivedKeys(
         var local = _byDatacenter.TryGetValue(member.Datacenter, out var known) ? known : [];
         // In ordinal order, like the map's keys.
         _keys.Clear();
+        if (federation.AddressesOf(member, declared) is { } addresses)
+            Add("addresses", addresses);
         if (member.WanAddress is { } wan && Address.IsIP(wan))
             Add("advertise_addr_wan", wan);
         // Other agents forget a dead client after this time, and not after three days.
@@ -73,6 +75,8 @@ internal sealed class DerivedKeys(
         if (member.NodeId is not null)
             Add("node_id", member.NodeId);
         Add("node_name", member.Pool?.NodeName ?? member.Name);
+        if (federation.PeeringOf(member) is { } peering)
+            Add("peering", peering);
         if (ports is not null)
             Add("ports", ports);
         if (federation.PrimaryFor(member, declared) is { } primary)

@@ -14,6 +14,8 @@ internal sealed class FederationKeys(
         ("enabled", true)
     );
 
+    private static readonly MapValue Enabled = MapValue.Derived(("enabled", true));
+
     private readonly Dictionary<string, ListValue> _gateways = [];
 
     /// <summary>
@@ -34,7 +36,28 @@ internal sealed class FederationKeys(
 
     /// <summary>A server's <c>connect</c>. Null if nothing is derived.</summary>
     public MapValue? ConnectOf(DerivedKeys.Member member) =>
-        member.IsServer && LeadsThroughGateways(member) ? Connect : null;
+        member.IsServer && LeadsThroughGateways(member) ? Connect : PeeringOf(member);
+
+    /// <summary>A server's <c>peering</c>. It also needs the mesh CA, for its certificate.</summary>
+    public MapValue? PeeringOf(DerivedKeys.Member member) =>
+        member.IsServer && federation == Federation.Peering && member.Version.Has(Feature.PeeringByDefault)
+            ? Enabled
+            : null;
+
+    /// <summary>
+    /// A server's <c>addresses</c>. A peering token names its own address, but the port for peers listens only on
+    /// <c>client_addr</c> (run with 1.21.4). Null if that includes the address.
+    /// </summary>
+    public MapValue? AddressesOf(DerivedKeys.Member member, MapValue declared)
+    {
+        if (PeeringOf(member) is null || !member.Ports.GrpcTls.IsOpen)
+            return null;
+        var listed = declared.Text("client_addr") ?? "127.0.0.1";
+        var own = Address.IsIP(member.Address) ? member.Address : "0.0.0.0";
+        return listed.Split(' ').Any(address => address is "0.0.0.0" or "::" || address == own)
+            ? null
+            : MapValue.Derived(("grpc_tls", own == "0.0.0.0" ? own : $"{listed} {own}"));
+    }
 
     /// <summary>
     /// A server's <c>primary_gateways</c>: the inventory's gateways in the primary datacenter. Null if there are none,
@@ -55,7 +78,9 @@ internal sealed class FederationKeys(
     }
 
     private bool IsFederated(DerivedKeys.Member member) =>
-        members.Names.Length > 1 && federation != Federation.None && !members.IsCutOff(member.Datacenter);
+        members.Names.Length > 1
+        && federation is Federation.Wan or Federation.MeshGateways
+        && !members.IsCutOff(member.Datacenter);
 
     private bool LeadsThroughGateways(DerivedKeys.Member member) =>
         IsFederated(member)
@@ -75,7 +100,7 @@ internal sealed class WanMembers
     /// <param name="portOf">A host's setting for serf_wan. Null if there is none.</param>
     public WanMembers(Inventory inventory, Func<DatacenterEntry, HostEntry, int, Value?> portOf)
     {
-        _areSeparate = inventory.Federation.Kind == Federation.None;
+        _areSeparate = inventory.Federation.AreSeparate;
         var withServers = inventory.Datacenters.Where(d => d.Hosts.Any(h => h.Role == Role.Server)).ToList();
         _cutOff = withServers
             .Where(d =>

@@ -30,7 +30,7 @@ public sealed class TopologyResolver
     private Topology Resolve(ReferencedFiles files)
     {
         var monitoring = MonitoringReader.Read(_inventory.Prometheus, _findings);
-        if (monitoring is not null && _inventory.Federation.Kind == Federation.None)
+        if (monitoring is not null && _inventory.Federation.AreSeparate)
             monitoring = monitoring with { HasSeparateClusters = true };
         var hosts = _inventory.Datacenters.SelectMany(HostReferences.Indexed).ToArray();
         HostResolver[] resolvers = [new(_inventory, 2), new(_inventory, 2)];

@@ -16,6 +16,8 @@ from ..model.contract import Host
 from ..model.errors import ApiError, DeployError, Problem, count, list_names
 from ..model.secrets import parse_certificates
 from ..objects.acl import AclObjects
+from ..objects.changes import Verb
+from ..objects.peerings import Peerings
 from ..policy.federation import describe_federation, describe_unexpected_datacenters
 from ..policy.host_actions import compute_hash, describe_interrupted
 from ..policy.leaderless import list_expired_servers
@@ -106,6 +108,9 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
             if not deployment.login_of(datacenter).is_given:  # It needs the right to register a service.
                 data["mesh_ca"] = describe_mesh_ca(deployment, datacenter)
             report_tokens(deployment, datacenter)
+            for change in Peerings().compare(create_scope(deployment, datacenter)):
+                if change.verb in (Verb.CREATE, Verb.UPDATE):
+                    deployment.result.add_error(f"{change}. Run `consulgen apply`.")
     except DeployError as error:
         deployment.result.add_error(str(error))
     try:

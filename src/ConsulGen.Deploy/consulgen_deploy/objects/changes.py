@@ -62,7 +62,7 @@ class Change:
         if self.is_foreign:
             effect = "is overwritten" if self.request else "stays as it is"
             return f"{subject} exists already. If you adopt it, it {effect}"
-        return f"{subject} {STATES[self.verb]}"
+        return "; ".join(self.details) or f"{subject} {STATES[self.verb]}"
 
 
 def adopt(kind: str, name: str, request: Request, details: list[str]) -> Change:

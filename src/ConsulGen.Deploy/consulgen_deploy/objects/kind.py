@@ -37,6 +37,9 @@ class Scope:
     is_restored: bool  # The run replaces its data. Then the inventory wins over the values and locks of others.
     api: Api
     connect: Callable[[Host], Api]  # to the agent of one host
+    apis: dict[str, Api]  # of all datacenters of the run
+    changes_servers: bool  # The run changes a server of any datacenter.
+    wait_until: Callable[[str, Callable[[], list[str]], float], None]  # see Deployment
 
     @property
     def cluster(self) -> Cluster:

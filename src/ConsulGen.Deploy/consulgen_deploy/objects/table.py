@@ -6,6 +6,7 @@ from .autopilot import AutopilotSettings
 from .entries import ConfigEntries
 from .keys import Keys
 from .kind import ObjectKind
+from .peerings import Peerings
 from .queries import PreparedQueries
 from .services import ExternalServices
 
@@ -17,4 +18,5 @@ OBJECT_KINDS: tuple[ObjectKind, ...] = (
     Keys(),
     PreparedQueries(),
     ExternalServices(),
+    Peerings(),
 )

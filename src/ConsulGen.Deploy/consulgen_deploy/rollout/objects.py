@@ -6,7 +6,8 @@ from ..model.errors import DeployError, list_names
 from ..objects.changes import Change, Verb, WriteResult
 from ..objects.kind import ObjectKind, Scope
 from ..objects.table import OBJECT_KINDS
-from ..policy.host_actions import accepts_token
+from ..policy.facts import Facts
+from ..policy.host_actions import accepts_token, stays_up
 from ..policy.leftovers import select_changes
 from ..policy.ownership import describe_conflicts
 from ..run.deployment import Deployment
@@ -30,7 +31,15 @@ def create_scope(deployment: Deployment, datacenter: str) -> Scope:
         is_restored=deployment.is_restoring(datacenter),
         api=deployment.apis[datacenter],
         connect=deployment.api_of,
+        apis=deployment.apis,
+        changes_servers=changes_servers(deployment),
+        wait_until=deployment.wait_until,
     )
+
+
+def changes_servers(facts: Facts) -> bool:
+    servers = [host for name in facts.datacenters for host in facts.contract.servers_in(name)]
+    return any(host.key in facts.progress.applied or not stays_up(facts, host) for host in servers)
 
 
 def compare_objects(deployment: Deployment, datacenter: str) -> list[Change]:

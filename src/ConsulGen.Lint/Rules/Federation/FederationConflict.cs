@@ -8,6 +8,7 @@ internal sealed class FederationConflict : LintRule
 
     public override void Check(Topology topology, Report report)
     {
+        CheckOwnEntries(topology, report);
         if (!topology.Federation.Span.Exists || topology.Datacenters.Count(d => !d.Servers.IsEmpty) < 2)
             return;
         var targets = new JoinTargets(AgentsByAddress.IndexByWanAddress(topology.Datacenters), "serf_wan");
@@ -20,13 +21,22 @@ internal sealed class FederationConflict : LintRule
                     help
                 );
         if (topology.Federation.Kind == Kind.MeshGateways)
-            CheckReleases(topology, report);
+            CheckReleases(topology, Feature.MeshGatewayFederation, report);
+        if (topology.Federation.Kind == Kind.Peering)
+            CheckReleases(topology, Feature.PeeringByDefault, report);
+        foreach (var datacenter in PeeringSide.Find(topology).Select(p => p.Local).Where(d => d.Name.Contains('_')))
+            report(
+                datacenter.Span,
+                $"The other datacenters call their peer `{datacenter.Name}`, but the name of a peer can't contain `_`.",
+                "Rename the datacenter, or set `federation: none` and peer the clusters by hand."
+            );
     }
 
     private static string DescribeKind(Kind kind) =>
         kind switch
         {
             Kind.None => "keeps the datacenters separate",
+            Kind.Peering => "peers separate clusters",
             Kind.MeshGateways => "connects the datacenters through mesh gateways",
             _ => "connects their servers directly",
         };
@@ -40,18 +50,24 @@ internal sealed class FederationConflict : LintRule
         var through = agent.Config.Map("connect")[Gateways];
         switch (topology.Federation.Kind)
         {
-            case Kind.None when Joined(agent, targets) is var (key, list, name):
+            case Kind.None or Kind.Peering when Joined(agent, targets) is var (key, list, name):
                 return (
                     list,
                     $"`{key}` connects to datacenter {name}",
                     $"To keep the datacenters separate, remove `{key}`. To connect them, set `federation: wan`."
                 );
-            case Kind.None when Primary(topology, agent) is { } primary:
+            case Kind.None or Kind.Peering when Primary(topology, agent) is { } primary:
                 return (
                     primary,
                     $"{agent.Datacenter} must reach its primary datacenter {primary.Text.Truncate()}",
                     "To connect the datacenters, set `federation: wan`. To keep them separate, each with its own ACLs, "
                         + "remove `primary_datacenter`."
+                );
+            case Kind.Peering when FindPeeringObstacle(topology, agent) is [_, ..] path:
+                return (
+                    agent.Config.At(path) ?? MapValue.Empty,
+                    $"`{string.Join('.', path)}` is off on a server",
+                    "Remove this key. Peers connect to the port `grpc_tls`, with a certificate of the mesh CA."
                 );
             case Kind.Wan when agent is { IsServer: true, Mesh.FederatesThroughGateways: true } && through is not null:
                 return (
@@ -69,6 +85,28 @@ internal sealed class FederationConflict : LintRule
             default:
                 return null;
         }
+    }
+
+    /// <summary>The path of a key that keeps a server from peering. Empty if there is none.</summary>
+    private static string[] FindPeeringObstacle(Topology topology, Agent agent) =>
+        !agent.IsServer || !agent.Version.Has(Feature.PeeringByDefault) ? []
+        : !agent.Mesh.IsOn ? ["connect", "enabled"]
+        : !agent.Mesh.AllowsPeering ? ["peering", "enabled"]
+        : agent.Ports.GrpcTls.IsOff && PeeringSide.Find(topology).Any(p => p.Local.Name == agent.Datacenter && !p.Dials)
+            ? ["ports", PeeringSide.Port]
+        : [];
+
+    /// <summary>Consul forwards the entries of a secondary datacenter to the primary, and copies them to all.</summary>
+    private static void CheckOwnEntries(Topology topology, Report report)
+    {
+        var secondaries = topology.DistinctConfigs.Where(a => !a.Acl.IsInPrimary).ToList();
+        foreach (var (_, _, body, datacenter) in topology.ConfigEntries.DistinctBy(e => e.Datacenter))
+            if (secondaries.Exists(a => datacenter == a.Datacenter || datacenter == a.Acl.Primary))
+                report(
+                    body.Span,
+                    $"{datacenter} can't have its own configuration entries, because it shares them with others.",
+                    "Move them to `config_entries` at the top of the inventory, or set `federation: peering`."
+                );
     }
 
     /// <summary>A join list in the inventory that contains servers of another datacenter.</summary>
@@ -92,12 +130,12 @@ internal sealed class FederationConflict : LintRule
             ? agent.Acl.PrimaryValue as ScalarValue
             : null;
 
-    private static void CheckReleases(Topology topology, Report report)
+    private static void CheckReleases(Topology topology, Feature feature, Report report)
     {
-        foreach (var server in topology.Agents.Where(a => a.IsServer && !a.Version.Has(Feature.MeshGatewayFederation)))
+        foreach (var server in topology.Agents.Where(a => a.IsServer && !a.Version.Has(feature)))
             report(
                 PinnedVersion.SpanOf(server),
-                $"`federation: mesh_gateways` needs Consul {Feature.MeshGatewayFederation.Since}, but servers run "
+                $"`federation: {topology.FederationSpan.Text}` needs Consul {feature.Since}, but servers run "
                     + $"{server.Version}.",
                 "Upgrade the servers first, or set `federation: wan`."
             );

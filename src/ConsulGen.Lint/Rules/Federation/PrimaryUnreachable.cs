@@ -1,5 +1,3 @@
-using Kind = ConsulGen.Core.Federation;
-
 namespace ConsulGen.Lint;
 
 internal sealed class PrimaryUnreachable : LintRule
@@ -7,7 +5,7 @@ internal sealed class PrimaryUnreachable : LintRule
     public override void Check(Topology topology, Report report)
     {
         // federation-conflict reports separate clusters with a primary datacenter.
-        if (topology.Federation.Kind == Kind.None)
+        if (topology.AreSeparate)
             return;
         var reported = new HashSet<SourceSpan>();
         foreach (var datacenter in topology.Datacenters)

@@ -11,6 +11,7 @@ internal sealed class UnknownDatacenter : LintRule
         if (InventoryScope.ShowsAllDatacenters(topology))
             CheckDatacenters(topology, report);
         CheckPeers(topology, report);
+        CheckPeerings(topology, report);
     }
 
     private static void CheckDatacenters(Topology topology, Report report)
@@ -38,12 +39,43 @@ internal sealed class UnknownDatacenter : LintRule
             else if (topology.AreSeparate && !isPrimary && name != (owner.Datacenter ?? name))
                 report(
                     value.Span,
-                    $"Requests of {owner} can't reach the datacenter `{shown}`, because `federation` is `none`.",
-                    "Remove it, or federate the datacenters."
+                    $"Requests of {owner} can't reach the datacenter `{shown}`, because `federation` is "
+                        + $"`{topology.FederationSpan.Text}`.",
+                    topology.Federation.Kind == Federation.Peering
+                        ? "Name it as a peer, and export the service there."
+                        : "Remove it, or federate the datacenters."
                 );
         }
 
         static (SourceSpan, string, string?) KeyOf(NameReference r) => (r.Name.Span, r.Name.Text, r.Owner.Datacenter);
+    }
+
+    /// <summary>Consul accepts an unknown peer, and a query skips it (run with 1.21.4).</summary>
+    private static void CheckPeerings(Topology topology, Report report)
+    {
+        var peerings = PeeringSide.Find(topology).ToList();
+        var names = peerings.Select(p => p.Peer.Name).Distinct().ToList();
+        foreach (var (name, owner, siblings) in names.Count == 0 ? [] : NameReference.Find(topology, NameKind.Peer))
+        {
+            var shown = TruncatedText.Truncate(name.Text);
+            var peering = peerings.Find(p => p.Local.Name == owner.Datacenter && p.Peer.Name == name.Text);
+            var isQuery = owner.Kind == NameOwner.Query;
+            var service = isQuery ? owner.Body.Text("service") : siblings.Text("destination_name");
+            if (name.Text.Length > 0 && !name.HasPlaceholders && !names.Contains(name.Text))
+                report(
+                    name.Span,
+                    $"The peer `{shown}` is not a datacenter of this inventory, so no deployment connects to it.",
+                    (Suggestion.For(name.Text, names) is { } close ? $"Did you mean `{close}`?" : "Correct it.")
+                        + " If you peer with that cluster by hand, ignore this rule."
+                );
+            else if (peering is not null && service is [_, ..] && !peering.Imports(service, topology))
+                report(
+                    name.Span,
+                    $"{shown} doesn't export `{TruncatedText.Truncate(service)}` to {owner.Datacenter}, so {owner} "
+                        + $"finds nothing there.",
+                    $"Add the service to an `exported-services` entry in `config_entries` of {shown}."
+                );
+        }
     }
 
     /// <summary>Peerings are data of the servers, so any name can be right, unless the servers have none.</summary>

@@ -21,9 +21,9 @@ public sealed class ConfigEntryConflict : LintRule
                     report
                 );
         CheckAgainstBootstrap(topology, report);
-        if (!topology.ConfigEntries.IsEmpty && PrimaryDatacenter.FindAuthoritative(topology) is [var datacenter, ..])
+        foreach (var datacenter in topology.ConfigEntries.IsEmpty ? [] : PrimaryDatacenter.FindAuthoritative(topology))
             Check(
-                topology.ConfigEntries.OrderBy(e => e.Order).Select(e => e.Body),
+                topology.EntriesIn(datacenter.Name).OrderBy(e => e.Order).Select(e => e.Body),
                 datacenter.Agents[0],
                 "Consul rejects this entry",
                 isComplete: false,

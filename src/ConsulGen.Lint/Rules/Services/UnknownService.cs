@@ -59,7 +59,8 @@ internal sealed class UnknownService : LintRule
         var failover = new EntryFields(query.Body).In("failover");
         var named = failover.Scalars("datacenters").Select(name => name.Text).ToList();
         var others = topology.Datacenters.Where(d => failover.Has("nearest_n") || named.Contains(d.Name));
-        return (topology.AreSeparate ? [] : others.Select(d => d.Name)).Append(query.Datacenter!);
+        var targets = failover.Items("targets").Select(target => target.Text("peer") + target.Text("datacenter"));
+        return [.. topology.AreSeparate ? [] : others.Select(d => d.Name), .. targets, query.Datacenter!];
     }
 
     /// <summary>

@@ -11,7 +11,8 @@ internal sealed class DatacentersChanged : RiskRule
             var hasServers = datacenter.New is { Servers.IsEmpty: false };
             var users = hasServers ? "" : DescribeUsers(change.New, datacenter.Name);
             // Datacenters that aren't federated notice each other only as peers.
-            if ((hasServers ? change.New : change.Old).AreSeparate && users.Length == 0)
+            var federation = (hasServers ? change.New : change.Old).Federation.Kind;
+            if (federation == Federation.None && users.Length == 0)
                 continue;
             // If the servers move into another datacenter, that is datacenter-renamed.
             if (datacenter.Agents.Any(RenamedDatacenters.IsMovedServer))
@@ -26,16 +27,19 @@ internal sealed class DatacentersChanged : RiskRule
                 );
             else if (datacenter is { IsLive: false, New.Servers: { IsEmpty: false } servers })
             {
-                var connection = servers.All(s => s.Mesh.FederatesThroughGateways)
-                    ? "mesh gateways must reach the gateways of the other datacenters at their WAN addresses"
+                var isPeer = federation == Federation.Peering;
+                var connection =
+                    isPeer ? $"servers and those of its peers must reach each other on the port `{PeeringSide.Port}`"
+                    : servers.All(s => s.Mesh.FederatesThroughGateways)
+                        ? "mesh gateways must reach the gateways of the other datacenters at their WAN addresses"
                     : "servers and the servers of the other datacenters must reach each other on the ports `server` "
                         + "and `serf_wan`";
                 report(
                     Severity.Info,
                     datacenter.New.Span,
                     $"{datacenter.Name} will be added. Its {connection}.",
-                    "First allow this traffic in both directions. Afterwards, check `consul members -wan` "
-                        + "in each datacenter.",
+                    "First allow this traffic in both directions. Afterwards, check "
+                        + (isPeer ? "`consulgen status`." : "`consul members -wan` in each datacenter."),
                     servers.Select(s => s.Name)
                 );
             }

@@ -19,6 +19,19 @@ internal sealed class FederationChanged : RiskRule
     {
         if (change.Datacenters.Count(d => d.StaysLive) < 2)
             return;
+        if (!change.Old.AreSeparate && change.New.Federation.Kind == Federation.Peering)
+        {
+            report(
+                Severity.Error,
+                change.New.FederationSpan,
+                "Federated datacenters can't become peers while they run. They share their secrets and their CA, and "
+                    + "a secondary can't sign certificates without its primary.",
+                "Keep the federation. Or start new clusters with `federation: peering`, and move the services there.",
+                change.Datacenters.SelectMany(d => d.KeptServers).Select(s => s.Name)
+            );
+            return;
+        }
+
         var changed = change
             .Datacenters.SelectMany(d => d.KeptServers)
             .Select(s => (Server: s, Was: LinkOf(s.Old), Becomes: LinkOf(s.New)))

@@ -15,7 +15,13 @@ internal sealed class ConfigEntryRecreated : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        var (present, wanted) = (ById(change.Old), ById(change.New));
+        foreach (var datacenter in PrimaryDatacenter.FindAuthoritative(change.New))
+            Check(change, datacenter.Name, report);
+    }
+
+    private static void Check(TopologyChange change, string datacenter, Report report)
+    {
+        var (present, wanted) = (ById(change.Old.EntriesIn(datacenter)), ById(change.New.EntriesIn(datacenter)));
         var pending = wanted
             .Keys.Union(present.Keys)
             .Where(id =>
@@ -63,8 +69,8 @@ internal sealed class ConfigEntryRecreated : RiskRule
                 .Select(IdOf);
     }
 
-    private static Dictionary<EntryId, ConfigEntry> ById(Topology topology) =>
-        topology.ConfigEntries.OrderBy(e => e.Order).DistinctBy(IdOf).ToDictionary(IdOf);
+    private static Dictionary<EntryId, ConfigEntry> ById(IEnumerable<ConfigEntry> entries) =>
+        entries.OrderBy(e => e.Order).DistinctBy(IdOf).ToDictionary(IdOf);
 
     private static EntryId IdOf(ConfigEntry entry) =>
         (entry.Kind, entry.Name, string.Join(' ', Tenancy.Options(entry.Body)));

@@ -17,7 +17,7 @@ internal sealed record WrittenEntry(Agent Agent, EntryFields Fields, string Refu
         {
             // Any server can become leader, so all of them must support the entry.
             var oldest = (datacenter.Servers.IsEmpty ? datacenter.Clients : datacenter.Servers).MinBy(a => a.Version)!;
-            foreach (var entry in topology.ConfigEntries)
+            foreach (var entry in topology.EntriesIn(datacenter.Name))
                 yield return new WrittenEntry(oldest, new EntryFields(entry.Body), "Consul rejects this entry");
         }
     }

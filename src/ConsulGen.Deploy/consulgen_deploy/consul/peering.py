@@ -1,0 +1,96 @@
+"""A peering between two clusters, of which the acceptor makes a token, and the dialer connects with it.
+
+A token works only once, a failed attempt still writes the dialer's record, and the imports of a dead link stay healthy.
+So only both records together, and the instances on both sides, show that a peering works (run with Consul 1.21.4).
+"""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from ..model.errors import ApiError, list_names
+from .api import Api, Json, Request, call
+
+ACTIVE = "ACTIVE"
+DELETING = "DELETING"
+TERMINATED = "TERMINATED"  # The other side has deleted it. Its tokens never work.
+PROXY_SUFFIX = "-sidecar-proxy"  # An importer gets such a service for each one in the mesh.
+
+
+class Side(NamedTuple):
+    """One cluster. `name` is what the other one calls it."""
+
+    name: str
+    api: Api
+
+
+def read_record(side: Side, peer: Side) -> Json:
+    """Empty if there is none. Raises ApiError, like all functions here."""
+    return side.api.read(call("GET", "peering/{}", peer.name))[0] or {}
+
+
+def call_deletion(name: str) -> Request:
+    return call("DELETE", "peering/{}", name)
+
+
+def list_link_faults(one: Side, other: Side) -> list[str]:
+    """Sentences without a period."""
+    own, theirs = read_record(one, other), read_record(other, one)
+    for side, peer, record in ((one, other, own), (other, one, theirs)):
+        if record.get("State") != ACTIVE:
+            return [f"The peering of {side.name} with {peer.name} is {record.get('State', 'missing').lower()}"]
+    if own.get("PeerID") != theirs["ID"] and theirs.get("PeerID") != own["ID"]:
+        return [f"{one.name} and {other.name} have the records of different peerings"]
+    return []
+
+
+def list_import_faults(importer: Side, exporter: Side) -> list[str]:
+    """Sentences without a period. After the exporter was restored, both sides can be active with wrong imports."""
+    exported = list_exports(exporter, importer)
+    stream = read_record(importer, exporter).get("StreamStatus") or {}
+    imported = {name for name in stream.get("ImportedServices") or [] if not name.endswith(PROXY_SUFFIX)}
+    names = sorted(exported | imported)
+    wanted = dict(zip(sorted(exported), read_instances(exporter.api, sorted(exported), peer="")))
+    found = dict(zip(names, read_instances(importer.api, names, peer=exporter.name)))
+    wrong = [name for name in names if found[name] != wanted.get(name, set())]
+    return [f"{importer.name} has other instances of {list_names(wrong)} than {exporter.name} exports"] if wrong else []
+
+
+def list_exports(exporter: Side, importer: Side) -> set[str]:
+    [entry] = exporter.api.read(call("GET", "config/exported-services/default"))
+    names = set()
+    for service in (entry or {}).get("Services") or []:
+        if any(consumer.get("Peer") == importer.name for consumer in service.get("Consumers") or []):
+            names.add(service["Name"])
+    if "*" in names:  # It leaves out proxies and gateways.
+        names.update(exporter.api.read(call("GET", "catalog/services?filter={}", 'ServiceKind == ""'))[0])
+    return names - {"*", "consul"}
+
+
+def read_instances(api: Api, services: list[str], peer: str) -> list[set[tuple[str, str, int, bool]]]:
+    """For each service: the node, ID and port of each instance, and whether it is healthy. No peer means local ones."""
+    bodies = api.read(*(call("GET", "health/service/{}?peer={}", name, peer) for name in services))
+    return [set(map(describe_instance, body or [])) for body in bodies]
+
+
+def describe_instance(instance: Json) -> tuple[str, str, int, bool]:
+    is_healthy = all(check["Status"] == "passing" for check in instance["Checks"] or [])
+    return instance["Node"]["Node"], instance["Service"]["ID"], instance["Service"].get("Port", 0), is_healthy
+
+
+def establish(acceptor: Side, dialer: Side, meta: dict[str, str]) -> None:
+    """It disturbs no live link, and keeps the imports. The link works a few seconds later."""
+    for side, peer in ((acceptor, dialer), (dialer, acceptor)):
+        record = read_record(side, peer)
+        has_dialed = bool(record.get("PeerServerAddresses"))
+        if record and (record["State"] in (TERMINATED, DELETING) or has_dialed != (side is dialer)):
+            side.api.require(call_deletion(peer.name))
+            raise ApiError(f"{side.name} is deleting its old peering with {peer.name}")
+    [answer] = acceptor.api.require(call("POST", "peering/token", body={"PeerName": dialer.name, "Meta": meta}))
+    body = {"PeerName": acceptor.name, "PeeringToken": answer["PeeringToken"], "Meta": meta}
+    [response] = dialer.api.send(call("POST", "peering/establish", body=body))
+    if not response.ok:
+        raise ApiError(
+            f"{dialer.name} can't peer with {acceptor.name}. Its servers need the port `grpc_tls` of those in "
+            f"{acceptor.name}: {response}"
+        )

@@ -1,0 +1,97 @@
+"""Peerings with the other datacenters of the inventory. Each side compares its own imports, and can repair the link."""
+
+from __future__ import annotations
+
+from ..consul import peering
+from ..consul.api import Json, call
+from ..consul.peering import Side
+from ..model.errors import ApiError, TimedOut
+from .changes import Change, Verb, WriteResult, send_changes
+from .kind import ObjectKind, Scope, Stage, record_ownership
+
+KIND = "peering"
+MARK_KEY = "consulgen"  # of its Meta, with the bundle's name
+SETTLING_SECONDS = 15  # A link connects within 5, and a change of an instance arrives within 1.
+
+
+class Peerings(ObjectKind):
+    names = (KIND,)
+    plural = "peerings"
+    stage = Stage.AFTER_CLIENTS
+
+    def is_wanted(self, scope: Scope) -> bool:
+        return bool(read_roles(scope))
+
+    def expects_changes(self, scope: Scope) -> bool:
+        """Each new leader doubles the dialer's pause before it connects again, up to a minute."""
+        return self.is_wanted(scope) and scope.changes_servers
+
+    def compare(self, scope: Scope) -> list[Change]:
+        wanted, state = read_roles(scope), scope.state
+        earlier = [name for name in (*state.owners, *state.pruned) if name.startswith(f"{KIND}:")]
+        if not wanted and not earlier:
+            return []
+        records = {record["Name"]: record for record in scope.api.read(call("GET", "peerings"))[0] or []}
+        changes = [compare_peering(scope, name, records.get(name)) for name in wanted if name in scope.apis]
+        for name, record in records.items():
+            is_old = name in state.records_of(KIND) or (has_mark(scope, record) and f"{KIND}:{name}" in earlier)
+            if is_old and name not in wanted and record["State"] != peering.DELETING:
+                changes.append(Change(Verb.DELETE, KIND, name, peering.call_deletion(name)))
+        return [change for change in changes if change]
+
+    def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
+        for change in changes:
+            if change.verb in (Verb.CREATE, Verb.UPDATE):
+                repair(scope, change.name)
+        return send_changes(scope.api, changes)
+
+    def record_intent(self, scope: Scope) -> None:
+        """The removal of a datacenter confirms that of the peerings with it."""
+        for name in read_roles(scope):
+            scope.state.owners[f"{KIND}:{name}"] = f"{name}/"
+
+    def record_matches(self, scope: Scope, changes: list[Change]) -> None:
+        known = [name for name in read_roles(scope) if name in scope.apis or name in scope.state.records_of(KIND)]
+        record_ownership(scope.state, KIND, known, changes)
+
+
+def read_roles(scope: Scope) -> Json:
+    """For each peer: "dial" or "accept"."""
+    return scope.read_json("peerings.json")
+
+
+def has_mark(scope: Scope, record: Json) -> bool:
+    return bool((record.get("Meta") or {}).get(MARK_KEY) == scope.bundle.contract.name)
+
+
+def compare_peering(scope: Scope, name: str, record: Json | None) -> Change | None:
+    if record is None:
+        return Change(Verb.CREATE, KIND, name, None, details=(f"{scope.datacenter} has no peering with {name}",))
+    faults = list_faults(scope, name) and list_faults(scope, name)  # An instance can have changed just now.
+    is_foreign = name not in scope.state.records_of(KIND) and not has_mark(scope, record)
+    if faults:
+        return Change(Verb.UPDATE, KIND, name, None, is_foreign=is_foreign, details=tuple(faults))
+    return Change(Verb.ADOPT, KIND, name, None, is_foreign=True) if is_foreign else None
+
+
+def list_faults(scope: Scope, name: str) -> list[str]:
+    """A peer that doesn't answer is a fault too. It doesn't keep the run from comparing this datacenter."""
+    own, peer = Side(scope.datacenter, scope.api), Side(name, scope.apis[name])
+    try:
+        return peering.list_link_faults(own, peer) or peering.list_import_faults(own, peer)
+    except ApiError as error:
+        return [f"It is unknown whether the peering of {own.name} with {name} works: {error}"]
+
+
+def repair(scope: Scope, name: str) -> None:
+    """Raises ApiError if it must be tried again."""
+    own, peer = Side(scope.datacenter, scope.api), Side(name, scope.apis[name])
+    if peering.list_link_faults(own, peer):
+        acceptor, dialer = (peer, own) if read_roles(scope)[name] == "dial" else (own, peer)
+        peering.establish(acceptor, dialer, {MARK_KEY: scope.bundle.contract.name})
+    try:
+        scope.wait_until(f"{own.name} has the services of {name}", lambda: list_faults(scope, name), SETTLING_SECONDS)
+    except TimedOut as error:
+        if not peering.list_link_faults(own, peer):  # Only a new stream corrects the imports.
+            own.api.require(peering.call_deletion(name))
+        raise ApiError(str(error)) from None
