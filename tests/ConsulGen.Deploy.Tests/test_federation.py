@@ -77,6 +77,14 @@ class CutLink(Federation):
         self.fails(self.story.deploy(ONE_MORE_CLIENT, generation=1), "can't reach dc2")
         self.assertEqual(self.story.world.datacenters["dc1"].servers[0].data.keyring, keyring)
 
+    def test_a_policy_that_a_secondary_has_missed_is_written_again(self) -> None:
+        self.story.world.has_lagging_server = True
+        self.fails(self.story.deploy(REPLACED_SERVER, prune_all=True), "dc2 hasn't copied", "policy:service-api")
+        self.story.world.has_lagging_server = False
+        self.story.wait(10)
+        self.fails(self.status(REPLACED_SERVER), "policy:service-api")
+        self.succeeds(self.story.deploy(REPLACED_SERVER))
+
     def test_a_restore_by_hand_leaves_stale_objects_that_status_finds(self) -> None:
         self.story.save_backup()
         self.story.restore_backup()

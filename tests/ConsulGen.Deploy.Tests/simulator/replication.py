@@ -20,6 +20,7 @@ class Replication:
         self.datacenter = datacenter
         # The epoch of the primary's data that it first saw. With another one, Consul misses changes and a new CA.
         self.epoch = ""
+        self.missed: dict[str, Any] = {}  # the versions of objects that it has asked a lagging server for
 
     def tick(self, leader: Agent, own: Store) -> None:
         source = find_source(leader)
@@ -34,7 +35,11 @@ class Replication:
         self._check_losses(own, source)
         copy_objects(source.tokens, own.tokens, is_current)
         if had_tokens:  # Each kind is copied by itself, so an empty datacenter can have one before the others.
-            copy_objects(source.objects, own.objects, is_current, prefixes=("policy/", "role/"))
+            if leader.world.has_lagging_server:
+                self.missed.update((key, item) for key, item in source.objects.items() if own.objects.get(key) != item)
+            kept = {key: own.objects.get(key) for key, item in source.objects.items() if self.missed.get(key) is item}
+            seen = {key: item for key, item in {**source.objects, **kept}.items() if item}
+            copy_objects(seen, own.objects, is_current, prefixes=("policy/", "role/"))
         copy_objects(source.entries, own.entries, is_current)
         own.entry_indexes.update(source.entry_indexes)
         if is_current:

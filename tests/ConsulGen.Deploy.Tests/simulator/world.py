@@ -81,6 +81,7 @@ class World(Clock):
         self.datacenters: dict[str, Datacenter] = {}
         self.inventory: dict[str, str] = {}  # the machine of each Ansible name
         self.fails_snapshots = False
+        self.has_lagging_server = False  # It answers the secondaries.
         self.snapshot_count = 0
         self.cut_links: set[tuple[str, str]] = set()  # The first address can't open a connection to the second.
         self.changed: set[Machine] = set()  # on which the last run has installed something

@@ -5,6 +5,13 @@ exec </dev/null
 
 put() { api "$1" "$2" -X PUT -d "$3"; } # HOST PATH BODY
 
+create() { # HOST KIND BODY: writes an ACL object twice, because a secondary can miss a write for minutes
+    local object
+    object=$(put "$1" "acl/$2" "$3")
+    sleep 2
+    put "$1" "acl/$2/$(jq -r '.AccessorID // .ID' <<<"$object")" "$object"
+}
+
 list_hand_made() { # HOST: with their IDs and content
     api "$1" acl/policies | jq -cS '.[] | select(.Name | startswith("hand")) | [.ID, .Name, .Hash]'
     api "$1" acl/roles | jq -cS '.[] | [.ID, .Name, .Policies]'
@@ -33,9 +40,9 @@ start_cluster() { # with objects and certificates that ConsulGen didn't make, an
     title 'the first start'
     prepare
     succeeds launch apply --yes --new-cluster
-    put a1 acl/policy '{"Name": "hand", "Rules": "key_prefix \"hand/\" { policy = \"write\" }"}' >/dev/null
-    put a1 acl/role '{"Name": "hand", "Policies": [{"Name": "hand"}]}' >/dev/null
-    global_token=$(put a1 acl/token '{"Description": "hand", "Roles": [{"Name": "hand"}]}' | jq -r .SecretID)
+    create a1 policy '{"Name": "hand", "Rules": "key_prefix \"hand/\" { policy = \"write\" }"}' >/dev/null
+    create a1 role '{"Name": "hand", "Policies": [{"Name": "hand"}]}' >/dev/null
+    global_token=$(create a1 token '{"Description": "hand", "Roles": [{"Name": "hand"}]}' | jq -r .SecretID)
     put a1 config '{"Kind": "service-defaults", "Name": "hand", "Protocol": "grpc"}' >/dev/null
     put a1 config '{"Kind": "service-intentions", "Name": "hand", "Sources": [{"Name": "web", "Action": "allow"}]}' \
         >/dev/null
@@ -68,12 +75,6 @@ kill_at() { # TEXT SECONDS OPTION OF launch...: kills the run that long after su
     wait $pid || true
 }
 
-describe_replication() { # HOST: and fails
-    api "$1" acl/replication
-    on "$(leader "$1")" 'journalctl -u consul --no-pager -o cat | grep "replication\|rpc" | tail -n 30'
-    return 1
-}
-
 check_federation() { # PRIMARY OTHER...: a server of each datacenter
     local host file
     for host; do
@@ -90,9 +91,9 @@ check_federation() { # PRIMARY OTHER...: a server of each datacenter
     [[ $(count_management_tokens "$1") == 1 ]]
     on "$1" 'curl -s -X PUT 127.0.0.1:8500/v1/acl/bootstrap' | grep -q 'no longer allowed'
     on "$1" '! ls /etc/consul.d/{zz-temporary,initial-management}.json' 2>/dev/null
-    put "$1" acl/policy "{\"Name\": \"after-$SECONDS\"}" | jq -r .ID >"$HOME/policy"
+    create "$1" policy "{\"Name\": \"after-$SECONDS\"}" | jq -r .ID >"$HOME/policy"
     for host; do
-        eventually api "$host" "acl/policy/$(<"$HOME/policy")" || describe_replication "$host"
+        eventually api "$host" "acl/policy/$(<"$HOME/policy")"
     done
     api "$1" "acl/policy/$(<"$HOME/policy")" -X DELETE >/dev/null
     echo "The programs in dc2 got these answers: $(sort "$HOME/answers" | uniq -c | xargs)"

@@ -23,6 +23,7 @@ ANONYMOUS_NAME = "anonymous"
 ANONYMOUS_ID = "00000000-0000-0000-0000-000000000002"
 GLOBAL_MANAGEMENT_ID = "00000000-0000-0000-0000-000000000001"  # of Consul's built-in policy
 BUILT_IN = "00000000-0000-0000-0000-"  # starts the IDs of the objects that Consul itself creates
+DERIVED_KEYS = ("CreateIndex", "CreateTime", "Hash", "ModifyIndex")  # Consul sets them.
 TOKEN_RIGHTS = ("Policies", "Roles", "ServiceIdentities", "NodeIdentities", "TemplatedPolicies")
 TOKEN_FIELDS = ("AccessorID", "Description", "Local", *TOKEN_RIGHTS)
 
@@ -89,9 +90,8 @@ class AclObjects(ObjectKind):
         contents: dict[str, list[object]] = {}  # During a rotation, a token has two values.
         for kind, item in list_global_objects(api) if scope.has_token and self.is_wanted(scope) else []:
             if has_mark(item, mark):
-                name = item.get("Name") or item["Description"].removesuffix(mark)
                 content = item["Hash"] if kind == "policy" else [item.get("AccessorID"), sorted(list_rights(item))]
-                contents.setdefault(f"{kind}:{name}", []).append(content)
+                contents.setdefault(f"{kind}:{name_managed(item, mark)}", []).append(content)
         return {name: fingerprint(sorted(values, key=str)) for name, values in contents.items()}
 
     def read_foreign_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
@@ -106,6 +106,17 @@ class AclObjects(ObjectKind):
                 content = item["Hash"] if kind == "policy" else sorted(list_rights(item))
                 contents[f"{kind}:{item.get('Name') or identifier}"] = fingerprint([identifier, content])
         return contents
+
+    def replicate_again(self, scope: Scope, names: set[str]) -> None:
+        """A secondary can get the list from one server, and the objects from another one that lags. It then misses a
+        new object for minutes, and a change for ever (agent/consul/acl_replication.go; seen with 1.21.4)."""
+        mark = create_mark(scope.bundle.contract.name)
+        for kind, item in list_global_objects(scope.api) if scope.has_token and self.is_wanted(scope) else []:
+            if has_mark(item, mark) and f"{kind}:{name_managed(item, mark)}" in names:
+                identifier = item.get("AccessorID") or item["ID"]
+                [stored] = scope.api.require(call("GET", "acl/{}/{}", kind, identifier))
+                body = {key: value for key, value in stored.items() if key not in DERIVED_KEYS}
+                scope.api.require(call("PUT", "acl/{}/{}", kind, identifier, body=body))
 
     def record_intent(self, scope: Scope) -> None:
         wanted = scope.bundle.read_acl(scope.cluster) if self.is_wanted(scope) else {}
@@ -157,6 +168,11 @@ def create_mark(bundle_name: str) -> str:
 
 def has_mark(item: Json, mark: str) -> bool:
     return str(item.get("Description") or "").endswith(mark)
+
+
+def name_managed(item: Json, mark: str) -> str:
+    """A token has no name, so its description holds it."""
+    return str(item.get("Name") or item["Description"].removesuffix(mark))
 
 
 def compare_acl(api: Api, wanted: Json, cluster: Cluster, secrets: Secrets, ours: Ownership) -> list[Change]:

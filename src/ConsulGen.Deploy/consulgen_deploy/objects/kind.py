@@ -77,7 +77,7 @@ class ObjectKind(abc.ABC):
         """Creates, updates and deletes. Raises ApiError if the agent fails."""
         return send_changes(scope.api, changes)
 
-    # --- Secondary datacenters. A kind that Consul doesn't replicate needs neither of these. ---
+    # --- Secondary datacenters. A kind that Consul doesn't replicate needs none of these. ---
 
     def read_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
         """A fingerprint of each managed object that the API's datacenter has, by its prune name.
@@ -89,6 +89,10 @@ class ObjectKind(abc.ABC):
     def read_foreign_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
         """Like `read_replicated`, for the objects that others have made."""
         return {}
+
+    def replicate_again(self, scope: Scope, names: set[str]) -> None:
+        """Makes the secondaries copy the managed objects with these prune names, which they have missed."""
+        return
 
     # --- The deployment state. A kind whose objects have a mark in Consul overrides none of these. ---
 

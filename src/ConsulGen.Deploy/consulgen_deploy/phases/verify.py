@@ -10,7 +10,7 @@ from ..model.errors import DeployError, Problem, TimedOut
 from ..policy.differences import list_differences
 from ..policy.federation import describe_federation
 from ..policy.host_actions import list_token_obstacles
-from ..rollout.federation import ask_federation
+from ..rollout.federation import replicate_again, survey_federation
 from ..rollout.host_changes import await_proxies, record_open_tasks
 from ..rollout.installing import check_host
 from ..rollout.quorum import Proof
@@ -76,7 +76,8 @@ class VerifyFederation(Step):
             names = [name for name in deployment.list_covered(self.cluster) if name in deployment.statuses]
             for name in names:
                 ask_agents(deployment, name)
-            ask_federation(deployment, self.cluster)
+            survey_federation(deployment, self.cluster)
+            replicate_again(deployment, self.cluster)
             silent = [f"{name} has no leader" for name in names if name not in deployment.federation]
             return silent + describe_federation(deployment, self.cluster)
 

@@ -129,3 +129,12 @@ def read_managed_objects(deployment: Deployment, datacenter: str) -> dict[str, s
     scope = create_scope(deployment, deployment.contract.cluster_of(datacenter).primary_datacenter)
     api = deployment.apis[datacenter]
     return dict(item for kind in OBJECT_KINDS for item in kind.read_replicated(scope, api).items())
+
+
+def replicate_again(deployment: Deployment, cluster: Cluster) -> None:
+    """For what the last survey has missed in the secondaries that reach their primary. Raises ApiError."""
+    statuses = {name: deployment.federation[name] for name in cluster.secondaries if name in deployment.federation}
+    connected = [name for name, status in statuses.items() if cluster.primary_datacenter not in status.unreachable]
+    stale = {name for secondary in connected for name in list_stale_objects(deployment, secondary)}
+    for kind in OBJECT_KINDS if stale else ():
+        kind.replicate_again(create_scope(deployment, cluster.primary_datacenter), stale)
