@@ -142,6 +142,10 @@ class EmptyPrimary(Federation):
         self.lose_primary()
         self.fails(self.story.deploy(ONE_MORE_CLIENT, 1, **self.EMPTY), "the old key", "Nothing was changed")
 
+    def test_its_state_has_the_gossip_key_of_secondaries_that_are_left_out(self) -> None:
+        self.story.lose_primary(DC1, "unmounted")
+        self.fails(self.story.deploy(ONE_MORE_CLIENT, 1, datacenter={"dc1"}, **self.EMPTY), "the old key")
+
     def test_the_simulator_notices_a_missing_snapshot(self) -> None:
         self.lose_primary()
         with mock.patch("consulgen_deploy.phases.secondaries.list_unsaved_secondaries", return_value=[]):

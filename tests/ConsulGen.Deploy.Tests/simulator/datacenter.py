@@ -254,9 +254,11 @@ class Datacenter:
 
     def find_token(self, secret: str) -> dict[str, Any] | None:
         """A secondary datacenter asks its primary only about a token that it doesn't have."""
-        stores = [self.log.store] if self.log else []
-        stores += [find_source(server) for server in self.servers if server.primary][:1]
-        return next(filter(None, (store.find_token(secret) for store in stores if store)), None)
+        token = self.log.store.find_token(secret) if self.log else None
+        if token:
+            return token
+        source = next((find_source(server) for server in self.servers if server.primary), None)
+        return source.find_token(secret) if source else None
 
     def can_sign(self) -> bool:
         if self.leader is None or self.log is None:

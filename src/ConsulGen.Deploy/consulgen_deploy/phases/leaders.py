@@ -14,6 +14,7 @@ from ..policy.approvals import find_missing_approvals
 from ..policy.host_actions import find_action, is_unproven, needs_initial_token, stays_up
 from ..policy.leaderless import is_leaderless, is_new_datacenter, list_expired_servers, starts_empty
 from ..policy.leftovers import list_replaced
+from ..policy.pools import fingerprint_key
 from ..policy.voters import has_data
 from ..rollout.host_changes import change_hosts, create_options, require_all
 from ..rollout.installing import describe_log
@@ -135,6 +136,7 @@ class StartAgents(Step):
         if self.is_new_datacenter:
             state = deployment.state[self.hosts[0].datacenter]
             state.origin = ""
+            state.gossip_key = fingerprint_key(deployment, self.hosts[0].datacenter)
             for record in state.hosts.values():
                 record.node_id = ""
         change_hosts(deployment, options)

@@ -11,6 +11,7 @@ from .facts import Facts
 from .host_actions import find_action, is_leader, is_new, lacks_gossip_key, list_agents
 from .leaderless import has_lost_all_data, is_new_datacenter
 from .leftovers import may_remove
+from .pools import fingerprint_key
 from .voters import has_data
 
 # --- The proof ---
@@ -97,8 +98,12 @@ def names_leader(facts: Facts, datacenter: str) -> bool:
 
 def find_hosts_with_other_key(facts: Facts, datacenter: str) -> Iterator[str]:
     """An agent without data starts with the bundle's gossip key."""
-    starts_empty = is_new_datacenter(facts, facts.contract.cluster_of(datacenter).primary_datacenter)
-    if not lacks_gossip_key(facts, datacenter) or (may_change_keyring(facts, datacenter) and not starts_empty):
+    primary = facts.contract.cluster_of(datacenter).primary_datacenter
+    starts_empty = is_new_datacenter(facts, primary)
+    lacks_key = lacks_gossip_key(facts, datacenter)
+    if starts_empty and not all(name in facts.statuses for name in facts.state[primary].unsaved_secondaries):
+        lacks_key |= facts.state[primary].gossip_key not in ("", fingerprint_key(facts, primary))
+    if not lacks_key or (may_change_keyring(facts, datacenter) and not starts_empty):
         return
     names = [
         host.name for host in facts.hosts if host.datacenter == datacenter and host.is_agent and is_new(facts, host)
