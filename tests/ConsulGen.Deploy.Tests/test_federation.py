@@ -119,6 +119,12 @@ class OneDatacenterIsOff(Federation):
         self.assertTrue(self.has_token("dc1", "dc2.far5"))
         self.fails(self.story.deploy(BASE), "dc2/far5 is left over")
 
+    def test_a_server_that_the_others_never_admitted_is_removed_during_a_rotation(self) -> None:
+        self.succeeds(self.story.deploy(REPLACED_SERVER, prune_all=True, datacenter={"dc1"}))
+        datacenter = self.story.world.datacenters["dc1"]
+        datacenter.become_leader(next(server for server in datacenter.servers if server.name == "server4"))
+        self.succeeds(self.story.deploy(ONE_MORE_CLIENT, generation=1, prune_all=True))
+
     def test_an_unknown_name_is_refused(self) -> None:
         self.fails(self.story.deploy(BASE, datacenter={"dc4"}), "has no datacenter dc4")
 
@@ -245,6 +251,15 @@ class LostPrimary(Federation):
         self.succeeds(self.story.deploy(commits.PROMOTED), "nothing to do")
         for server in [*DC2, "third1"]:
             self.assertEqual(self.story.find_machine(server).fenced, {"10.0.0.1", "10.0.0.2", "10.0.0.3"})
+
+    def test_the_old_primary_returns_as_a_secondary(self) -> None:
+        self.story.lose_primary(DC1, "off")
+        with mock.patch("simulator.history.abandon"):
+            self.succeeds(self.story.deploy(commits.PROMOTED, **self.PROMOTE))
+        self.story.heal()
+        self.story.wait(30)
+        self.succeeds(self.story.deploy(commits.SWITCHED, accept={"unknown-inventory"}), "dc1-before-replication")
+        self.check_survivors("dc1", "dc2", "dc3")
 
     def test_a_running_primary_changes_places_with_a_secondary_and_back(self) -> None:
         self.story.lose_primary(DC1, "none")

@@ -22,6 +22,7 @@ from . import promises
 from .commits import ALL_VARIANTS, BASE, FEDERATED, PROMOTED, ROTATIONS, SWITCHED, VARIANTS, Variant
 from .installer import SimulatedMachine
 from .model import IS_BLOCKED, Agent, BrokenPromise, Store
+from .replication import HAND_MADE
 from .world import Outcomes, World, load_bundle
 
 TIMEOUT = 45  # seconds. It is longer than the slowest check.

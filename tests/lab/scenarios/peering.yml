@@ -22,7 +22,7 @@ datacenters:
         "a[1:2]": { address: "10.1.0.[1:2]" }
         a3: { address: 10.1.0.3 }
     clients:
-      services: { web: { port: 22, checks: [{ tcp: "127.0.0.1:22", interval: 5s }] } }
+      services: { web: { port: 80, checks: [{ http: "http://${address}/", interval: 5s }] } }
       hosts:
         aweb: { address: 10.1.1.1 }
   dc2:

@@ -13,11 +13,11 @@ create() { # HOST KIND BODY: writes an ACL object twice, because a secondary can
 }
 
 list_hand_made() { # HOST: with their IDs and content
-    api "$1" acl/policies | jq -cS '.[] | select(.Name | startswith("hand")) | [.ID, .Name, .Hash]'
+    api "$1" acl/policies | jq -cS '.[] | select(.Name | startswith("foreign")) | [.ID, .Name, .Hash]'
     api "$1" acl/roles | jq -cS '.[] | [.ID, .Name, .Policies]'
-    api "$1" acl/tokens | jq -cS '.[] | select(.Description == "hand") | [.AccessorID, .Roles]'
-    api "$1" config/service-defaults/hand | jq -cS 'del(.CreateIndex, .ModifyIndex)'
-    api "$1" config/service-intentions/hand | jq -cS '.Sources'
+    api "$1" acl/tokens | jq -cS '.[] | select(.Description == "foreign") | [.AccessorID, .Roles]'
+    api "$1" config/service-defaults/foreign | jq -cS 'del(.CreateIndex, .ModifyIndex)'
+    api "$1" config/service-intentions/foreign | jq -cS '.Sources'
 }
 
 has_hand_made() { diff "$HOME/hand-made" <(list_hand_made "$1"); } # HOST
@@ -31,7 +31,7 @@ save_certificate() { # HOST NAME
 }
 
 write_as() { # TOKEN: like a program in dc2
-    on bweb 'curl -sS -m 20 -o /dev/null -w "%{http_code}\n" -H @- -X PUT -d x 127.0.0.1:8500/v1/kv/hand/x' \
+    on bweb 'curl -sS -m 20 -o /dev/null -w "%{http_code}\n" -H @- -X PUT -d x 127.0.0.1:8500/v1/kv/app/x' \
         <<<"X-Consul-Token: $1"
 }
 
@@ -40,18 +40,19 @@ start_cluster() { # with objects and certificates that ConsulGen didn't make, an
     title 'the first start'
     prepare
     succeeds launch apply --yes --new-cluster
-    create a1 policy '{"Name": "hand", "Rules": "key_prefix \"hand/\" { policy = \"write\" }"}' >/dev/null
-    create a1 role '{"Name": "hand", "Policies": [{"Name": "hand"}]}' >/dev/null
-    global_token=$(create a1 token '{"Description": "hand", "Roles": [{"Name": "hand"}]}' | jq -r .SecretID)
-    put a1 config '{"Kind": "service-defaults", "Name": "hand", "Protocol": "grpc"}' >/dev/null
-    put a1 config '{"Kind": "service-intentions", "Name": "hand", "Sources": [{"Name": "web", "Action": "allow"}]}' \
-        >/dev/null
+    create a1 policy '{"Name": "foreign", "Rules": "key_prefix \"app/\" { policy = \"write\" }"}' >/dev/null
+    create a1 role '{"Name": "foreign", "Policies": [{"Name": "foreign"}]}' >/dev/null
+    global_token=$(create a1 token '{"Description": "foreign", "Roles": [{"Name": "foreign"}]}' | jq -r .SecretID)
+    put a1 config '{"Kind": "service-defaults", "Name": "foreign", "Protocol": "grpc"}' >/dev/null
+    put a1 config '{"Kind": "service-intentions", "Name": "foreign",
+        "Sources": [{"Name": "web", "Action": "allow"}]}' >/dev/null
     put a1 kv/only-in-dc1 x >/dev/null
     list_hand_made a1 >"$HOME/hand-made"
     [[ $(wc -l <"$HOME/hand-made") == 5 ]]
     eventually has_hand_made b1
     eventually has_hand_made c1
-    local_token=$(put b1 acl/token '{"Local": true, "Policies": [{"Name": "hand"}]}' | jq -r .SecretID)
+    local_token=$(put b1 acl/token '{"Description": "foreign, local", "Local": true, "Roles": [{"Name": "foreign"}]}' |
+        jq -r .SecretID)
     mkdir "$HOME/certificates"
     for host in a1 b1 c1; do save_certificate "$host" "old-$host"; done
     while sleep 1; do

@@ -10,7 +10,7 @@ for host in a1 a2 a3; do crash "$host"; done
 edit 's/primary_datacenter: dc1/primary_datacenter: dc2/'
 cp "$INVENTORY" "$HOME/with-dc1.yml"
 edit '/^  dc1:/,/"a\[1:3\]"/d'
-fails 'dc2 will become the primary datacenter in place of dc1' launch apply --yes --prune-all
+fails 'dc2 would become the primary datacenter in place of dc1' launch apply --yes --prune-all
 cat "$output"
 
 promote=(apply --yes --prune-all --accept primary-datacenter-changed --take-lock)

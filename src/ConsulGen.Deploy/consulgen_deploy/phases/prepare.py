@@ -36,6 +36,9 @@ def decide(deployment: Deployment) -> Iterator[Step]:
         )
         # A reboot drops the addresses that an earlier run has admitted, and an old server can still become the leader.
         has_dropped_servers = has_old_servers and report.has_stale_firewall
+        # A run for another datacenter has added it there, and this host's rules have never had it.
+        is_remote = any(one.is_server and one.datacenter != host.datacenter for one in running)
+        has_dropped_servers |= is_remote and host.is_server and report.is_installed and not report.changes_firewall
         if record and record.firewall and (record.firewall, record.unit) != (settings.firewall, settings.unit):
             outdated.append(record)
         elif (joining and report.changes_firewall) or (has_dropped_servers and settings.firewall):

@@ -206,7 +206,8 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, list[Host],
     servers = facts.contract.servers_in(datacenter)
     old_primary = federation.find_old_primary(facts, datacenter)
     if old_primary and datacenter != facts.rebuilt:
-        yield PRIMARY_CHANGED, servers, f"{datacenter} would become the primary datacenter in place of {old_primary}."
+        text = f"{datacenter} would become the primary datacenter in place of {old_primary}, without the keys, local "
+        yield PRIMARY_CHANGED, servers, f"{text}tokens and auth methods that only {old_primary} has."
     running = [host for host in servers if host.key in facts.agents and facts.agents[host.key].security]
     for kind, name, title in PHASED_CHANGES:
         steps = [host.security[kind] - find_running_phase(facts, host, kind) for host in running]
