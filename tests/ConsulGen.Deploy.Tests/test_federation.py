@@ -254,11 +254,12 @@ class LostPrimary(Federation):
 
     def test_the_old_primary_returns_as_a_secondary(self) -> None:
         self.story.lose_primary(DC1, "off")
-        with mock.patch("simulator.history.abandon"):
-            self.succeeds(self.story.deploy(commits.PROMOTED, **self.PROMOTE))
+        options = self.story.create_options(commits.PROMOTED, 0, self.PROMOTE)
+        self.succeeds(self.story.world.run(self.story.load(commits.PROMOTED), options))  # Their disks stay as they are.
         self.story.heal()
         self.story.wait(30)
-        self.succeeds(self.story.deploy(commits.SWITCHED, accept={"unknown-inventory"}), "dc1-before-replication")
+        outcomes = self.story.deploy(commits.SWITCHED, accept={"unknown-inventory", "foreign-values"}, prune_all=True)
+        self.succeeds(outcomes, "dc1-before-replication")
         self.check_survivors("dc1", "dc2", "dc3")
 
     def test_a_running_primary_changes_places_with_a_secondary_and_back(self) -> None:
