@@ -258,7 +258,7 @@ class LostPrimary(Federation):
         self.succeeds(self.story.world.run(self.story.load(commits.PROMOTED), options))  # Their disks stay as they are.
         self.story.heal()
         self.story.wait(30)
-        outcomes = self.story.deploy(commits.SWITCHED, accept={"unknown-inventory", "foreign-values"}, prune_all=True)
+        outcomes = self.story.deploy(commits.SWITCHED, accept={"unknown-inventory"}, adopt_all=True, prune_all=True)
         self.succeeds(outcomes, "dc1-before-replication")
         self.check_survivors("dc1", "dc2", "dc3")
 

@@ -9,7 +9,7 @@ from consulgen_deploy.model.contract import parse_version
 
 from .datacenter import Datacenter
 from .model import Agent, BrokenPromise, Store, describe_autopilot
-from .replication import can_reach
+from .replication import can_reach, find_source
 
 Answer = tuple[int, Any]
 

@@ -30,7 +30,7 @@ if api b1 'catalog/nodes?dc=dc1' || api c1 'catalog/nodes?dc=dc1'; then false; f
 
 title 'dc1 comes back as a secondary'
 cp "$HOME/with-dc1.yml" "$INVENTORY"
-succeeds launch apply --yes --accept unknown-inventory
+succeeds launch apply --yes --accept unknown-inventory --adopt key:app/color
 cat "$output"
 check_federation b1 a1 c1
 has_key a1 only-in-dc1

@@ -87,7 +87,7 @@ class InspectPromotion(Step):
                 addresses.update(list_addresses(record for record in old.hosts.values() if record.is_server))
                 state.secrets = copy.deepcopy(old.secrets or state.secrets)
                 state.gossip_key = old.gossip_key or state.gossip_key
-                for kind in (entries.KIND, entries.DELETED):
+                for kind in (*acl.KINDS, entries.KIND, entries.DELETED):
                     state.records_of(kind).update(copy.deepcopy(old.objects.get(kind, {})))
         state.old_primary_servers = sorted({*state.old_primary_servers, *addresses})
 

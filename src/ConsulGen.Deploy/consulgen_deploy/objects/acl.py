@@ -109,7 +109,7 @@ class AclObjects(ObjectKind):
 
     def replicate_again(self, scope: Scope, names: set[str]) -> None:
         """A secondary can get the list from one server, and the objects from another one that lags. It then misses a
-        new object for minutes, and a change for ever (agent/consul/acl_replication.go; seen with 1.21.4)."""
+        new object for minutes (seen with 1.21.4), and a change until it gets a new leader (acl_replication.go)."""
         mark = create_mark(scope.bundle.contract.name)
         for kind, item in list_global_objects(scope.api) if scope.has_token and self.is_wanted(scope) else []:
             if has_mark(item, mark) and f"{kind}:{name_managed(item, mark)}" in names:

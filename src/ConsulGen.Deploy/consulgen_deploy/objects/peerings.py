@@ -28,13 +28,12 @@ class Peerings(ObjectKind):
 
     def compare(self, scope: Scope) -> list[Change]:
         wanted, state = read_roles(scope), scope.state
-        earlier = [name for name in (*state.owners, *state.pruned) if name.startswith(f"{KIND}:")]
-        if not wanted and not earlier:
+        if not wanted and not any(name.startswith(f"{KIND}:") for name in state.owners):
             return []
         records = {record["Name"]: record for record in scope.api.read(call("GET", "peerings"))[0] or []}
         changes = [compare_peering(scope, name, records.get(name)) for name in wanted if name in scope.apis]
         for name, record in records.items():
-            is_old = name in state.records_of(KIND) or (has_mark(scope, record) and f"{KIND}:{name}" in earlier)
+            is_old = name in state.records_of(KIND) or (has_mark(scope, record) and f"{KIND}:{name}" in state.owners)
             if is_old and name not in wanted and record["State"] != peering.DELETING:
                 changes.append(Change(Verb.DELETE, KIND, name, peering.call_deletion(name)))
         return [change for change in changes if change]
@@ -65,12 +64,14 @@ def has_mark(scope: Scope, record: Json) -> bool:
 
 
 def compare_peering(scope: Scope, name: str, record: Json | None) -> Change | None:
+    """`repair` does the work. The change's request only finds the record afterwards."""
+    request = call("GET", "peering/{}", name)
     if record is None:
-        return Change(Verb.CREATE, KIND, name, None, details=(f"{scope.datacenter} has no peering with {name}",))
+        return Change(Verb.CREATE, KIND, name, request, details=(f"{scope.datacenter} has no peering with {name}",))
     faults = list_faults(scope, name) and list_faults(scope, name)  # An instance can have changed just now.
     is_foreign = name not in scope.state.records_of(KIND) and not has_mark(scope, record)
     if faults:
-        return Change(Verb.UPDATE, KIND, name, None, is_foreign=is_foreign, details=tuple(faults))
+        return Change(Verb.UPDATE, KIND, name, request, is_foreign=is_foreign, details=tuple(faults))
     return Change(Verb.ADOPT, KIND, name, None, is_foreign=True) if is_foreign else None
 
 

@@ -9,7 +9,7 @@ from .kind import ObjectKind, Scope, list_intended, record_ownership
 
 KIND = "query"
 SERVICE_KEYS = ("Service", "OnlyPassing", "Tags", "NodeMeta", "ServiceMeta", "Near", "Connect")
-FAILOVER_KEYS = ("NearestN", "Datacenters")
+FAILOVER_KEYS = ("NearestN", "Datacenters", "Targets")
 # The fields that an inventory can set.
 KNOWN = (
     "DNS.TTL",
