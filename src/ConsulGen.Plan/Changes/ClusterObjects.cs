@@ -48,7 +48,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         // Without ACLs, or with the whole cluster gone, nothing is left that could be deleted.
         var remaining = change.New.RequiredSecrets.Acl.Select(a => a.Primary).ToHashSet();
         var same = FindSameTokens(change);
-        var old = List(change.Old, same).Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
+        var old = List(change.Old, same).Select(o => MoveToNewPrimary(o, change));
+        old = old.Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
         old = old.Where(o => o.Type is not (Key or Query or Peer or Entry) || IsKept(o.Scope));
         var (before, after) = (ById(old), ById(List(change.New, same)));
         return
@@ -65,6 +66,15 @@ internal sealed partial class ClusterObjects(TopologyChange change)
 
         bool IsKept(string datacenter) => datacenter.Length == 0 || change.Datacenter(datacenter)?.New is not null;
     }
+
+    /// <summary>A secondary datacenter that becomes the primary keeps its copies.</summary>
+    private static ClusterObject MoveToNewPrimary(ClusterObject old, TopologyChange change) =>
+        old.Type is Token or Policy or Role
+        && change.New.RequiredSecrets.Acl is [{ Primary: var primary }]
+        && change.Datacenter(primary)?.Old?.Servers is [var server, ..]
+        && server.Acl.Primary == old.Scope
+            ? old with { Scope = primary }
+            : old;
 
     /// <summary>
     /// Old and new tokens of one agent that have the same policies and no roles. Each agent has one, and describing

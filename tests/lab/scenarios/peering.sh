@@ -76,8 +76,7 @@ title 'the link is cut'
 for datacenter in dc1 dc2; do
     jq -r .prometheus "$HOME/secrets/$datacenter/tokens.json" >"$HOME/consul-$datacenter.token"
 done
-sed "s|/etc/prometheus|$HOME|; s|rules/|$bundle/prometheus/&|; s|^global:|&\n  evaluation_interval: 2s|" \
-    prometheus/prometheus.yml >"$HOME/prometheus.yml"
+sed "s|/etc/prometheus|$HOME|; s|rules/|$bundle/prometheus/&|" prometheus/prometheus.yml >"$HOME/prometheus.yml"
 prometheus --config.file "$HOME/prometheus.yml" --storage.tsdb.path "$HOME/metrics" \
     --web.listen-address 127.0.0.1:9090 &>"$HOME/prometheus.log" &
 prometheus=$!
