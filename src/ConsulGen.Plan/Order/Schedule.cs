@@ -36,6 +36,13 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
             AddIf(writesAcl && !hasAclApi && datacenter == kept[0], StageAction.WriteAcl);
         }
 
+        // The servers of a promoted datacenter must forget the token that has closed its ACL bootstrap.
+        foreach (var datacenter in kept.Where(d => d.KeptServers.Any(IsPromotedWithAcls)))
+        {
+            _stages.Add(new Stage(StageAction.Snapshot, []));
+            Add(StageAction.Restart, datacenter.KeptServers);
+        }
+
         AddIf(objects.Writes(ClusterObjects.Entry), StageAction.WriteEntries);
         AddIf(objects.Writes(ClusterObjects.Key) || objects.Writes(ClusterObjects.Query), StageAction.WriteKeys);
         // A reload can't cost the quorum, so servers reload together with the clients.
@@ -81,6 +88,9 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
     private static bool NeedsSnapshot(AgentChange agent) =>
         agent is { Update: >= HostUpdate.Restart, Agent.IsDeployed: true }
         && (agent.Old is { IsServer: true } || agent.New is { IsServer: true });
+
+    private static bool IsPromotedWithAcls(AgentChange server) =>
+        server is { Old.Acl.IsInPrimary: false, New.Acl: { IsInPrimary: true, IsOn: true } };
 
     private void ChangeServers(DatacenterChange datacenter)
     {

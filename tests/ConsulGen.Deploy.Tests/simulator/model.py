@@ -64,6 +64,7 @@ class Store:
     entries: dict[str, dict[str, Any]] = field(default_factory=dict)
     entry_indexes: dict[str, int] = field(default_factory=dict)  # their CreateIndex
     queries: dict[str, dict[str, Any]] = field(default_factory=dict)  # by ID
+    peerings: dict[str, dict[str, Any]] = field(default_factory=dict)  # by the peer's name
     nodes: dict[str, dict[str, Any]] = field(default_factory=dict)  # ID, services and checks, by name in lower case
     autopilot: dict[str, Any] = field(default_factory=dict)
     datacenter: str = ""

@@ -93,6 +93,28 @@ class StoreCall(Call):
             queries[query_id] = {**self.body, "ID": query_id, "Session": "", "Template": {"Type": ""}}
         return 200, list(queries.values())
 
+    def answer_peerings(self) -> Answer:
+        return 200, [self.answer_peering(name)[1] for name in self.open_store().peerings]
+
+    def answer_peering(self, name: str) -> Answer:
+        """Only the records. Nothing is exported."""
+        records = self.open_store().peerings
+        if self.method == "POST":
+            peer = self.body["PeerName"]
+            record = records.setdefault(peer, {"ID": self.world.create_id(), "Name": peer, "Meta": self.body["Meta"]})
+            if name == "establish":
+                record.update(PeerID=self.body["PeeringToken"], PeerServerAddresses=["known"])
+            return 200, {"PeeringToken": record["ID"]}
+        if self.method == "DELETE":
+            records.pop(name, None)
+            return OK
+        if name not in records:
+            return NOT_FOUND
+        log = self.world.datacenters[name].log
+        own, theirs = records[name], log.store.peerings.get(self.datacenter.name, {"ID": ""}) if log else {"ID": ""}
+        is_active = own.get("PeerID") == theirs["ID"] or theirs.get("PeerID") == own["ID"]
+        return 200, {**own, "State": "ACTIVE" if is_active else "FAILING"}
+
     def answer_session(self, action: str, session: str = "") -> Answer:
         kv = self.open_store().kv
         for key in [key for key, item in kv.items() if action == "destroy" and item.get("Session") == session]:

@@ -52,6 +52,11 @@ has_alert() { # yes|no
     [[ $found == "$1" ]]
 }
 
+has_both_peers() {
+    curl -fs '127.0.0.1:9090/api/v1/query?query=consul_peering_exported_services' |
+        jq -e '[.data.result[].metric.peer_name] | contains(["dc1", "dc2"])'
+}
+
 rotate_root() {
     local key
     key=$(openssl ecparam -name prime256v1 -genkey -noout | jq -Rs .)
@@ -80,8 +85,9 @@ sed "s|/etc/prometheus|$HOME|; s|rules/|$bundle/prometheus/&|" prometheus/promet
 prometheus --config.file "$HOME/prometheus.yml" --storage.tsdb.path "$HOME/metrics" \
     --web.listen-address 127.0.0.1:9090 &>"$HOME/prometheus.log" &
 prometheus=$!
-eventually bash -c 'curl -s 127.0.0.1:9090/api/v1/query?query=consul_peering_healthy | grep "\"dc1\"" | grep -q dc2'
-eventually has_alert no
+eventually has_both_peers
+sleep 6
+has_alert no
 on b1 nft -f - <<<'table ip cut { chain out { type filter hook output priority -10; tcp dport 8503 drop; }; }'
 WITHIN=150 eventually has_alert yes
 fails 'is failing' launch status

@@ -42,7 +42,14 @@ internal static class AlertTestFile
                 [(Series("consul_mesh_active_root_ca_expiry", Server), "3600x60")],
                 datacenter
             ),
-            "ConsulPeeringDown" => OnLeader("consul_peering_healthy", $", peer_name=\"{model.Peers[^1]}\""),
+            "ConsulPeeringDown" => new(
+                [
+                    .. model.Peers.Skip(1).Select(peer => (PeerSeries(peer), "0x60")),
+                    (Series("consul_grpc_server_streams", ", server_type=\"external\""), "0x2"),
+                    leader.LeaderSeries(dc, "n1"),
+                ],
+                datacenter
+            ),
             "ConsulBackupLate" => new(model.Backups.Select(LastBackup), datacenter),
             "ConsulSlowLeaderContact" => new(
                 [(Series("consul_raft_leader_lastContact", Quantile), "400x60")],
@@ -55,11 +62,13 @@ internal static class AlertTestFile
         string Series(string metric, string labels = "") =>
             $"{metric}{{datacenter=\"{dc}\", {AlertsModel.Job}, node=\"n1\"{labels}}}";
 
+        string PeerSeries(string peer) => Series("consul_peering_exported_services", $", peer_name=\"{peer}\"");
+
         string Up(string name) =>
             $"up{{datacenter=\"{dc}\", instance=\"{name}:8500\", {AlertsModel.Job}, node=\"{name}\"{Server}}}";
 
-        AlertCause OnLeader(string metric, string labels = "") =>
-            new([(Series(metric, labels), "0x60"), leader.LeaderSeries(dc, "n1")], datacenter);
+        AlertCause OnLeader(string metric) =>
+            new([(Series(metric), "0x60"), leader.LeaderSeries(dc, "n1")], datacenter);
 
         (string, string) LastBackup(BackupAgeModel backup) =>
             (

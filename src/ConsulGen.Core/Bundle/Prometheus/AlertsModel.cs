@@ -41,7 +41,7 @@ internal sealed class AlertsModel(Topology topology)
     public bool HasMeshRoot =>
         topology.Agents.Any(a => a.IsServer && a.Mesh.IsOn && a.Version.Has(Feature.ExpiryMetrics));
 
-    /// <summary>The datacenters that are peered with each other.</summary>
+    /// <summary>The datacenters that are peered with each other, in ordinal order. Later ones dial.</summary>
     public List<string> Peers => [.. PeeringSide.Find(topology).Select(p => p.Local.Name).Distinct()];
 
     public List<BackupAgeModel> Backups =>
