@@ -54,7 +54,8 @@ REASONS = {
         describe_link describe_unexpected_datacenters find_unsafe_election may_have_data
         list_unsaved_servers report_gossip can_fence_servers find_old_primary list_obstacles is_lost_primary
         InspectPromotion UseTemporarySettings StopReplication rebuild.Refuse""",
-    "It asks Consul about all members, so that includes the machines of pools.": "AwaitCatalog report_servers",
+    "It asks Consul about all members, so that includes the machines of pools.": """
+        find_registrations AwaitCatalog report_servers""",
     "It can't know this without SSH, and docs/pools.md says so.": """
         list_expired_servers list_certificates find_free_bytes""",
     "It can't know from which inventory a machine is, if no run has recorded its files.": "find_unknown_inventory",
