@@ -252,6 +252,11 @@ class LostPrimary(Federation):
         for server in [*DC2, "third1"]:
             self.assertEqual(self.story.find_machine(server).fenced, {"10.0.0.1", "10.0.0.2", "10.0.0.3"})
 
+    def test_a_promotion_also_rotates_the_management_token(self) -> None:
+        self.succeeds(self.story.deploy(ONE_MORE_CLIENT, generation=1))
+        self.story.lose_primary(DC1, "off")
+        self.succeeds(self.story.deploy(commits.PROMOTED, generation=2, **self.PROMOTE))
+
     def test_the_old_primary_returns_as_a_secondary(self) -> None:
         self.story.lose_primary(DC1, "off")
         options = self.story.create_options(commits.PROMOTED, 0, self.PROMOTE)

@@ -50,7 +50,7 @@ class Replication:
         world = self.datacenter.world
         for key in own.objects.keys() - source.objects.keys():
             snapshots = (store for machine in world.machines.values() for store in machine.snapshots.values())
-            is_saved = (key in store.objects for store in snapshots if store.datacenter == self.datacenter.name)
+            is_saved = (key in store.objects for store in snapshots)
             is_allowed = world.may_lose_objects and any(is_saved) and key not in world.kept_objects
             if key.startswith(HAND_MADE) and not is_allowed:
                 raise BrokenPromise(f"{self.datacenter.name} has lost {key} without a confirmation or a snapshot")

@@ -16,6 +16,7 @@ from ..consul.federation import create_ca_key, read_mesh_root, replace_ca_key, r
 from ..model.errors import ApiError
 from ..objects import acl, entries
 from ..phases import servers
+from ..phases.credentials import CreateManagementToken
 from ..policy.facts import Facts
 from ..policy.federation import find_old_primary
 from ..policy.host_actions import list_addresses, list_agents, list_management_tokens
@@ -44,6 +45,8 @@ def decide_end(deployment: Deployment) -> Iterator[Step]:
     """
     for datacenter in list_promoted(deployment):
         yield EndPromotion(datacenter)
+        if deployment.login_of(datacenter).is_outdated:
+            yield CreateManagementToken(datacenter)
         if derive_bootstrap_token(deployment, datacenter):
             yield UseTemporarySettings(datacenter, {})
             yield from servers.decide(deployment, datacenter)

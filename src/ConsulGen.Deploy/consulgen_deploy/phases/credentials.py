@@ -9,7 +9,7 @@ from ..model.options import STORE_HAS_BOTH_KEYS
 from ..objects import acl
 from ..objects.kind import Stage
 from ..objects.table import OBJECT_KINDS
-from ..policy.federation import may_change_keyring
+from ..policy.federation import find_old_primary, may_change_keyring
 from ..policy.host_actions import lacks_gossip_key, list_management_tokens, list_pool_tokens
 from ..policy.pools import KeyStep, find_last_key_step, fingerprint_key
 from ..rollout.objects import WriteObjects, choose_verb, compare_objects, needs_write
@@ -41,7 +41,8 @@ def decide(deployment: Deployment) -> Iterator[Step]:
 
 def decide_for(deployment: Deployment, cluster: Cluster, is_final: bool) -> Iterator[Step]:
     datacenter = cluster.primary_datacenter
-    if deployment.login_of(datacenter).is_outdated:
+    # During a promotion, the secondaries still ask the old primary about a token that they don't have.
+    if deployment.login_of(datacenter).is_outdated and not find_old_primary(deployment, datacenter):
         yield CreateManagementToken(datacenter)
     # With several keys, an earlier run can have stopped before all members used the new one.
     is_unfinished = len(deployment.statuses[datacenter].keyring.keys) > 1 and not is_final
