@@ -80,6 +80,7 @@ class CutLink(Federation):
     def test_a_policy_that_a_secondary_has_missed_is_written_again(self) -> None:
         self.story.world.has_lagging_server = True
         self.fails(self.story.deploy(REPLACED_SERVER, prune_all=True), "dc2 hasn't copied", "policy:service-api")
+        self.story.wait(10)
         self.story.world.has_lagging_server = False
         self.story.wait(10)
         self.fails(self.status(REPLACED_SERVER), "policy:service-api")
