@@ -243,3 +243,13 @@ class LargeState(unittest.TestCase):
         self.assertEqual(DatacenterState.decode(store.load(store.read_head())["dc1"]), state["dc1"])
         with self.assertRaisesRegex(errors.DeployError, "wasn't written by ConsulGen with these secrets"):
             KvStore(api, "large", "another key", run.lock, Options()).load(store.read_head())
+
+
+class TlsPorts(unittest.TestCase):
+    def test_the_certificate_that_the_mesh_renews_is_left_out(self) -> None:
+        def list_ports(certificate: str) -> dict[str, str]:
+            config = {"GRPCTLSAddrs": ["tcp://0.0.0.0:8503"], "TLS": {"GRPC": {"CertFile": certificate}}}
+            return settings.list_tls_ports({"DebugConfig": config})
+
+        self.assertEqual(list_ports(""), {})
+        self.assertEqual(list_ports("agent.pem"), {"gRPC": "127.0.0.1:8503"})

@@ -40,7 +40,8 @@ def list_tls_ports(agent: Json) -> dict[str, str]:
     lists = {
         "RPC": [config.get("RPCBindAddr", "")] if config.get("CertFile") else [],
         "HTTPS": config.get("HTTPSAddrs"),
-        "gRPC": config.get("GRPCTLSAddrs"),
+        # Without a file, the port has a certificate of the mesh CA, which lasts three days and renews itself.
+        "gRPC": config.get("GRPCTLSAddrs") if config.get("TLS", {}).get("GRPC", {}).get("CertFile") else [],
     }
     return {
         name: address.replace("//0.0.0.0:", "//127.0.0.1:").replace("[::]:", "[::1]:").removeprefix("tcp://")
