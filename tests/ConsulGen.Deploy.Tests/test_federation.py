@@ -224,6 +224,15 @@ class LostPrimary(Federation):
         self.fails(self.status(), "in the middle of its rebuild")
         self.succeeds(self.story.rebuild(ONE_MORE_CLIENT))
 
+    def test_a_rebuild_goes_on_after_its_servers_have_stopped_with_the_copy(self) -> None:
+        self.story.lose_primary(DC1, "disk_lost")
+        with mock.patch("consulgen_deploy.commands.promotion.decide_restarts", side_effect=DeployError("Stopped.")):
+            self.fails(self.story.rebuild(ONE_MORE_CLIENT), "Stopped.")
+        for host in DC1:
+            self.story.fail("stopped", host)
+        self.succeeds(self.story.rebuild(ONE_MORE_CLIENT))
+        self.check_survivors("dc1", "dc2", "dc3")
+
     def test_a_secondary_that_is_off_stays_fenced_off_from_a_rebuilt_primary(self) -> None:
         self.story.lose_primary(DC1, "disk_lost")
         self.switch_off(["third1"])

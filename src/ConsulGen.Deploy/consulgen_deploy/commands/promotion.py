@@ -15,7 +15,7 @@ from ..consul.api import Json, call
 from ..consul.federation import create_ca_key, read_mesh_root, replace_ca_key, require_signing
 from ..model.errors import ApiError
 from ..objects import acl, entries
-from ..phases import servers
+from ..phases import leaders, servers
 from ..phases.credentials import CreateManagementToken
 from ..policy.facts import Facts
 from ..policy.federation import find_old_primary
@@ -31,10 +31,11 @@ def decide(deployment: Deployment) -> Iterator[Step]:
         token = derive_bootstrap_token(deployment, datacenter)
         if token:
             yield UseTemporarySettings(datacenter, {"acl": {"tokens": {"initial_management": token}}})
-        yield from servers.decide(deployment, datacenter)
+        yield from leaders.decide(deployment, datacenter)  # An interrupted rebuild can have lost its leader.
+        yield from decide_restarts(deployment, datacenter)
         if token:
             yield CloseBootstrap(datacenter)
-        if any(agent.mesh_ca for agent in list_agents(deployment, datacenter)):
+        if datacenter not in deployment.statuses or any(one.mesh_ca for one in list_agents(deployment, datacenter)):
             yield ReplaceMeshRoot(datacenter)
 
 
@@ -49,11 +50,16 @@ def decide_end(deployment: Deployment) -> Iterator[Step]:
             yield CreateManagementToken(datacenter)
         if derive_bootstrap_token(deployment, datacenter):
             yield UseTemporarySettings(datacenter, {})
-            yield from servers.decide(deployment, datacenter)
+            yield from decide_restarts(deployment, datacenter)
+
+
+def decide_restarts(deployment: Deployment, datacenter: str) -> Iterator[Step]:
+    if datacenter in deployment.statuses:  # Only a preview can lack it.
+        yield from servers.decide(deployment, datacenter)
 
 
 def list_promoted(facts: Facts) -> list[str]:
-    return [name for name in facts.datacenters if name in facts.statuses and find_old_primary(facts, name)]
+    return [name for name in facts.datacenters if find_old_primary(facts, name)]
 
 
 def derive_bootstrap_token(facts: Facts, datacenter: str) -> str:
@@ -70,7 +76,7 @@ class InspectPromotion(Step):
     """The new primary's part of the deployment state takes over what concerns all datacenters."""
 
     def execute(self, deployment: Deployment) -> None:
-        for datacenter in list_promoted(deployment):
+        for datacenter in (name for name in list_promoted(deployment) if name in deployment.statuses):
             self._inherit(deployment, datacenter, find_old_primary(deployment, datacenter))
             Survey(datacenter).execute(deployment)
             survey_mesh_root(deployment, datacenter)

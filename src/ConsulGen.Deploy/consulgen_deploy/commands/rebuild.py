@@ -125,9 +125,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
         give_up_old_servers(deployment, datacenter, [])
         backups = list_backups(deployment, datacenter)
         found = f"{backups[-1].server.name} has a backup from {backups[-1].written_at} UTC." if backups else ""
-        command = (
-            f"{deployment.options.spell_command('restore')} with {deployment.options.spell('datacenter', [datacenter])}"
-        )
+        command = deployment.options.spell_for_datacenter("restore", datacenter)
         lines.append(f"{found or 'Its servers have no backup.'} To use a backup instead, run {command}.")
     harmless = {name for name, status in deployment.federation.items() if not status.foreign_objects}
     lines += [f"{text}." for text in describe_losses(deployment, datacenter, harmless)]
@@ -149,11 +147,8 @@ class StopReplication(Step):
             request = call("PUT", "agent/token/replication", body={"Token": str(uuid.uuid4())})
             deployment.retry(f"{server.name} answers", lambda: deployment.api_of(server).require(request))
 
-        require_all(
-            deployment.for_each(
-                [one for name in self.secondaries for one in deployment.contract.servers_in(name)], stop
-            )
-        )
+        servers = [server for name in self.secondaries for server in deployment.contract.servers_in(name)]
+        require_all(deployment.for_each(servers, stop))
 
 
 @dataclass

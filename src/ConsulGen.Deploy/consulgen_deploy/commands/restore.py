@@ -246,7 +246,7 @@ class AwaitCatalog(Step):
 
     def execute(self, deployment: Deployment) -> None:
         deployment.wait_until("the catalog is up to date", lambda: self._find_obstacles(deployment))
-        if deployment.login_of(self.datacenter).token:
+        if deployment.login_of(self.datacenter).token and not deployment.rebuilt:
             deployment.result.notes.append(
                 "ConsulGen has revoked its own old tokens again. Other tokens that you revoked after the snapshot are "
                 "valid again, and those that you created after it are gone."

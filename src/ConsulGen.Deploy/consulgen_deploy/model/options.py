@@ -95,8 +95,8 @@ class Options:
         """To follow the word "run"."""
         return f"`consulgen {command}`" if self.launcher else f"the playbook with -e consulgen_command={command}"
 
-    def spell_rebuild(self, datacenter: str) -> str:
-        return f"{self.spell_command('recover')} with {self.spell('datacenter', [datacenter])}"
+    def spell_for_datacenter(self, command: str, datacenter: str) -> str:
+        return f"{self.spell_command(command)} with {self.spell('datacenter', [datacenter])}"
 
 
 def parse_options(get_variable: Callable[[str], object]) -> Options:

@@ -84,7 +84,8 @@ def spell_restore(facts: Facts, datacenter: str) -> str:
     """The ways to get data back, to follow the word "run"."""
     cluster, text = facts.contract.cluster_of(datacenter), facts.options.spell_command("restore")
     if datacenter == cluster.primary_datacenter and cluster.secondaries:
-        return f"{text}, or copy what a secondary datacenter has: run {facts.options.spell_rebuild(datacenter)}"
+        rebuild = facts.options.spell_for_datacenter("recover", datacenter)
+        return f"{text}, or copy what a secondary datacenter has: run {rebuild}"
     return text
 
 

@@ -97,7 +97,8 @@ def find_unfinished_command(facts: Facts, datacenter: str) -> Iterator[str]:
 def describe_unfinished(facts: Facts, datacenter: str) -> str:
     command, options = facts.state[datacenter].unfinished, facts.options
     if command == REBUILD:
-        return f"{datacenter} is in the middle of its rebuild. To finish that, run {options.spell_rebuild(datacenter)}."
+        rebuild = options.spell_for_datacenter("recover", datacenter)
+        return f"{datacenter} is in the middle of its rebuild. To finish that, run {rebuild}."
     return f"{datacenter} is in the middle of `{command}`. To finish that, run {options.spell_command(command)}."
 
 
