@@ -6,7 +6,7 @@ namespace ConsulGen.Cli;
 /// <remarks>With <c>init</c>, the generated code would set missing properties to null.</remarks>
 internal sealed class EngineMessage
 {
-    /// <summary>step, wait, line, secrets, preview, decrypt, session, responses, or result, which is the last.</summary>
+    /// <summary>step, wait, line, secrets, preview, decrypt, session, responses, or at last result.</summary>
     public string Event { get; set; } = "";
 
     /// <summary>Of the preview of a command other than <c>apply</c>: its steps, and what may be lost.</summary>

@@ -24,7 +24,8 @@ internal sealed class FederationConflict : LintRule
             CheckReleases(topology, Feature.MeshGatewayFederation, report);
         if (topology.Federation.Kind == Kind.Peering)
             CheckReleases(topology, Feature.PeeringByDefault, report);
-        foreach (var datacenter in PeeringSide.Find(topology).Select(p => p.Local).Where(d => d.Name.Contains('_')))
+        var peers = PeeringSide.Find(topology).Select(p => p.Local);
+        foreach (var datacenter in peers.Where(d => d.Name.Contains('_', StringComparison.Ordinal)))
             report(
                 datacenter.Span,
                 $"The other datacenters call their peer `{datacenter.Name}`, but the name of a peer can't contain `_`.",
