@@ -340,7 +340,9 @@ class Story:
             needs_other_inventory = re.search("keep one old server|leave out new hosts", outcomes.text, re.IGNORECASE)
             if outcomes.is_green or needs_other_inventory:
                 return
-            if "consulgen_command=recover with" in outcomes.text and self.world.kept_objects:
+            # After two rotations without the primary, no secret opens the secondaries.
+            may_rebuild = self.world.kept_objects and "can't be read: ACL not found" not in outcomes.text
+            if "consulgen_command=recover with" in outcomes.text and may_rebuild:
                 outcomes = self.rebuild(variant, generation, prune_all=True)
                 if outcomes.is_green:
                     continue

@@ -9,6 +9,7 @@ from ..model.errors import DeployError, count, list_names
 from ..model.state import HostRecord
 from ..policy.differences import lacks_backup
 from ..policy.facts import Facts
+from ..policy.federation import names_leader
 from ..policy.host_actions import (
     create_install_options,
     list_admitted,
@@ -51,7 +52,10 @@ def gets_initial_token(facts: Facts, host: Host) -> bool:
 def needs_backup_test(facts: Facts, host: Host) -> bool:
     if not host.is_server or not facts.settings_of(host).backup_dir:
         return False
-    return is_changed(facts, host) or lacks_backup(facts, host.datacenter)
+    primary = facts.contract.cluster_of(host.datacenter).primary_datacenter
+    is_unsaved = host.datacenter in facts.state[primary].unsaved_secondaries
+    restarts_once_saved = is_unsaved and names_leader(facts, host.datacenter)
+    return is_changed(facts, host) or restarts_once_saved or lacks_backup(facts, host.datacenter)
 
 
 def needs_final_rules(facts: Facts, host: Host) -> bool:
