@@ -143,7 +143,8 @@ change_files() {
     if [[ $old_data_dir != "$data_dir" ]]; then move_data "$old_data_dir" "$data_dir"; fi
     if [[ ${option[keyring]} == reset ]]; then rm -f "$root$data_dir"/serf/{local,remote}.keyring; fi
     if [[ $has_saved_tokens ]]; then delete_saved_tokens; fi
-    if changes_backup; then rm -f "$state_dir/$unit.backup"; fi
+    # The backups of a server that starts empty can be those of an earlier cluster.
+    if changes_backup || ! has_raft_data "$data_dir"; then rm -f "$state_dir/$unit.backup"; fi
     release_units dedicated "$dropped_units"
     for path in "${removed[@]}"; do give_back "$path"; done
     release_units shared "$dropped_units"

@@ -101,7 +101,12 @@ title 'the acceptor is restored by hand'
 save a1 first
 save b1 first
 register $((++instances))
+eventually are_connected
 restore a1 first
+# Both sides stay active, and the dialer keeps the instance that the snapshot lacks.
+fails 'web' launch status
+succeeds launch apply --yes
+are_connected
 repair
 
 title 'the dialer is restored by hand, to before the last token'
