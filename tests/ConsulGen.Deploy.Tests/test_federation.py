@@ -77,6 +77,12 @@ class CutLink(Federation):
         self.fails(self.story.deploy(ONE_MORE_CLIENT, generation=1), "can't reach dc2")
         self.assertEqual(self.story.world.datacenters["dc1"].servers[0].data.keyring, keyring)
 
+    def test_an_old_gossip_key_that_only_a_secondary_still_has_is_removed(self) -> None:
+        data = self.story.world.datacenters["dc2"].servers[0].data
+        data.keyring = [*data.keyring, "b2xkIG9sZCBvbGQgb2xkIQ=="]
+        self.succeeds(self.story.deploy(ONE_MORE_CLIENT))
+        self.assertEqual(len(data.keyring), 1)
+
     def test_a_policy_that_a_secondary_has_missed_is_written_again(self) -> None:
         self.story.world.has_lagging_server = True
         self.fails(self.story.deploy(REPLACED_SERVER, prune_all=True), "dc2 hasn't copied", "policy:service-api")

@@ -168,11 +168,7 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
         peers = parse_peers(raft)
     if is_primary and datacenter not in deployment.statuses:
         read_kv_state(deployment, datacenter, peers[0].node if peers else "")
-    keyring = Keyring()
-    cluster = deployment.contract.cluster_of(datacenter)
-    if cluster.gossip_key and (is_primary or cluster.primary_datacenter not in deployment.statuses):
-        keyring = read_keyring(api, asks_members=is_primary and may_change_keyring(deployment, datacenter))
-        deployment.secrets_of(datacenter).values.update(keyring.keys)
+    keyring = survey_keyring(deployment, datacenter)
     deployment.statuses[datacenter] = DatacenterStatus(
         members=parse_members(members),
         wan_members=parse_members(wan_members) if has_servers else {},
@@ -186,6 +182,17 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
         node_meta=parse_node_meta(nodes),
     )
     deployment.old_hosts = find_old_hosts(deployment)
+
+
+def survey_keyring(deployment: Deployment, datacenter: str) -> Keyring:
+    """That of the primary counts for its secondaries. Raises ApiError."""
+    cluster, is_primary = deployment.contract.cluster_of(datacenter), deployment.contract.is_primary(datacenter)
+    if not cluster.gossip_key or (not is_primary and cluster.primary_datacenter in deployment.statuses):
+        return Keyring()
+    asks_members = is_primary and may_change_keyring(deployment, datacenter)
+    keyring = read_keyring(deployment.apis[datacenter], asks_members)
+    deployment.secrets_of(datacenter).values.update(keyring.keys)
+    return keyring
 
 
 def compare_mesh_ca_settings(deployment: Deployment, datacenter: str) -> list[str]:
