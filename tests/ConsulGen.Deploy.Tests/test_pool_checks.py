@@ -26,7 +26,7 @@ COUNTERPARTS = {
     "describe_missing_voters": "list_voting_servers restart.find_damage",
     "read_kv_state": "history.read_state",
     "find_pool_backup": "find_backup lacks_backup",
-    "find_pool_refusals": "find_wrong_agents is_leaderless leaderless.find_refusals",
+    "find_pool_refusals": "is_leaderless leaderless.find_refusals",
     "find_missing_pool_confirmation": "find_missing_confirmation list_lost starts_empty has_lost_all_data",
     "find_early_key_step": "find_hosts_with_other_key",
     "list_image_sources": "list_risks find_stranded_hosts",

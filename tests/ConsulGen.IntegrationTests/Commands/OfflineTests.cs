@@ -29,7 +29,7 @@ public class OfflineTests
 
     /// <summary>The launchers talk to the engine through a Unix socket, which needs none of these types.</summary>
     [Fact]
-    public void only_audit_reaches_code_that_connects()
+    public void only_audit_and_import_reach_code_that_connects()
     {
         const string types = @"Http[A-Z]|(Tcp|Udp|Api)Client|(IP|Dns)EndPoint|\bDns\.|ClusterReader";
         var source = Repository.PathOf("src/ConsulGen.Cli");
@@ -37,7 +37,10 @@ public class OfflineTests
             .GetFiles(source, "*.cs", SearchOption.AllDirectories)
             .Where(file => Path.GetFileName(Path.GetDirectoryName(file)) != "Reading")
             .Where(file => Regex.IsMatch(File.ReadAllText(file), types));
-        Assert.Equal(["AuditCommand.cs"], connecting.Select(Path.GetFileName));
+        Assert.Equal(
+            ["AuditCommand.cs", "ClusterImport.cs"],
+            connecting.Select(Path.GetFileName).Order(StringComparer.Ordinal)
+        );
     }
 
     [NamespaceTheory("bash")]

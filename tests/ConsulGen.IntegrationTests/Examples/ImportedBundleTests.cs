@@ -35,11 +35,11 @@ public class ImportedBundleTests
             """,
     };
 
-    /// <summary>Import reads the files of agents, not those of apps.</summary>
-    public static TheoryData<string> ExamplesWithoutApps => [.. Repository.Inventories.Except(["apps"])];
+    /// <summary>Import reads the files of agents, which tell neither of apps nor of peers.</summary>
+    public static TheoryData<string> ExamplesOfAgents => [.. Repository.Inventories.Except(["apps", "peering"])];
 
     [Theory]
-    [MemberData(nameof(ExamplesWithoutApps))]
+    [MemberData(nameof(ExamplesOfAgents))]
     public void a_bundle_of_the_imported_bundle_has_the_same_files_for_every_agent(string name)
     {
         using var scratch = new ScratchDirectory();
