@@ -168,6 +168,7 @@ def list_pending_in_omitted(facts: Facts) -> Iterator[str]:
         if omitted and facts.progress.revoked_tokens and cluster in facts.clusters:
             tokens = list_names(dict.fromkeys(facts.progress.revoked_tokens))
             yield f"These revoked tokens may still work in {list_names(omitted)}: {tokens}."
+            yield "If a program there has registered a service with one of them, register it again with another token."
         if omitted and lacks_gossip_key(facts, cluster.primary_datacenter):
             yield f"The old gossip key stays in use, because {list_names(omitted)} would not get the new one."
         yield from (f"{text}." for text in describe_losses(facts, cluster.primary_datacenter))

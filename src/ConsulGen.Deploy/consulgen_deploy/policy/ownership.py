@@ -55,8 +55,9 @@ def find_registrations(facts: Facts, token: Change) -> Iterator[Loss]:
             for name, member in status.members.items()
             if member.status == ALIVE and (datacenter, name) not in seen
         ]
-        if unseen or facts.omitted or not facts.hosts:
-            where = list_names([*unseen, *facts.omitted]) or "any agent"
+        # A datacenter that is left out must not keep the operator from revoking a token. The summary names it.
+        if unseen or not facts.hosts:
+            where = list_names(unseen) or "any agent"
             yield Loss(UNKNOWN_USE, f"Consul can't tell whether the old token {token.name} is in use on {where}")
 
 
