@@ -33,19 +33,28 @@ public class ImportedBundleTests
             firewall: nftables
             datacenters: { dc1: { networks: [10.0.0.0/16], clients: { envoy: true } } }
             """,
+        ["peering"] = "firewall: nftables",
     };
 
-    /// <summary>Import reads the files of agents, which tell neither of apps nor of peers.</summary>
-    public static TheoryData<string> ExamplesOfAgents => [.. Repository.Inventories.Except(["apps", "peering"])];
+    /// <summary>Import reads the files of agents, not those of apps.</summary>
+    public static TheoryData<string> ExamplesWithoutApps => [.. Repository.Inventories.Except(["apps"])];
 
     [Theory]
-    [MemberData(nameof(ExamplesOfAgents))]
+    [MemberData(nameof(ExamplesWithoutApps))]
     public void a_bundle_of_the_imported_bundle_has_the_same_files_for_every_agent(string name)
     {
         using var scratch = new ScratchDirectory();
         scratch.Write("all/more.yml", $"name: {name}\n{Unknown.GetValueOrDefault(name)}");
         var import = Tool.Run("import", Repository.PathOf("output/" + name), "-o", scratch["all/imported.yml"]);
         Assert.Equal((0, ""), (import.ExitCode, import.Out));
+        if (name == "peering")
+        {
+            // No file of an agent names its peers.
+            var imported = File.ReadAllText(scratch["all/imported.yml"]);
+            var peered = imported.Replace("federation: none", "federation: peering", StringComparison.Ordinal);
+            scratch.Write("all/imported.yml", peered);
+        }
+
         var build = Tool.Run("build", scratch["all"], "-o", scratch["output"], "--quiet");
         Assert.True(build.ExitCode == 0, build.Out + build.Error);
 
