@@ -31,7 +31,7 @@ class MatchingHosts(Case):
         self.assertEqual(self.match("10.0.1.2"), "10.0.1.2")
 
     def test_two_candidates_are_an_error(self):
-        with self.refuses("web2 can be web2.a.org, web2.b.org"):
+        with self.refuses("web2 matches several Ansible hosts: web2.a.org, web2.b.org"):
             self.match("web2.a.org", "web2.b.org")
 
     def test_another_name_is_the_only_one_that_counts(self):

@@ -40,7 +40,7 @@ class Objects(Case):
             "Policies": [{"Name": "old"}],
         }
         for options in ({"prune_all": True}, {"asks": True}):
-            self.fails(self.story.deploy(**options), "still gives rights to the token theirs", "Nothing was changed")
+            self.fails(self.story.deploy(**options), "is still used by the token theirs", "Nothing was changed")
         del self.store.tokens["theirs"]
         self.succeeds(self.story.deploy(prune_all=True), "deleted policy old")
 

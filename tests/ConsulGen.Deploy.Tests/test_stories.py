@@ -215,7 +215,7 @@ class Status(Case):
     def test_a_mesh_ca_that_signs_nothing_needs_attention(self) -> None:
         self.succeeds(self.story.deploy(command="status"), "mesh CA         signs")
         with mock.patch.object(self.story.world.datacenters["dc1"], "can_sign", return_value=False):
-            self.fails(self.story.deploy(command="status"), "CA signs no certificate")
+            self.fails(self.story.deploy(command="status"), "CA can't sign certificates")
 
     def test_a_deleted_token_of_an_agent_needs_attention(self) -> None:
         store = self.story.world.datacenters["dc1"].log.store

@@ -140,7 +140,7 @@ class Api:
             if not is_accepted(response):
                 text = f"{name}: {request.method} {request.path} failed: {response}"
                 if self.login.lacks_right([text]):
-                    raise DeployError(f"{text}. docs/take-over.md of ConsulGen lists the rights that the token needs.")
+                    raise DeployError(f"{text}. ConsulGen's docs/take-over.md lists the required permissions.")
                 raise ApiError(text)
         return [None if response.status == 404 else response.body for response in responses]
 

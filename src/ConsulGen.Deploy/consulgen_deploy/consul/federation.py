@@ -49,7 +49,7 @@ def read_mesh_root(api: Api) -> MeshRoot | None:
     if response.status == 404 or "Connect must be enabled" in str(response.body):
         return None
     if not response.ok:
-        raise ApiError(f"the roots of its service mesh can't be read: {response}")
+        raise ApiError(f"its service mesh CA roots can't be read: {response}")
     # Consul names a root after the provider, as in "Vault CA Primary Cert" (agent/consul/leader_connect_ca.go).
     is_built_in = all(root["Name"].startswith("Consul CA") for root in response.body["Roots"] or [] if root["Active"])
     return MeshRoot(response.body["TrustDomain"], response.body["ActiveRootID"], is_built_in)
@@ -60,7 +60,7 @@ def require_signing(api: Api) -> None:
     # An agent answers from its cache for a name that it has seen.
     [response] = api.send_with_any_token(call("GET", "agent/connect/ca/leaf/consulgen-{}", uuid.uuid4().hex[:12]))
     if not response.ok:
-        raise ApiError(f"its service mesh CA signs no certificate: {response}")
+        raise ApiError(f"its service mesh CA can't sign certificates: {response}")
 
 
 def create_ca_key() -> str:

@@ -20,7 +20,7 @@ class Keyring:
         if self.lacks(key):
             return "The keyring lacks the bundle's gossip key"
         if len(self.keys) > 1 or not self.is_complete:
-            return "The bundle's gossip key isn't the only one of all members"
+            return "Some members lack the bundle's gossip key, or have additional keys"
         return self.error
 
 

@@ -97,7 +97,9 @@ def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) 
             member = members.get(name.lower())
             if member and member.status != LEFT:
                 requests.append(call("PUT", path, name))
-                obstacles.append(f"{name} is {member.status}. If Consul still runs at {member.address}, stop it")
+                obstacles.append(
+                    f"{name} still has the status {member.status}. If Consul still runs at {member.address}, stop it"
+                )
         peer = find_peer(peers, agent) if agent.datacenter == datacenter else None
         if peer:
             requests.append(call("DELETE", "operator/raft/peer?id={}", peer.id))

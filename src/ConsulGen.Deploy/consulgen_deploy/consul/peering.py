@@ -40,7 +40,7 @@ def list_link_faults(one: Side, other: Side) -> list[str]:
         if record.get("State") != ACTIVE:
             return [f"The peering of {side.name} with {peer.name} is {record.get('State', 'missing').lower()}"]
     if own.get("PeerID") != theirs["ID"] and theirs.get("PeerID") != own["ID"]:
-        return [f"{one.name} and {other.name} have the records of different peerings"]
+        return [f"The peering IDs of {one.name} and {other.name} don't match"]
     return []
 
 
@@ -53,7 +53,8 @@ def list_import_faults(importer: Side, exporter: Side) -> list[str]:
     wanted = dict(zip(sorted(exported), read_instances(exporter.api, sorted(exported), peer="")))
     found = dict(zip(names, read_instances(importer.api, names, peer=exporter.name)))
     wrong = [name for name in names if found[name] != wanted.get(name, set())]
-    return [f"{importer.name} has other instances of {list_names(wrong)} than {exporter.name} exports"] if wrong else []
+    fault = f"The instances of {list_names(wrong)} in {importer.name} differ from those that {exporter.name} exports"
+    return [fault] if wrong else []
 
 
 def list_exports(exporter: Side, importer: Side) -> set[str]:
@@ -91,6 +92,6 @@ def establish(acceptor: Side, dialer: Side, meta: dict[str, str]) -> None:
     [response] = dialer.api.send(call("POST", "peering/establish", body=body))
     if not response.ok:
         raise ApiError(
-            f"{dialer.name} can't peer with {acceptor.name}. Its servers need the port `grpc_tls` of those in "
-            f"{acceptor.name}: {response}"
+            f"{dialer.name} can't peer with {acceptor.name}. Check that its servers can reach the `grpc_tls` port of "
+            f"the servers in {acceptor.name}: {response}"
         )

@@ -92,5 +92,5 @@ def write_probe(api: Api, bundle_name: str) -> int:
         call("PUT", "kv/{}", key, body=True), call("GET", "kv/{}?consistent", key), call("DELETE", "kv/{}", key)
     )
     if not stored:
-        raise ApiError(f"{api.transport.name}: the key {key} was deleted while it was written")
+        raise ApiError(f"{api.transport.name}: the test write failed, because another process deleted {key}")
     return int(stored[0]["ModifyIndex"])

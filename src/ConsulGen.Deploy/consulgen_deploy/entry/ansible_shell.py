@@ -165,7 +165,7 @@ class AnsibleShell:
         connection = self._action._connection
         if connection.transport != "ssh":
             raise Unreachable(
-                f"{self.name} needs Ansible's connection ssh for a tunnel. Use that, or set `deploy.api`."
+                f"A tunnel to {self.name} requires SSH. Set `ansible_connection: ssh` for it, or set `deploy.api`."
             )
         before = connection.get_option("ssh_extra_args") or ""
         # With -S none, the socket ends with this command. A shared connection would keep it.

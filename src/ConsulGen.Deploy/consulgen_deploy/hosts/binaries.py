@@ -30,7 +30,10 @@ def find_binary(host: Host, settings: HostSettings, host_type: str, options: Opt
     """A downloaded binary is in the scratch directory. Raises DeployError."""
     family = "arm" if host_type.startswith("arm") else host_type
     if family not in ARCHITECTURES:
-        raise DeployError(f"{host.name} has the architecture {host_type}. Use `consul.install: external` for it.")
+        raise DeployError(
+            f"{host.name} has the unsupported architecture {host_type}. Install Consul there yourself, and set "
+            "`consul.install: external`."
+        )
     architecture, elf_machine = ARCHITECTURES[family]
     if settings.install == "local":
         path = find_local(host.version, architecture, options)
@@ -53,7 +56,7 @@ def find_local(version: str, architecture: str, options: Options) -> Path:
     for path in paths:
         if path.is_file():
             return path
-    raise DeployError(f"Put Consul {version} for {architecture} at {paths[0]}.")
+    raise DeployError(f"The binary of Consul {version} for {architecture} is missing. Put it at {paths[0]}.")
 
 
 def download(version: str, architecture: str, checksum: str, options: Options) -> Path:
@@ -64,7 +67,7 @@ def download(version: str, architecture: str, checksum: str, options: Options) -
     try:
         checksum = (checksum or download_checksum(f"{base}/consul_{version}_SHA256SUMS", name)).lower()
         if not checksum:
-            raise DeployError(f"Consul {version} has no build for {architecture}: SHA256SUMS lacks {name}.")
+            raise DeployError(f"Consul {version} has no build for {architecture}: SHA256SUMS doesn't list {name}.")
         if (cache / name).is_file() and hash_file(cache / name) == checksum:
             return cache / name
         cache.mkdir(parents=True, exist_ok=True)

@@ -73,8 +73,8 @@ class DirectTransport:
                 self._check_proxy(responses[-1])
         except ssl.SSLCertVerificationError as error:
             raise DeployError(
-                f"{self.name} has no valid certificate: {error.verify_message.rstrip('.')}. It must be from "
-                f"{self._trusted}, and have the URL's name or that of CONSUL_TLS_SERVER_NAME."
+                f"{self.name} has no valid certificate: {error.verify_message.rstrip('.')}. It must be signed by "
+                f"{self._trusted}, and be valid for the URL's host name or for CONSUL_TLS_SERVER_NAME."
             ) from None
         except relay.CONNECTION_ERRORS as error:
             if isinstance(error, ssl.SSLError) and "ALERT" in str(error):
@@ -125,8 +125,8 @@ def create_tls_context(ca: str) -> ssl.SSLContext:
             context.load_cert_chain(files["cert"], files["key"], password="")
     except OSError:
         raise DeployError(
-            "CONSUL_CACERT and CONSUL_CLIENT_CERT must name certificates in PEM format, and CONSUL_CLIENT_KEY the "
-            "unencrypted key of the client's certificate."
+            "CONSUL_CACERT and CONSUL_CLIENT_CERT must name certificates in PEM format, and CONSUL_CLIENT_KEY must "
+            "name the unencrypted key of the client certificate."
         ) from None
     return context
 

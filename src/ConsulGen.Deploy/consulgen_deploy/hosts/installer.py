@@ -170,5 +170,5 @@ def run_installer(machine: Machine, name: str, arguments: list[str], files: dict
         raise DeployError(f"{name} lacks {' '.join(report.lacks)}")
     if result.exit_code in (0, DIFFERS) and report.summary:
         return report
-    cause = result.error.strip() or f"install.sh ended with the exit code {result.exit_code}."
+    cause = result.error.strip() or f"install.sh failed with exit code {result.exit_code}."
     raise DeployError(cause if cause.startswith(f"{name}: ") else f"{name}: {cause}")

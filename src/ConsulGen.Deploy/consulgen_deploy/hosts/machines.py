@@ -202,7 +202,10 @@ def match_machines(contract: Contract, inventory_names: Iterable[str]) -> dict[s
         if not found:
             missing.append(first.ansible_name or first.name)
         elif len(found) > 1:
-            raise DeployError(f"{first.name} can be {list_names(found)}. Set its `ansible_name` in the inventory.")
+            raise DeployError(
+                f"{first.name} matches several Ansible hosts: {list_names(found)}. Set its `ansible_name` in the "
+                "inventory."
+            )
         elif owners.setdefault(found[0], first) is not first:
             raise DeployError(
                 f"{owners[found[0]].key} and {first.key} have different addresses, but both are {found[0]} "

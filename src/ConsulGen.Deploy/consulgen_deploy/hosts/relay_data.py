@@ -176,7 +176,7 @@ def confine(account: pwd.struct_passwd, memory: int) -> None:
 def describe_end(log: str, memory: int) -> str:
     if re.search("out of memory|cannot allocate memory", log):  # from Go's runtime
         return "it needs more than {} MB, which is half of the free memory".format(memory // 10**6)
-    return "the temporary agent has ended: " + log.strip().rpartition("\n")[2]
+    return "the temporary agent exited: " + log.strip().rpartition("\n")[2]
 
 
 def restore_and_count(process: "subprocess.Popen[bytes]", path: str, token: str, paths: List[str]) -> Json:

@@ -226,9 +226,9 @@ def add_users(
         users = [name for name, own in rights.items() if link in own]
         subject = f"The {change.kind} {change.name}"
         if users:
-            return (Loss(IN_USE, f"{subject} still gives rights to {list_names(users)}"),)
+            return (Loss(IN_USE, f"{subject} is still used by {list_names(users)}"),)
         if silent and link[0] and not ours.state.owners.get(change.prune_name):
-            return (Loss(UNKNOWN_USE, f"{subject} may give rights to local tokens of {list_names(silent)}"),)
+            return (Loss(UNKNOWN_USE, f"{subject} may be used by local tokens in {list_names(silent)}"),)
         return ()
 
     return [replace(change, losses=find_losses(change)) for change in removals]
@@ -377,7 +377,7 @@ def find_lost_rights(api: Api, name: str, previous: str) -> tuple[Loss, ...]:
         return ()
     links = [link["Name"] for key in ("Policies", "Roles") for link in old.body.get(key) or []]
     rights = list_names(links) or "its identities"
-    return (Loss(TOKENS_REPLACED, f"The token {name} replaces one that has the rights of {rights}"),)
+    return (Loss(TOKENS_REPLACED, f"The token {name} replaces a token that gets its permissions from {rights}"),)
 
 
 def list_links(grant: Json) -> Json:
@@ -419,4 +419,4 @@ def close_bootstrap(api: Api) -> None:
     if response.ok:
         api.require(call("DELETE", "acl/token/{}", response.body["AccessorID"]))
     elif "no longer allowed" not in str(response.body):
-        raise ApiError(f"{api.transport.name} doesn't say whether the ACL bootstrap is closed: {response}")
+        raise ApiError(f"{api.transport.name}: can't verify that ACL bootstrap is disabled: {response}")

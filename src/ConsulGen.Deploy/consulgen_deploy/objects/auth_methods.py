@@ -122,7 +122,9 @@ def find_logins(api: Api, name: str) -> tuple[Loss, ...]:
 
 def describe_rule(request: Request) -> str:
     return (
-        f"Binding rule for {request.body['BindName']}: not set -> set" if request.body else "An old binding rule goes"
+        f"Binding rule for {request.body['BindName']}: not set -> set"
+        if request.body
+        else "An old binding rule is deleted"
     )
 
 

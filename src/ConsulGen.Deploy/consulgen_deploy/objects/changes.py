@@ -23,7 +23,7 @@ STATES = {
     Verb.CREATE: "is missing",
     Verb.UPDATE: "differs",
     Verb.DELETE: "is left over",
-    Verb.EXPIRE: "still has an old value",
+    Verb.EXPIRE: "still has its secret from before the rotation",
     Verb.RELEASE: "stays, and ConsulGen no longer manages it",
 }
 

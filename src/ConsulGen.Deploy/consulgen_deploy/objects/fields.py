@@ -69,7 +69,7 @@ def find_lost_fields(name: str, live: Json, known: Iterable[str]) -> tuple[Loss,
     lost = [path for path, value in live.items() if value and not f"{fold(path)}.".startswith(starts)]
     if not lost:
         return ()
-    text = f"Writing the {name} removes what somebody else has set: {list_names(lost, limit=len(lost))}"
+    text = f"Writing the {name} removes fields that were set outside ConsulGen: {list_names(lost, limit=len(lost))}"
     return (Loss(LOST_FIELDS, text),)
 
 

@@ -104,7 +104,7 @@ def compare_keys(
 def describe_value(stored: str, text: str) -> tuple[str, ...]:
     """stored: in Base64. It isn't shown, because others keep secrets in keys, and the output gets into logs."""
     data = base64.b64decode(stored)
-    return (f"Value: another one, of {count(len(data), 'byte')} -> {show(text)}",)
+    return (f"Value: (hidden, {count(len(data), 'byte')}) -> {show(text)}",)
 
 
 def call_key(verb: str, name: str, **fields: object) -> Request:

@@ -81,7 +81,7 @@ def list_faults(scope: Scope, name: str) -> list[str]:
     try:
         return peering.list_link_faults(own, peer) or peering.list_import_faults(own, peer)
     except ApiError as error:
-        return [f"It is unknown whether the peering of {own.name} with {name} works: {error}"]
+        return [f"Can't check the peering of {own.name} with {name}: {error}"]
 
 
 def repair(scope: Scope, name: str) -> None:
