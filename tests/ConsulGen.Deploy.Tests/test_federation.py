@@ -49,7 +49,9 @@ class CutLink(Federation):
         self.succeeds(self.status())
         self.story.cut_off(DC2, "out")
         self.fails(self.status(), "dc2 can't reach dc1", "dc2 can't reach dc3", "port 8300")
-        self.fails(self.story.deploy(BASE, prune={"web3"}), "dc2 hasn't copied the last change of token:dc1.web3.agent")
+        self.fails(
+            self.story.deploy(BASE, prune={"web3"}), "dc2 hasn't replicated the last change of token:dc1.web3.agent"
+        )
         self.assertTrue(self.has_token("dc2", "dc1.web3"))
         self.story.heal()
         self.succeeds(self.story.deploy(BASE))
@@ -85,7 +87,7 @@ class CutLink(Federation):
 
     def test_a_policy_that_a_secondary_has_missed_is_written_again(self) -> None:
         self.story.world.has_lagging_server = True
-        self.fails(self.story.deploy(REPLACED_SERVER, prune_all=True), "dc2 hasn't copied", "policy:service-api")
+        self.fails(self.story.deploy(REPLACED_SERVER, prune_all=True), "dc2 hasn't replicated", "policy:service-api")
         self.story.wait(10)
         self.story.world.has_lagging_server = False
         self.story.wait(10)
@@ -98,7 +100,9 @@ class CutLink(Federation):
         store = self.story.world.datacenters["dc1"].log.store
         store.entries["service-defaults/web"] = {**store.entries["service-defaults/web"], "Protocol": "tcp"}
         store.mesh_root = "another"
-        self.fails(self.status(), "entry:service-defaults/web", "restart the leader of dc2", "another service mesh CA")
+        self.fails(
+            self.status(), "entry:service-defaults/web", "restart the leader of dc2", "a different service mesh CA"
+        )
 
 
 class OneDatacenterIsOff(Federation):
@@ -147,7 +151,7 @@ class EmptyPrimary(Federation):
     def test_each_secondary_is_saved_first_and_gets_the_new_ca(self) -> None:
         self.lose_primary()
         preview = self.story.deploy(ONE_MORE_CLIENT, is_check=True, **self.EMPTY)
-        self.assertRegex(preview.text, "dc2 will copy dc1.*policy:hand-made")
+        self.assertRegex(preview.text, "dc2 will replicate from dc1.*policy:hand-made")
         self.succeeds(self.story.deploy(ONE_MORE_CLIENT, **self.EMPTY), "dc3-before-replication")
         self.assertFalse(self.has_hand_made_policy("dc2"))
 
@@ -171,15 +175,15 @@ class EmptyPrimary(Federation):
         self.story.heal()
         self.story.wait(60)
         self.assertTrue(self.has_hand_made_policy("dc2"))
-        self.fails(self.status(), "dc2 hasn't copied the new data of dc1")
+        self.fails(self.status(), "dc2 hasn't replicated the new data of dc1")
         self.succeeds(self.story.deploy(ONE_MORE_CLIENT), "dc2-before-replication")
 
     def test_a_restore_needs_only_its_own_datacenter(self) -> None:
         self.story.run_backup()
         self.switch_off(DC2)
         outcomes = self.story.restore(REPLACED_SERVER, datacenter={"dc1"}, prune_all=True)
-        self.fails(outcomes, "no fence there", "Nothing was changed")
-        self.succeeds(self.story.restore(ONE_MORE_CLIENT, datacenter={"dc1"}), "left out dc2")
+        self.fails(outcomes, "can't block the other datacenters", "Nothing was changed")
+        self.succeeds(self.story.restore(ONE_MORE_CLIENT, datacenter={"dc1"}), "skipped dc2")
 
 
 class LostPrimary(Federation):
@@ -200,7 +204,7 @@ class LostPrimary(Federation):
         self.story.lose_primary(DC1, "disk_lost")
         self.fails(self.story.deploy(ONE_MORE_CLIENT), "consulgen_command=recover with -e consulgen_datacenter=dc1")
         outcomes = self.story.rebuild(REPLACED_SERVER, prune_all=True, accept=set())
-        self.fails(outcomes, "What only dc1 had is lost", "consulgen_command=restore", "Nothing was changed")
+        self.fails(outcomes, "Data that only dc1 had is lost", "consulgen_command=restore", "Nothing was changed")
         self.succeeds(self.story.rebuild(REPLACED_SERVER, prune_all=True))
         self.check_survivors("dc1", "dc2", "dc3")
         self.succeeds(self.story.deploy(REPLACED_SERVER), "nothing to do")
@@ -226,8 +230,8 @@ class LostPrimary(Federation):
         with mock.patch("consulgen_deploy.commands.rebuild.AwaitCopy.execute", side_effect=DeployError("Stopped.")):
             self.fails(self.story.rebuild(ONE_MORE_CLIENT), "Stopped.")
         for datacenter in (set(), {"dc2"}):
-            self.fails(self.story.deploy(ONE_MORE_CLIENT, datacenter=datacenter), "in the middle of its rebuild")
-        self.fails(self.status(), "in the middle of its rebuild")
+            self.fails(self.story.deploy(ONE_MORE_CLIENT, datacenter=datacenter), "The rebuild of dc1")
+        self.fails(self.status(), "The rebuild of dc1")
         self.succeeds(self.story.rebuild(ONE_MORE_CLIENT))
 
     def test_a_rebuild_goes_on_after_its_servers_have_stopped_with_the_copy(self) -> None:
@@ -242,7 +246,7 @@ class LostPrimary(Federation):
     def test_a_secondary_that_is_off_stays_fenced_off_from_a_rebuilt_primary(self) -> None:
         self.story.lose_primary(DC1, "disk_lost")
         self.switch_off(["third1"])
-        self.succeeds(self.story.rebuild(ONE_MORE_CLIENT), "left out dc3", "fenced off")
+        self.succeeds(self.story.rebuild(ONE_MORE_CLIENT), "skipped dc3", "fenced off")
         self.story.heal()
         self.story.wait(30)
         self.succeeds(self.story.deploy(ONE_MORE_CLIENT), "dc3-before-replication")

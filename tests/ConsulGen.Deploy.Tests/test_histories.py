@@ -46,9 +46,9 @@ class Gates(Case):
         variant = next(variant for variant in variants if "web1" in variant.clients)
         with self.reporting("ping", "reaches_servers unknown"):
             outcomes = self.story.deploy(variant, prune_all=True, new_cluster=True)
-            self.fails(outcomes, "root can't use its API", "rolled back", "consulgen_accept=unknown-health")
+            self.fails(outcomes, "root can't query its API", "rolled back", "consulgen_accept=unknown-health")
             outcomes = self.story.deploy(variant, prune_all=True, new_cluster=True, accept={"unknown-health"})
-        self.succeeds(outcomes, "Root can't use the API on web1")
+        self.succeeds(outcomes, "Can't query the agent's API as root on web1")
 
 
 class WaysOut(Case):

@@ -110,7 +110,7 @@ class PoolOfServers(Case):
 
         self.story.world.before_step = lose_power
         self.fails(self.story.restore_pool(), "killed")
-        self.fails(self.story.status(), "in the middle of `restore`")
+        self.fails(self.story.status(), "`restore` hasn't finished")
 
 
 class PoolOfClients(Case):
@@ -217,7 +217,7 @@ class Restores(KeyCase):
         self.story.heal()
         self.story.wait(30)
         status = self.story.deploy(command="status")
-        self.fails(status, "in the middle of `restore`")
+        self.fails(status, "`restore` hasn't finished")
         self.assertNotIn("has a backup", status.text)
 
 

@@ -64,8 +64,8 @@ class Restarts(Case):
         self.fails(self.story.restart(reboot=True), "web1 didn't come back")
         self.fails(self.story.restart(reboot=True), "web1 hasn't come back", "Nothing was changed")
         self.story.wait(1000)
-        self.fails(self.story.deploy(command="status"), "web1 can be in maintenance")
-        self.succeeds(self.story.deploy(), "Pending: web1 can be in maintenance")
+        self.fails(self.story.deploy(command="status"), "web1 may still be in maintenance")
+        self.succeeds(self.story.deploy(), "Pending: web1 may still be in maintenance")
         outcomes = self.story.restart(reboot=True, after="undrain")
         self.assertEqual(list_steps(outcomes), ["Reboot web1", "Reboot web2"])
         self.assertEqual((machine.boots, machine.commands, self.list_in_maintenance()), (1, ["undrain"], {}))
@@ -78,7 +78,7 @@ class Restarts(Case):
 
     def test_a_hook_that_fails_stops_the_run_and_the_host_goes_first_in_the_next(self) -> None:
         for hook in ("before", "after"):
-            self.fails(self.story.restart(limit={"web2"}, **{hook: "false"}), f"--{hook} has failed: exit code 1")
+            self.fails(self.story.restart(limit={"web2"}, **{hook: "false"}), f"--{hook} command failed: exit code 1")
             self.assertEqual(self.list_in_maintenance(), {"web2": "consulgen restart"})
         outcomes = self.story.restart(only_if="false")
         self.assertEqual((list_steps(outcomes), self.list_in_maintenance()), (["Restart web2"], {}))

@@ -75,7 +75,10 @@ class Deployments(Case):
     def test_no_server_restarts_after_autopilot_has_dropped_a_dead_one(self) -> None:
         self.story.fail("off", "server1")
         self.story.wait(45)
-        self.fails(self.story.deploy(commits.RESTART, limit={"server2"}), "server2 can't stop: 3 servers should vote")
+        self.fails(
+            self.story.deploy(commits.RESTART, limit={"server2"}),
+            "server2 can't be stopped safely: dc1 should have 3 voters",
+        )
 
     def test_servers_whose_volumes_are_not_mounted_do_not_start_empty(self) -> None:
         self.story.fail("stopped", "server1")
@@ -189,7 +192,7 @@ class Status(Case):
         self.story.fail("off", "server1")
         self.story.wait(45)
         outcomes = self.story.deploy(commits.RESTART, command="status")
-        self.fails(outcomes, "10.0.0.1 is unreachable", "tolerates 0 failures", "newer files than server1")
+        self.fails(outcomes, "10.0.0.1 is unreachable", "tolerates 0 failures", "aren't deployed to server1")
 
     def test_a_backup_that_is_three_intervals_old_needs_attention(self) -> None:
         self.story.wait(2 * 3600)
@@ -270,7 +273,7 @@ class History(Case):
         self.story.fail("off", "server1")
         self.assertEqual(len(self.list_runs()), 1)
         self.story.fail("off", "server2")
-        self.fails(self.story.deploy(command="status", history=True), "Runs can be missing", "apply  succeeded")
+        self.fails(self.story.deploy(command="status", history=True), "may be incomplete", "apply  succeeded")
 
 
 class Recoveries(Case):
@@ -380,7 +383,7 @@ class Restores(Case):
         self.story.run_backup()
         self.write("bad")
         self.fails(self.story.restore(accept=set()), "Newer writes are lost", "consulgen_accept=data-lost")
-        self.succeeds(self.story.restore(), "before-restore", "Restart the programs")
+        self.succeeds(self.story.restore(), "before-restore", "Restart the applications")
         self.assertEqual(self.list_keys(), ["good"])
 
     def test_a_retired_token_gets_back_in_and_is_deleted_again(self) -> None:
@@ -442,7 +445,7 @@ class Restores(Case):
     def test_a_deployment_does_the_restarts_that_a_failed_restore_has_left(self) -> None:
         self.fails(self.story.restore(fault_at_step=(4, "unreachable", "server2")), "restored")
         self.story.heal()
-        self.fails(self.story.deploy(), "in the middle of `restore`")
+        self.fails(self.story.deploy(), "`restore` hasn't finished")
         self.succeeds(self.story.deploy(accept={"data-lost"}), "Restart server2")
 
     def test_a_snapshot_without_this_cluster_s_mark_is_refused(self) -> None:
@@ -456,6 +459,6 @@ class Restores(Case):
         for name in ("server1", "server2", "server3"):
             self.story.fail("unmounted", name)
         self.assertIsNone(self.story.restore(killed_after=60).result)
-        self.fails(self.story.deploy(new_cluster=True), "in the middle of `restore`")
+        self.fails(self.story.deploy(new_cluster=True), "`restore` hasn't finished")
         self.succeeds(self.story.restore())
         self.assertEqual(self.list_keys(), ["precious"])

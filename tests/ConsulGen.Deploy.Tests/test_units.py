@@ -60,7 +60,7 @@ class Reading(Case):
 
     def test_a_value_must_match_the_index(self):
         found = self.open_secrets(lambda directory: (directory / "gossip.key").write_text("<<<<<<< HEAD\n"))
-        with self.refuses("gossip.key differs from index.json"):
+        with self.refuses("gossip.key doesn't match its checksum"):
             found.get("gossip.key")
 
     def test_a_damaged_file_is_not_quoted(self):

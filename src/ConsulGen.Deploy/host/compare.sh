@@ -103,7 +103,7 @@ compare_service() {
     if is_moving; then require restart; fi
     for name in start stop pid log; do
         if [[ ${installed[${name}_command]-} != "${conf[${name}_command]-}" ]]; then
-            add_problem "gets another $name command"
+            add_problem "its $name command changes"
         fi
     done
     for name in restart_hash unit_hash; do
@@ -130,7 +130,7 @@ compare_running_binary() {
     if [[ $running_version != "$version" ]]; then
         add_problem "runs Consul $running_version, expected $version" restart
     elif [[ $binary_checksum && ! $program -ef $binary && $(checksum_of "$program") != "$binary_checksum" ]]; then
-        add_drift "runs another binary than $binary" restart
+        add_drift "runs a different binary than $binary" restart
     fi
 }
 
@@ -209,7 +209,7 @@ validate_ca() {
     if [[ -s $path && ! ${installed[node]-} && ! ${option[force]-} ]] && contains "$path" "${changed[@]}"; then
         # The first line of a certificate contains its serial number.
         grep -A 1 -h BEGIN "$path" | grep -v -e - | grep -qFf - "${sources[$path]}" ||
-            fail "$path is another CA, and ConsulGen didn't install it. To replace it, use --force."
+            fail "$path has a different CA, which ConsulGen didn't install. To replace it, use --force."
     fi
 }
 

@@ -133,7 +133,7 @@ run_ping() { # Only the leader lists the services. Without a token, its list is 
         exit 3
     else
         report reaches_servers unknown
-        report_summary "can't ask its agent"
+        report_summary "can't query its agent"
         exit 3
     fi
 }
@@ -149,7 +149,7 @@ read_record() {
     local file id
     local -A other
     if [[ ${packed[host]-} && ${packed[host]} != "${conf[cluster]}/${conf[datacenter]}/$node" ]]; then
-        fail "these are the secrets of ${packed[host]}. Nothing was changed."
+        fail "these secrets belong to another host, ${packed[host]}. Nothing was changed."
     fi
     if [[ ! -e $record ]]; then # If the host gets another unit, the old one has its record.
         for file in "$state_dir"/*.state; do
@@ -307,7 +307,7 @@ parse_arguments() {
         elif [[ $subcommand == fence && $1 == +([0-9a-fA-F:.,]) && $1 == *[0-9]* && ! ${option[addresses]-} ]]; then
             option[addresses]=$1
         elif [[ $host_dir ]]; then
-            fail 'one host at a time' 2
+            fail 'pass only one host directory' 2
         else
             host_dir=$1
         fi
@@ -344,7 +344,7 @@ main() {
     binary=${conf[binary]-} version=${conf[version]-} config_dir=${conf[config_dir]-} data_dir=${conf[data_dir]-}
     if [[ $role == load_balancer ]]; then service=$service_manager; fi
     [[ $root || $EUID == 0 ]] || fail 'run this as root'
-    [[ ! ${conf[pool]-} || $subcommand == @(check|apply) ]] || fail 'a pool has only check and apply' 2
+    [[ ! ${conf[pool]-} || $subcommand == @(check|apply) ]] || fail 'a pool supports only check and apply' 2
 
     find_service_manager
     check_requirements

@@ -12,7 +12,7 @@ list_fences() {
 
 add_fence() { # ADDRESS
     local name=consul-fence-$node@$1.service family=-4 uid ip rule
-    [[ $has_service_manager && $service_manager == systemd ]] || fail 'a fence needs systemd'
+    [[ $has_service_manager && $service_manager == systemd ]] || fail 'fencing off lost servers requires systemd'
     if [[ $1 == *:* ]]; then family=-6; fi
     create_user
     find_id passwd "${conf[user]}" uid

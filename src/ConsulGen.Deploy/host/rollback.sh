@@ -141,5 +141,5 @@ describe_upgrade() { # THE VERSION THAT RAN BEFORE
     local step="set consul.version to $1"
     if [[ ${conf[install]} == external ]]; then step="install Consul $1 again, $step"; fi
     echo "$(describe_service), and keeps Consul $version, which may have changed its data. Consul $1 ran before." \
-        "To go back, $step, and restore the snapshot from before the upgrade."
+        "To roll back, $step, and restore the snapshot from before the upgrade."
 }

@@ -96,7 +96,7 @@ list_old_files() { # Consul would merge them with ours, or they would start it i
         if [[ ! ${kinds[$path]-} && ! -d $root$path ]]; then removed+=("$path"); fi
     done
     if [[ $old_service_manager/$old_service != "$service_manager/$service" ]]; then
-        add_problem "$old_service of $old_service_manager stops for good"
+        add_problem "the $old_service_manager service $old_service will be stopped and disabled"
     fi
     if [[ ${files[*]} && $old_service_manager == "$service_manager" ]]; then compare_directives "${files[@]}"; fi
 }
@@ -107,7 +107,7 @@ compare_directives() { # FILE...: shows the operator what differs. Only names, b
     local names
     names=$(sort <(list_directives "$@") <(list_directives "${sources[${conf[unit_file]}]}") | uniq -u | cut -d= -f1 |
         uniq)
-    if [[ $names ]]; then add_problem "$service changes in ${names//$'\n'/ }"; fi
+    if [[ $names ]]; then add_problem "these settings of $service change: ${names//$'\n'/ }"; fi
 }
 
 # After a restart, the agent joins the members in Serf's snapshot, also if they belong to another cluster.

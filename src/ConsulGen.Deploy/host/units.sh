@@ -98,7 +98,7 @@ compare_units() {
     contains "$unit-firewall.service" "${names[@]}" || return 0
     read_text "$state_dir/$unit.firewall" loaded
     if [[ ${loaded%$'\n'} != "$(describe_firewall)" ]]; then
-        add_problem 'the firewall has loaded other rules'
+        add_problem 'the loaded firewall rules are out of date'
         report stale_firewall yes
         stale_units[$unit-firewall.service]=1
     fi

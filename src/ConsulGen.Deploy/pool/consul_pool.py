@@ -219,7 +219,7 @@ def identify(pool: Json, earlier: Json) -> Json:
         aside = tempfile.mkdtemp(prefix="foreign-", dir=data_dir)
         for path in data:
             path.rename(Path(aside, path.name))
-        print(f"The data of another machine is now in {aside}.")
+        print(f"The data directory had another machine's data, which was moved to {aside}.")
     return {**machine, "name": values.get("node_name") or pool["prefix"] + os.urandom(6).hex()}
 
 
@@ -272,7 +272,7 @@ def fetch_secrets(pool: Json, machine: Json) -> Json:
     command = [fill_in(pool, machine, word) for word in pool["secrets_command"]]
     document = fetch_json("secrets", command, pool["secrets_file"])
     if document.get("pool") != pool["pool"]:
-        raise Problem(f"The secrets that this machine gets are not those of {pool['pool']}.")
+        raise Problem(f"This machine received secrets that don't belong to the pool {pool['pool']}.")
     return document
 
 
@@ -484,7 +484,7 @@ class Retirement:
         required = max(len(voters), self._pool["servers"]) // 2 + 1
         if len(self._others) < required:
             raise Problem(
-                f"{name} can't leave: {required} other voters must replicate a new write, and {len(self._others)} did."
+                f"{name} can't leave: {required} other voters must replicate a test write, and {len(self._others)} did."
             )
 
 

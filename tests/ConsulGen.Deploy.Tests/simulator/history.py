@@ -120,7 +120,7 @@ class Story:
             if not outcomes.is_green and "old-machines-fail" not in options.accept:
                 promises.check_untouched_agents(self.world, bundle, working)
         if outcomes.is_green:
-            left_out = re.search(r"This run has left out (.*?)\.", outcomes.text)
+            left_out = re.search(r"This run skipped (.*?)\.", outcomes.text)
             self._check_success(bundle, options, generation, limit, set(left_out[1].split(", ")) if left_out else set())
         return outcomes
 
@@ -337,7 +337,9 @@ class Story:
         options: dict[str, Any] = {"prune": set(), "accept": set(), "adopt": set()}
         for _ in range(8):
             outcomes = self.deploy(variant, generation, take_lock=True, **options)
-            needs_other_inventory = re.search("keep one old server|leave out new hosts", outcomes.text, re.IGNORECASE)
+            needs_other_inventory = re.search(
+                "keep one old server|leave out the new hosts", outcomes.text, re.IGNORECASE
+            )
             if outcomes.is_green or needs_other_inventory:
                 return
             # After two rotations without the primary, no secret opens the secondaries.
@@ -360,7 +362,9 @@ class Story:
                     options[name] = True
                 elif value != "NAME":
                     options[name] |= set(value.split(","))
-            for name in re.findall(r"(\w+): its machine has the agent .* `install.sh remove --force`", outcomes.text):
+            for name in re.findall(
+                r"(\w+): its service unit already belongs to the agent .* `install.sh remove --force`", outcomes.text
+            ):
                 machine = self.find_machine(name)
                 for unit in list(machine.units) if machine else []:
                     abandon(machine, unit)

@@ -196,7 +196,7 @@ class SimulatedMachine(Machine):
         elif firewall and (
             firewall.has_dropped_admitted or ",".join(firewall.admitted) != request.options.get("admit", "")
         ):
-            lines += ["problem the firewall has loaded other rules", "stale_firewall yes"]
+            lines += ["problem the loaded firewall rules are out of date", "stale_firewall yes"]
 
     def _compare_service(self, request: Request, unit: Unit, paths: list[str]) -> str:
         installed, wanted = unit.installed, request.wanted

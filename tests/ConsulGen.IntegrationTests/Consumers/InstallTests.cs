@@ -226,7 +226,7 @@ public class InstallTests
             server1: 1 file changed, consul started
 
             """,
-            Regex.Replace(Regex.Replace(said, "timeout: .*Permission denied", "NOEXEC"), " To go back.*", "")
+            Regex.Replace(Regex.Replace(said, "timeout: .*Permission denied", "NOEXEC"), " To roll back.*", "")
         );
     }
 

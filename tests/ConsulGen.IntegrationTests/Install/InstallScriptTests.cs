@@ -179,7 +179,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     [ConsumerTheory("bash")]
-    [InlineData("host=inventory/dc1/server1", "these are the secrets of inventory/dc1/server1")]
+    [InlineData("host=inventory/dc1/server1", "these secrets belong to another host, inventory/dc1/server1")]
     [InlineData("cluster_id=2", "these secrets belong to another cluster")]
     [InlineData("", "consul on this machine is another agent", "10.0.0.2")]
     public void refuses_files_of_another_host_or_cluster(string identity, string error, string address = "10.0.0.1")

@@ -13,7 +13,7 @@ is_dropped() { [[ $(api "$first" status/peers | grep -o :8300 | wc -l) == 2 ]]; 
 eventually is_dropped
 before=$(processes "${followers[1]}")
 edit "s/\(${followers[1]}: { address: [0-9.]*\)/\1, agent: { disable_coordinates: true }/"
-fails '3 servers should vote' deploy --limit "${followers[1]}" -e consulgen_timeout=8
+fails 'should have 3 voters' deploy --limit "${followers[1]}" -e consulgen_timeout=8
 [[ $(processes "${followers[1]}") == "$before" ]]
 cp "$HOME/first.yml" "$INVENTORY"
 

@@ -39,7 +39,7 @@ says 'Nothing was changed'
 signs b1
 edit 's/disable_coordinates: true/disable_coordinates: false/' 's/^    alice:/    bob:/'
 fails 'token:alice' launch apply --yes --prune token:alice --timeout 5
-says "dc2 hasn't copied"
+says "dc2 hasn't replicated"
 can_write b1 "$alice"
 on b1 nft delete table ip cut
 succeeds launch apply --yes
@@ -88,7 +88,7 @@ eventually has_policy b1 after-the-backup
 api a1 acl/policy -X PUT -d '{"Name": "after-the-restore"}' >/dev/null
 sleep 20
 has_policy b1 after-the-backup
-fails "dc2 hasn't copied the new data of dc1" launch status
+fails "dc2 hasn't replicated the new data of dc1" launch status
 succeeds launch apply --yes
 on b1 'zcat /var/lib/consulgen/snapshots/*before-replication*.snap | grep -qa after-the-backup'
 has_policy b1 after-the-restore
@@ -98,7 +98,7 @@ title 'dc1 starts empty'
 on a1 'systemctl stop consul && rm -r /opt/consul/* /var/backups/consul/*'
 on b1 'rm /var/lib/consulgen/snapshots/*'
 succeeds launch apply --yes --new-cluster --accept data-lost
-says 'dc2 will copy dc1' 'policy:after-the-restore'
+says 'dc2 will replicate from dc1' 'policy:after-the-restore'
 on b1 'zcat /var/lib/consulgen/snapshots/*before-replication*.snap | grep -qa after-the-restore'
 [[ $(trust_domain a1) == "$(trust_domain b1)" ]]
 signs b1

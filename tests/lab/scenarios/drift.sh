@@ -21,7 +21,7 @@ on server2 'systemctl stop consul-backup.timer; echo "{}" >/etc/consul.d/foreign
 on server3 'nft insert rule inet consul input accept; systemctl stop consul'
 repairs '-  rack = "x"' 'the directory /opt/consul needs another owner or mode' 'consul.service is disabled' \
     'consul is stopped' '/etc/consul.d/secrets.json' '/etc/consul.d/tls/agent.pem' \
-    'server1: 0 files would be changed (the firewall has loaded other rules)' 'consul-backup.timer is stopped' \
+    'server1: 0 files would be changed (the loaded firewall rules are out of date)' 'consul-backup.timer is stopped' \
     'On server2, Consul also reads /etc/consul.d/foreign.json'
 
 title 'ACL objects, entries and services'

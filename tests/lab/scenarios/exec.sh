@@ -114,7 +114,7 @@ title 'SSH forwards nothing'
 for host in "${servers[@]}"; do
     on "$host" 'echo DisableForwarding yes >>/etc/ssh/sshd_config.d/lab.conf && systemctl reload ssh'
 done
-fails 'forwards no Unix socket' session -- true
+fails "doesn't forward Unix sockets" session -- true
 
 title 'status while two servers are off'
 crash server1 && crash server3

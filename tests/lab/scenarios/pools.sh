@@ -76,7 +76,7 @@ cp -a "$LAB/w2" "$LAB/image-clone"
 boot_from clone c1 10.0.2.1
 boot_from clone c2 10.0.2.2
 await_ready c1 c2 w2
-has_logged c1 'The data of another machine'
+has_logged c1 'The data directory had another'
 for name in w2 c1 c2; do node_of "$name" && on "$name" 'cat /opt/consul/node-id && echo'; done >identities
 [[ $(sort -u identities | wc -l) == 6 ]]
 eventually has_instances 6

@@ -12,14 +12,14 @@ crash a3
 edit 's/^        "a\[1:3\]": .*/        "a[1:2]": { address: "10.1.0.[1:2]" }\n        a4: { address: 10.1.0.4 }/'
 prepare
 fails '--datacenter dc1' launch apply --yes --prune a3
-fails 'What only dc1 had is lost' launch recover --datacenter dc1 --prune a3 --yes
+fails 'Data that only dc1 had is lost' launch recover --datacenter dc1 --prune a3 --yes
 # shellcheck disable=SC2016 # The backticks are text.
 says '`consulgen restore`' 'Nothing was changed'
 cat "$output"
 
 rebuild=(recover --datacenter dc1 --prune a3 --yes --accept data-lost --take-lock)
 kill_at 'Start a1' 2 "${rebuild[@]}"
-fails 'in the middle of its rebuild' launch apply --yes --datacenter dc2 --take-lock
+fails 'The rebuild of dc1' launch apply --yes --datacenter dc2 --take-lock
 kill_at 'Restart a' 6 "${rebuild[@]}"
 kill_at 'Restart b' 1 "${rebuild[@]}"
 succeeds launch "${rebuild[@]}"

@@ -53,7 +53,7 @@ rm "$HOME/web1.broken"
 eventually test -s "$LAB/run/web1.pid"
 wait_for web1
 boot=$(list_boots web1)
-fails 'web1 can be in maintenance' launch status
+fails 'web1 may still be in maintenance' launch status
 succeeds launch restart "${options[@]}"
 cat "$output"
 [[ $(list_boots web1) == "$boot" && $(list_in_maintenance) == shop2 ]]

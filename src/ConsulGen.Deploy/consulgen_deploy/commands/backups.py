@@ -111,7 +111,10 @@ def choose_snapshot(deployment: Deployment) -> Snapshot:
     backups = [backup for backup in backups if backup.origin] or backups
     newest = list({backup.origin: backup for backup in backups}.values())
     if len(newest) > 1:
-        lines = [f"{datacenter} has backups of several clusters. Name one. These are the newest of each:"]
+        lines = [
+            f"{datacenter} has backups of several clusters. Choose a snapshot by its name. These are the newest of "
+            "each cluster:"
+        ]
         raise DeployError("\n".join(lines + format_backups(deployment, newest)))
     return Snapshot(datacenter, backups[-1].server, backups[-1].path, is_local=False)
 
@@ -135,7 +138,7 @@ def check_content(
     tokens = set(filter(None, [*list_management_tokens(deployment, datacenter), *secrets.list_retired_tokens()]))
     found = search("|".join([PATTERN, *map(re.escape, tokens)]))
     if "error" in found:
-        raise DeployError(f"{snapshot} is damaged, or is no snapshot: {found['error']}. Choose another one.")
+        raise DeployError(f"{snapshot} is damaged, or is not a snapshot: {found['error']}. Choose another one.")
     origins = [Origin(*match.groups()) for text in found["matches"] if (match := re.match(PATTERN, text))]
     origin = max(
         origins, key=lambda one: (one.cluster, one.datacenter) == (deployment.contract.name, datacenter), default=None
@@ -148,7 +151,7 @@ def check_content(
     if tokens and deployment.contract.is_primary(datacenter) and tokens.isdisjoint(found["matches"]):
         raise DeployError(
             f"{snapshot} has none of this cluster's management tokens, so it would lock you out. Use the secrets "
-            "directory from its time."
+            "directory from the time of the snapshot."
         )
     return origin
 
@@ -165,7 +168,7 @@ def describe_mismatch(deployment: Deployment, datacenter: str, origin: Origin | 
     versions = [pool.version] if pool else [host.version for host in deployment.contract.servers_in(datacenter)]
     oldest = min(versions, key=parse_version)
     if parse_version(origin.version)[:2] > parse_version(oldest)[:2]:
-        return f"is from Consul {origin.version}, and Consul {oldest} may not understand it"
+        return f"is from Consul {origin.version}, and Consul {oldest} may not be able to restore it"
     return ""
 
 
@@ -191,7 +194,7 @@ class TrySnapshot(Step):
         snapshot = choose_snapshot(deployment)
         origin, server = check_snapshot(deployment, snapshot), snapshot.server
         if not deployment.inspections[server.key].cluster:
-            raise DeployError(f"{server.name} doesn't have Consul yet, so it can't try the snapshot.")
+            raise DeployError(f"{server.name} doesn't have Consul yet, so it can't test the snapshot.")
         token = str(uuid.uuid4()) if deployment.login_of(server.datacenter).token else ""
         contents = {noun: path for noun, path in CONTENTS.items() if token or noun != "token"}
         with provide_on_server(deployment, snapshot) as path:

@@ -77,10 +77,10 @@ def read_state(deployment: Deployment, datacenter: str) -> None:
     servers = deployment.contract.servers_in(datacenter)
     missing = [host.name for host in servers if host.key not in deployment.inspections]
     if missing and 2 * len(missing) >= len(servers):
-        deployment.result.add_error(f"Runs can be missing, because {list_names(missing)} can't be reached.")
+        deployment.result.add_error(f"The history may be incomplete, because {list_names(missing)} can't be reached.")
     if not servers and deployment.contract.is_primary(datacenter):
         if datacenter not in deployment.apis or not any(agent.leader for agent in ask_agents(deployment, datacenter)):
-            raise DeployError(f"The history is in the KV store of {datacenter}, and no agent there names a leader.")
+            raise DeployError(f"The history is in the KV store of {datacenter}, and no agent there reports a leader.")
         read_kv_state(deployment, datacenter, "")  # It takes no lock, so it needs no server.
 
 

@@ -31,12 +31,14 @@ class FindSurvivor(Step):
 class SaveStaleSnapshot(Step):
     """It ends with an error, because the datacenter still has no leader."""
 
-    title = "Save the data of a server that is left"
+    title = "Take a snapshot of a surviving server"
 
     def execute(self, deployment: Deployment) -> None:
         datacenter, restore = deployment.datacenters[0], deployment.options.spell_command("restore")
         path = os.path.abspath(f"{deployment.contract.name}-{datacenter}-stale-{deployment.lock.run_id}.snap")
-        text = f"{datacenter} has no leader. If the lost servers still have their disks, start them: nothing is lost."
+        text = (
+            f"{datacenter} has no leader. If the lost servers still have their disks, start them, and no data is lost."
+        )
         try:
             download_snapshot(deployment.apis[datacenter], "snapshot?stale", path)
         except OSError as error:
@@ -50,6 +52,6 @@ class SaveStaleSnapshot(Step):
         deployment.result.summary = f"saved {path}, but {datacenter} still has no leader."
         raise DeployError(
             f"{text} Otherwise replace all servers, and run {restore} with {path}. Writes that this server hadn't "
-            "received are then lost. If it has restarted without a leader, your last backup can be newer. Keep the "
-            "file safe, because it has all tokens."
+            "received are then lost. If it has restarted without a leader, your last backup may be newer. Keep the "
+            "file safe, because it contains all tokens."
         )

@@ -38,8 +38,8 @@ class CheckFile(Step):
         path = deployment.options.snapshot
         if deployment.options.list or deployment.options.is_check or deployment.is_limited or not os.path.isfile(path):
             raise DeployError(
-                "The servers are a pool, so ConsulGen can't reach their backups, or try one there. Name a local file, "
-                "such as one that `backup.after` has copied, and add neither --list, --check nor --limit."
+                "The servers are a pool, so ConsulGen can't reach their backups, or test one there. Pass a local "
+                "file, such as one that `backup.after` has copied. Don't use --list, --check or --limit."
             )
         check_content(deployment, deployment.datacenters[0], path, partial(relay_data.search_snapshot, {}, path))
 
@@ -59,7 +59,7 @@ class SaveCurrentData(Step):
         def save() -> None:
             write_probe(api, deployment.contract.name)  # After a server has joined or left, Raft needs a write first.
             download_snapshot(api, "snapshot", path)
-            deployment.result.notes.append(f"The data from before the restore is in {path}. It has all tokens.")
+            deployment.result.notes.append(f"The data from before the restore is in {path}. It contains all tokens.")
 
         try:
             take_snapshot(deployment, self.datacenter, save)
@@ -76,7 +76,7 @@ class RestoreFile(Step):
         return f"Restore the snapshot in {self.datacenter}"
 
     def describe_sequel(self, deployment: Deployment) -> str:
-        return "Repair what the snapshot undoes"
+        return "Reapply the inventory to the restored data"
 
     def execute(self, deployment: Deployment) -> None:
         datacenter, path = self.datacenter, deployment.options.snapshot

@@ -43,7 +43,9 @@ def find_pool_backup(deployment: Deployment, pool: Pool, has_leader: bool) -> tu
     """Whether `backup.after` has copied a backup of the deployed data, and its age in seconds."""
     datacenter, add_error = pool.datacenter, deployment.result.add_error
     if not pool.backup_max_age:
-        add_error(f"{datacenter} has no backups, so its data ends with the machines of {pool.name}. Set `backup`.")
+        add_error(
+            f"{datacenter} has no backups, so you lose its data if you lose the machines of {pool.name}. Set `backup`."
+        )
         return Answer.NO, None
     if not has_leader:
         return Answer.UNKNOWN, None

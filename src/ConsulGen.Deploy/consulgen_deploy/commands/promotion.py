@@ -102,7 +102,7 @@ class InspectPromotion(Step):
 
 
 def survey_mesh_root(deployment: Deployment, datacenter: str) -> None:
-    root = deployment.retry(f"{datacenter} answers", lambda: read_mesh_root(deployment.apis[datacenter]))
+    root = deployment.retry(f"{datacenter} to answer", lambda: read_mesh_root(deployment.apis[datacenter]))
     deployment.statuses[datacenter].mesh_root = root
 
 
@@ -127,10 +127,10 @@ class CloseBootstrap(Step):
 
     @property
     def title(self) -> str:
-        return f"Close the ACL bootstrap of {self.datacenter}"
+        return f"Disable ACL bootstrap in {self.datacenter}"
 
     def execute(self, deployment: Deployment) -> None:
-        deployment.retry("the ACL bootstrap is closed", lambda: self._close(deployment))
+        deployment.retry("ACL bootstrap to be disabled", lambda: self._close(deployment))
         SurveyAgain(self.datacenter).execute(deployment)
 
     def _close(self, deployment: Deployment) -> None:
@@ -148,7 +148,7 @@ class ReplaceMeshRoot(Step):
 
     @property
     def title(self) -> str:
-        return f"Give the service mesh a new root in {self.datacenter}, and keep trusting the old one"
+        return f"Give the service mesh a new root CA in {self.datacenter}, and keep trusting the old one"
 
     def execute(self, deployment: Deployment) -> None:
         api, key = deployment.apis[self.datacenter], create_ca_key()
@@ -156,9 +156,9 @@ class ReplaceMeshRoot(Step):
         with contextlib.suppress(ApiError):
             require_signing(api)
             return  # An earlier run has got this far.
-        deployment.retry("the service mesh has a new root", lambda: replace_ca_key(api, key))
-        deployment.retry(f"{self.datacenter} signs mesh certificates", lambda: require_signing(api))
-        deployment.show_consul_change(self.datacenter, "created a new root for the service mesh")
+        deployment.retry("the new root CA of the service mesh", lambda: replace_ca_key(api, key))
+        deployment.retry(f"{self.datacenter} to sign mesh certificates", lambda: require_signing(api))
+        deployment.show_consul_change(self.datacenter, "created a new root CA for the service mesh")
 
 
 @dataclass

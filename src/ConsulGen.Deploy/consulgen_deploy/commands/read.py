@@ -11,7 +11,7 @@ class AnswerRequests(Step):
     def execute(self, deployment: Deployment) -> None:
         primary = deployment.datacenters[0]
         if primary not in deployment.apis or not any(agent.leader for agent in ask_agents(deployment, primary)):
-            raise DeployError(f"No agent of {primary} answers and knows a leader.")
+            raise DeployError(f"No agent of {primary} reports a leader. Run `consulgen status`.")
         responses: list[Response] = []
         while paths := deployment.environment.operator.exchange([describe(response) for response in responses]):
             responses = deployment.apis[primary].send(*(Request("GET", f"/v1/{path}") for path in paths))

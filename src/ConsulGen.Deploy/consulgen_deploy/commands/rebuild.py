@@ -65,22 +65,22 @@ class ChooseSource(Step):
             if not working:
                 raise DeployError(
                     *(f"{cause}." for cause in deployment.unreachable.values()),
-                    f"{datacenter} can only copy a secondary datacenter that has a leader, accepts the management "
-                    f"token, and whose servers are all reachable. Repair one, or run "
+                    f"{datacenter} can only be rebuilt from a secondary datacenter that has a leader, accepts the "
+                    "management token, and whose servers are all reachable. Repair one, or run "
                     f"{deployment.options.spell_command('restore')}.",
                 )
             state.source = max(working, key=lambda name: self._find_position(deployment, name))
         if state.source and state.source not in working:
             raise DeployError(
-                f"{datacenter} has begun to copy {state.source}, which doesn't answer. Bring it back. Or stop Consul "
-                f"on the servers of {datacenter}, move their `data_dir` away, and run this command again."
+                f"{datacenter} has begun to replicate from {state.source}, which doesn't answer. Bring it back. Or "
+                f"stop Consul on the servers of {datacenter}, move their `data_dir` away, and run this command again."
             )
         state.unfinished = REBUILD
 
     def _find_position(self, deployment: Deployment, secondary: str) -> int:
         """The primary's Raft index of the last ACL object that it has copied. A new leader has forgotten it."""
         api = connect_to_leader(deployment, secondary)
-        [status] = deployment.retry(f"{secondary} answers", lambda: api.require(call("GET", "acl/replication")))
+        [status] = deployment.retry(f"{secondary} to answer", lambda: api.require(call("GET", "acl/replication")))
         return max(int(status[f"Replicated{kind}Index"]) for kind in ("", "Role", "Token"))
 
 
@@ -97,7 +97,10 @@ class Refuse(Step):
                 if agent.error:
                     obstacles.append(f"{server.name} doesn't answer. Start Consul there.")
                 elif not agent.saves_tokens or not deployment.settings_of(server).has_replication_token:
-                    obstacles.append(f"{server.name} needs `enable_token_persistence`, and its token from ConsulGen.")
+                    obstacles.append(
+                        f"{server.name} must have `enable_token_persistence`, and a replication token that ConsulGen "
+                        "manages."
+                    )
         if obstacles:
             other_way = f"To use a backup, run {deployment.options.spell_command('restore')}."
             raise DeployError(" ".join([f"{datacenter} can't be rebuilt from {source}.", *obstacles, other_way]))
@@ -118,8 +121,8 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
         lines = [
             f"{datacenter} has lost its data. It gets the policies, roles, global tokens, configuration entries and "
             f"intentions of {source}, and then the inventory's keys and other objects.",
-            f"What only {datacenter} had is lost: its other keys, local tokens, auth methods, prepared queries, "
-            f"external services, `exported-services` and peerings, and changes that {source} hadn't copied yet.",
+            f"Data that only {datacenter} had is lost: its other keys, local tokens, auth methods, prepared queries, "
+            f"external services, `exported-services` and peerings, and changes that {source} hadn't replicated yet.",
         ]
     if is_new_datacenter(deployment, datacenter):
         give_up_old_servers(deployment, datacenter, [])
@@ -145,7 +148,7 @@ class StopReplication(Step):
     def execute(self, deployment: Deployment) -> None:
         def stop(server: Host) -> None:
             request = call("PUT", "agent/token/replication", body={"Token": str(uuid.uuid4())})
-            deployment.retry(f"{server.name} answers", lambda: deployment.api_of(server).require(request))
+            deployment.retry(f"{server.name} to answer", lambda: deployment.api_of(server).require(request))
 
         servers = [server for name in self.secondaries for server in deployment.contract.servers_in(name)]
         require_all(deployment.for_each(servers, stop))
@@ -158,16 +161,17 @@ class AwaitCopy(Step):
 
     @property
     def title(self) -> str:
-        return f"Wait until {self.datacenter} has copied {self.source}"
+        return f"Wait for {self.datacenter} to replicate from {self.source}"
 
     def describe_sequel(self, deployment: Deployment) -> str:
         return (
-            f"Restart {self.datacenter} as the primary. A service mesh gets a new root, and keeps trusting the old one"
+            f"Restart {self.datacenter} as the primary. A service mesh gets a new root CA, and keeps trusting the old "
+            "one"
         )
 
     def execute(self, deployment: Deployment) -> None:
         SurveyAgain(self.datacenter).execute(deployment)
-        deployment.wait_until(f"{self.datacenter} has copied {self.source}", lambda: self._find_obstacles(deployment))
+        deployment.wait_until(f"the replication from {self.source}", lambda: self._find_obstacles(deployment))
         state = deployment.state[self.datacenter]
         state.source, state.primary = "", self.source.lower()
         deployment.save_state()
@@ -183,5 +187,5 @@ class AwaitCopy(Step):
             **read_managed_objects(deployment, datacenter),
             **read_foreign_objects(deployment, datacenter),
             "some ACL objects": len(list_global_objects(api)),
-            "the root of the service mesh": read_mesh_root(api),
+            "the root CA of the service mesh": read_mesh_root(api),
         }

@@ -106,7 +106,7 @@ class SaveStaleSnapshots(Step):
 
     @property
     def title(self) -> str:
-        return f"Save the data of {list_names(host.name for host in self._list_servers())}"
+        return f"Back up the data of {list_names(host.name for host in self._list_servers())}"
 
     def _list_servers(self) -> list[Host]:
         return [*self.recovery.survivors, *self.recovery.discarded]
@@ -157,7 +157,9 @@ class ChooseSurvivor(Step):
                 run_without_files(deployment, server, ["start"])
                 raft = ask_raft(deployment, server)
         if raft is None:
-            raise DeployError(f"{server.name} doesn't say how new its data is. Repair it, or name it as lost.")
+            raise DeployError(
+                f"{server.name} doesn't report its last Raft index. Repair it, or add it to the lost servers."
+            )
         return raft.position
 
 
@@ -218,7 +220,7 @@ class Elect(Step):
             ask_agents(deployment, server.datacenter)  # finds the management token that works
             write_probe(api, deployment.contract.name)
 
-        deployment.retry(f"{server.datacenter} accepts a write", write)
+        deployment.retry(f"{server.datacenter} to accept a write", write)
 
 
 class FinishRecovery(Step):
@@ -233,7 +235,7 @@ class FinishRecovery(Step):
             )
             others = [record for record in state.hosts.values() if record.is_server and record.key != survivor.key]
             deployment.retry(
-                f"{datacenter} answers", partial(force_leave, deployment.api_of(survivor), datacenter, others)
+                f"{datacenter} to answer", partial(force_leave, deployment.api_of(survivor), datacenter, others)
             )
             state.unfinished = ""
         deployment.save_state()

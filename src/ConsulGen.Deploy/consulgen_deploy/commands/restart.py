@@ -66,7 +66,7 @@ class SelectHosts(Step):
             left = [host for host in hosts if host.machine in machines]
         if len(left) < len(hosts):
             deployment.result.notes.append(
-                f"An unfinished run has already restarted {list_names(h.name for h in done)}."
+                f"An interrupted run has already restarted {list_names(h.name for h in done)}."
             )
         machines = select_machines(deployment, left) | {host.machine for host in list_interrupted(deployment)}
         deployment.scope = [host for host in left if host.machine in machines]
@@ -123,8 +123,8 @@ class Refuse(Step):
         problems += [text for name in deployment.datacenters for text in find_unsafe_election(deployment, name)]
         for hosts in list_groups(deployment) if OUTAGE not in deployment.options.accept else []:
             problems += [
-                f"{list_names(server.name for server in servers)} share a machine, so its reboot costs the quorum of "
-                f"{name}. To go on anyway, add {deployment.options.spell_accept(OUTAGE)}."
+                f"{list_names(server.name for server in servers)} share a machine, so {name} would lose its quorum "
+                f"during the reboot. To go on anyway, add {deployment.options.spell_accept(OUTAGE)}."
                 for name, servers in group_servers(deployment, hosts).items()
                 if len(servers) > 1 and has_outage(deployment, servers)
             ]
@@ -138,12 +138,12 @@ def find_damage(deployment: Deployment, datacenter: str, interrupted: list[Host]
         yield f"{datacenter} has no leader, or its recovery hasn't finished. Run `consulgen status`."
         return
     ignored = [host for host in interrupted if host.key in deployment.reports]
-    peers = deployment.retry(f"{datacenter} answers", lambda: read_peers(deployment.apis[datacenter]))
+    peers = deployment.retry(f"{datacenter} to answer", lambda: read_peers(deployment.apis[datacenter]))
     texts = describe_missing_voters(deployment, datacenter, peers, ignored)
     for host in deployment.contract.servers_in(datacenter):  # Autopilot takes some seconds to notice.
         agent = deployment.agents.get(host.key)
         if host not in ignored and not (agent and agent.leader):
-            texts.append(f"{host.name} doesn't answer, or knows no leader.")
+            texts.append(f"{host.name} doesn't answer, or reports no leader.")
     if texts:
         yield f"{' '.join(texts)} Nothing restarts while a server is down. Bring it back, or run `consulgen apply`."
 
@@ -240,7 +240,7 @@ class RestartHosts(Step):
             raise
         except DeployError as error:
             names = list_names(host.name for host in self.hosts)
-            text = f"{names} can still be in maintenance. Fix the cause, and run the same command again to go on."
+            text = f"{names} may still be in maintenance mode. Fix the cause, and run the same command again to go on."
             raise DeployError(*error.problems, text) from None
         for host in self.hosts:
             record_success(deployment, host)
@@ -322,7 +322,7 @@ def await_agents(deployment: Deployment, hosts: list[Host]) -> None:
             return f"{host.name} hasn't started. {describe_log(deployment, host).rstrip('.')}"
         answer = run_without_files(deployment, host, ["ping"]).reaches_servers if host.is_agent else Answer.YES
         if answer is Answer.NO or (answer is Answer.UNKNOWN and NO_MAINTENANCE not in deployment.options.accept):
-            return f"{host.name} doesn't say that it reaches the servers"
+            return f"{host.name} hasn't confirmed that it can reach the servers"
         deployment.reports[host.key].action = Action.RESTART
         return ""
 
@@ -341,12 +341,12 @@ def run_hook(deployment: Deployment, hosts: list[Host], option: str, command: st
     def run(host: Host) -> None:
         result = deployment.machine_of(host).run_command(command)
         if result.exit_code != 0:
-            raise DeployError(f"{host.name}: the command of {option} has failed: {result.describe_failure()}")
+            raise DeployError(f"{host.name}: the {option} command failed: {result.describe_failure()}")
 
     if command:
-        deployment.environment.operator.show_wait(f"running the command of {option}")
+        deployment.environment.operator.show_wait(f"running the {option} command")
         require_all(deployment.for_each(list_machines(hosts), run))
-        deployment.environment.operator.show_wait(f"the command of {option} has succeeded")
+        deployment.environment.operator.show_wait(f"the {option} command succeeded")
 
 
 class Finish(Step):

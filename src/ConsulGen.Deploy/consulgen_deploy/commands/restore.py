@@ -102,7 +102,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     lines += [f"{text}." for text in describe_losses(deployment, datacenter)]
     primary = deployment.contract.cluster_of(datacenter).primary_datacenter
     if primary in deployment.omitted:
-        lines.append(f"Afterwards, {datacenter} signs no mesh certificate until it reaches {primary}.")
+        lines.append(f"Afterwards, {datacenter} can't sign mesh certificates until it reaches {primary}.")
     return confirm_loss(deployment, lines, phases, **describe_for_planner(deployment))
 
 
@@ -148,7 +148,7 @@ class RestoreSnapshot(Step):
 
     def describe_sequel(self, deployment: Deployment) -> str:
         names = list_names(host.name for host in self._list_affected_servers(deployment))
-        return f"Restart {names}, one at a time, and repair what the snapshot undoes"
+        return f"Restart {names}, one at a time, and reapply the inventory to the restored data"
 
     def _list_affected_servers(self, facts: Facts) -> list[Host]:
         datacenter, contract = self.snapshot.datacenter, facts.contract
@@ -183,13 +183,13 @@ class RestoreSnapshot(Step):
 
 def upload_snapshot(deployment: Deployment, datacenter: str, api: Api, path: str, name: str) -> None:
     """path: on the machine that sends the requests of this API."""
-    deployment.retry("the snapshot is restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
+    deployment.retry("the snapshot to be restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
     deployment.show_consul_change(datacenter, f"restored {name}")
     # The snapshot can be older than the management token. The survey then finds one that it has.
     api.login.renew(list_management_tokens(deployment, datacenter)[0])
     may_be_new = deployment.contract.server_pool or datacenter in deployment.progress.repaired
     if may_be_new and list_pools(deployment, datacenter):
-        deployment.retry(f"{datacenter} answers", lambda: join_restored_clients(deployment, datacenter))
+        deployment.retry(f"{datacenter} to answer", lambda: join_restored_clients(deployment, datacenter))
 
 
 def join_restored_clients(deployment: Deployment, datacenter: str) -> None:
@@ -209,14 +209,14 @@ def join_restored_clients(deployment: Deployment, datacenter: str) -> None:
 
 def adopt_restored_data(deployment: Deployment, datacenter: str, left_over: set[str]) -> None:
     """What ConsulGen has deleted since the snapshot goes again. What was left over before still needs confirmation."""
-    deployment.retry(f"{datacenter} answers", lambda: adopt_owned(create_scope(deployment, datacenter)))
+    deployment.retry(f"{datacenter} to answer", lambda: adopt_owned(create_scope(deployment, datacenter)))
     SurveyAgain(datacenter).execute(deployment)
     origin = deployment.statuses[datacenter].origin
     deployment.state[datacenter].origin = origin.id if origin else ""
     deployment.state[datacenter].primary = origin.primary if origin else ""
     deployment.save_state(repairs_copies=True)
     if find_old_primary(deployment, datacenter) and deployment.login_of(datacenter).token:
-        deployment.retry("the ACL bootstrap is closed", lambda: close_bootstrap(deployment.apis[datacenter]))
+        deployment.retry("ACL bootstrap to be disabled", lambda: close_bootstrap(deployment.apis[datacenter]))
     deployment.confirmed.prune |= list_removals(deployment, datacenter) - left_over
 
 
@@ -245,7 +245,7 @@ class AwaitCatalog(Step):
     title = "Wait until the catalog is up to date"
 
     def execute(self, deployment: Deployment) -> None:
-        deployment.wait_until("the catalog is up to date", lambda: self._find_obstacles(deployment))
+        deployment.wait_until("the catalog to be up to date", lambda: self._find_obstacles(deployment))
         if deployment.login_of(self.datacenter).token and not deployment.rebuilt:
             deployment.result.notes.append(
                 "ConsulGen has revoked its own old tokens again. Other tokens that you revoked after the snapshot are "
@@ -254,8 +254,8 @@ class AwaitCatalog(Step):
         hosts = [host for host in deployment.hosts if host.datacenter == self.datacenter]
         apps = sorted({app for host in hosts for app in deployment.settings_of(host).apps})
         deployment.result.pending.append(
-            "Restart the programs that watch Consul or hold its locks, because they can keep old values for minutes: "
-            f"{', '.join([*apps, 'consul-template', 'Envoy'])} and the like."
+            "Restart the applications that watch Consul or hold its locks, because they can keep old values for "
+            f"minutes: {', '.join([*apps, 'consul-template', 'Envoy'])} and the like."
         )
 
     def _find_obstacles(self, deployment: Deployment) -> list[str]:
@@ -272,5 +272,9 @@ class AwaitCatalog(Step):
         missing = [
             host.name for host in deployment.contract.servers_in(self.datacenter) if host.node.lower() not in registered
         ]
-        obstacles = [f"The catalog calls {list_names(dead)} healthy, but they are no members"] if dead else []
+        obstacles = (
+            [f"The catalog lists {list_names(dead)} as healthy, but they aren't alive in the gossip pool"]
+            if dead
+            else []
+        )
         return obstacles + [f"The catalog lacks the server {name}" for name in missing]

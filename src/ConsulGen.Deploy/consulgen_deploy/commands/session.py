@@ -49,7 +49,7 @@ class RunSession(Step):
                 stack.enter_context(open_tunnel(deployment, transport, directory / "api"))
                 variables["CONSUL_HTTP_ADDR"] = f"unix://{directory}/api"
             elif not deployment.contract.is_primary(datacenter):
-                deployment.show(f"`deploy.api` leads to another datacenter. Give consul -datacenter={datacenter}.")
+                deployment.show(f"`deploy.api` leads to another datacenter. Pass -datacenter={datacenter} to consul.")
             if deployment.secrets_of(datacenter).has("ca.pem"):
                 (directory / "ca.pem").write_text(deployment.secrets_of(datacenter).get("ca.pem"), "utf-8")
                 variables["CONSUL_CACERT"] = str(directory / "ca.pem")
@@ -71,7 +71,7 @@ def provide_token(deployment: Deployment, datacenter: str, stack: contextlib.Exi
     try:
         return create_read_token(deployment, datacenter, stack)
     except DeployError as error:
-        raise DeployError(f"Can't create a token that only reads: {error}\nAdd --token management.") from None
+        raise DeployError(f"Can't create a read-only token: {error}\nAdd --token management.") from None
 
 
 def create_read_token(deployment: Deployment, datacenter: str, stack: contextlib.ExitStack) -> str:
@@ -81,7 +81,7 @@ def create_read_token(deployment: Deployment, datacenter: str, stack: contextlib
 
     def delete(kind: str, identifier: str) -> None:
         try:
-            deployment.retry("it is deleted", lambda: api.require(call("DELETE", "acl/{}/{}", kind, identifier)), 10)
+            deployment.retry("its deletion", lambda: api.require(call("DELETE", "acl/{}/{}", kind, identifier)), 10)
         except DeployError as error:
             deployment.result.notes.append(f"The temporary {kind} {identifier} wasn't deleted: {error}")
 
@@ -100,7 +100,7 @@ def create_read_token(deployment: Deployment, datacenter: str, stack: contextlib
     stack.callback(delete, "token", token["AccessorID"])
     if not deployment.contract.is_primary(datacenter):
         request = call("GET", "agent/self", token=token["SecretID"])
-        deployment.retry(f"{datacenter} knows the token", lambda: api.require(request), REPLICATION_SECONDS)
+        deployment.retry(f"{datacenter} to replicate the token", lambda: api.require(request), REPLICATION_SECONDS)
     return str(token["SecretID"])
 
 
@@ -117,7 +117,7 @@ def open_tunnel(deployment: Deployment, relay: Relay, path: Path) -> Iterator[No
             deployment.clock.sleep(0.1)
         serving.result()
     raise DeployError(
-        f"The SSH server of {relay.name} forwards no Unix socket. Allow that with AllowStreamLocalForwarding and "
+        f"The SSH server of {relay.name} doesn't forward Unix sockets. Allow that with AllowStreamLocalForwarding and "
         "AllowTcpForwarding in its sshd_config, or set `deploy.api`."
     )
 

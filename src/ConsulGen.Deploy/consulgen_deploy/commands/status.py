@@ -73,12 +73,12 @@ def report_federation(deployment: Deployment) -> None:
     for name in deployment.datacenters:
         for secondary in deployment.state[name].unsaved_secondaries:
             if secondary not in deployment.omitted:
-                result.add_error(f"{secondary} hasn't copied the new data of {name} yet. Run `consulgen apply`.")
+                result.add_error(f"{secondary} hasn't replicated the new data of {name} yet. Run `consulgen apply`.")
         status = deployment.federation.get(name)
         unasked: list[str] | None = None if deployment.contract.cluster_of(name).federated else []
         result.data["datacenters"][name]["unreachable_datacenters"] = status.unreachable if status else unasked
     if deployment.omitted:
-        result.notes.append(f"This says nothing about {list_names(deployment.omitted)}.")
+        result.notes.append(f"This status doesn't cover {list_names(deployment.omitted)}.")
 
 
 def report_gossip(deployment: Deployment, datacenter: str) -> None:
@@ -162,7 +162,7 @@ def report_missing_leader(deployment: Deployment, datacenter: str, agents: list[
     answering = [agent for agent in agents if not agent.error]
     if not answering or any(agent.leader for agent in answering):
         deployment.result.add_error(
-            f"It is unknown whether {datacenter} has a leader, because no agent gives a full answer."
+            f"Can't tell whether {datacenter} has a leader, because its agents don't answer, or return errors."
         )
         return Answer.UNKNOWN
     recover = deployment.options.spell_command("recover")
@@ -177,7 +177,9 @@ def describe_raft(deployment: Deployment, datacenter: str) -> Json:
     api, name = deployment.apis[datacenter], deployment.contract.name
     path = "catalog/nodes?consistent" if api.login.is_given else f"kv/consulgen/{name}/probe?consistent"
     if api.login.is_given and api.send(call("GET", "operator/raft/configuration"))[0].status == 403:
-        deployment.result.notes.append(f"The token can't see the voters of {datacenter}. That needs `operator` rights.")
+        deployment.result.notes.append(
+            f"The token can't see the voters of {datacenter}. That requires `operator` permissions."
+        )
         if deployment.contract.is_primary(datacenter):
             read_kv_state(deployment, datacenter, "")
         return {"leader": api.read(call("GET", path), call("GET", "status/leader"))[1]}
@@ -205,7 +207,8 @@ def report_tokens(deployment: Deployment, datacenter: str) -> None:
     texts = [str(change) for change in changes if not change.is_removal and not change.is_foreign]
     if texts:
         deployment.result.add_error(
-            f"{'. '.join(texts[:5])}. Agents can't update the catalog without their rights. Run `consulgen apply`."
+            f"{'. '.join(texts[:5])}. Agents can't update the catalog without their ACL permissions. Run `consulgen "
+            "apply`."
         )
 
 
@@ -243,8 +246,9 @@ def list_certificates(deployment: Deployment, datacenter: str) -> dict[str, str]
     soon = {name: time for name, time in sorted(expiries.items()) if expires_soon(time)}
     if soon:
         deployment.result.add_error(
-            f"Certificates expire, the first on {min(soon.values())[:10]}: {list_names(soon)}. Run `consulgen apply`. "
-            "If ConsulGen didn't issue them, replace them, and reload Consul."
+            f"These certificates expire soon or have expired, the first on {min(soon.values())[:10]}: "
+            f"{list_names(soon)}. Run `consulgen apply`. If ConsulGen didn't issue them, replace them, and reload "
+            "Consul."
         )
     return dict(sorted(expiries.items()))
 
@@ -281,7 +285,9 @@ def list_outdated(deployment: Deployment, datacenter: str) -> list[str]:
             outdated.append(host)
     required = [host.name for host in outdated if not host.optional]
     if required and deployment.state[datacenter].hosts:
-        deployment.result.add_error(f"The bundle has newer files than {list_names(required)}. Run `consulgen apply`.")
+        deployment.result.add_error(
+            f"The bundle has changes that aren't deployed to {list_names(required)}. Run `consulgen apply`."
+        )
     elif required:
         deployment.result.add_error(f"Nothing was deployed to {datacenter} yet, or no server has a record of it.")
     return [host.name for host in outdated]

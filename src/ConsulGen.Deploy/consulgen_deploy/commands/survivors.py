@@ -162,7 +162,7 @@ def find_obstacle(facts: Facts, recovery: Recovery) -> str:
     by_hand = [host.name for host in facts.contract.unmanaged_servers_in(recovery.datacenter)]
     by_hand += [host.name for host in survivors if not can_control(facts, host)]
     if by_hand:
-        return f"ConsulGen can't control {list_names(by_hand)}. Follow the steps by hand in its docs/recover.md."
+        return f"ConsulGen can't control {list_names(by_hand)}. Follow the manual steps in ConsulGen's docs/recover.md."
     inspections = {record.name: find_inspection(facts, record) for record in recovery.lost}
     foreign = [name for name, found in inspections.items() if found and found.has_data and not found.cluster]
     if foreign and NO_FENCE not in options.accept:
@@ -204,7 +204,7 @@ def describe_recovery(facts: Facts, recovery: Recovery) -> list[str]:
     survivors = list_names(host.name for host in recovery.survivors)
     lines = [f"{recovery.datacenter} has lost its quorum.", *recovery.lines, ""]
     if len(recovery.survivors) > 1:
-        lines.append(f"The newest of {survivors} becomes the only server.")
+        lines.append(f"Of {survivors}, the one with the newest data becomes the only server.")
     else:
         lines.append(f"{survivors} becomes the only server.")
     lost = list_names(record.name for record in [*recovery.lost, *recovery.given_up])

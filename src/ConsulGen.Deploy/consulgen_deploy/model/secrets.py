@@ -60,7 +60,7 @@ class Secrets:
         if not cluster.needs_secrets and not had_secrets:
             return
         if not directory:
-            raise DeployError("This cluster has secrets. Name their directory: -e consulgen_secrets=DIRECTORY")
+            raise DeployError("This cluster requires its secrets directory. Add -e consulgen_secrets=DIRECTORY")
         if not self._unsaved and not self._directory.is_dir():
             raise DeployError(f"The secrets directory, {self._directory}, doesn't exist.")
         index = self._read_table("index.json")
@@ -80,7 +80,9 @@ class Secrets:
         if not isinstance(value, str) or entry is None:
             raise DeployError(f"{self._directory} lacks {reference}. Run `consulgen secrets`.")
         if entry.get("sha256") not in (None, hashlib.sha256(value.encode()).hexdigest()):
-            raise DeployError(f"{self._directory}/{reference} differs from index.json. Restore it.")
+            raise DeployError(
+                f"{self._directory}/{reference} doesn't match its checksum in index.json. Restore the file."
+            )
         now = format_utc_now()
         if "expires" in entry and entry["expires"] < now:
             raise DeployError(f"{self._directory}/{reference} expired on {entry['expires']}. Run `consulgen secrets`.")

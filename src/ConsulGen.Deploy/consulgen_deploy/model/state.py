@@ -166,7 +166,8 @@ class DatacenterState:
             state.history = [RunRecord(**item) for item in data["history"]]
         except (KeyError, TypeError):
             raise DeployError(
-                "Another version of ConsulGen has deployed this cluster. Use it to build and deploy the bundle."
+                "Another version of ConsulGen has deployed this cluster. Use that version to build and deploy the "
+                "bundle."
             ) from None
         return state
 

@@ -91,7 +91,9 @@ def repair(scope: Scope, name: str) -> None:
         acceptor, dialer = (peer, own) if read_roles(scope)[name] == "dial" else (own, peer)
         peering.establish(acceptor, dialer, {MARK_KEY: scope.bundle.contract.name})
     try:
-        scope.wait_until(f"{own.name} has the services of {name}", lambda: list_faults(scope, name), SETTLING_SECONDS)
+        scope.wait_until(
+            f"{own.name} to import the services of {name}", lambda: list_faults(scope, name), SETTLING_SECONDS
+        )
     except TimedOut as error:
         if not peering.list_link_faults(own, peer):  # Only a new stream corrects the imports.
             own.api.require(peering.call_deletion(name))

@@ -98,7 +98,7 @@ def describe_host(facts: Facts, host: Host) -> dict[str, Any]:
     report, record = facts.reports[host.key], facts.state.find_record(host)
     details = list(report.problems)
     if report.is_installed or report.is_takeover:
-        removal = "{} goes into an archive" if report.is_takeover else "{}"
+        removal = "{} will be archived" if report.is_takeover else "{}"
         details = report.changed_files + [removal.format(path) for path in report.removed_files] + details
     return {
         "key": host.key,
@@ -122,15 +122,15 @@ def list_all_differences(facts: Facts) -> list[Difference]:
         differences += [Difference(DifferenceKind.DRIFT, primary, text) for text in texts]
     for name in facts.datacenters:
         if lacks_backup(facts, name):
-            text = f"The backup of {name} must be tested with its current files"
+            text = f"The backup of {name} hasn't been tested with its current configuration"
             differences.append(Difference(DifferenceKind.OUTDATED, name, text))
     wrong_fences = set(list_hosts_with_wrong_fences(facts))
     for host in facts.hosts:
         texts = [f"{host.name}: {text}" for text in facts.reports[host.key].unrepairable]
         if is_unproven(facts, host):
-            texts.append(f"{host.name} hasn't passed the health gate of its last change")
+            texts.append(f"{host.name} hasn't passed its health checks since its last change")
         if host in wrong_fences:
-            texts.append(f"{host.name} needs other fences")
+            texts.append(f"{host.name} has outdated fences against lost or isolated servers")
         differences += [Difference(DifferenceKind.DRIFT, host.key, text) for text in texts]
     return differences
 

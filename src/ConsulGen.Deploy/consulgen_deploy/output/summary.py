@@ -44,7 +44,7 @@ def add_remaining_work(deployment: Deployment, is_complete: bool) -> None:
     if any(map(deployment.has_only_clients, deployment.statuses)):
         result.notes.append(
             "Without a management token, the run checks only your clients, and not the servers, the keyring or the "
-            "rights of your tokens."
+            "permissions of your tokens."
         )
     result.pending += [*list_pending_on_hosts(deployment), *describe_interrupted(deployment)]
     if is_complete:
@@ -116,11 +116,14 @@ def list_host_notes(facts: Facts) -> list[str]:
     sentences = list(facts.progress.unverified)
     for host, report in facts.progress.reports:
         if report.action is Action.RELOAD and not facts.settings_of(host).has_log:
-            text = "Only its log shows whether Consul on HOSTS has accepted the reload. Set `service_manager.log`."
+            text = (
+                "Can't verify that Consul on HOSTS accepted the reload, because its log is unavailable. Set "
+                "`service_manager.log`."
+            )
             sentences.append((host.name, text))
         if report.old_files_archive:
             sentences.append(
-                (host.name, f"The files from before ConsulGen are on HOSTS in {report.old_files_archive}.")
+                (host.name, f"The original files of HOSTS are archived there in {report.old_files_archive}.")
             )
     for host in facts.hosts:
         for path in facts.reports[host.key].foreign_files:
@@ -144,7 +147,7 @@ def list_pending_on_hosts(facts: Facts) -> list[str]:
     for host in facts.hosts:
         report = facts.reports[host.key]
         for app in report.apps_without_user:
-            text = f"Create the user of {app} on HOSTS, and deploy again. Until then, only root has its token."
+            text = f"Create the user of {app} on HOSTS, and deploy again. Until then, only root can read its token."
             sentences.append((host.name, text))
         if host.key not in facts.progress.applied:
             sentences += [(host.name, f"On HOSTS: {text}") for text in report.manual_tasks]
@@ -162,13 +165,16 @@ def list_pending_on_hosts(facts: Facts) -> list[str]:
 def list_pending_in_omitted(facts: Facts) -> Iterator[str]:
     if not facts.omitted:
         return
-    yield f"This run has left out {list_names(facts.omitted)}. Deploy all datacenters once they are reachable."
+    yield f"This run skipped {list_names(facts.omitted)}. Deploy all datacenters once they are reachable."
     for cluster in facts.contract.clusters:
         omitted = [name for name in cluster.datacenters if name in facts.omitted]
         if omitted and facts.progress.revoked_tokens and cluster in facts.clusters:
             tokens = list_names(dict.fromkeys(facts.progress.revoked_tokens))
             yield f"These revoked tokens may still work in {list_names(omitted)}: {tokens}."
-            yield "If a program there has registered a service with one of them, register it again with another token."
+            yield (
+                "If an application there has registered a service with one of them, register it again with another "
+                "token."
+            )
         if omitted and lacks_gossip_key(facts, cluster.primary_datacenter):
             yield f"The old gossip key stays in use, because {list_names(omitted)} would not get the new one."
         yield from (f"{text}." for text in describe_losses(facts, cluster.primary_datacenter))

@@ -24,7 +24,7 @@ class CheckInputs(Step):
 
     def execute(self, deployment: Deployment) -> None:
         if deployment.is_limited and (deployment.options.prune or deployment.options.prune_all):
-            raise DeployError("A run with --limit removes nothing. Leave out the limit, or confirm no removal.")
+            raise DeployError("A run with --limit removes nothing. Leave out either --limit or the prune option.")
         deployment.bundle.verify([])
         for cluster in deployment.clusters:
             secrets = deployment.secrets_of(cluster.primary_datacenter)
@@ -105,8 +105,8 @@ def require_servers(deployment: Deployment, datacenter: str) -> None:
     if missing and len(missing) == len(servers):
         raise DeployError(
             *causes,
-            f"Can't reach any server of {datacenter}, so it is unknown whether it works. Check SSH and the machines. "
-            "If they are gone for good, see docs/recover.md of ConsulGen.",
+            f"Can't reach any server of {datacenter}, so its health is unknown. Check SSH and the machines. If they "
+            "are gone for good, see ConsulGen's docs/recover.md.",
             *others,
         )
     if missing and len(set(counting) - set(missing)) < compute_quorum(len(counting)):

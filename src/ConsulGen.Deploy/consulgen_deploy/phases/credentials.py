@@ -81,12 +81,12 @@ class CreateManagementToken(Step):
         mark = acl.create_mark(deployment.contract.name)
         is_of_pool = api.login.token in list_pool_tokens(deployment)
         deployment.retry(
-            "the management token is created", lambda: acl.rotate_management_token(api, token, mark, is_of_pool)
+            "the management token to be created", lambda: acl.rotate_management_token(api, token, mark, is_of_pool)
         )
         api.login.renew(token)
         deployment.show_consul_change(self.datacenter, "created the new management token")
         # The token that the run has logged in with can be one to delete.
-        changes = deployment.retry("the management token works", lambda: compare_objects(deployment, self.datacenter))
+        changes = deployment.retry("the management token to work", lambda: compare_objects(deployment, self.datacenter))
         deployment.statuses[self.datacenter].changes = changes
 
 
@@ -103,9 +103,9 @@ class InstallGossipKey(Step):
         api, status = deployment.apis[self.datacenter], deployment.statuses[self.datacenter]
         key = deployment.gossip_key_of(self.datacenter)
         if self.last_step is KeyStep.INSTALL:
-            deployment.retry("all members have the gossip key", lambda: keyring.install_key(api, key))
+            deployment.retry("all members to install the gossip key", lambda: keyring.install_key(api, key))
         else:
-            deployment.retry("all members use the gossip key", lambda: keyring.use_key(api, key))
+            deployment.retry("all members to use the gossip key", lambda: keyring.use_key(api, key))
             deployment.state[self.datacenter].gossip_key = fingerprint_key(deployment, self.datacenter)
         if status.keyring.lacks(key):
             deployment.show_consul_change(self.datacenter, "installed the new gossip key")

@@ -103,7 +103,7 @@ class UpdateFences(Step):
         for host, outcome in deployment.for_each(self.hosts, lambda host: self._update(deployment, host)).items():
             if isinstance(outcome, Unreachable) and host.key not in deployment.relays:
                 deployment.result.pending.append(
-                    f"{outcome}. Keep the lost servers off until a deployment has reached it."
+                    f"{outcome}. Keep the lost servers off until you have deployed to this host."
                 )
             elif outcome and NO_FENCE in deployment.options.accept:
                 deployment.result.notes.append(f"{outcome}")
@@ -111,7 +111,8 @@ class UpdateFences(Step):
                 errors.append(f"{outcome}\n")
         if errors:
             raise DeployError(
-                f"{''.join(errors)}If the lost servers stay off, add {deployment.options.spell_accept(NO_FENCE)}."
+                f"{''.join(errors)}If you are sure that the lost servers stay off, add "
+                f"{deployment.options.spell_accept(NO_FENCE)}."
             )
 
     def _update(self, deployment: Deployment, host: Host) -> None:

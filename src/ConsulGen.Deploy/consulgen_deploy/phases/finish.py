@@ -100,7 +100,10 @@ class FinishServers(Step):
             name for name in deployment.datacenters if lacks_backup(deployment, name) and name not in with_backup
         ]
         if missing:
-            raise DeployError(f"No server of {list_names(missing)} has saved a backup. Its leader needs `backup`.")
+            raise DeployError(
+                f"No server of {list_names(missing)} has saved a backup. Only the leader saves one, so set `backup` "
+                "on all servers."
+            )
 
 
 @dataclass

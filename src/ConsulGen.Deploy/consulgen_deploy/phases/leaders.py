@@ -91,7 +91,7 @@ class SaveData(Step):
 
     @property
     def title(self) -> str:
-        return f"Save the data of {self.server.name}"
+        return f"Back up the data of {self.server.name}"
 
     def execute(self, deployment: Deployment) -> None:
         server = self.server
@@ -154,17 +154,17 @@ class AwaitLeader(Step):
     def describe_sequel(self, deployment: Deployment) -> str:
         if is_new_datacenter(deployment, self.datacenter):
             return ""
-        return f"Compare {self.datacenter} again, and repair its servers, one at a time, and its objects"
+        return f"Compare {self.datacenter} again, then repair its servers (one at a time) and its objects"
 
     def execute(self, deployment: Deployment) -> None:
         try:
-            deployment.wait_until(f"{self.datacenter} has a leader", lambda: self._find_obstacles(deployment))
+            deployment.wait_until(f"a leader in {self.datacenter}", lambda: self._find_obstacles(deployment))
         except TimedOut as error:
             raise DeployError(str(error), *self._explain_timeout(deployment)) from None
         if any(key.startswith(f"{self.datacenter}/") for key in deployment.progress.with_initial_token):
             SurveyAgain(self.datacenter).execute(deployment)
         else:
-            deployment.retry(f"{self.datacenter} answers", lambda: self._survey(deployment))
+            deployment.retry(f"{self.datacenter} to answer", lambda: self._survey(deployment))
         deployment.progress.repaired.add(self.datacenter)
         # The datacenter may only now have said what speaks against the change.
         problems = [

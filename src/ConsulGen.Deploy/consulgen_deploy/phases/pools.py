@@ -41,7 +41,7 @@ class InstallPreviousKey(Step):
 
     def execute(self, deployment: Deployment) -> None:
         api = deployment.apis[self.datacenter]
-        deployment.retry("all members have the old gossip key", lambda: keyring.install_key(api, self.key))
+        deployment.retry("all members to install the old gossip key", lambda: keyring.install_key(api, self.key))
 
 
 class RecordPools(Step):

@@ -50,4 +50,4 @@ class RemoveGossipKeys(Step):
                 deployment.show_consul_change(self.datacenter, "removed an old gossip key")
 
         await_links(deployment, deployment.contract.cluster_of(self.datacenter))
-        deployment.retry("the old gossip keys are removed", remove)
+        deployment.retry("the old gossip keys to be removed", remove)

@@ -67,10 +67,10 @@ class RecordOrigin(Step):
         if origin != status.origin:
             request = call_origin(name, origin)
             deployment.retry(
-                f"{self.datacenter} accepts a write", lambda: deployment.apis[self.datacenter].read(request)
+                f"{self.datacenter} to accept a write", lambda: deployment.apis[self.datacenter].read(request)
             )
         scope = create_scope(deployment, self.datacenter)
-        deployment.retry(f"{self.datacenter} accepts a write", lambda: publish_owned(scope))
+        deployment.retry(f"{self.datacenter} to accept a write", lambda: publish_owned(scope))
 
 
 class RecordResult(Step):
@@ -86,4 +86,6 @@ class RecordResult(Step):
                 record_source(deployment, datacenter)
         deployment.save_state()
         for datacenter in deployment.unmarked_states:
-            deployment.retry(f"{datacenter} accepts a write", create_kv_store(deployment, datacenter).mark_as_on_disks)
+            deployment.retry(
+                f"{datacenter} to accept a write", create_kv_store(deployment, datacenter).mark_as_on_disks
+            )

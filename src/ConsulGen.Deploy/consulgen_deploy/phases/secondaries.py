@@ -37,13 +37,15 @@ class SurveyFederation(Step):
 
     def _survey_keyring(self, deployment: Deployment, primary: str) -> None:
         """Only now is it known whether the members of all datacenters can be asked."""
-        keyring = deployment.retry(f"{primary} answers", lambda: survey_keyring(deployment, primary))
+        keyring = deployment.retry(f"{primary} to answer", lambda: survey_keyring(deployment, primary))
         deployment.statuses[primary].keyring = keyring
 
     def _survey_secondary(self, deployment: Deployment, name: str, primary: str) -> None:
         status = deployment.federation[name]
         if name in deployment.state[primary].unsaved_secondaries:
-            status.foreign_objects = deployment.retry(f"{name} answers", lambda: list_losses(deployment, name, primary))
+            status.foreign_objects = deployment.retry(
+                f"{name} to answer", lambda: list_losses(deployment, name, primary)
+            )
         if primary in deployment.omitted and accepts_token(deployment, name):
             status.missing_tokens = list_missing_tokens(deployment, name)
 
@@ -78,8 +80,8 @@ class SaveSecondary(TakeSnapshot):
         deployment.save_state()
         if name in deployment.progress.snapshots:
             deployment.result.notes.append(
-                f"What {name} had before it copied {primary}, including its service mesh CA, is in "
-                f"{deployment.progress.snapshots[name]}."
+                f"A snapshot of {name} from before it replicated from {primary} is in "
+                f"{deployment.progress.snapshots[name]}. It includes the old service mesh CA."
             )
 
 

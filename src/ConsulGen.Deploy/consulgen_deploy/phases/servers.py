@@ -195,7 +195,7 @@ def prepare_stop(deployment: Deployment, servers: list[Host], needs_quorum: bool
 def find_successors(deployment: Deployment, servers: list[Host]) -> list[Peer] | None:
     """The other voters, the most up to date first. None unless one of the servers is the leader now."""
     datacenter = servers[0].datacenter
-    peers = deployment.retry(f"{datacenter} answers", lambda: read_peers(deployment.apis[datacenter]))
+    peers = deployment.retry(f"{datacenter} to answer", lambda: read_peers(deployment.apis[datacenter]))
     others = [peer for peer in peers if not any(is_peer(server, peer) for server in servers)]
     if not any(peer.is_leader for peer in peers if peer not in others):
         return None

@@ -54,7 +54,7 @@ class VerifyDatacenter(Step):
             return [difference.text for difference in list_differences(deployment, self.datacenter)]
 
         try:
-            deployment.wait_until(f"{self.datacenter} matches the bundle", find_obstacles)
+            deployment.wait_until(f"{self.datacenter} to match the bundle", find_obstacles)
         except TimedOut as error:
             raise DeployError(f"{error}\nLook at Consul's log there, fix the cause, and deploy again.") from None
 
@@ -81,7 +81,7 @@ class VerifyFederation(Step):
             silent = [f"{name} has no leader" for name in names if name not in deployment.federation]
             return silent + describe_federation(deployment, self.cluster)
 
-        deployment.wait_until("the datacenters work together", find_obstacles)
+        deployment.wait_until("the federation to be healthy", find_obstacles)
 
 
 class VerifyHosts(Step):

@@ -51,7 +51,9 @@ def find_missing_approvals(facts: Facts) -> Iterator[str]:
     for deployed in list_deployed_sources(facts):
         if deployed == wanted or compute_approval(deployed, wanted) in facts.confirmed.approvals:
             continue
-        text = f"{facts.contract.name} runs another inventory than the bundle's, and no plan has approved that change."
+        text = (
+            f"The inventory has changed since {facts.contract.name} was deployed, and no plan has approved that change."
+        )
         if facts.options.launcher:
             yield f"{text} Run the command again to see the plan."
         else:
@@ -76,8 +78,8 @@ def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     if is_takeover(facts, datacenter):
         if not facts.options.asks:
             yield (
-                f"This run takes over the agents of {datacenter}, so no plan can judge it. Review it with --check "
-                f"--diff. To deploy it, add {facts.options.spell_accept(UNKNOWN_INVENTORY)}."
+                f"This run takes over the agents of {datacenter}, so there is no earlier inventory to plan from. "
+                f"Review it with --check --diff. To deploy it, add {facts.options.spell_accept(UNKNOWN_INVENTORY)}."
             )
         return
     if facts.state[datacenter].sources:

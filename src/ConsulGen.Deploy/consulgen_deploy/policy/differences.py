@@ -48,14 +48,14 @@ def list_agent_differences(facts: Facts, host: Host, status: DatacenterStatus) -
         differences.append(describe(f"The catalog lacks {name} on {host.name}", had_service))
     if status.has_other_node_id(host):
         differences.append(
-            describe(f"{host.name} has another node ID in the catalog, so Consul rejects what it registers")
+            describe(f"{host.name} has a different node ID in the catalog, so Consul rejects its services and checks")
         )
     if host.is_server:
         differences += map(describe, list_server_faults(facts, host, status))
         running = facts.agents[host.key].security
         for kind, phase in host.security.items():
             if running.get(kind, phase) != phase:
-                text = f"{host.name} runs with other {kind} settings than the bundle's files"
+                text = f"{host.name} runs with {kind} settings that differ from the bundle's"
                 differences.append(describe(text, had_it=False))
     return differences
 

@@ -33,19 +33,20 @@ def describe_federation(facts: Facts, cluster: Cluster) -> list[str]:
 
 def compare_with_primary(facts: Facts, secondary: str, primary: str) -> Iterator[str]:
     status, root = facts.federation[secondary], facts.federation[primary].mesh_root
-    advice = "" if primary in status.unreachable else f". If that stays so, restart the leader of {secondary}"
+    advice = "" if primary in status.unreachable else f". If this persists, restart the leader of {secondary}"
     stale = list_stale_objects(facts, secondary)
     if stale:
-        yield f"{secondary} hasn't copied the last change of {list_names(stale)} from {primary}{advice}"
+        yield f"{secondary} hasn't replicated the last change of {list_names(stale)} from {primary}{advice}"
     if root and status.mesh_root and root != status.mesh_root:
-        yield f"{secondary} has another service mesh CA than {primary}{advice}"
+        yield f"{secondary} has a different service mesh CA than {primary}{advice}"
 
 
 def describe_link(facts: Facts, source: str, target: str) -> str:
     servers = [*facts.contract.servers_in(target), *facts.contract.unmanaged_servers_in(target)]
     ports = sorted({server.raft.rpartition(":")[2] for server in servers if server.raft}) or ["8300"]
     return (
-        f"{source} can't reach {target}. Its servers need WAN gossip, and port {list_names(ports)} of those in {target}"
+        f"{source} can't reach {target}. Check WAN gossip, and the RPC port {list_names(ports)} of the servers in "
+        f"{target}"
     )
 
 
@@ -110,8 +111,9 @@ def find_hosts_with_other_key(facts: Facts, datacenter: str) -> Iterator[str]:
     ]
     if names:
         yield (
-            f"{list_names(names)} would start with the new gossip key, which the others get only in a run for all "
-            "hosts, with all datacenters connected. Until then, go back to the old key, or leave out new hosts."
+            f"{list_names(names)} would start with the new gossip key, which the other agents don't have yet. Only a "
+            "run for all hosts installs it, and all datacenters must be connected. Until then, use the old key, or "
+            "leave out the new hosts."
         )
 
 
@@ -131,7 +133,7 @@ def needs_primary_for_election(facts: Facts, datacenter: str) -> bool:
 def describe_unsafe_election(facts: Facts, datacenter: str) -> str:
     primary = facts.contract.cluster_of(datacenter).primary_datacenter
     return (
-        f"A new leader of {datacenter} would sign no mesh certificate until it reaches {primary}. To replace the "
+        f"A new leader of {datacenter} couldn't sign mesh certificates until it reaches {primary}. To replace the "
         f"leader anyway, add {facts.options.spell_accept(PRIMARY_UNREACHABLE)}."
     )
 
@@ -194,7 +196,10 @@ def describe_losses(facts: Facts, primary: str, left_out: Container[str] = ()) -
             yield describe_unreached(facts, primary, name)
             continue
         objects = facts.federation[name].foreign_objects if name in facts.federation else []
-        text = f"{name} will copy {primary}, and delete the global ACL objects and the entries that {primary} lacks"
+        text = (
+            f"{name} will replicate from {primary}, and delete the global ACL objects and config entries that "
+            f"{primary} lacks"
+        )
         if objects and not facts.snapshot:
             text += f", such as {list_names(objects, 20)}"
         yield f"{text}. Its service mesh gets the CA of {primary}. A snapshot of {name} is saved first"
@@ -203,7 +208,7 @@ def describe_losses(facts: Facts, primary: str, left_out: Container[str] = ()) -
 def describe_unreached(facts: Facts, primary: str, secondary: str) -> str:
     text = f"{secondary} can't save a snapshot now, and would delete the global objects that {primary} lacks. "
     if not can_fence_servers(facts, primary):
-        return text + f"Without systemd, no fence can keep it from copying {primary}"
+        return text + f"Without systemd, ConsulGen can't block its replication from {primary}"
     return text + f"{primary} stays fenced off from it until a full deployment has saved its snapshot"
 
 

@@ -223,6 +223,6 @@ def list_interrupted(facts: Facts) -> list[Host]:
 def describe_interrupted(facts: Facts) -> list[str]:
     command = facts.options.spell_command("restart")
     return [
-        f"{host.name} can be in maintenance. To finish its restart, run {command} again."
+        f"{host.name} may still be in maintenance mode. To finish its restart, run {command} again."
         for host in list_interrupted(facts)
     ]

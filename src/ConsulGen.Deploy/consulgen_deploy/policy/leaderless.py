@@ -72,7 +72,9 @@ def find_empty_cluster(facts: Facts, datacenter: str) -> Iterator[str]:
     was_restored_by_hand = status and status.origin and status.origin.id == facts.state[datacenter].origin
     if not has_lost_all_data(facts, datacenter) or was_restored_by_hand or (status and facts.accepts_loss(datacenter)):
         return
-    text = f"{datacenter} runs, but all of its servers have lost their data. If it is on volumes, stop Consul, and "
+    text = (
+        f"{datacenter} runs, but all of its servers have lost their data. If the data is on volumes, stop Consul, and "
+    )
     text += f"mount them. Otherwise run {spell_restore(facts, datacenter)}. To go on without the data, "
     if status:
         yield f"{text}add {spell_empty_start(facts)}."
@@ -85,7 +87,7 @@ def spell_restore(facts: Facts, datacenter: str) -> str:
     cluster, text = facts.contract.cluster_of(datacenter), facts.options.spell_command("restore")
     if datacenter == cluster.primary_datacenter and cluster.secondaries:
         rebuild = facts.options.spell_for_datacenter("recover", datacenter)
-        return f"{text}, or copy what a secondary datacenter has: run {rebuild}"
+        return f"{text}, or rebuild it from a secondary datacenter: run {rebuild}"
     return text
 
 
@@ -110,7 +112,10 @@ def find_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
     if expected and len(intact) + len(others) < compute_quorum(len(expected)):
         yield describe_lost_quorum(facts, datacenter, lost, len(intact) + len(others), len(expected))
     elif not intact and not facts.contract.unmanaged_servers_in(datacenter):
-        yield f"No server of {datacenter} in the inventory has data. Keep one old server in a first deployment."
+        yield (
+            f"No server of {datacenter} in the inventory has data. Keep one old server in the inventory, and remove "
+            "it in a second deployment."
+        )
     for host in lost:
         if not facts.agents[host.key].error:
             yield (
@@ -121,7 +126,9 @@ def find_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
 
 def describe_lost_quorum(facts: Facts, datacenter: str, lost: list[Host], intact: int, expected: int) -> str:
     text = "".join(f"{host.name} had data, but {facts.settings_of(host).data_dir} has none now. " for host in lost)
-    text += f"{datacenter} has no leader, and only {intact} of {expected} servers have their data, which is no quorum. "
+    text += (
+        f"{datacenter} has no leader, and only {intact} of {expected} servers have their data, too few for a quorum. "
+    )
     text += "If the data is on volumes, mount them. Otherwise run "
     if intact:
         return f"{text}{facts.options.spell_command('recover')}."
@@ -137,8 +144,8 @@ def find_missing_confirmation(facts: Facts, datacenter: str) -> Iterator[str]:
         yield (
             f"{datacenter} has no data on {list_names(host.name for host in servers)}. To start a new, empty "
             f"datacenter, deploy without --limit, and add {facts.options.spell('new_cluster')}. If it had data, run "
-            f"{spell_restore(facts, datacenter)}. To replace all servers, keep one old server in a first "
-            "deployment."
+            f"{spell_restore(facts, datacenter)}. To replace all servers, keep one old server in the inventory, and "
+            "remove it in a second deployment."
         )
 
 
@@ -161,7 +168,7 @@ def find_long_outage(facts: Facts, datacenter: str) -> Iterator[str]:
         days = {host: facts.inspections[host.key].stopped_seconds // (24 * 3600) for host in expired}
         names = list_names(f"{host.name} ({count(number, 'day')})" for host, number in days.items())
         yield (
-            f"Consul refuses to start on {names}, because that is longer than `server_rejoin_age_max`. The data is "
-            "intact. If no other server has led the datacenter since, let this run delete server_metadata.json "
-            f"there: add {facts.options.spell_accept(LONG_OUTAGE)}."
+            f"Consul refuses to start on {names}, because the downtime exceeds `server_rejoin_age_max`. The data is "
+            f"intact. If no other server has been the leader since, add {facts.options.spell_accept(LONG_OUTAGE)}. "
+            "The run then deletes server_metadata.json there."
         )

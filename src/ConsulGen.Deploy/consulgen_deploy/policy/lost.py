@@ -105,8 +105,8 @@ def find_unfenced_servers(facts: Facts, primary: str) -> Iterator[str]:
     names = [record.name for record in running if not addresses <= set(record.fenced)]
     if names:
         yield (
-            f"The inventory no longer has {list_names(names)}, so no fence there can keep the other datacenters from "
-            f"copying {primary}. Keep the old servers in the inventory for this run."
+            f"The inventory no longer has {list_names(names)}, so ConsulGen can't block the other datacenters from "
+            f"replicating from {primary}. Keep the old servers in the inventory for this run."
         )
 
 

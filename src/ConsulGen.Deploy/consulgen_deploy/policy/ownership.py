@@ -43,7 +43,10 @@ def find_registrations(facts: Facts, token: Change) -> Iterator[Loss]:
         names = facts.reports[host.key].registrations.get(abbreviate_accessor(token.accessor), [])
         users += [f"{name} on {host.name}" for name in names if f"{host.name}/{name}" not in external]
     if users:
-        text = f"The old token {token.name} has registered {list_names(users)}. Register them again with another token"
+        text = (
+            f"The old token {token.name} was used to register {list_names(users)}. Register them again with another "
+            "token"
+        )
         yield Loss(IN_USE, text)
     # The other tokens belong to hosts or pools, and have a dot in their name.
     elif "." not in token.name and token.name not in SHARED_TOKENS and not find_owner(facts, token):
@@ -65,7 +68,10 @@ def describe_locks(facts: Facts, changes: list[Change]) -> Iterator[str]:
     """A write doesn't respect a lock, and a deletion would let a second holder in."""
     names = [change.name for change in select_changes(facts, changes, deletes=True) if change.is_locked]
     if names:
-        yield f"A session has locked {list_names(names)}. Stop the lock's holder, or set `once: true` for the key."
+        yield (
+            f"A session has locked {list_names(names)}. Stop the application that holds the lock, or set `once: true` "
+            "for the key."
+        )
 
 
 def describe_unconfirmed(facts: Facts, datacenter: str, changes: list[Change]) -> Iterator[str]:

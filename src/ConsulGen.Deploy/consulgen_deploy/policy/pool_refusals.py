@@ -35,7 +35,7 @@ def find_missing_pool_confirmation(facts: Facts, datacenter: str) -> Iterator[st
 def find_pool_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
     pools = list_pools(facts, datacenter)
     if pools and datacenter not in facts.connected:
-        yield f"Can't reach any agent in {datacenter}, because a pool has no SSH. Set `deploy.api`."
+        yield f"Can't reach any agent in {datacenter}, because ConsulGen doesn't use SSH for pools. Set `deploy.api`."
     elif facts.contract.server_pool and datacenter not in facts.statuses:
         cause = facts.agents[f"{datacenter}/"].error or "it has no leader, or rejects the tokens"
         yield (

@@ -72,10 +72,10 @@ def describe_tasks(pool: Pool, status: PoolStatus) -> Iterator[str]:
     if status.machines < pool.size:
         yield (
             f"{pool.name} has {status.machines} of {count(pool.size, 'server')}. Start the others. If their machines "
-            "run, `journalctl -u consul-boot` there says what they wait for."
+            "run, check `journalctl -u consul-boot` there."
         )
     elif not status.machines and not pool.optional:
-        yield f"No machine of {pool.name} has joined. Start some. If the pool may be empty, set `optional: true`."
+        yield f"No machine of {pool.name} has joined. Start one. If the pool may be empty, set `optional: true`."
     if status.old_files:
         yield f"{status.old_files} {of_all} run old files. Replace them with machines from a new image."
     if status.old_secrets:
@@ -140,8 +140,8 @@ def describe_next_key_step(facts: Facts, datacenter: str) -> Iterator[str]:
     how = "For a pool, store the output of `consulgen secrets --show pools/DATACENTER/NAME`."
     if step is KeyStep.INSTALL:
         yield (
-            f"The new gossip key is installed, but not used. Give both keys to the machines that boot from now on. "
-            f"{how} Then deploy again with {facts.options.spell_accept(STORE_HAS_BOTH_KEYS)}."
+            "The new gossip key is installed, but not in use yet. Give both keys to the machines that boot from now "
+            f"on. {how} Then deploy again with {facts.options.spell_accept(STORE_HAS_BOTH_KEYS)}."
         )
     elif step is KeyStep.USE:
         yield (

@@ -25,14 +25,14 @@ def find_promotion_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
         return
     obstacles = list(list_obstacles(facts, datacenter, datacenter))
     if facts.is_limited:
-        obstacles.append("A run with --limit can't do that. Leave out the limit.")
+        obstacles.append("A promotion affects all hosts. Deploy without --limit.")
     if datacenter not in facts.statuses:
         obstacles.append(f"{datacenter} has no leader. First repair it with the old `primary_datacenter`.")
     unfenced = [name for name in facts.datacenters if not can_fence_servers(facts, name)]
     if facts.state[datacenter].old_primary_servers and unfenced and NO_FENCE not in facts.options.accept:
         obstacles.append(
-            f"Without systemd, no fence keeps {old} from returning as a second primary. Make sure that its servers "
-            f"stay off, and add {facts.options.spell_accept(NO_FENCE)}."
+            f"Without systemd, ConsulGen can't keep {old} from returning as a second primary. Make sure that its "
+            f"servers stay off, and add {facts.options.spell_accept(NO_FENCE)}."
         )
     if obstacles:
         yield " ".join([f"{datacenter} can't become the primary datacenter in place of {old}.", *obstacles])
@@ -43,7 +43,7 @@ def list_obstacles(facts: Facts, primary: str, source: str) -> Iterator[str]:
     cluster, agents = facts.contract.cluster_of(primary), list_agents(facts, source)
     unmanaged = [host.name for name in cluster.datacenters for host in facts.contract.unmanaged_servers_in(name)]
     if unmanaged:
-        yield f"ConsulGen can't change the servers {list_names(unmanaged)}."
+        yield f"ConsulGen doesn't manage the servers {list_names(unmanaged)}."
     if cluster.management_token and any(agent.primary and not agent.replicates_tokens for agent in agents):
         yield f"{source} has no copy of the global tokens, because it runs without `enable_token_replication`."
     providers = {agent.mesh_ca for agent in agents if agent.mesh_ca}
@@ -52,10 +52,10 @@ def list_obstacles(facts: Facts, primary: str, source: str) -> Iterator[str]:
         yield "The service mesh has an external CA, which ConsulGen can't move."
     servers = [*facts.contract.servers_in(primary), *facts.contract.servers_in(source)]
     if (providers or cluster.management_token) and any(runs_old_consul(facts, host) for host in servers):
-        yield f"That needs Consul {OLDEST_VERSION} or later."
+        yield f"The servers must run Consul {OLDEST_VERSION} or later."
     silent = [name for name in facts.state[primary].unsaved_secondaries if not names_leader(facts, name)]
     if silent and not can_fence_servers(facts, primary):
-        yield f"{list_names(silent)} doesn't answer, and a fence against it needs systemd. Bring it back first."
+        yield f"{list_names(silent)} doesn't answer, and can't be fenced off without systemd. Bring it back first."
 
 
 def runs_old_consul(facts: Facts, server: Host) -> bool:

@@ -91,21 +91,26 @@ def find_unfinished_command(facts: Facts, datacenter: str) -> Iterator[str]:
         yield describe_unfinished(facts, primary)
     lost = [host.name for host in facts.hosts if host.datacenter == datacenter and facts.state.is_lost(host)]
     if lost and facts.is_limited:
-        yield f"{list_names(lost)} can only come back if all hosts lift their fences. Deploy without --limit."
+        yield (
+            f"{list_names(lost)} was marked as lost, and can only rejoin once all hosts stop blocking it. Deploy "
+            "without --limit."
+        )
 
 
 def describe_unfinished(facts: Facts, datacenter: str) -> str:
     command, options = facts.state[datacenter].unfinished, facts.options
     if command == REBUILD:
         rebuild = options.spell_for_datacenter("recover", datacenter)
-        return f"{datacenter} is in the middle of its rebuild. To finish that, run {rebuild}."
-    return f"{datacenter} is in the middle of `{command}`. To finish that, run {options.spell_command(command)}."
+        return f"The rebuild of {datacenter} hasn't finished. To finish it, run {rebuild}."
+    return f"`{command}` hasn't finished in {datacenter}. To finish it, run {options.spell_command(command)}."
 
 
 def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
     if datacenter not in facts.connected:
         if facts.contract.clients_in(datacenter):
-            yield f"Can't reach any agent in {datacenter}. One with an HTTP API must be reachable, or set `deploy.api`."
+            yield (
+                f"Can't reach any agent in {datacenter}. Make an agent with an HTTP API reachable, or set `deploy.api`."
+            )
         return
     direct = facts.agents.get(f"{datacenter}/")
     if direct and not direct.leader and not facts.contract.server_pool:
@@ -123,14 +128,14 @@ def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
     status = facts.statuses.get(datacenter)
     replaced = [record for host in facts.contract.servers_in(datacenter) for record in list_replaced(facts, host)]
     if status and len(status.peers) == 1 and any(find_peer(status.peers, record) for record in replaced):
-        yield f"The only server of {datacenter} can't be replaced in one step. Keep one old server in a first run."
+        yield f"The only server of {datacenter} can't be replaced in one step. Add another server first."
 
 
 def find_foreign_agent(facts: Facts, host: Host, report: Report) -> Iterator[str]:
     if report.occupant and not any(record.id == report.occupant for record in facts.old_hosts):
         yield (
-            f"{host.name}: its machine has the agent {report.occupant.partition(' ')[0]} with the same unit, and the "
-            "deployment state doesn't have that one. Remove it there with `install.sh remove --force`."
+            f"{host.name}: its service unit already belongs to the agent {report.occupant.partition(' ')[0]}, which "
+            "isn't in the deployment state. Remove that agent on the machine with `install.sh remove --force`."
         )
     if not report.known_members:
         return
@@ -183,12 +188,12 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
         yield f"{datacenter} needs a token. To turn ACLs off, deploy `default_policy: allow` first."
     is_starting = any(facts.reports[host.key].has_initial_token for host in facts.hosts)
     if with_leader and not is_starting and all(agent.token is TokenStatus.REJECTED for agent in with_leader):
-        text = f"{datacenter} rejects the management token. Use this cluster's token: `consulgen secrets --from`."
+        text = f"{datacenter} rejects the management token. Import its token with `consulgen secrets --from`."
         yield Problem(text, ProblemKind.WRONG_SECRETS)
     is_takeover = not state.serial and not any(inspection.cluster for inspection in facts.inspections.values())
     # New servers of a pool have the key of the secret store, which is the old one at the start of a rotation.
     if is_takeover and not facts.contract.server_pool and lacks_gossip_key(facts, datacenter):
-        text = f"{datacenter} has another gossip key. Take it over with its own key: `consulgen secrets --from`."
+        text = f"{datacenter} uses a different gossip key. Import its key with `consulgen secrets --from`."
         yield Problem(text, ProblemKind.WRONG_SECRETS)
 
 
@@ -207,7 +212,7 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, list[Host],
     servers = facts.contract.servers_in(datacenter)
     old_primary = federation.find_old_primary(facts, datacenter)
     if old_primary and datacenter != facts.rebuilt:
-        text = f"{datacenter} would become the primary datacenter in place of {old_primary}, without the keys, local "
+        text = f"{datacenter} would become the primary datacenter in place of {old_primary}. It lacks the keys, local "
         yield PRIMARY_CHANGED, servers, f"{text}tokens and auth methods that only {old_primary} has."
     running = [host for host in servers if host.key in facts.agents and facts.agents[host.key].security]
     for kind, name, title in PHASED_CHANGES:
@@ -217,16 +222,22 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, list[Host],
             yield name, running, f"{title} of {datacenter} would change in one step, which disconnects agents. {advice}"
     has_no_acls = running and not any(facts.agents[host.key].security["acl"] for host in running)
     if has_no_acls and facts.contract.is_primary(datacenter) and any(has_early_token(facts, host) for host in running):
-        text = f"{datacenter} would get tokens together with ACLs, but no token can exist before all servers have them."
+        text = (
+            f"{datacenter} would enable ACLs and use tokens in one step, but tokens require ACLs on all servers first."
+        )
         yield "acl-enforced", running, f"{text} `consulgen transition acl` writes an inventory for each phase."
     if running and all(replaces_ca(facts, host) for host in running):
-        yield "ca-changed", running, f"{datacenter} has another CA. `consulgen transition ca` replaces it in phases."
+        yield (
+            "ca-changed",
+            running,
+            f"{datacenter} uses a different CA than the bundle. `consulgen transition ca` replaces it in phases.",
+        )
     for host in servers:
         old = facts.reports[host.key].running_version if host.key in facts.reports else ""
         if old and parse_version(old) > parse_version(host.version):
-            yield "version-downgraded", [host], f"{host.name} would go back from Consul {old} to {host.version}."
+            yield "version-downgraded", [host], f"{host.name} would be downgraded from Consul {old} to {host.version}."
         elif old and parse_version(old) < parse_version(facts.contract.upgrades_from[host.version]):
-            text = f"{host.name} can't go from Consul {old} to {host.version} in one step."
+            text = f"{host.name} can't be upgraded from Consul {old} to {host.version} in one step."
             oldest = facts.contract.upgrades_from[host.version]
             yield "upgrade-skips-stops", [host], f"{text} It must first run Consul {oldest} or later."
 
@@ -290,9 +301,9 @@ def find_tokens_in_use(facts: Facts) -> Iterator[str]:
         records = filter(None, map(facts.state.find_record, hosts))
         tokens = sorted({names[token] for record in records for token in record.tokens if token in names})
         yield (
-            f"This run can't reach {list_names(host.name for host in hosts)}, and would delete what may still be in "
-            f"use there: the token {list_names(tokens)}. Make the hosts reachable, or remove them from the inventory. "
-            f"To delete the tokens anyway, add {facts.options.spell_accept(OLD_MACHINES)}."
+            f"This run can't reach {list_names(host.name for host in hosts)}, and would delete the token "
+            f"{list_names(tokens)}, which may still be in use there. Make the hosts reachable, or remove them from "
+            f"the inventory. To delete the tokens anyway, add {facts.options.spell_accept(OLD_MACHINES)}."
         )
     machines = list_machines_of_removed_pools(facts)
     if machines:
@@ -325,7 +336,7 @@ def find_stranded_hosts(facts: Facts) -> Iterator[str]:
     if names:
         yield (
             f"This run can't reach {list_names(names)}, and would remove the last server that the firewall there "
-            f"admits. Make the hosts reachable. To go on anyway, add {facts.options.spell_accept(OLD_MACHINES)}."
+            f"allows. Make the hosts reachable. To go on anyway, add {facts.options.spell_accept(OLD_MACHINES)}."
         )
 
 
@@ -340,6 +351,6 @@ def find_clients_without_api(facts: Facts) -> Iterator[str]:
             names.append(host.name)
     if names:
         yield (
-            f"Without an HTTP API, nothing shows whether the changed health checks of {list_names(names)} pass. Open "
-            f"`ports.http` on loopback. To deploy without that proof, add {facts.options.spell_accept(UNKNOWN_HEALTH)}."
+            f"Can't verify the changed health checks of {list_names(names)} without an HTTP API. Open `ports.http` on "
+            f"loopback. To deploy anyway, add {facts.options.spell_accept(UNKNOWN_HEALTH)}."
         )

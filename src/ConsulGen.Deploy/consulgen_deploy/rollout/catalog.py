@@ -45,7 +45,7 @@ class ForgetLostData(Step):
         for host in self.hosts:
             if host.is_server:
                 await_quorum_without(deployment, host)
-        deployment.wait_until("the old agents have left", lambda: force_leave(api, datacenter, self.hosts))
+        deployment.wait_until("the old agents to leave", lambda: force_leave(api, datacenter, self.hosts))
         ForgetNodeIds(self.hosts).execute(deployment)
 
 
@@ -62,5 +62,5 @@ class ForgetNodeIds(Step):
     def execute(self, deployment: Deployment) -> None:
         api = deployment.apis[self.hosts[0].datacenter]
         deployment.retry(
-            "the old nodes are out of the catalog", lambda: deregister_nodes(api, (h.node for h in self.hosts))
+            "the old nodes to be deregistered", lambda: deregister_nodes(api, (h.node for h in self.hosts))
         )

@@ -107,7 +107,7 @@ def await_links(deployment: Deployment, cluster: Cluster) -> None:
         ask_federation(deployment, cluster)
         return list_cut_off(deployment, cluster)
 
-    deployment.wait_until("all datacenters are connected", find_obstacles)
+    deployment.wait_until("all datacenters to be connected", find_obstacles)
 
 
 def await_primary(deployment: Deployment, secondary: str) -> None:
@@ -119,7 +119,7 @@ def await_primary(deployment: Deployment, secondary: str) -> None:
         return [describe_link(deployment, secondary, name) for name in names]
 
     try:
-        deployment.wait_until(f"{secondary} reaches {primary}", find_obstacles)
+        deployment.wait_until(f"{secondary} to reach {primary}", find_obstacles)
     except TimedOut as error:
         raise DeployError(f"{error} {describe_unsafe_election(deployment, secondary)}") from None
 

@@ -28,7 +28,7 @@ MAINTENANCE_CHECK = "_node_maintenance"  # It is critical, and says nothing abou
 def note_health(deployment: Deployment, datacenter: str, hosts: list[Host]) -> dict[Host, Attempt]:
     """What works before a change. A check that already fails must not block the change that may repair it."""
     requests = [call("GET", "health/node/{}", host.node, fields=CHECK_FIELDS) for host in hosts]
-    bodies = deployment.retry(f"{datacenter} answers", lambda: deployment.apis[datacenter].read(*requests))
+    bodies = deployment.retry(f"{datacenter} to answer", lambda: deployment.apis[datacenter].read(*requests))
     status = deployment.statuses[datacenter]
     attempts = {}
     for host, checks in zip(hosts, bodies):
@@ -85,7 +85,7 @@ class HealthGate:
         """Waits until all agents pass, or for the timeout. Returns why each of the others has failed."""
         seconds = self._deployment.options.timeout + max(self._count_seconds_to_run(host) for host in self._reports)
         with contextlib.suppress(TimedOut):
-            self._deployment.wait_until("the changed agents are healthy", self._update, seconds)
+            self._deployment.wait_until("the changed agents to be healthy", self._update, seconds)
         return {
             host: Problem(f"{obstacle.text}. Timed out after {seconds} s.", obstacle.kind, host.key)
             for host, obstacle in self._obstacles.items()
@@ -168,10 +168,12 @@ class HealthGate:
             text = f"{client.name} can't report its health checks, because it gets no answer from the servers"
             return Problem(text, ProblemKind.FAILING_CHECK)
         if UNKNOWN_HEALTH in deployment.options.accept:
-            note = "Root can't use the API on HOSTS, so the catalog may have outdated health checks."
+            note = "Can't query the agent's API as root on HOSTS, so the catalog may have outdated health checks."
             deployment.progress.unverified.append((client.name, note))
             return None
-        text = f"{client.name} may have outdated health checks in the catalog, because root can't use its API"
+        text = (
+            f"{client.name} may have outdated health checks in the catalog, and root can't query its API to verify them"
+        )
         return Problem(text, ProblemKind.UNKNOWN_HEALTH)
 
     def _count_seconds_to_run(self, host: Host, has_new_entries: bool = False) -> int:
@@ -210,11 +212,14 @@ class HealthGate:
                 error = deployment.relay_of(source).probe_tls(target.raft, deployment.settings_of(source).rpc_tls)
             except NoPython:
                 if report.action not in (Action.START, Action.RESTART):  # These open new connections.
-                    note = "Python is missing on HOSTS, so no new connection has tested the new certificates."
+                    note = "Python is missing on HOSTS, so the new certificates weren't tested."
                     deployment.progress.unverified.append((host.name, note))
                 return None
             if error:
-                text = f"{host.name} has certificates that fail between {source.name} and {target.name}: {error}"
+                text = (
+                    f"{host.name}: the TLS handshake from {source.name} to {target.name} fails with the new "
+                    f"certificates: {error}"
+                )
                 return Problem(text)
         self._has_probed_client |= not host.is_server
         return None
@@ -224,7 +229,7 @@ def find_catalog_obstacles(host: Host, members: Members, node: dict[str, Any]) -
     member = members.get(host.node.lower())
     registered_id = (node.get("Node") or {}).get("ID")
     if member and member.node_id and registered_id and registered_id != member.node_id:
-        return [f"{host.name} has another node ID in the catalog"]
+        return [f"{host.name} has a different node ID in the catalog"]
     registered = {service["Service"] for service in (node.get("Services") or {}).values()}
     return [f"{host.name} hasn't registered {name} in the catalog" for name in host.services if name not in registered]
 

@@ -211,18 +211,18 @@ def roll_back(deployment: Deployment, host: Host) -> str:
     """Returns a sentence about what was done. Raises DeployError if the rollback fails."""
     attempt = deployment.state.find_attempt(host)
     if attempt is None or not attempt.was_member:
-        return "It keeps the new files, because it didn't work before either."
+        return "The host keeps the new files, because it didn't work before either."
     record = deployment.state.find_record(host)
     if record and record.hash == compute_hash(deployment, host):
-        return "It keeps its files, because it has worked with them before."
+        return "The host keeps its files, because it has worked with these files before."
     reason = describe_unusable_secrets(deployment, host, record)
     if reason:
-        return f"It keeps the new files, because {reason}."
+        return f"The host keeps the new files, because {reason}."
     if host.is_server and is_required_for_quorum(deployment, host):
-        return "It keeps the new files, because a restart would now cost the quorum."
+        return "The host keeps the new files, because the datacenter would lose its quorum during a rollback."
     report = run_on_host(deployment, host, ["rollback"])
     if not report.is_rolled_back:
-        return "It has no older files to roll back to."
+        return "The host has no older files to roll back to."
     attempt.is_rolled_back = True
     deployment.progress.changed.add(host.key)
     return "The change was rolled back."

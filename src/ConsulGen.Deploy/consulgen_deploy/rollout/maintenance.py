@@ -37,9 +37,7 @@ def await_other_instances(deployment: Deployment, datacenter: str, agents: list[
 
     try:
         if OUTAGE not in deployment.options.accept:
-            deployment.wait_until(
-                f"other hosts can take over from {list_names(h.name for h in agents)}", find_obstacles
-            )
+            deployment.wait_until(f"other hosts to take over from {list_names(h.name for h in agents)}", find_obstacles)
     except TimedOut as error:
         raise DeployError(f"{error} To go on anyway, add {deployment.options.spell_accept(OUTAGE)}.") from None
 
@@ -56,7 +54,7 @@ def read_reasons(deployment: Deployment, agents: list[Host]) -> dict[Host, str]:
 
 def start_maintenance(deployment: Deployment, agents: list[Host]) -> list[Host]:
     """Returns the agents without those for which somebody else has started it. Raises DeployError."""
-    reasons = deployment.retry("the catalog answers", lambda: read_reasons(deployment, agents))
+    reasons = deployment.retry("the catalog to answer", lambda: read_reasons(deployment, agents))
 
     def find_obstacles() -> list[str]:
         reasons.update(read_reasons(deployment, agents))
@@ -65,7 +63,7 @@ def start_maintenance(deployment: Deployment, agents: list[Host]) -> list[Host]:
     switch(deployment, agents, True, find_obstacles)
     for host, reason in reasons.items():
         if reason != REASON:
-            deployment.result.notes.append(f"{host.name} stays in maintenance, which somebody else has started.")
+            deployment.result.notes.append(f"{host.name} stays in maintenance, which was enabled outside ConsulGen.")
     return [host for host in agents if reasons.get(host, REASON) == REASON]
 
 
@@ -76,13 +74,13 @@ def end_maintenance(deployment: Deployment, agents: list[Host]) -> None:
         return [f"{host.name} is still in maintenance" for host in read_reasons(deployment, agents)]
 
     switch(deployment, agents, False, find_obstacles)
-    deployment.wait_until("the maintenance has ended", find_obstacles)
+    deployment.wait_until("maintenance mode to end", find_obstacles)
 
 
 def switch(deployment: Deployment, agents: list[Host], is_on: bool, find_obstacles: Callable[[], list[str]]) -> None:
     def run(host: Host) -> None:
         if not deployment.settings_of(host).api["api"]:
-            raise DeployError(f"{host.name} has no HTTP API, which maintenance mode needs.")
+            raise DeployError(f"{host.name} has no HTTP API, which maintenance mode requires.")
         reference = deployment.settings_of(host).agent_token
         token = deployment.secrets_of(host.datacenter).get(reference) if reference else ""
         # Only servers may see the management token.
@@ -94,7 +92,7 @@ def switch(deployment: Deployment, agents: list[Host], is_on: bool, find_obstacl
 
     try:
         require_all(deployment.for_each(agents, run))
-        deployment.wait_until("the catalog has the maintenance mode", find_obstacles)
+        deployment.wait_until("the catalog to show the change of maintenance mode", find_obstacles)
     except DeployError as error:
         if NO_MAINTENANCE not in deployment.options.accept:
             option = deployment.options.spell_accept(NO_MAINTENANCE)

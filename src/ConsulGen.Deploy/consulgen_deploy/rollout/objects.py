@@ -86,7 +86,7 @@ class WriteObjects(Step):
         return f"{'Delete old' if self.deletes else self.verb} {self.kind.plural} in {self.datacenter}"
 
     def execute(self, deployment: Deployment) -> None:
-        deployment.wait_until(f"{self.datacenter} has its {self.kind.plural}", lambda: self._write(deployment))
+        deployment.wait_until(f"{self.datacenter} to accept {self.kind.plural}", lambda: self._write(deployment))
 
     def _write(self, deployment: Deployment) -> list[str]:
         """Compares again, because a request that has failed can still have had its effect."""

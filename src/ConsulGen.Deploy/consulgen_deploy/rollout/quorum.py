@@ -63,17 +63,17 @@ def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float 
             return []
         missing = [other.name for other in expected if other not in servers and not find_peer(proof.proven, other)]
         return [
-            f"{total} servers should vote in {datacenter}, so {required} others must replicate a new write. "
-            f"Still missing: {list_names(missing or unexpected) or 'another server'}"
+            f"{datacenter} should have {total} voters, so {required} other servers must replicate a test write. Not "
+            f"replicating: {list_names(missing or unexpected) or 'another server'}"
         ]
 
     try:
-        deployment.wait_until(f"{datacenter} keeps its quorum without {names}", find_obstacles, seconds)
+        deployment.wait_until(f"{datacenter} to have a quorum without {names}", find_obstacles, seconds)
     except TimedOut as error:
         old = [other.name for other in expected if other in deployment.old_hosts and not find_peer(proof.proven, other)]
         raise DeployError(
-            f"{names} can't stop: {error} Bring the other servers back first. If one is gone for good, replace "
-            f"it in the inventory, and add {deployment.options.spell('prune', old or ['NAME'])}."
+            f"{names} can't be stopped safely: {error} Bring the other servers back first. If one is gone for good, "
+            f"replace it in the inventory, and add {deployment.options.spell('prune', old or ['NAME'])}."
         ) from None
 
 
@@ -93,5 +93,5 @@ def await_successors(deployment: Deployment, record: HostRecord, staying: list[H
             obstacles.append(f"{record.name} is required for the quorum of {record.datacenter}")
         return obstacles
 
-    deployment.wait_until(f"other servers can take over from {record.name}", find_obstacles)
+    deployment.wait_until(f"other servers to take over from {record.name}", find_obstacles)
     return proof.voters

@@ -86,5 +86,5 @@ def record_node_id(deployment: Deployment, server: Host) -> None:
     record = deployment.state.find_record(server)
     if record:
         api = deployment.api_of(server)
-        [agent] = deployment.retry(f"{server.name} answers", lambda: api.read(call("GET", "agent/self")))
+        [agent] = deployment.retry(f"{server.name} to answer", lambda: api.read(call("GET", "agent/self")))
         record.node_id = agent["Config"]["NodeID"]

@@ -144,12 +144,14 @@ def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRec
         remote = []
     if own and deployment.has_only_clients(datacenter):
         names = list_names(record.node for record in own)
-        text = f"If the catalog still has {names}, ask the team of the servers to run `consul force-leave -prune`."
+        text = (
+            f"If the catalog still has {names}, ask the team that runs the servers to run `consul force-leave -prune`."
+        )
         deployment.result.notes.append(text)
     elif own or remote:
-        deployment.wait_until("the old agents have left", lambda: force_leave(api, datacenter, own + remote))
+        deployment.wait_until("the old agents to leave", lambda: force_leave(api, datacenter, own + remote))
         nodes = [record.node for record in own if record.node]
-        deployment.retry("the old nodes are out of the catalog", lambda: deregister_nodes(api, nodes))
+        deployment.retry("the old nodes to be deregistered", lambda: deregister_nodes(api, nodes))
     for record in own:
         deployment.statuses[datacenter].members.pop(record.node.lower(), None)
 

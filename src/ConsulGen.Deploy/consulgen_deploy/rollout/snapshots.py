@@ -61,7 +61,7 @@ def download_snapshot(api: Api, endpoint: str, path: str) -> None:
 def take_snapshot(deployment: Deployment, datacenter: str, save: Callable[[], None]) -> None:
     """Calls `save` until it raises no ApiError. Raises DeployError if that takes too long."""
     try:
-        deployment.retry("a snapshot is saved", save, seconds=1 if NO_SNAPSHOT in deployment.options.accept else 0)
+        deployment.retry("a snapshot to be saved", save, seconds=1 if NO_SNAPSHOT in deployment.options.accept else 0)
     except TimedOut as error:
         go_on_without_snapshot(deployment, datacenter, str(error))
 

@@ -38,7 +38,9 @@ class Survey(Step):
             # An agent can still name a leader that is gone.
             with contextlib.suppress(TimedOut):
                 deployment.retry(
-                    f"{self.datacenter} answers", lambda: ask_datacenter(deployment, self.datacenter), ELECTION_SECONDS
+                    f"{self.datacenter} to answer",
+                    lambda: ask_datacenter(deployment, self.datacenter),
+                    ELECTION_SECONDS,
                 )
 
 
@@ -48,7 +50,7 @@ def ask_agents(deployment: Deployment, datacenter: str, waits_for_election: bool
         key for key in deployment.inspections if key.startswith(f"{datacenter}/") and key in deployment.contract.hosts
     ]
     lost = [key for key in host_keys if deployment.state.is_lost(deployment.contract.hosts[key])]
-    deployment.agents.update((key, AgentStatus(error="it is a lost server")) for key in lost)
+    deployment.agents.update((key, AgentStatus(error="it was marked as lost")) for key in lost)
     host_keys = [key for key in host_keys if key not in lost]
     apis = [deployment.api_of(deployment.contract.hosts[key]) for key in host_keys]
     if not host_keys and not deployment.contract.servers_in(datacenter):  # `deploy.api`
@@ -244,7 +246,7 @@ class SurveyAgain(Step):
     datacenter: str
 
     def execute(self, deployment: Deployment) -> None:
-        deployment.wait_until(f"{self.datacenter} answers", lambda: survey_with_token(deployment, self.datacenter))
+        deployment.wait_until(f"{self.datacenter} to answer", lambda: survey_with_token(deployment, self.datacenter))
 
 
 def survey_with_token(deployment: Deployment, datacenter: str) -> list[str]:

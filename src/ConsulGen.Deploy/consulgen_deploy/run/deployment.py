@@ -131,7 +131,7 @@ class Deployment(Facts):
                 self._parts[name] = self.state[name].encode()
         parts = {name: self._parts[name] for name in names}
         for store in self.stores.values():
-            self.retry("the deployment state is saved", functools.partial(store.save, parts), seconds)
+            self.retry("the deployment state to be saved", functools.partial(store.save, parts), seconds)
         self._saved.update((name, to_json(self.state[name])) for name in changed)
 
     @property
@@ -141,7 +141,7 @@ class Deployment(Facts):
     def verify_lock(self) -> None:
         """Raises LockLost if another run has had the lock, or has changed the state."""
         for store in self.stores.values():
-            self.retry("the lock is renewed", store.verify_lock)
+            self.retry("the lock to be renewed", store.verify_lock)
 
     # --- Waiting and talking ---
 
@@ -155,7 +155,7 @@ class Deployment(Facts):
     def wait_until(self, goal: str, find_obstacles: Callable[[], list[str]], seconds: float = 0) -> None:
         """Calls find_obstacles until it returns nothing. Its sentences, or its ApiError, say what is missing.
 
-        Raises TimedOut after these seconds, or else after the timeout of the options.
+        goal: follows "waiting for". Raises TimedOut after these seconds, or else after the timeout of the options.
         """
         seconds = seconds or self.options.timeout
         start = self.clock.seconds()
@@ -171,7 +171,7 @@ class Deployment(Facts):
             waited = self.clock.seconds() - start
             if waited > seconds:
                 others = "".join(f"\n  {obstacle}" for obstacle in obstacles[1:20])
-                raise TimedOut(f"{obstacles[0]}. Timed out after {seconds:.0f} s waiting until {goal}.{others}")
+                raise TimedOut(f"{obstacles[0]}. Timed out after {seconds:.0f} s waiting for {goal}.{others}")
             if obstacles[0] != shown:
                 shown = obstacles[0]
                 self.environment.operator.show_wait(self.hide_secrets(shown))
@@ -189,7 +189,7 @@ class Deployment(Facts):
             return list(obstacles.values())
 
         with contextlib.suppress(TimedOut):
-            self.wait_until("the hosts are ready", find_obstacles, seconds)
+            self.wait_until("the hosts to be ready", find_obstacles, seconds)
         return {host: Problem(f"{text.rstrip('.')}.", subject=host.key) for host, text in obstacles.items()}
 
     def retry(self, goal: str, function: Callable[[], Outcome], seconds: float = 0) -> Outcome:

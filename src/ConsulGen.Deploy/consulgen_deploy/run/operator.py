@@ -119,7 +119,7 @@ class Launcher(Operator):
         """For a run without Ansible. Raises DeployError."""
         answer = self._ask("decrypt", path=str(path), text=content.decode())
         if "text" not in answer:
-            raise DeployError(answer.get("error", "consulgen has ended."))
+            raise DeployError(answer.get("error", "consulgen has exited."))
         return str(answer["text"]).encode()
 
     def wants_to_stop(self) -> bool:

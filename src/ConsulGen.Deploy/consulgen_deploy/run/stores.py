@@ -60,7 +60,7 @@ class DiskStore:
         errors = [error for error in self._machines.in_parallel(write, self._relays) if error]
         self._machines.in_parallel(write, list(self.old_servers.values()))  # One can share a machine with a new server.
         if errors and len(self._relays) - len(errors) < compute_quorum(self._server_count):
-            raise Unreachable(f"{errors[0]}. Most servers must store the deployment state.")
+            raise Unreachable(f"{errors[0]}. The deployment state must be saved on a majority of the servers.")
 
     def unlock(self) -> None:
         """The relays have the locks."""
