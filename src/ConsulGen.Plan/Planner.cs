@@ -15,6 +15,8 @@ public static class Planner
         {
             OldName = old is { Inventory.HasName: true } || settings.IsSameFile ? old?.Topology?.Name : null,
         };
+        foreach (var (name, running) in settings.OtherTopologies)
+            change = change.ReplaceDatacenter(name, TopologyDifference.Compare(running, topology, canBuild));
         var objects = new ClusterObjects(change);
         var stages = next.HasErrors ? [] : Schedule.Create(change, objects);
         ImmutableArray<RiskAcceptance> acceptances =
@@ -97,6 +99,9 @@ public sealed record PlanSettings
     /// only these, and no removals. The risks are always those of the whole change.
     /// </summary>
     public IReadOnlySet<string>? Hosts { get; init; }
+
+    /// <summary>What the datacenters run that don't run the old inventory, after runs with <c>--datacenter</c>.</summary>
+    public Dictionary<string, Topology> OtherTopologies { get; init; } = [];
 
     /// <summary>Such as <c>2027-01-31</c>, to find expired acceptances. Null skips this check.</summary>
     public string? Today { get; init; }

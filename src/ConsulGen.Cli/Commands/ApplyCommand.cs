@@ -13,7 +13,7 @@ internal sealed class ApplyOptions : ChangeOptions
     [Option("check", HelpText = "Only show the plan. Exit with 1 if something differs.")]
     public bool Check { get; set; }
 
-    [Option("diff", HelpText = "Also show the changed lines of each file.")]
+    [Option("diff", HelpText = "Also show each object, and the changed lines of each file.")]
     public bool Diff { get; set; }
 
     [Option("yes", HelpText = "Don't ask. This doesn't replace --prune, --adopt, --accept or --new-cluster.")]
@@ -170,8 +170,14 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             {
                 Changes = plan.Changes.RemoveAll(c => !c.PruneNames.IsEmpty && kept.IsSupersetOf(c.PruneNames)),
             };
-        var others = DriftList.Create(preview, plan, workspace.Secrets).ToList();
-        if (plan is not null || others.Count > 0 || preview.Steps.Count > 0)
+        var others = DriftList.Create(preview, plan, workspace.Secrets).ToImmutableArray();
+        if (!options.Diff)
+        {
+            others = DriftList.GroupObjects(others);
+            plan = plan is null ? null : plan with { Changes = DriftList.GroupObjects(plan.Changes) };
+        }
+
+        if (plan is not null || others.Length > 0 || preview.Steps.Count > 0)
         {
             context.Out.WriteLine();
             format.WritePreview(plan, others, preview.IsCheck || !options.Yes ? preview.Steps : []);

@@ -8,6 +8,9 @@ internal static class DriftList
 {
     private const int MaxDetails = 3;
 
+    /// <summary>The largest number of objects of one type that get a line each.</summary>
+    private const int MaxObjects = 5;
+
     /// <param name="plan">Null if the inventory hasn't changed, or if the deployed one isn't known.</param>
     public static IEnumerable<Change> Create(EngineMessage preview, ChangePlan? plan, SecretsRun? secrets)
     {
@@ -30,12 +33,7 @@ internal static class DriftList
             .. hosts,
             .. from renewal in SecretsCommand.Describe(renewals)
             select new Change(DifferenceKind.Changed, "", [], renewal.Subject, renewal.Action),
-            .. from difference in preview.Differences
-            where !IsExplained(difference)
-            select new Change(DifferenceKind.Changed, "", [], difference.Text, "")
-            {
-                Details = [.. difference.Details.Select(line => ("", line))],
-            },
+            .. preview.Differences.Where(difference => !IsExplained(difference)).Select(Describe),
         ];
 
         bool IsExplained(ClusterDifference difference) =>
@@ -46,6 +44,41 @@ internal static class DriftList
                 "outdated" => changing.Contains(difference.Subject),
                 _ => false,
             };
+    }
+
+    /// <summary>Replaces many new or changed objects of one type with one line. Removals and adoptions stay.</summary>
+    public static ImmutableArray<Change> GroupObjects(IEnumerable<Change> changes) =>
+        [
+            .. changes
+                .Index()
+                .GroupBy(
+                    one =>
+                        one.Item is { PruneNames: [_, ..], Kind: not DifferenceKind.Removed }
+                            ? $"{one.Item.Kind} {one.Item.Type}"
+                            : $"{one.Index}",
+                    one => one.Item
+                )
+                .SelectMany(group => group.Count() <= MaxObjects ? group.ToList() : [Merge([.. group])]),
+        ];
+
+    private static Change Merge(List<Change> changes)
+    {
+        var (kind, type, names) = (changes[0].Kind, changes[0].Type, changes.SelectMany(c => c.Names).ToList());
+        var title = $"{type} {HostNames.Short(names, MaxDetails)}";
+        return new Change(kind, type, [.. names], title, $"{names.Count} in all. Add --diff to see each one.");
+    }
+
+    private static Change Describe(ClusterDifference difference)
+    {
+        var change = new Change(DifferenceKind.Changed, "", [], difference.Text, "")
+        {
+            Details = [.. difference.Details.Select(line => ("", line))],
+        };
+        if (difference is not { Kind: "object", Verb: "create" or "update" })
+            return change;
+        var parts = difference.Subject.Split(':', 2);
+        var type = $"{(difference.Verb == "create" ? "missing" : "different")} {parts[0]}";
+        return change with { Type = type, Names = [parts[1]], PruneNames = [difference.Subject] };
     }
 
     /// <param name="isPlanned">Whether the plan shows the changes of its files.</param>

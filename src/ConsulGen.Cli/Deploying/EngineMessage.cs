@@ -39,6 +39,9 @@ internal sealed class EngineMessage
     /// <summary>Of a preview: each <c>deploy/source.json</c> that hosts may have, the oldest first.</summary>
     public List<string> Sources { get; set; } = [];
 
+    /// <summary>For each datacenter, the positions in <see cref="Sources"/> of those that it may run.</summary>
+    public Dictionary<string, List<int>> SourceIndexes { get; set; } = [];
+
     /// <summary>Of a preview: the hosts that differ from the bundle.</summary>
     public List<HostDifference> Hosts { get; set; } = [];
 
@@ -104,7 +107,8 @@ internal sealed record HostDifference(
 /// <param name="Kind">drift, outdated, old-host, object or ownership: see <c>policy/observations.py</c>.</param>
 /// <param name="Subject">The key of a host, a datacenter, or an object's name for <c>--prune</c>.</param>
 /// <param name="Details">A line for each field that differs.</param>
-internal sealed record ClusterDifference(string Kind, string Subject, string Text, List<string> Details);
+/// <param name="Verb">For an object: <c>create</c>, <c>update</c> or another one of <c>objects/changes.py</c>.</param>
+internal sealed record ClusterDifference(string Kind, string Subject, string Text, List<string> Details, string Verb);
 
 /// <param name="Risk">Its name for <c>--accept</c>.</param>
 internal sealed record Loss(string Risk, string Text);

@@ -21,8 +21,10 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
             Hosts = preview.Selected,
             Today = context.Clock.GetUtcNow().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
         };
-        var sources = preview.Sources.FindAll(source => source != inventory.Source!.Text);
-        var plans = sources.ConvertAll(CreatePlan);
+        var wanted = inventory.Source!.Text;
+        var deployed = preview.Sources.ConvertAll(source => source == wanted ? inventory : Compile(source));
+        var sources = preview.Sources.FindAll(source => source != wanted);
+        var plans = sources.ConvertAll(source => CreatePlan(preview.Sources.IndexOf(source)));
         if (preview is { Sources: [], NewDatacenters: [_, ..] })
             plans.Add(Planner.CreatePlan(null, inventory, settings));
         return plans.Find(plan => plan is { Verdict: Verdict.Blocked }) is { } blocked
@@ -32,8 +34,19 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
                 [.. sources.Select(inventory.Source!.ComputeApproval)]
             );
 
-        ChangePlan? CreatePlan(string source) =>
-            inventory.CompileDeployed(source) is { } deployed ? Planner.CreatePlan(deployed, inventory, settings)
+        ChangePlan? CreatePlan(int index)
+        {
+            var others = new Dictionary<string, Topology>();
+            foreach (var (datacenter, own) in preview.SourceIndexes)
+                if (own is [var first, ..] && !own.Contains(index) && deployed[first]?.Topology is { } topology)
+                    others[datacenter] = topology;
+            return deployed[index] is { } old
+                ? Planner.CreatePlan(old, inventory, settings with { OtherTopologies = others })
+                : null;
+        }
+
+        Compilation? Compile(string source) =>
+            inventory.CompileDeployed(source) is { } compiled ? compiled
             : options.AcceptedRisks.Contains(UnknownInventory) ? null
             : throw new DeployException(
                 "This version of ConsulGen can't read the deployed inventory, so the risks of this change are "

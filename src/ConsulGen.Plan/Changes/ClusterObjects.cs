@@ -38,10 +38,19 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     public static readonly ImmutableArray<string> AclTypes = [Token, Policy, Role, AuthMethod];
 
     /// <summary>At least one of the two exists.</summary>
-    public ImmutableArray<(ClusterObject? Old, ClusterObject? New)> Changes { get; } = Compare(change);
+    public ImmutableArray<(ClusterObject? Old, ClusterObject? New)> Changes { get; } =
+    [
+        .. Compare(change).Where(pair => !change.Replacements.ContainsKey(FindScope(pair))),
+        .. from other in change.Replacements.OrderBy(other => other.Key, StringComparer.Ordinal)
+        from pair in Compare(other.Value)
+        where FindScope(pair) == other.Key
+        select pair,
+    ];
 
     /// <summary>Whether the deployment creates or updates objects of this type.</summary>
     public bool Writes(string type) => Changes.Any(c => c.New?.Type == type);
+
+    private static string FindScope((ClusterObject? Old, ClusterObject? New) pair) => (pair.New ?? pair.Old)!.Scope;
 
     private static ImmutableArray<(ClusterObject?, ClusterObject?)> Compare(TopologyChange change)
     {

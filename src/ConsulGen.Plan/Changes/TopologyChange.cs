@@ -16,6 +16,10 @@ public sealed record TopologyChange(
     /// <summary>The name under which the cluster runs. Null if it isn't known.</summary>
     public string? OldName { get; init; }
 
+    /// <summary>The changes that count for single datacenters in place of this one, by their name.</summary>
+    public ImmutableDictionary<string, TopologyChange> Replacements { get; init; } =
+        ImmutableDictionary<string, TopologyChange>.Empty;
+
     /// <summary>The servers, then the clients, then the load balancers.</summary>
     public IEnumerable<HostChange> Hosts =>
         Agents
@@ -49,6 +53,25 @@ public sealed record TopologyChange(
         && !Datacenters.Any(d => d.KeptServers.Any(s => s is { Old.IsManaged: true, New.IsManaged: true }));
 
     public DatacenterChange? Datacenter(string name) => Datacenters.FirstOrDefault(d => d.Name == name);
+
+    /// <summary>Takes the change of one datacenter from another change that has the same new topology.</summary>
+    public TopologyChange ReplaceDatacenter(string name, TopologyChange other)
+    {
+        return this with
+        {
+            Datacenters = Merge(Datacenters, other.Datacenters, d => d.Name),
+            Agents = Merge(Agents, other.Agents, a => a.Agent.Datacenter),
+            LoadBalancers = Merge(LoadBalancers, other.LoadBalancers, b => b.Balancer.Datacenter),
+            Replacements = Replacements.Add(name, other),
+        };
+
+        ImmutableArray<T> Merge<T>(IEnumerable<T> own, IEnumerable<T> others, Func<T, string> datacenter) =>
+            [
+                .. own.Where(item => datacenter(item) != name)
+                    .Concat(others.Where(item => datacenter(item) == name))
+                    .OrderBy(datacenter, StringComparer.Ordinal),
+            ];
+    }
 }
 
 /// <summary>The change of one datacenter. At least one of the two exists.</summary>

@@ -30,12 +30,11 @@ internal sealed class PlanSimulator
     private PlanSimulator(TopologyChange change)
     {
         var known = new Dictionary<string, List<Agent>>(StringComparer.OrdinalIgnoreCase);
-        foreach (
-            var (address, agents) in change.Old.Datacenters.Concat(change.New.Datacenters).SelectMany(d => d.Addresses)
-        )
+        var running = change.Datacenters.Select(d => d.Old).OfType<Datacenter>().ToList();
+        foreach (var (address, agents) in running.Concat(change.New.Datacenters).SelectMany(d => d.Addresses))
             known[address] = known.TryGetValue(address, out var more) ? [.. more, .. agents] : agents;
         _targets = new JoinTargets(known, "serf_lan");
-        foreach (var agent in change.Old.Agents)
+        foreach (var agent in running.SelectMany(d => d.Agents))
             Run(agent);
         _found.Clear();
     }

@@ -182,6 +182,42 @@ public sealed class LauncherTests : IDisposable
         Assert.DoesNotContain("deleted token", ran.Error);
     }
 
+    [ConsumerTheory("python3")]
+    [InlineData("wan", "agent:\n  primary_datacenter: dc1")]
+    [InlineData("peering", "agent:")]
+    public void each_datacenter_is_planned_from_the_inventory_that_it_runs(string federation, string agent)
+    {
+        Edit("agent:", agent);
+        Edit("datacenters:\n", $"federation: {federation}\ndatacenters:\n{SecondDatacenter}");
+        Start();
+        foreach (var (old, next) in new[] { (1, 4), (2, 5), (3, 6) })
+        {
+            var (from, to) = ($"[{old}:{next - 1}]", $"[{old + 1}:{next}]");
+            Edit($"s{from}\": {{ address: \"10.0.0.{from}", $"s{to}\": {{ address: \"10.0.0.{to}");
+            Succeeds(Apply("--yes", "--datacenter", "dc1", "--prune", $"s{old}"));
+        }
+
+        Edit("INFO", "WARN");
+        var full = Succeeds(Apply("--yes"));
+        Assert.DoesNotContain("s1", full.Out);
+        Assert.Equal("far1 s4 s5 s6 web1 web2", string.Join(' ', ListHostsWith("WARN").Split(' ').Order()));
+    }
+
+    [ConsumerFact("python3")]
+    public void many_objects_of_a_type_share_a_line_without_diff()
+    {
+        Start();
+        var keys = Enumerable.Range(1, 30).Select(number => $"app/key{number}: value{number}");
+        Edit("gossip:", $"kv: {{ {string.Join(", ", keys)} }}\ngossip:");
+        Assert.Contains("value17", Apply("--check", "--diff").Out);
+        var shown = Succeeds(Apply("--yes")).Out;
+        Assert.Matches(@"\+ key app/key.* 30 in all\. Add --diff", shown);
+        Assert.DoesNotContain("value17", shown);
+
+        Hosts("store = story.world.datacenters['dc1'].log.store; [store.kv.pop(f'app/key{n}') for n in range(1, 9)]");
+        Assert.Matches(@"~ missing key app/key\[1:8\] +8 in all", Apply("--check").Out);
+    }
+
     [ConsumerFact("python3")]
     public void each_role_of_each_datacenter_has_a_canary()
     {

@@ -7,7 +7,7 @@ from ..hosts.installer import Action
 from ..model.contract import Host
 from ..model.errors import DeployError, count
 from ..model.options import DATA_LOST
-from ..policy.approvals import is_takeover, list_deployed_sources
+from ..policy.approvals import is_takeover, list_deployed_sources, list_sources_by_datacenter
 from ..policy.differences import lacks_backup, list_differences
 from ..policy.facts import Facts
 from ..policy.federation import describe_federation, describe_losses
@@ -60,7 +60,13 @@ def ask_operator(deployment: Deployment, preview: dict[str, Any]) -> bool:
 
 def describe_for_planner(facts: Facts) -> dict[str, Any]:
     """What a launcher needs to plan and approve the change of the inventory."""
-    return {"deploys": True, "sources": list_deployed_sources(facts), "harmless_risks": list_harmless_risks(facts)}
+    sources, own_sources = list_deployed_sources(facts), list_sources_by_datacenter(facts)
+    return {
+        "deploys": True,
+        "sources": sources,
+        "source_indexes": {name: [sources.index(source) for source in own] for name, own in own_sources.items()},
+        "harmless_risks": list_harmless_risks(facts),
+    }
 
 
 def list_harmless_risks(facts: Facts) -> list[str]:

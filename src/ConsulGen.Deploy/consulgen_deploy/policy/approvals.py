@@ -38,12 +38,18 @@ def is_takeover(facts: Facts, datacenter: str) -> bool:
     return has_agents or (facts.contract.server_pool is not None and datacenter in facts.statuses)
 
 
+def list_sources_by_datacenter(facts: Facts) -> dict[str, list[str]]:
+    """The inventories that the hosts of each datacenter may have, the oldest first, and then those of its pools."""
+    sources = {}
+    for name in facts.datacenters:
+        if not is_unused(facts, name) and not is_takeover(facts, name):
+            images = [source for pool in list_pools(facts, name) for source in list_image_sources(facts, pool)]
+            sources[name] = list(dict.fromkeys(facts.state[name].sources + images))
+    return sources
+
+
 def list_deployed_sources(facts: Facts) -> list[str]:
-    """The inventories that hosts of this run's datacenters may have, the oldest first, and then those of pools."""
-    names = [name for name in facts.datacenters if not is_unused(facts, name) and not is_takeover(facts, name)]
-    sources = [source for name in names for source in facts.state[name].sources]
-    pools = [pool for name in names for pool in list_pools(facts, name)]
-    return list(dict.fromkeys(sources + [source for pool in pools for source in list_image_sources(facts, pool)]))
+    return list(dict.fromkeys(source for own in list_sources_by_datacenter(facts).values() for source in own))
 
 
 def find_missing_approvals(facts: Facts) -> Iterator[str]:

@@ -127,8 +127,9 @@ class Difference:
     subject: str
     text: str  # a sentence, without its period
     details: tuple[str, ...] = ()  # lines below it
+    verb: str = ""  # what a deployment does to an object, such as create
 
 
 def describe_change(change: Change) -> Difference:
     kind = DifferenceKind.OWNERSHIP if change.is_foreign or change.verb is Verb.RELEASE else DifferenceKind.OBJECT
-    return Difference(kind, change.prune_name, str(change), change.details)
+    return Difference(kind, change.prune_name, str(change), change.details, change.verb.value)
