@@ -5,10 +5,12 @@ import http.server
 import json
 import os
 import shlex
+import signal
 import socketserver
 import subprocess
 import sys
 import threading
+import time
 import zipfile
 from dataclasses import replace
 from unittest import mock
@@ -16,8 +18,9 @@ from unittest import mock
 from test_units import NAMES, Case
 
 from consulgen_deploy.consul.api import Response, call
-from consulgen_deploy.hosts import binaries, machines, relay, relay_client
+from consulgen_deploy.hosts import binaries, channel, machines, relay, relay_client
 from consulgen_deploy.hosts.direct import DirectTransport
+from consulgen_deploy.model.errors import Unreachable
 from consulgen_deploy.model.options import Options
 
 
@@ -150,9 +153,21 @@ class LocalShell:
     name = "here"
     python = shlex.quote(sys.executable)
 
+    def __init__(self, directory=None):
+        """directory: for the lock of a relay that keeps running."""
+        self.directory, self.processes, self.channels = directory, [], []
+
     def run(self, command, data=b""):
         result = subprocess.run(["/bin/sh", "-c", command], input=data, capture_output=True, check=False)
         return machines.CommandResult(result.returncode, result.stdout.decode(), result.stderr.decode())
+
+    def open_channel(self, command, line):
+        pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
+        self.processes.append(subprocess.Popen(["/bin/sh", "-c", f"echo A banner; exec {command}"], **pipes))
+        opened = channel.Channel(self.processes[-1], self.processes[-1].stdin, 60)
+        opened.exchange(line.replace(relay.DIRECTORY.encode(), str(self.directory).encode()))
+        self.channels.append(opened)
+        return opened
 
 
 class Relaying(Case):
@@ -219,3 +234,58 @@ class Relaying(Case):
     def test_no_token_goes_over_plain_http_to_another_machine(self):
         with self.refuses("without encryption"):
             DirectTransport("http://192.0.2.1:8500", "", "dc1")
+
+
+class RunningRelay(Case):
+    def setUp(self):
+        super().setUp()
+        self.shell = LocalShell(self.directory)
+        self.addCleanup(self.end_processes)
+        machine, lock = machines.ShellMachine(self.shell), relay_client.Lock(relay_client.create_lock_holder())
+        machine.start_relay()
+        agent = {"unit": "none", "bundle": "prod", "key_in_bundle": "", "data_dir": "/none", "address": "127.0.0.1"}
+        self.relay = relay_client.Relay("here", machine, agent, lock, Options())
+        self.relay.lock_and_inspect()
+
+    def end_processes(self):
+        for process in self.shell.processes:
+            with process:
+                process.kill()
+
+    def count_lock_seconds(self):
+        return json.loads((self.directory / "prod.lock").read_text())["expires"] - time.time()
+
+    def test_one_process_answers_large_requests_and_goes_on_after_an_error(self):
+        parts = {"dc1": {"serial": 1, "run": "a", "data": "x" * 3_000_000}}
+        self.relay.write_state(parts)
+        with self.refuses("here: TypeError"):
+            self.relay.list_files([None])
+        self.assertEqual(self.relay.inspect().state, parts)
+        self.assertEqual(len(self.shell.processes), 1)
+
+    def test_it_ends_with_its_connection_and_the_lock_soon_after(self):
+        self.assertGreater(self.count_lock_seconds(), relay.ORPHAN_SECONDS)
+        self.shell.channels[0].close()
+        self.assertEqual(self.shell.processes[0].wait(), 0)
+        self.assertLessEqual(self.count_lock_seconds(), relay.ORPHAN_SECONDS)
+        self.relay.verify_lock()
+        self.assertGreater(self.count_lock_seconds(), relay.ORPHAN_SECONDS)
+
+    def test_a_connection_that_ended_during_a_pause_is_opened_again(self):
+        self.shell.processes[0].kill()
+        with mock.patch.object(channel, "IDLE_SECONDS", -1):
+            self.relay.verify_lock()
+        self.assertEqual(len(self.shell.processes), 2)
+
+    def test_a_request_whose_connection_breaks_is_not_repeated(self):
+        self.shell.processes[0].kill()
+        with mock.patch.object(channel, "IDLE_SECONDS", 10**6), self.assertRaisesRegex(Unreachable, "here is unreach"):
+            self.relay.verify_lock()
+        self.assertEqual(len(self.shell.processes), 1)
+
+    def test_a_silent_connection_is_unreachable_and_its_process_is_ended(self):
+        self.shell.processes[0].send_signal(signal.SIGSTOP)
+        self.shell.channels[0].timeout = 0.1
+        with self.assertRaisesRegex(Unreachable, "timed out"):
+            self.relay.verify_lock()
+        self.assertEqual(self.shell.processes[0].wait(), -signal.SIGKILL)

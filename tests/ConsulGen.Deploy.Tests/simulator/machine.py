@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from consulgen_deploy.hosts import relay
-from consulgen_deploy.hosts.machines import CommandResult
+from consulgen_deploy.hosts.machines import CommandResult, needs_own_process
 from consulgen_deploy.model.errors import Unreachable
 from consulgen_deploy.model.state import Parts
 
@@ -159,8 +159,10 @@ class Machine:
         name = f"{agent.host.datacenter}-{{}}-{agent.host.name}" + (f".{origin[1]}" if origin else "")
         return self.save_snapshot(agent, f"{agent.loaded.get('backup_dir')}/{name}")
 
-    def _connect(self) -> None:
+    def _connect(self, kind: str = "command") -> None:
+        """kind: `request` if it needs no SSH command of its own."""
         self.world.count_command()
+        self.world.round_trips[kind] += 1
         if not self.is_on or not self.has_ssh:
             raise Unreachable(f"{self.address} is unreachable: Connection timed out")
         self.world.sleep(0.1 + self.delay)
@@ -182,8 +184,13 @@ class Machine:
     def forwarding(self, local: Path, remote: str) -> AbstractContextManager[None]:
         raise Unreachable("The model has no tunnels")
 
-    def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
+    def start_relay(self) -> None:
         self._connect()
+        self.world.relays.add(self)
+
+    def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
+        is_kept = self in self.world.relays and not needs_own_process(request)
+        self._connect("request" if is_kept else "command")
         if request["operation"] == "inspect" and request["agent"]["address"] != self.address:
             return {"lacks_address": True}
         action, holder = request["lock_action"], request["holder"]
@@ -252,6 +259,7 @@ class Machine:
         return {"matches": [match[0] for match in re.finditer(pattern, dump_store(self.snapshots[path]))]}
 
     def _relay_send_all(self, unit: Unit | None, data_dir: str, requests: list[dict[str, Any]]) -> list[Any]:
+        self.world.round_trips["HTTP"] += len(requests)
         return [
             StoreCall(unit.agent, one).answer() if unit and unit.agent else (0, "Connection refused")
             for one in requests

@@ -71,10 +71,15 @@ class StoreCall(Call):
 
     def answer_txn(self) -> Answer:
         operations = [operation["KV"] for operation in self.body]
-        if operations[0]["Verb"] == "get-or-empty":
+        if operations[0]["Verb"].startswith("get"):
             self.method = "GET"
-            kv = self.open_store().kv
-            return 200, {"Results": [{"KV": kv.get(one["Key"], {**one, "ModifyIndex": 0})} for one in operations]}
+            kv, items = self.open_store().kv, []
+            for one in operations:
+                if one["Verb"] == "get-tree":
+                    items += [item for key, item in kv.items() if key.startswith(one["Key"])]
+                else:
+                    items.append(kv.get(one["Key"], {**one, "ModifyIndex": 0}))
+            return 200, {"Results": [{"KV": item} for item in items]}
         kv = self.open_store().kv
         if any(kv.get(one["Key"], {"ModifyIndex": 0})["ModifyIndex"] != one["Index"] for one in operations):
             return 409, "index is stale"
@@ -132,7 +137,8 @@ class StoreCall(Call):
         elif self.method == "DELETE":
             entries.pop(name, None)
         elif "/" not in name:
-            return 200, [entry for entry in entries.values() if entry["Kind"] == name]
+            names = [other for other in entries if other.startswith(f"{name}/")]
+            return 200, [{**entries[other], "CreateIndex": store.entry_indexes[other]} for other in names]
         elif name not in entries:
             return NOT_FOUND
         return (200, {**entries[name], "CreateIndex": store.entry_indexes[name]}) if self.method == "GET" else OK

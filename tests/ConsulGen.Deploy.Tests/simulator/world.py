@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import functools
 import random
@@ -85,6 +86,8 @@ class World(Clock):
         self.snapshot_count = 0
         self.cut_links: set[tuple[str, str]] = set()  # The first address can't open a connection to the second.
         self.changed: set[Machine] = set()  # on which the last run has installed something
+        self.relays: set[Machine] = set()  # on which the last run has started one
+        self.round_trips: collections.Counter[str] = collections.Counter()  # of the last run: see Machine._connect
         self.may_install_blocked = True
         self.may_lose_objects = False  # The operator has confirmed that secondaries copy an empty or older primary.
         self.may_stop_in_dns = False  # The operator has accepted a restart without maintenance.
@@ -184,7 +187,7 @@ class World(Clock):
         self.harmed = self.harmed if is_retry else []
         self.command = options.command
         self.may_stop_in_dns = "no-maintenance" in options.accept
-        self.changed = set()
+        self.changed, self.relays, self.round_trips = set(), set(), collections.Counter()
         earlier_runs = {machine.lock.get("run") for machine in self.machines.values()}
         self._commands_left = killed_after
         outcomes = Outcomes()

@@ -23,6 +23,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
 
     [LabTheory]
     [ConsulSince("1.7.3", "damaged")]
+    [ConsulSince("1.7.3", "connections")]
     [ConsulSince("1.7.3", "drift")]
     [ConsulSince("1.7.3", "interrupt")]
     [ConsulSince("1.7.3", "open")]

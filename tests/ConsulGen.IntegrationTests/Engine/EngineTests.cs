@@ -27,7 +27,7 @@ public sealed class EngineTests : IDisposable
                 Assert.Fail($"{string.Join(' ', command)}: {failed.Out}{failed.Error}");
 
         RunPython("-m", "unittest", "test_layout", "test_units", "test_hosts", "test_keys", "test_boot");
-        RunPython("-m", "unittest", "test_pool_checks", "test_restart", "test_ownership");
+        RunPython("-m", "unittest", "test_pool_checks", "test_restart", "test_ownership", "test_round_trips");
         RunPython("-m", "unittest", "test_stories", "test_histories", "test_seams", "test_federation", "test_pools");
         RunPython("-m", "simulator", directory, "--deployments", Deployments);
         RunPython("-m", "simulator", directory, "--federation", "--deployments", Fuzz.IsLong ? "60" : "10");

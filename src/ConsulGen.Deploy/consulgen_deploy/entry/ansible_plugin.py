@@ -73,12 +73,13 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
 
     selected = {str(name) for name in variables["ansible_play_hosts_all"]}
     active = [str(name) for name in variables["ansible_play_hosts"]]
+    machines = AnsibleMachines(action, variables)
     try:
         options = parse_options(get_variable)
         options = replace(options, is_check=bool(action._task.check_mode), shows_diff=bool(action._task.diff))
         operator = Launcher(options.launcher) if options.launcher else Operator(show)
         environment = Environment(
-            machines=AnsibleMachines(action, variables),
+            machines=machines,
             operator=operator,
             clock=Clock(),
             decrypt=decrypt,
@@ -90,6 +91,8 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
         result = run_command(load_bundle(variables), options, environment)
     except DeployError as error:
         result = Result(errors=error.problems, summary="Nothing was changed.")
+    finally:
+        machines.close()
     find_result_path(variables).write_text(json.dumps(create_report(result, active)), "utf-8")
     return {"changed": False, "lines": lines}
 

@@ -9,12 +9,14 @@ from __future__ import annotations
 import contextlib
 import contextvars
 import os
+import queue
 import shlex
+import subprocess
 import threading
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 from ansible import constants, context
 from ansible.errors import AnsibleError
@@ -23,12 +25,15 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.playbook.play_context import PlayContext
 from ansible.plugins.loader import become_loader, connection_loader
 
+from ..hosts.channel import Channel
 from ..hosts.machines import CommandResult, Item, Machine, Outcome, ShellMachine, describe_ssh_error
 from ..model.errors import Unreachable
 
 STARTED = "consulgen-started"  # A command prints it first, so that sudo's messages can be told from its own.
 # Ansible's error if sudo has refused, and ssh then takes more than a second to exit, as on a busy machine.
 SLOW_EXIT = "Timeout (1s) waiting for privilege escalation"
+LOGIN_SECONDS = 120  # A person may have to type a passphrase, or touch a key.
+EXIT_SECONDS = 2
 
 
 class AnsibleMachines:
@@ -36,16 +41,22 @@ class AnsibleMachines:
         self._action = action
         self._passwords = find_passwords(action, variables)
         self._machines: dict[str, Machine] = {}
-        self._lock = threading.Lock()  # for Ansible's variables and plugin loaders
+        self._shells: list[AnsibleShell] = []
+        self._lock = threading.RLock()  # for Ansible's variables and plugin loaders
 
     def connect(self, name: str) -> Machine:
         with self._lock:
             if name not in self._machines:
                 try:
-                    self._machines[name] = ShellMachine(self._create_shell(name))
+                    self._shells.append(self._create_shell(name))
                 except AnsibleError as error:
                     raise Unreachable(f"{name}: {error}") from None
+                self._machines[name] = ShellMachine(self._shells[-1])
             return self._machines[name]
+
+    def close(self) -> None:
+        """Ends the commands that are still running."""
+        self.in_parallel(AnsibleShell.close, [shell for shell in self._shells if shell.channels])
 
     def in_parallel(self, function: Callable[[Item], Outcome], items: Sequence[Item]) -> list[Outcome]:
         """As many at a time as Ansible's `forks` allow."""
@@ -70,10 +81,16 @@ class AnsibleMachines:
         play_context = play_context.set_task_and_variable_override(task, variables, templar)
         play_context.post_validate(templar)
         play_context.remote_addr = play_context.remote_addr or host.address
-        connection = create_connection(task, play_context, variables, templar)
-        action = type(original)(task, connection, play_context, original._loader, templar, original._shared_loader_obj)
+
+        def create_action() -> Any:
+            with self._lock:
+                connection = create_connection(task, play_context, variables, templar)
+            return type(original)(
+                task, connection, play_context, original._loader, templar, original._shared_loader_obj
+            )
+
         python = str(templar.template(constants.config.get_config_value("INTERPRETER_PYTHON", variables=variables)))
-        return AnsibleShell(name, action, "" if python.startswith("auto") else python)
+        return AnsibleShell(name, create_action, "" if python.startswith("auto") else python)
 
 
 def find_passwords(action: Any, variables: dict[str, Any]) -> dict[str, Any]:
@@ -125,10 +142,13 @@ def create_connection(task: Any, play_context: Any, variables: dict[str, Any], t
 
 
 class AnsibleShell:
-    def __init__(self, name: str, action: Any, python: str) -> None:
+    def __init__(self, name: str, create_action: Callable[[], Any], python: str) -> None:
+        """create_action: each result has a connection of its own."""
         self.name = name
         self.python = python
-        self._action = action
+        self.channels: dict[Channel, threading.Thread] = {}  # Ansible waits for the command in that thread.
+        self._create_action = create_action
+        self._action = create_action()
         self._requires_tty = False
         self._lock = threading.RLock()  # A connection runs one command at a time.
 
@@ -153,6 +173,53 @@ class AnsibleShell:
         self._requires_tty = True  # Only now, because sudo can also fail while a machine shuts down.
         # A terminal mixes both streams.
         return result._replace(error=result.output.rpartition(STARTED)[2].strip()) if result.exit_code else result
+
+    def open_channel(self, command: str, line: bytes) -> Channel | None:
+        """Once it has become root, Ansible's connection ssh calls a method that writes the input, and closes it.
+
+        This replaces that method. Other plugins lack it, and with sudo's requiretty it is never called.
+        """
+        if self._requires_tty or not hasattr(self._action._connection, "_send_initial_data"):
+            return None
+        action = self._create_action()
+        outcomes: queue.SimpleQueue[Channel | Exception | None] = queue.SimpleQueue()
+        errors: list[str] = []  # of ssh, which Ansible doesn't get to see
+
+        def keep_input_open(stdin: IO[bytes], data: bytes, process: subprocess.Popen[bytes]) -> None:
+            channel = Channel(process, stdin, LOGIN_SECONDS)
+            try:
+                channel.exchange(data)
+            except OSError:
+                errors.append(channel.error)
+                return
+            del action._connection._send_initial_data  # Ansible may repeat a command whose connection breaks.
+            channel.timeout = action._connection.get_option("timeout") + 2  # as long as Ansible waits for sudo
+            self.channels[channel] = threading.current_thread()
+            outcomes.put(channel)
+            channel.closed.wait()
+
+        def run() -> None:
+            try:
+                action._low_level_execute_command(command, in_data=line)
+                outcomes.put(None)
+            except Exception as error:
+                outcomes.put(error)
+
+        action._connection._send_initial_data = keep_input_open
+        threading.Thread(target=contextvars.copy_context().run, args=(run,), daemon=True).start()
+        outcome = outcomes.get()
+        if not isinstance(outcome, Exception):
+            return outcome
+        if not isinstance(outcome, AnsibleError):
+            raise outcome
+        if SLOW_EXIT in str(outcome):
+            return None
+        raise Unreachable(f"{self.name} is unreachable: {describe_ssh_error(' '.join([str(outcome), *errors]))}")
+
+    def close(self) -> None:
+        for channel, thread in self.channels.items():
+            channel.close()
+            thread.join(EXIT_SECONDS)
 
     @contextlib.contextmanager
     def upload(self, source: Path) -> Iterator[str]:

@@ -1,5 +1,7 @@
 """The port to machines, and its implementation for anything that can run a shell command as root."""
 
+from __future__ import annotations
+
 import base64
 import io
 import json
@@ -7,14 +9,16 @@ import os
 import re
 import shlex
 import tarfile
+import threading
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import AbstractContextManager
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, TypeVar
 
 from ..model.contract import Contract, Host
-from ..model.errors import DeployError, list_names
-from .relay import mask
+from ..model.errors import DeployError, Unreachable, list_names
+from .channel import Channel
+from .relay import ANSWER, mask
 from .relay_data import DATA_OPERATIONS
 
 Item = TypeVar("Item")
@@ -52,6 +56,9 @@ class Machine(Protocol):
     def forwarding(self, local: Path, remote: str) -> AbstractContextManager[None]:
         """Meanwhile, the local Unix socket leads to the remote one for as long as a command runs."""
 
+    def start_relay(self) -> None:
+        """From now on, one command answers all requests to the relay, if the kind of connection allows that."""
+
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
         """Returns what `handle` of relay.py returns."""
 
@@ -77,6 +84,9 @@ class Shell(Protocol):
     python: str  # the command for Python. Empty if the operator has set none.
 
     def run(self, command: str, data: bytes = b"") -> CommandResult: ...
+
+    def open_channel(self, command: str, line: bytes) -> Channel | None:
+        """Returns once the command has answered the line. None if its input can't stay open, or if it has ended."""
 
     def upload(self, source: Path) -> AbstractContextManager[str]:
         """Provides the path of a temporary copy on the machine."""
@@ -123,18 +133,24 @@ COPY_SNAPSHOT = 'umask 077 && mkdir -p "${2%/*}" && cp "$1" "$2"'
 FIND_PYTHON = "$(command -v python3 || command -v /usr/libexec/platform-python || echo python3)"
 START_RELAY = """
 import json, sys, types
-request = json.load(sys.stdin)
+start = json.loads(sys.stdin.readline())
 sys.modules["hosts"] = types.ModuleType("hosts")
-for name, code in request["modules"]:
+for name, code in start["modules"]:
     module = sys.modules["hosts." + name] = types.ModuleType("hosts." + name)
     exec(code, vars(module))
-sys.modules["hosts.relay"].main(request)
+if start["request"]:
+    sys.modules["hosts.relay"].answer(start["request"])
+else:
+    sys.modules["hosts.relay"].serve()
 """
 
 
 class ShellMachine:
     def __init__(self, shell: Shell) -> None:
         self._shell = shell
+        self._relay_command = f"{shell.python or FIND_PYTHON} -I -c {shlex.quote(START_RELAY)}"
+        self._channel: Channel | None = None  # to a relay that keeps running
+        self._channel_lock = threading.RLock()
 
     def run_installer(self, arguments: list[str], files: dict[str, bytes]) -> CommandResult:
         return self._shell.run(INSTALL + shlex.join(arguments), create_archive(files))
@@ -146,20 +162,45 @@ class ShellMachine:
     def forwarding(self, local: Path, remote: str) -> AbstractContextManager[None]:
         return self._shell.forwarding(local, remote)
 
+    def start_relay(self) -> None:
+        with self._channel_lock:
+            try:
+                if self._channel and self._channel.is_alive():
+                    return
+            except TimeoutError as error:
+                raise Unreachable(f"{self._shell.name} is unreachable: {error}") from None
+            self._channel = self._shell.open_channel(self._relay_command, format_start(["relay"], None))
+
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
-        name, key = self._shell.name, os.urandom(32).hex()
-        needs_data = any(request["operation"] == operation.__name__ for operation in DATA_OPERATIONS)
-        names = ["relay", "relay_data"] if needs_data else ["relay"]
-        modules = [(module, Path(__file__).with_name(f"{module}.py").read_text("utf-8")) for module in names]
-        command = f"{self._shell.python or FIND_PYTHON} -I -c {shlex.quote(START_RELAY)}"
-        result = self._shell.run(command, json.dumps({**request, "modules": modules, "mask_key": key}).encode())
+        request = {**request, "mask_key": os.urandom(32).hex()}
+        if needs_own_process(request):
+            output = self._run_relay_once(["relay", "relay_data"], request)
+        else:
+            output = self._ask_running_relay(request) or self._run_relay_once(["relay"], request)
+        masked = base64.b64decode(output.rpartition(ANSWER)[2].split()[0])
+        answer: dict[str, Any] = json.loads(mask(masked, request["mask_key"]))
+        if "error" in answer:
+            raise DeployError(f"{self._shell.name}: {answer['error']}")
+        return answer
+
+    def _ask_running_relay(self, request: dict[str, Any]) -> str:
+        """Empty if there is none. A request whose connection breaks may have had its effect. It isn't repeated."""
+        with self._channel_lock:
+            if self._channel:
+                self.start_relay()
+            try:
+                return self._channel.exchange(json.dumps(request).encode() + b"\n") if self._channel else ""
+            except OSError as error:
+                raise Unreachable(f"{self._shell.name} is unreachable: {describe_ssh_error(str(error))}") from None
+
+    def _run_relay_once(self, modules: list[str], request: dict[str, Any]) -> str:
+        name, result = self._shell.name, self._shell.run(self._relay_command, format_start(modules, request))
         if result.exit_code == NOT_FOUND:
             raise NoPython(f"{name}: Python 3 is missing. Install it, or set ansible_python_interpreter to its path.")
         if result.exit_code != 0:
             last_line = (result.error.strip() or result.output.strip()).rpartition("\n")[2]
             raise DeployError(f"{name}: {last_line}")
-        answer: dict[str, Any] = json.loads(mask(base64.b64decode(result.output.split()[-1]), key))
-        return answer
+        return result.output
 
     def copy_binary(self, source: Path, checksum: str, destination: str) -> None:
         self._copy(COPY_BINARY, source, destination, checksum)
@@ -173,6 +214,16 @@ class ShellMachine:
         if result.exit_code != 0:
             cause = (result.output + result.error).strip()
             raise DeployError(f"{self._shell.name}: can't copy {source.name} to {destination}: {cause}")
+
+
+def needs_own_process(request: dict[str, Any]) -> bool:
+    return any(request["operation"] == operation.__name__ for operation in DATA_OPERATIONS)
+
+
+def format_start(modules: list[str], request: dict[str, Any] | None) -> bytes:
+    """The first line of input for START_RELAY. Without a request, the relay reads more lines."""
+    sources = [(name, Path(__file__).with_name(f"{name}.py").read_text("utf-8")) for name in modules]
+    return json.dumps({"modules": sources, "request": request}).encode() + b"\n"
 
 
 def create_archive(files: dict[str, bytes]) -> bytes:

@@ -1,10 +1,11 @@
 """Runs as root on a server, with Python 3.6 or later. It keeps the lock and the deployment state, and passes requests
 to the local agent.
 
-The engine sends this file and the request on standard input, so no secret reaches a disk or an argument list.
+The engine sends this file and the requests on standard input, so no secret reaches a disk or an argument list.
 """
 
 import base64
+import contextlib
 import fcntl
 import glob
 import gzip
@@ -15,6 +16,8 @@ import os
 import shutil
 import socket
 import ssl
+import sys
+import threading
 import time
 from typing import IO, Any, Callable, Dict, List, Optional
 
@@ -22,6 +25,9 @@ Json = Dict[str, Any]
 
 DIRECTORY = "/var/lib/consulgen"
 LOCK_SECONDS = 30 * 60  # after the holder's last request
+ORPHAN_SECONDS = 60  # after the holder's connection has ended. It may be about to connect again.
+HEARTBEAT_SECONDS = 1
+ANSWER = "consulgen-answer "  # starts its line
 COPIES_KEPT = 3  # of each kind in DIRECTORY/snapshots
 TIMEOUT_SECONDS = 30  # Without a leader, Consul holds a request for about ten.
 UPLOAD_SECONDS = 20 * 60  # Consul answers when it has restored the snapshot.
@@ -64,6 +70,16 @@ def read_file(_: Json, path: str) -> str:
             return file.read()
     except (OSError, ValueError):
         return ""
+
+
+def list_files(_: Json, patterns: List[str]) -> List[List[Any]]:
+    """The path, the size in bytes, the time in UTC, and the age in seconds of each file."""
+    files = []
+    for path in (path for pattern in patterns for path in glob.glob(pattern)):
+        status = os.stat(path)
+        written_at = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(status.st_mtime))
+        files.append([path, status.st_size, written_at, time.time() - status.st_mtime])
+    return files
 
 
 def write_state(agent: Json, parts: Json, known: Json, run: str) -> List[str]:
@@ -121,6 +137,7 @@ def read_certificate(_: Json, address: str, tls: Dict[str, str], is_rpc: bool) -
 OPERATIONS: Dict[str, Callable[..., Any]] = {
     "inspect": inspect,
     "read_file": read_file,
+    "list_files": list_files,
     "write_state": write_state,
     "send_all": send_all,
     "probe_tls": probe_tls,
@@ -307,7 +324,7 @@ def may_use_lock(current: Json, holder: Json, action: str, now: float) -> bool:
 
 
 def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
-    """Takes, keeps or releases the lock. If it can't, it returns the holder, which is empty if there is none."""
+    """action: take, keep, shorten or release. If it can't, it returns the holder, which is empty if there is none."""
     if action != "take" and not os.path.exists("{}/{}.lock".format(DIRECTORY, bundle)):
         return {}
     with open_lock(bundle) as file:
@@ -320,7 +337,8 @@ def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
         file.seek(0)
         file.truncate()
         if action != "release":
-            json.dump(dict(holder, expires=time.time() + LOCK_SECONDS), file)
+            seconds = ORPHAN_SECONDS if action == "shorten" else LOCK_SECONDS
+            json.dump(dict(holder, expires=time.time() + seconds), file)
     return None
 
 
@@ -345,7 +363,39 @@ def mask(data: bytes, key: str) -> bytes:
     return (int.from_bytes(data, "big") ^ int.from_bytes(stream, "big")).to_bytes(len(data), "big")
 
 
-def main(request: Json) -> None:
-    """The answer is the last line, because a login can print others."""
-    answer = mask(json.dumps(handle(request)).encode(), request["mask_key"])
-    print("\n" + base64.b64encode(answer).decode())
+def print_answer(text: str) -> None:
+    print("\n" + ANSWER + text, flush=True)
+
+
+def answer(request: Json) -> None:
+    try:
+        result = handle(request)
+    except Exception as error:  # The engine shows it, and may have more requests.
+        result = {"error": "{}: {}".format(type(error).__name__, error)}
+    print_answer(base64.b64encode(mask(json.dumps(result).encode(), request["mask_key"])).decode())
+
+
+def send_heartbeats() -> None:
+    with contextlib.suppress(OSError):
+        while True:
+            time.sleep(HEARTBEAT_SECONDS)
+            os.write(sys.stderr.fileno(), b"\n")
+
+
+def serve() -> None:
+    """Answers a request in each line until the connection ends. It answers an empty line with an empty text."""
+    threading.Thread(target=send_heartbeats, daemon=True).start()
+    holders: Dict[str, Json] = {}  # by bundle
+    try:
+        print_answer("")
+        for line in sys.stdin:
+            if not line.strip():
+                print_answer("")
+                continue
+            request = json.loads(line)
+            if request["lock_action"]:
+                holders[request["agent"]["bundle"]] = request["holder"]
+            answer(request)
+    finally:
+        for bundle, holder in holders.items():
+            update_lock(bundle, holder, "shorten")

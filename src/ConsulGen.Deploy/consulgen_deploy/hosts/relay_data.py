@@ -1,4 +1,5 @@
-"""The operations of relay.py for snapshots, Raft data and tunnels. The engine sends this file when it needs one."""
+"""The operations of relay.py for snapshots, Raft data and tunnels. Each one gets a process of its own, because
+some change its user or its network."""
 
 import contextlib
 import ctypes
@@ -29,16 +30,6 @@ BLOCK_SIZE = 1 << 20
 LONGEST_MATCH = 1000  # bytes, of the pattern in search_snapshot
 TRIAL_SECONDS = 20 * 60
 GREETING_SECONDS = 15
-
-
-def list_files(_: Json, patterns: List[str]) -> List[List[Any]]:
-    """The path, the size in bytes, the time in UTC, and the age in seconds of each file."""
-    files = []
-    for path in (path for pattern in patterns for path in glob.glob(pattern)):
-        status = os.stat(path)
-        written_at = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime(status.st_mtime))
-        files.append([path, status.st_size, written_at, time.time() - status.st_mtime])
-    return files
 
 
 def copy_data(agent: Json, name: str) -> str:
@@ -246,7 +237,6 @@ def forward(client: socket.socket, agent: Json) -> None:
 
 
 DATA_OPERATIONS = (
-    list_files,
     copy_data,
     write_peers,
     allow_rejoin,

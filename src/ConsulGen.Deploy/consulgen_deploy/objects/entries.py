@@ -72,12 +72,7 @@ class ConfigEntries(ObjectKind):
     def read_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
         known = {**scope.state.records_of(DELETED), **scope.state.records_of(KIND)}
         tenancies = {name: one["tenancy"] for name, one in known.items() if name.startswith(REPLICATED_KINDS)}
-        responses = api.send_with_any_token(*(call_entry("GET", *item) for item in tenancies.items()))
-        return {
-            f"{KIND}:{name}": fingerprint_stored(response.body)
-            for name, response in zip(tenancies, responses)
-            if exists(name, response)
-        }
+        return {f"{KIND}:{name}": fingerprint_stored(body) for name, body in read_stored(api, tenancies).items()}
 
     def read_foreign_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
         responses = api.send_with_any_token(*(call("GET", "config/{}", kind) for kind in REPLICATED_KINDS))
@@ -132,15 +127,32 @@ def call_entry(method: str, name: str, tenancy: dict[str, str]) -> Request:
     return call(method, "config/{}?" + query if query else "config/{}", name, *tenancy.values())
 
 
-def read_stored(api: Api, entries: Json) -> Json:
-    """By KIND/NAME. None for an entry that doesn't exist."""
-    bodies = api.read(*(call_entry("GET", name, find_tenancy(entry)) for name, entry in entries.items()))
-    return dict(zip(entries, bodies))
+def read_stored(api: Api, tenancies: dict[str, dict[str, str]]) -> Json:
+    """The entries with these names, KIND/NAME, that exist. Raises ApiError unless Consul says of each whether it does.
+
+    A list leaves out what the token may not read, so an entry that it lacks gets a request of its own.
+    """
+    groups: dict[Request, list[str]] = {}
+    for name, tenancy in tenancies.items():
+        groups.setdefault(call_entry("GET", name.partition("/")[0], tenancy), []).append(name)
+    groups = {request: names for request, names in groups.items() if len(names) > 1}
+    stored: Json = {}
+    for names, response in zip(groups.values(), api.send_with_any_token(*groups)):
+        listed = {name_entry(entry): entry for entry in response.body or []} if response.ok else {}
+        stored.update((name, listed[name]) for name in names if name in listed)
+    others = [name for name in tenancies if name not in stored]
+    responses = api.send_with_any_token(*(call_entry("GET", name, tenancies[name]) for name in others))
+    return {**stored, **{name: one.body for name, one in zip(others, responses) if exists(name, one)}}
+
+
+def list_tenancies(entries: Json) -> dict[str, dict[str, str]]:
+    return {name: find_tenancy(entry) for name, entry in entries.items()}
 
 
 def describe_entries(api: Api, entries: Json) -> Json:
     """What the deployment state records for each entry, by KIND/NAME."""
-    return {name: describe_entry(entries[name], body) for name, body in read_stored(api, entries).items()}
+    stored = read_stored(api, list_tenancies(entries))
+    return {name: describe_entry(entry, stored.get(name)) for name, entry in entries.items()}
 
 
 def describe_entry(entry: Json, body: Json | None) -> Json:
@@ -162,27 +174,30 @@ def exists(name: str, response: Response) -> bool:
 
 
 def read_create_indexes(api: Api, records: Json) -> dict[str, int]:
-    """Of the entries that exist. Raises ApiError unless Consul says of each one whether it does."""
-    responses = api.send_with_any_token(*(call_entry("GET", name, one["tenancy"]) for name, one in records.items()))
-    return {name: one.body["CreateIndex"] for name, one in zip(records, responses) if exists(name, one)}
+    """Of the entries that exist. Raises ApiError if that is unknown."""
+    stored = read_stored(api, {name: record["tenancy"] for name, record in records.items()})
+    return {name: body["CreateIndex"] for name, body in stored.items()}
 
 
 def compare_entries(api: Api, entries: Json, recorded: Json) -> list[Change]:
     changes = []
-    for name, body in read_stored(api, entries).items():
-        request, record = call("PUT", "config", body=entries[name]), recorded.get(name, {})
+    stored = read_stored(api, list_tenancies(entries))
+    for name, entry in entries.items():
+        request, record, body = call("PUT", "config", body=entry), recorded.get(name, {}), stored.get(name)
         if not body:
             changes.append(Change(Verb.CREATE, KIND, name, request))
-            continue
-        # The mesh entry has no name in some versions.
-        live, wanted = (flatten({**one, "Name": ""}) for one in (body, entries[name]))
-        if not record.get("written"):
-            details = describe_differences(live, wanted)
+        elif not record.get("written"):
+            details = describe_differences(list_fields(body), list_fields(entry))
             changes += [adopt(KIND, name, request, details)] if details or not record else []
-        elif record != describe_entry(entries[name], body):
-            losses = find_lost_fields(f"entry {name}", live, [*wanted, *record["fields"]])
+        elif record != describe_entry(entry, body):
+            losses = find_lost_fields(f"entry {name}", list_fields(body), [*list_fields(entry), *record["fields"]])
             changes.append(Change(Verb.UPDATE, KIND, name, request, losses=losses))
     return changes
+
+
+def list_fields(entry: Json) -> Json:
+    """The mesh entry has no name in some versions."""
+    return flatten({**entry, "Name": ""})
 
 
 def list_old_entries(api: Api, entries: Json, recorded: Json, deleted: Json) -> list[Change]:

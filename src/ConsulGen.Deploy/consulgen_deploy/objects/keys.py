@@ -5,6 +5,7 @@ Any write without flags resets a key's flags, so they can't mark our keys. The d
 
 import base64
 import json
+import os
 from collections.abc import Container
 from dataclasses import replace
 
@@ -19,6 +20,7 @@ RELEASED = "released key"  # records of keys that were managed until `once` or -
 # The limits of a transaction (agent/txn_endpoint.go): 64 operations in Consul 1.7, and 512 KiB of JSON.
 MAX_OPERATIONS = 64
 MAX_BYTES = 500_000
+MAX_READS = 4 * MAX_OPERATIONS  # For more keys, an operation reads all with a prefix.
 
 
 class Keys(ObjectKind):
@@ -58,21 +60,39 @@ class Keys(ObjectKind):
 
 
 def read_keys(api: Api, names: list[str]) -> Json:
-    """Those that exist, by name. Old releases lack `get-or-empty`. Their `get-tree` also returns all longer names."""
+    """Those that exist, by name. Consul's `get-tree` also returns all keys with longer names."""
+    prefixes = shorten_names(names)
 
-    def call_all(verb: str) -> list[Request]:
-        operations = [{"KV": {"Verb": verb, "Key": name}} for name in names]
+    def call_all(verb_for_one: str) -> list[Request]:
+        operations = [
+            {"KV": {"Verb": verb_for_one if covered == [prefix] else "get-tree", "Key": prefix}}
+            for prefix, covered in prefixes.items()
+        ]
         starts = range(0, len(operations), MAX_OPERATIONS)
         return [call("PUT", "txn", body=operations[start : start + MAX_OPERATIONS]) for start in starts]
 
     try:
         bodies = api.read(*call_all("get-or-empty"))
     except ApiError as error:
-        if "unknown KV verb" not in str(error):
+        if "unknown KV verb" not in str(error):  # as in old versions
             raise
         bodies = api.read(*call_all("get-tree"))
-    items = (result["KV"] for body in bodies for result in body["Results"] or [])
-    return {item["Key"]: item for item in items if item["ModifyIndex"]}
+    items = {result["KV"]["Key"]: result["KV"] for body in bodies for result in body["Results"] or []}
+    return {name: items[name] for name in names if name in items and items[name]["ModifyIndex"]}
+
+
+def shorten_names(names: list[str]) -> dict[str, list[str]]:
+    """Prefixes, each with the names that it stands for. They are as long as MAX_READS allows, so that they cover few
+    keys of others. None leaves its top-level directory, because another one can have all of Vault's data."""
+    groups: dict[str, list[str]] = {}
+    for length in range(max(map(len, names), default=0), 0, -1):
+        groups = {}
+        for name in names:
+            shortest = name.find("/") + 1 or len(name)
+            groups.setdefault(name[: max(length, shortest)], []).append(name)
+        if len(groups) <= MAX_READS:
+            break
+    return {os.path.commonprefix(covered): covered for covered in groups.values()}
 
 
 def compare_keys(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 
 from ..consul.api import Api, Transport
@@ -40,13 +41,10 @@ class LockServers(Step):
     def execute(self, deployment: Deployment) -> None:
         log_in_as_guest(deployment)
         contacts = [host for datacenter in deployment.datacenters for host in list_contacts(deployment, datacenter)]
+        contacts = contact(deployment, contacts, lambda host: deployment.machine_of(host).start_relay())
         # All runs start with the same agent, so that one of two concurrent runs gets all locks.
         for hosts in (contacts[:1], contacts[1:]) if deployment.lock.holder else (contacts,):
-            for host, outcome in deployment.for_each(hosts, lambda host: lock(deployment, host)).items():
-                if isinstance(outcome, Unreachable):
-                    deployment.unreachable[host.key] = str(outcome)
-                elif isinstance(outcome, DeployError):
-                    raise outcome
+            contact(deployment, hosts, lambda host: lock(deployment, host))
         if self.requires_servers and deployment.options.command == "restore":
             omit_unreachable(deployment)
         for datacenter in deployment.datacenters:
@@ -59,6 +57,16 @@ class LockServers(Step):
         read_old_servers(deployment)
         deployment.old_hosts = find_old_hosts(deployment)
         deployment.note_state_as_saved()
+
+
+def contact(deployment: Deployment, hosts: list[Host], function: Callable[[Host], None]) -> list[Host]:
+    """Returns the hosts that are reachable, and notes the others. Raises any other DeployError."""
+    for host, outcome in deployment.for_each(hosts, function).items():
+        if isinstance(outcome, Unreachable):
+            deployment.unreachable[host.key] = str(outcome)
+        elif isinstance(outcome, DeployError):
+            raise outcome
+    return [host for host in hosts if host.key not in deployment.unreachable]
 
 
 def lock(deployment: Deployment, host: Host) -> None:

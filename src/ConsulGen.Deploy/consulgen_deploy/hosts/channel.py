@@ -1,0 +1,83 @@
+"""A command that keeps running on a machine, and answers each line of its input."""
+
+from __future__ import annotations
+
+import os
+import select
+import subprocess
+import threading
+import time
+from typing import IO
+
+from .relay import ANSWER
+
+BLOCK_SIZE = 1 << 16
+KEPT_ERROR_BYTES = 4000
+IDLE_SECONDS = 1  # After a longer pause, the machine may have rebooted, or a router may have dropped the connection.
+
+
+class Channel:
+    """The command must print something at least every few seconds, so that a dead connection is noticed."""
+
+    def __init__(self, process: subprocess.Popen[bytes], stdin: IO[bytes], timeout: float) -> None:
+        """process: ssh, with pipes for both outputs. timeout: the longest silence, in seconds."""
+        assert process.stdout and process.stderr
+        self.timeout = timeout
+        self.error = ""  # the end of what ssh and the command have printed as errors
+        self.closed = threading.Event()
+        self._process = process
+        self._stdin = stdin
+        self._stdout = process.stdout.fileno()
+        self._outputs = [self._stdout, process.stderr.fileno()]
+        self._used_at = time.monotonic()
+        os.set_blocking(stdin.fileno(), False)
+
+    def is_alive(self) -> bool:
+        """False if the command has ended, so that a new one may work. Raises TimeoutError."""
+        try:
+            if not self.closed.is_set() and time.monotonic() - self._used_at > IDLE_SECONDS:
+                self.exchange(b"\n")
+        except ConnectionError:
+            return False
+        return not self.closed.is_set()
+
+    def exchange(self, line: bytes) -> str:
+        """Returns the line that answers it. Raises ConnectionError or TimeoutError, and is then closed."""
+        unsent, received = memoryview(line), bytearray()
+        try:
+            while not has_answer(received):
+                readable, writable, _ = select.select(self._outputs, [self._stdin] if unsent else [], [], self.timeout)
+                if not readable and not writable:
+                    self._process.kill()
+                    raise TimeoutError("Connection timed out")
+                if readable:
+                    received += self._read(readable[-1])
+                else:
+                    unsent = unsent[os.write(self._stdin.fileno(), unsent[:BLOCK_SIZE]) :]
+        except OSError:
+            self.close()
+            raise
+        self._used_at = time.monotonic()
+        return received.decode("ascii", "replace")
+
+    def close(self) -> None:
+        """The command ends with its input."""
+        self._stdin.close()
+        self.closed.set()
+
+    def _read(self, descriptor: int) -> bytes:
+        """Returns only standard output. Raises ConnectionError at its end."""
+        data = os.read(descriptor, BLOCK_SIZE)
+        if descriptor == self._stdout:
+            if not data:
+                raise ConnectionError("Connection closed")
+            return data
+        if not data:
+            self._outputs.remove(descriptor)
+        self.error = (self.error + data.decode("utf-8", "replace"))[-KEPT_ERROR_BYTES:]
+        return b""
+
+
+def has_answer(output: bytearray) -> bool:
+    """A login can print other lines before it."""
+    return output.endswith(b"\n") and ANSWER.encode() in output
