@@ -12,6 +12,8 @@ from simulator.world import Outcomes
 from test_stories import DIRECTORY, Case
 
 from consulgen_deploy.model.errors import DeployError
+from consulgen_deploy.rollout import survey
+from consulgen_deploy.rollout.survey import ask_agent
 
 BASE, RESTART, OTHER_ENTRIES, ONE_MORE_CLIENT, REPLACED_SERVER = commits.FEDERATED
 DC1, DC2 = ["server1", "server2", "server3"], ["far1", "far3", "far4"]
@@ -42,6 +44,20 @@ class Federation(Case):
         for host in DC1:
             self.story.fail("disk_lost", host)
         self.story.allow_loss()
+
+
+class ForwardingAgent(Federation):
+    def test_the_settings_of_an_agent_say_nothing_about_another_datacenter(self) -> None:
+        seen = []
+
+        def ask_for_both(deployment, datacenter, api, seconds):
+            if datacenter == "dc1":
+                seen.append(ask_agent(deployment, "dc2", api, seconds))
+            return ask_agent(deployment, datacenter, api, seconds)
+
+        with mock.patch.object(survey, "ask_agent", ask_for_both):
+            self.succeeds(self.status())
+        self.assertEqual({(bool(agent.leader), bool(agent.security)) for agent in seen}, {(True, False)})
 
 
 class CutLink(Federation):

@@ -65,7 +65,7 @@ class SaveSecondary(TakeSnapshot):
         primary = deployment.contract.cluster_of(self.datacenter).primary_datacenter
         is_ready = primary in deployment.statuses and not deployment.is_restoring(primary)
         names = list_names(host.name for host in deployment.contract.servers_in(self.datacenter))
-        return f"Restart {names}" + ("" if is_ready else f" later, when {primary} is ready")
+        return names and f"Restart {names}" + ("" if is_ready else f" later, when {primary} is ready")
 
     def execute(self, deployment: Deployment) -> None:
         name, api = self.datacenter, deployment.apis[self.datacenter]

@@ -23,7 +23,10 @@ def list_differences(facts: Facts, datacenter: str) -> list[Difference]:
             differences += list_agent_differences(facts, host, status)
     for change in status.changes:
         if not change.is_removal and (datacenter, change.prune_name) not in facts.progress.waiting_objects:
-            differences.append(describe_change(change))
+            difference = describe_change(change)
+            if not facts.contract.is_primary(datacenter):  # Its keys and queries can have the primary's names.
+                difference = replace(difference, text=f"{datacenter}: {difference.text}")
+            differences.append(difference)
     if facts.contract.is_primary(datacenter):
         texts = [describe_keyring(facts, datacenter)] if covers_keyring(facts, datacenter) else []
         if facts.login_of(datacenter).is_outdated:
