@@ -92,7 +92,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4")]
     public void apply_manages_a_cluster_through_its_api(string version) => Run("api", version);
 
-    [LabTheory("script")]
+    [LabTheory("git", "script")]
     [ConsulSince("1.7.3", "exec")]
     [ConsulSince("1.7.3", "restart")]
     public void a_cluster_is_asked_and_rebooted(string version, string scenario) =>
@@ -104,6 +104,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4", "pools-reboot", "pools")]
     [ConsulSince("1.21.4", "pools-restore", "pools")]
     [ConsulSince("1.21.4", "pools-rotation", "pools")]
+    [ConsulSince("1.21.4", "pools-take-over", "pools")]
     public void machines_of_pools_come_and_go(string version, string scenario, string inventory) =>
         Run(scenario, version, inventoryName: inventory);
 
@@ -140,6 +141,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.7.3")]
     public void a_cluster_made_by_hand_is_adopted_without_harm(string version) =>
         Run("adopt", version, inventoryName: "take-over");
+
+    [LabTheory("script", "openssl")]
+    [ConsulSince("1.21.4")]
+    public void two_datacenters_made_by_hand_are_adopted(string version) =>
+        Run("adopt-datacenters", version, inventoryName: "adopt-datacenters");
 
     [LabTheory("supervisord")]
     [ConsulSince("1.7.3", "supervisor")]

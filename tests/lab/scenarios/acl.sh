@@ -47,7 +47,8 @@ title 'a new role, a changed policy and a rotated token'
 old=$(token_of dc2.server2.app-billing) before=$(processes server2)
 rotate --rotate app-billing
 succeeds deploy
-says 'created role readers' 'updated policy billing' 'restart billing on server2' && never_says reloaded
+says 'created role readers' 'updated policy billing' 'restart billing on server2'
+never_says reloaded
 eventually can_write server2 other/a "$old"
 eventually can_write server2 other/a "$(token_of dc2.server2.app-billing)"
 [[ $(processes server2) == "$before" ]]
@@ -69,6 +70,7 @@ time_run() {
 }
 few=$(time_run)
 edit "s/^acl:/&\n  api_tokens:$(printf '\\n    t%s: { policies: [find] }' {1..1000})/"
-prepare && succeeds playbook
+prepare
+succeeds playbook
 many=$(time_run)
 awk "BEGIN { print \"nothing to do: \" $few \" s, and with 1,000 tokens \" $many \" s\"; exit $many > 2 * ($few) }"

@@ -10,7 +10,8 @@ title 'one more policy changes no token'
 request acl/tokens >"$HOME/tokens"
 revise 's/^  policies:/&\n    dns: { node_prefix: { "": read } }/'
 succeeds apply --yes
-says 'created policy dns' && [[ ! -e secrets ]]
+says 'created policy dns'
+[[ ! -e secrets ]]
 request acl/tokens | cmp - "$HOME/tokens"
 
 title 'objects with the same names are adopted at once, and keep their IDs'
@@ -50,7 +51,8 @@ for _ in 1 2; do
 done
 succeeds apply --check
 [[ $(request acl/policy/name/a | field Description) == '' ]]
-request config/service-defaults/db -o /dev/null && request kv/app/empty -o /dev/null
+request config/service-defaults/db -o /dev/null
+request kv/app/empty -o /dev/null
 request query/servers/execute -o /dev/null
 
 title 'a token that may have registered services'

@@ -1,42 +1,10 @@
-# shellcheck shell=bash source=common.sh disable=SC2016 # hosts expand their commands
+# shellcheck shell=bash source=adopt-common.sh
 # A cluster that a team has built by hand, with each kind of object, and a program that uses it all the time.
 # ConsulGen takes over its objects through a proxy, and then its hosts. Start it with take-over.yml.
-. "${BASH_SOURCE[0]%/*}/common.sh"
-scenarios=${BASH_SOURCE[0]%/*} url=http://192.168.1.1:8500 hosts=(server1 server2 server3 web1)
-consul=$HOME/consul/$(grep -oP 'version: \K[\d.]+' "$INVENTORY")/consul
-mkdir "$HOME"/{team,pki} && touch "$output"
-handmade() { "$scenarios/../handmade.py" "$url" "$@"; }
-put() { on "$1" "install -D -m 755 /dev/stdin $2"; } # HOST PATH
+. "${BASH_SOURCE[0]%/*}/adopt-common.sh"
+hosts=(server1 server2 server3 web1)
 
-title 'the team builds its cluster'
-CONSUL_HTTP_TOKEN=$(</proc/sys/kernel/random/uuid) agent_token=$(</proc/sys/kernel/random/uuid) key=$("$consul" keygen)
-export CONSUL_HTTP_TOKEN
-for host in "${hosts[@]}"; do
-    put "$host" /usr/local/bin/consul <"$consul"
-    put "$host" /etc/systemd/system/consul.service <<<$'[Service]
-ExecStart=/usr/local/bin/consul agent -config-dir /etc/consul.d\n[Install]\nWantedBy=multi-user.target'
-    role='service { name = "web", port = 80 }'
-    [[ $host == web1 ]] || role="server = true"$'\n'"bootstrap_expect = 3"$'\n'"connect { enabled = true }"
-    put "$host" /etc/consul.d/consul.hcl <<END
-data_dir = "/opt/consul"
-bind_addr = "$(<"$LAB/run/$host.address")"
-client_addr = "0.0.0.0"
-encrypt = "$key"
-retry_join = ["192.168.1.1", "192.168.1.2", "192.168.1.3"]
-disable_update_check = true
-acl { enabled = true, default_policy = "deny", enable_token_persistence = true }
-$role
-END
-    [[ $host == web1 ]] || put "$host" /etc/consul.d/token.hcl <<<"acl { tokens { master = \"$CONSUL_HTTP_TOKEN\" } }"
-    on "$host" 'systemctl enable --quiet --now consul 2>/dev/null'
-done
-eventually "$consul" acl policy create -http-addr $url -name agents \
-    -rules 'node_prefix "" { policy = "write" } service_prefix "" { policy = "write" }'
-"$consul" acl token create -http-addr $url -policy-name agents -secret "$agent_token" >/dev/null
-for host in "${hosts[@]}"; do
-    eventually "$consul" acl set-agent-token -http-addr "$host:8500" agent "$agent_token"
-done
-eventually "$consul" acl set-agent-token -http-addr web1:8500 default "$agent_token"
+build_by_hand 3 "${hosts[@]}"
 app_token=$(handmade create)
 handmade dump >"$HOME/objects"
 for host in server2 web1; do
@@ -104,7 +72,8 @@ title 'one more policy changes no agent, and new tokens for agents are blocked'
 sed -i 's/^  policies:/&\n    more: { operator: read }/' prod.yml
 before=$(processes "${hosts[@]}")
 succeeds consulgen apply prod.yml --yes </dev/null
-says 'created policy more' && never_says 'ed token|eload'
+says 'created policy more'
+never_says 'ed token|eload'
 [[ $(processes "${hosts[@]}") == "$before" ]]
 sed -i 's/^acl:/&\n  enabled: true/' prod.yml
 fails 'agent-tokens-replaced' consulgen apply prod.yml --yes </dev/null

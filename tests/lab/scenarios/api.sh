@@ -22,6 +22,15 @@ api server1 config/service-defaults/web | grep -q '"Protocol":"http"'
 succeeds consulgen apply "$INVENTORY" --check
 succeeds consulgen status "$INVENTORY"
 
+title 'exec needs no SSH, and its token only reads'
+programs=("$HOME"/consul/*)
+PATH=${programs[0]}:$PATH
+succeeds consulgen exec "$INVENTORY" -- consul members
+says server1
+fails 'Permission denied' consulgen exec "$INVENTORY" -- consul kv put app/key value
+succeeds consulgen exec "$INVENTORY" --token management -- consul snapshot save shop.snap
+[[ -s shop.snap && $(api server1 acl/policies) != *consulgen-exec* ]]
+
 title 'the keyring'
 succeeds consulgen secrets "$INVENTORY" --rotate gossip.key
 succeeds consulgen apply "$INVENTORY" --yes

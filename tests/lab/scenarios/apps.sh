@@ -14,17 +14,20 @@ title 'the programs start'
 for app in nomad-server vault patroni; do start_app app1 $app; done
 start_app app2 nomad-server && start_app app2 vault && start_app server1 nomad-client && start_app server1 traefik
 eventually get app1:8200/v1/sys/seal-status
-initialize_vault app1 && unseal app1
+initialize_vault app1
+unseal app1
 eventually get app1:8200/v1/sys/health
 eventually unseal app2
 eventually get app1:8008/primary
 start_app app2 patroni
 eventually get app2:8008/replica
-eventually is_registered vault && eventually is_registered main
+eventually is_registered vault
+eventually is_registered main
 eventually get app1:4646/.well-known/jwks.json
 
 change 'workload identity'
-says 'created auth-method nomad-workloads' && never_says Pending
+says 'created auth-method nomad-workloads'
+never_says Pending
 succeeds run_job
 eventually is_routed
 api app1 'acl/tokens?authmethod=nomad-workloads' | grep -q '"ServiceName":"web"'
@@ -52,8 +55,36 @@ title "Patroni's token rotates"
 rotate --rotate app-patroni
 succeeds deploy
 says 'Pending: Reload patroni on app1, app2'
-for host in app1 app2; do on $host 'systemctl kill --kill-whom main -s HUP lab-patroni'; done
+for host in app1 app2; do on $host 'systemctl kill --kill-whom main -s HUP patroni'; done
 rotate --drop-previous app-patroni
 during 'the old token is deleted' eval 'deploy && sleep 45'
 [[ $(sessions) == "$before" ]]
 get app1:8008/primary >/dev/null
+
+title "the guide's commands drain each program before a reboot"
+for host in server1 app1 app2; do
+    while power_off "$host"; do boot "$host"; done & # the firmware
+done
+while sleep 2; do for host in app1 app2; do unseal $host 2>/dev/null || :; done; done & # Vault's operator
+reboot_with() { # APPLICATION HOST
+    local commands guide=${BASH_SOURCE[0]%/*}/../../../docs/apps.md
+    mapfile -t commands < <(grep "^| $1 | \`" "$guide" | grep -oP "\| \`\K[^\`]+")
+    succeeds launch restart --reboot --yes --drain 1 --limit "$2" --before "${commands[0]}" --after "${commands[1]}"
+}
+
+reboot_with Patroni app1
+get app2:8008/primary >/dev/null
+get app1:8008/replica >/dev/null
+[[ $(sql app2 'select max(n) from writes') == 2 ]]
+
+eventually get app2:8200/v1/sys/health
+reboot_with Vault app2
+get app1:8200/v1/sys/health >/dev/null
+get 'app2:8200/v1/sys/health?standbyok' >/dev/null
+
+succeeds run_job
+eventually is_routed
+reboot_with 'Nomad client' server1
+get app1:4646/v1/nodes | grep '"SchedulingEligibility":"eligible"' | grep -q '"LastDrain":{[^}]*"Status":"complete"'
+eventually is_routed
+title 'done'

@@ -21,7 +21,8 @@ without_restart change 'add a client' "$(add_client web3 10.0.1.3)"
 title 'remove a client without consent'
 edit '/web2:/d'
 fails 'consulgen_prune=web2' deploy
-[[ $(api web1 agent/members) == *web2* ]] && on web2 'consul version && systemctl is-active consul' >/dev/null
+[[ $(api web1 agent/members) == *web2* ]]
+on web2 'consul version && systemctl is-active consul' >/dev/null
 without_restart change 'remove a client' -- -e consulgen_prune=web2
 
 without_restart change 'remove a service' '/api: { port/d' -- -e consulgen_prune=policy:service-api

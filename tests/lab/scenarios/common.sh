@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # What the scenarios share. Most start with prod.yml: tests/lab/lab.sh tests/lab/scenarios/prod.yml SCENARIO
+# Give each check a line of its own: `set -e` ignores a command that fails before `&&`.
 set -eEo pipefail
 output=$HOME/output
 trap 'tail -n 60 "$output"; echo "line $LINENO failed: $BASH_COMMAND"' ERR

@@ -82,16 +82,47 @@ accessor=$(api server1 acl/tokens | python3 -c 'import json, sys
 print(*(token["AccessorID"] for token in json.load(sys.stdin) if "client1.agent" in token["Description"]))')
 api server1 "acl/token/$accessor" -X DELETE >/dev/null
 fails 'The token dc1.client1.agent is missing' launch status
+says "this doesn't cover files and units on hosts, keys and entries"
 
 title 'only HTTPS, with client certificates'
 edit 's/^agent: .*/agent: { disable_update_check: true, ports: { http: -1, https: 8501 } }/'
 prepare
 cd
+git init --quiet && git add "$INVENTORY" && git -c user.name=lab -c user.email=lab@example.org commit --quiet -m HTTPS
 succeeds launch apply --yes
 succeeds session --token management -- sh -c 'consul snapshot save tls.snap && consul snapshot restore tls.snap'
 succeeds launch status --history
 cat "$output"
-says 'apply  succeeded'
+says "apply  succeeded  root@$HOSTNAME  $(git rev-parse --short=10 HEAD)" 'no commit'
+
+title 'the mesh CA signs nothing'
+limit_signing() { # CERTIFICATES PER SECOND
+    session --token management -- sh -c 'consul connect ca get-config | sed "$0" >ca.json &&
+        consul connect ca set-config -config-file ca.json' "/CSRMax/d; s/\"Config\": {/& \"CSRMaxPerSecond\": $1,\n/"
+}
+if [[ ! -e consul/1.7.3 ]]; then # There, the mesh is off by default.
+    succeeds launch status
+    says 'mesh CA         signs'
+    succeeds limit_signing 0.0001
+    succeeds launch status # It gets the last certificate for hours.
+    fails 'CA signs no certificate' launch status
+    cat "$output"
+    succeeds limit_signing 50
+fi
+
+title "a follower's disk is full"
+[[ $(leader server1) == server1 ]] && full=server2 || full=server1
+on "$full" 'systemctl stop consul && mv /opt/consul /opt/data && mkdir /opt/consul &&
+    mount -t tmpfs -o size=400m tmpfs /opt/consul && cp -a /opt/data/. /opt/consul && systemctl start consul'
+eventually launch status
+on "$full" '! cat /dev/zero >/opt/consul/filler 2>/dev/null'
+fails "$full has only 0 MB of free space" launch status
+cat "$output"
+launch apply --check &>"$output" || :
+cat "$output"
+says "$full has only 0 MB of free space"
+on "$full" 'rm /opt/consul/filler && systemctl restart consul'
+eventually launch status
 
 title 'a certificate that was replaced by hand expires in 3 days'
 find_setting() { sed -n "s/^$1=//p" bundles/prod/hosts/dc1/server2/install.conf; }

@@ -14,7 +14,8 @@ cp "$INVENTORY" "$HOME/good.yml"
 check='check { name = "script", args = ["true"], interval = "1s" }'
 edit "s|^gossip:|files: { script: { dest: /etc/consul.d/script.hcl, text: '$check' } }\n&|"
 fails 'Scripts are disabled' deploy
-says 'server1: consul did not reload' 'the old files are back' && never_says 'web2: .*reload'
+says 'server1: consul did not reload' 'the old files are back'
+never_says 'web2: .*reload'
 cp "$HOME/good.yml" "$INVENTORY"
 succeeds deploy
 
@@ -22,7 +23,8 @@ title 'the datacenter with the records is removed'
 edit '/^  dc1:/,/web2:/d'
 fails 'The host dc1/web1 is left over' deploy
 fails 'The host dc1/server1 is left over' deploy -e consulgen_prune=web2
-says 'Nothing was changed' && never_says 'web2 is left over'
+says 'Nothing was changed'
+never_says 'web2 is left over'
 succeeds deploy -e consulgen_prune=datacenter:dc1
 says 'web1: removed' 'server1: removed'
 [[ ! $(processes server1 web1 web2 || true) ]]

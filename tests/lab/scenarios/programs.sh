@@ -19,6 +19,7 @@ END
     on "$1" 'cat >/etc/nomad-client.hcl' <<END
 data_dir = "/srv/nomad"
 bind_addr = "$2"
+addresses { http = "0.0.0.0" }
 disable_update_check = true
 client {
   enabled = true
@@ -59,19 +60,21 @@ postgresql:
 END
 }
 
-start_app() { # HOST APP
-    local command
+start_app() { # HOST APP: as a unit with the app's name
+    local user=${2%-*} command
     case $2 in
-        nomad-*) command="--uid nomad nomad agent -config /etc/$2.hcl -config /etc/consul-apps/$2/consul.hcl" ;;
-        vault) command='--uid vault vault server -config /etc/vault.hcl -config /etc/consul-apps/vault/consul.hcl' ;;
-        patroni) command='--uid postgres patroni /etc/patroni.d' ;;
+        nomad-*) command="nomad agent -config /etc/$2.hcl -config /etc/consul-apps/$2/consul.hcl" ;;
+        vault) command='vault server -config /etc/vault.hcl -config /etc/consul-apps/vault/consul.hcl' ;;
+        patroni) user=postgres command='patroni /etc/patroni.d' ;;
         traefik)
-            command='--uid traefik -p EnvironmentFile=/etc/consul-apps/traefik/consul.env'
-            command+=' -E TRAEFIK_ENTRYPOINTS_WEB_ADDRESS=:8080 -E TRAEFIK_GLOBAL_CHECKNEWVERSION=false'
-            command+=' -E TRAEFIK_PROVIDERS_CONSULCATALOG_REFRESHINTERVAL=1s traefik'
+            command='env TRAEFIK_ENTRYPOINTS_WEB_ADDRESS=:8080 TRAEFIK_GLOBAL_CHECKNEWVERSION=false'
+            command+=' TRAEFIK_PROVIDERS_CONSULCATALOG_REFRESHINTERVAL=1s traefik'
+            command+=$'\nEnvironmentFile=/etc/consul-apps/traefik/consul.env'
             ;;
     esac
-    on "$1" "systemctl stop lab-$2 2>/dev/null; systemd-run --quiet --collect --unit lab-$2 $command"
+    printf '%s\n' '[Unit]' After=consul.service StartLimitIntervalSec=0 '[Service]' "User=$user" "ExecStart=$command" \
+        '[Install]' WantedBy=multi-user.target | on "$1" "cat >/etc/systemd/system/$2.service"
+    on "$1" "systemctl enable --quiet $2 && systemctl restart $2"
 }
 
 get() { curl -fsS -m 5 "$@"; }

@@ -4,7 +4,8 @@
 
 refuses() { # TEXT COMMAND...
     title "$1"
-    fails "$@" && never_says 'changed=[1-9]'
+    fails "$@"
+    never_says 'changed=[1-9]'
     cp "$HOME/first.yml" "$INVENTORY"
 }
 

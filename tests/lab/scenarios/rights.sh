@@ -10,7 +10,7 @@ within() { # COMMAND...: succeeds before $deadline
 }
 
 reset() { # HOST APP DIRECTORY: starts the app without data
-    on "$1" "systemctl stop lab-$2 2>/dev/null; find $3 -mindepth 1 -delete"
+    on "$1" "systemctl stop $2 2>/dev/null; find $3 -mindepth 1 -delete"
     forget "$1" "${2/patroni/main}" >/dev/null
     start_app "$1" "$2"
 }
@@ -25,7 +25,7 @@ forget() { # HOST NAME: removes the services that a program has left behind
 # Each of these prints what doesn't work.
 
 try_vault() {
-    on app1 'systemctl stop lab-vault 2>/dev/null || true'
+    on app1 'systemctl stop vault 2>/dev/null || true'
     api app1 'kv/vault/?recurse' -X DELETE >/dev/null
     reset app1 vault /srv/vault
     within initialize_vault app1 || { echo "Vault can't be initialized" && return; }
@@ -35,7 +35,7 @@ try_vault() {
 }
 
 try_patroni() {
-    on app1 'systemctl stop lab-patroni 2>/dev/null || true'
+    on app1 'systemctl stop patroni 2>/dev/null || true'
     api app1 'kv/service/?recurse' -X DELETE >/dev/null
     reset app1 patroni /srv/patroni
     within get app1:8008/primary || { echo 'there is no primary' && return; }
@@ -56,7 +56,7 @@ try_nomad-server() {
 try_nomad-client() {
     local old
     stop_job &>/dev/null || true
-    on server1 'systemctl stop lab-nomad-client 2>/dev/null || true'
+    on server1 'systemctl stop nomad-client 2>/dev/null || true'
     for old in $(get app1:4646/v1/nodes | grep -oP '"ID":"\K[^"]+' || true); do
         get "app1:4646/v1/node/$old/purge" -X PUT >/dev/null
     done
@@ -106,9 +106,9 @@ api server1 agent/service/register -X PUT \
 # The client needs the auth method, which needs the servers.
 (deadline=$((SECONDS + 180)) && [[ ! $(try_nomad-server) ]])
 change 'workload identity'
-(check_rights traefik && on server1 'systemctl stop lab-traefik' && check_rights vault && check_rights patroni) &
+(check_rights traefik && on server1 'systemctl stop traefik' && check_rights vault && check_rights patroni) &
 others=$!
 check_rights nomad-client
-on server1 'systemctl stop lab-nomad-client'
+on server1 'systemctl stop nomad-client'
 check_rights nomad-server
 wait "$others"

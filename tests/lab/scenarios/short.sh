@@ -13,10 +13,12 @@ change 'first start'
 start_writer web1
 
 change 'second run'
-says 'prod: nothing to do' && never_says 'changed=[1-9]'
+says 'prod: nothing to do'
+never_says 'changed=[1-9]'
 
 change 'rolling restart' 's/^agent:/&\n  disable_coordinates: true/'
-says '5 hosts changed' 'saved a snapshot' && never_says 'reloaded'
+says '5 hosts changed' 'saved a snapshot'
+never_says 'reloaded'
 
 title 'a client gets a service, and no other client is contacted'
 cp "$INVENTORY" "$HOME/deployed.yml"

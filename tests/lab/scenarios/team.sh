@@ -57,14 +57,16 @@ fi
 
 title 'other tags'
 succeeds run --skip-tags consul
-says greetings && never_says 'TASK .*Compare'
+says greetings
+never_says 'TASK .*Compare'
 
 title 'a limit changes only its hosts, and removes nothing'
 edit 's/rack: a/rack: b/' '/web1:/d'
 consulgen build "$INVENTORY" -o bundles --quiet
 fails 'removes nothing' run --limit shop -e consulgen_prune_all=true
 succeeds run --limit shop
-says 'web2: 2 files changed' 'The host dc1/web1 is left over, because of --limit' && never_says 'server1: '
+says 'web2: 2 files changed' 'The host dc1/web1 is left over, because of --limit'
+never_says 'server1: '
 
 title 'the bundle has no new files'
 consulgen build "$INVENTORY" -o bundles --check

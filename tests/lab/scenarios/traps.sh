@@ -40,7 +40,8 @@ before=$(on web1 "sha256sum $store")
 edit "s|^agent:|&\n  tls: { https: { ca_file: $store } }|"
 succeeds deploy
 [[ $(on web1 "sha256sum $store") != "$before" ]]
-revert && succeeds deploy
+revert
+succeeds deploy
 [[ $(on web1 "sha256sum $store") == "$before" ]]
 
 title 'a new client with --limit, behind firewalls'
