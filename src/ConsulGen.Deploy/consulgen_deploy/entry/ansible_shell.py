@@ -32,7 +32,6 @@ from ..model.errors import Unreachable
 STARTED = "consulgen-started"  # A command prints it first, so that sudo's messages can be told from its own.
 # Ansible's error if sudo has refused, and ssh then takes more than a second to exit, as on a busy machine.
 SLOW_EXIT = "Timeout (1s) waiting for privilege escalation"
-LOGIN_SECONDS = 120  # A person may have to type a passphrase, or touch a key.
 EXIT_SECONDS = 2
 
 
@@ -129,6 +128,10 @@ def create_connection(task: Any, play_context: Any, variables: dict[str, Any], t
             task_keys[name] = getattr(play_context, name)
     play_context.set_attributes_from_plugin(connection)
     set_options("connection", connection)
+    if connection.transport == "ssh":
+        # Otherwise a command waits forever if its machine is cut off. The first value wins, so the team's does.
+        arguments = connection.get_option("ssh_common_args") or ""
+        connection.set_option("ssh_common_args", f"{arguments} -oServerAliveInterval=15")
     set_options("shell", connection._shell)
     if boolean(get_variable("ansible_become", task.become)):
         method = get_variable("ansible_become_method", task.become_method)
@@ -182,18 +185,21 @@ class AnsibleShell:
         if self._requires_tty or not hasattr(self._action._connection, "_send_initial_data"):
             return None
         action = self._create_action()
+        timeout = action._connection.get_option("timeout") + 2  # as long as Ansible waits for sudo
         outcomes: queue.SimpleQueue[Channel | Exception | None] = queue.SimpleQueue()
         errors: list[str] = []  # of ssh, which Ansible doesn't get to see
 
         def keep_input_open(stdin: IO[bytes], data: bytes, process: subprocess.Popen[bytes]) -> None:
-            channel = Channel(process, stdin, LOGIN_SECONDS)
+            channel = Channel(process, stdin, timeout)
             try:
                 channel.exchange(data)
+            except TimeoutError as error:
+                outcomes.put(AnsibleError(str(error)))
+                return
             except OSError:
                 errors.append(channel.error)
                 return
             del action._connection._send_initial_data  # Ansible may repeat a command whose connection breaks.
-            channel.timeout = action._connection.get_option("timeout") + 2  # as long as Ansible waits for sudo
             self.channels[channel] = threading.current_thread()
             outcomes.put(channel)
             channel.closed.wait()
@@ -236,7 +242,7 @@ class AnsibleShell:
             )
         before = connection.get_option("ssh_extra_args") or ""
         # With -S none, the socket ends with this command. A shared connection would keep it.
-        added = ["-S", "none", "-L", f"{local}:{remote}", "-oStreamLocalBindUnlink=yes", "-oServerAliveInterval=15"]
+        added = ["-S", "none", "-L", f"{local}:{remote}", "-oStreamLocalBindUnlink=yes"]
         connection.set_option("ssh_extra_args", f"{before} {shlex.join(added)}")
         try:
             yield
