@@ -16,7 +16,6 @@ from simulator.world import Outcomes
 from test_stories import DIRECTORY, Case
 
 from consulgen_deploy.consul.api import call
-from consulgen_deploy.model.answer import Answer
 from consulgen_deploy.objects import table
 from consulgen_deploy.objects.changes import Change, Verb
 from consulgen_deploy.objects.kind import ObjectKind, Scope
@@ -224,4 +223,4 @@ class Mutations(unittest.TestCase):
         self.notices("hosts.relay.list_conflicts", lambda *_: [], "has overwritten a state")
 
     def test_without_the_rule_for_unknown(self) -> None:
-        self.notices("policy.refusals.keeps_token", lambda *_: Answer.NO, "wasn't changed, and doesn't work now")
+        self.notices("policy.refusals.find_tokens_in_use", lambda facts: [], "wasn't changed, and doesn't work now")

@@ -7,13 +7,14 @@ import glob
 import os
 import re
 import uuid
-from collections.abc import Callable, Iterator
-from functools import partial
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from ..consul.origin import PATTERN, Origin
-from ..hosts import relay, relay_data
+from ..hosts import relay_data
+from ..hosts.relay import DIRECTORY
+from ..hosts.relay_client import Relay
 from ..model.contract import Host, parse_version
 from ..model.errors import DeployError, count, list_names
 from ..model.options import FOREIGN_SNAPSHOT
@@ -23,7 +24,7 @@ from ..rollout.host_changes import require_all
 from ..rollout.step import Step
 from ..run.deployment import Deployment
 
-COPIES = f"{relay.DIRECTORY}/snapshots"  # what runs have saved before their changes
+COPIES = f"{DIRECTORY}/snapshots"  # what runs have saved before their changes
 CONTENTS = {"node": "catalog/nodes", "service": "catalog/services", "key": "kv/?keys", "token": "acl/tokens"}
 
 
@@ -121,24 +122,19 @@ def choose_snapshot(deployment: Deployment) -> Snapshot:
 
 def check_snapshot(deployment: Deployment, snapshot: Snapshot) -> Origin | None:
     """Returns its origin, if it has one. Raises DeployError if it is damaged, or doesn't fit this datacenter."""
-    search = (
-        partial(relay_data.search_snapshot, {})
-        if snapshot.is_local
-        else deployment.relay_of(snapshot.server).search_snapshot
-    )
-    return check_content(deployment, snapshot.datacenter, str(snapshot), partial(search, snapshot.path))
+    relay = None if snapshot.is_local else deployment.relay_of(snapshot.server)
+    return check_content(deployment, snapshot.datacenter, str(snapshot), snapshot.path, relay)
 
 
-def check_content(
-    deployment: Deployment, datacenter: str, snapshot: str, search: Callable[[str], dict[str, Any]]
-) -> Origin | None:
-    """snapshot: its name. search: like `search_snapshot` of the relay, for a pattern."""
+def check_content(deployment: Deployment, datacenter: str, name: str, path: str, relay: Relay | None) -> Origin | None:
+    """name: for messages. path: on the relay's machine, or else on this one."""
     secrets = deployment.secrets_of(datacenter)
     # A snapshot has the secrets of all tokens in clear text.
     tokens = set(filter(None, [*list_management_tokens(deployment, datacenter), *secrets.list_retired_tokens()]))
-    found = search("|".join([PATTERN, *map(re.escape, tokens)]))
+    pattern = "|".join([PATTERN, *map(re.escape, tokens)])
+    found = relay.search_snapshot(path, pattern) if relay else relay_data.search_snapshot({}, path, pattern)
     if "error" in found:
-        raise DeployError(f"{snapshot} is damaged, or is not a snapshot: {found['error']}. Choose another one.")
+        raise DeployError(f"{name} is damaged, or is not a snapshot: {found['error']}. Choose another one.")
     origins = [Origin(*match.groups()) for text in found["matches"] if (match := re.match(PATTERN, text))]
     origin = max(
         origins, key=lambda one: (one.cluster, one.datacenter) == (deployment.contract.name, datacenter), default=None
@@ -146,11 +142,11 @@ def check_content(
     mismatch = describe_mismatch(deployment, datacenter, origin)
     if mismatch and FOREIGN_SNAPSHOT not in deployment.options.accept:
         raise DeployError(
-            f"{snapshot} {mismatch}. To use it anyway, add {deployment.options.spell_accept(FOREIGN_SNAPSHOT)}."
+            f"{name} {mismatch}. To use it anyway, add {deployment.options.spell_accept(FOREIGN_SNAPSHOT)}."
         )
     if tokens and deployment.contract.is_primary(datacenter) and tokens.isdisjoint(found["matches"]):
         raise DeployError(
-            f"{snapshot} has none of this cluster's management tokens, so it would lock you out. Use the secrets "
+            f"{name} has none of this cluster's management tokens, so it would lock you out. Use the secrets "
             "directory from the time of the snapshot."
         )
     return origin

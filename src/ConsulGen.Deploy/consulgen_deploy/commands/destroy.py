@@ -5,9 +5,10 @@ from dataclasses import dataclass
 
 from ..model.errors import DeployError, Unreachable, count, list_names
 from ..model.state import HostRecord
-from ..policy.host_actions import list_agents
+from ..policy.federation import names_leader
 from ..rollout.installing import run_on_old_host
 from ..rollout.records import record_host
+from ..rollout.removal import uninstall
 from ..rollout.snapshots import TakeSnapshot
 from ..rollout.step import Step
 from ..rollout.survey import ask_agents
@@ -16,9 +17,7 @@ from ..run.deployment import Deployment
 
 def decide(deployment: Deployment) -> Iterator[Step]:
     for datacenter in deployment.datacenters:
-        if deployment.contract.servers_in(datacenter) and any(
-            agent.leader for agent in list_agents(deployment, datacenter)
-        ):
+        if deployment.contract.servers_in(datacenter) and names_leader(deployment, datacenter):
             yield TakeSnapshot(datacenter, f"{datacenter}-before-destroy")
     # The servers go last, because they have the deployment state for a second run.
     for is_server in (False, True):
@@ -67,16 +66,9 @@ class RemoveAll(Step):
 
     def execute(self, deployment: Deployment) -> None:
         def remove(record: HostRecord) -> None:
-            removed = run_on_old_host(deployment, record, ["remove"])
-            if removed:
-                name, report = removed
-                deployment.result.changed_machines.append(name)
+            if uninstall(deployment, record):
                 deployment.progress.removed.append(record)
                 deployment.show(f"{record.name}: removed")
-                if report.moved_data:
-                    deployment.result.notes.append(
-                        f"The data of {record.name} is in {report.moved_data} on its machine."
-                    )
 
         deployment.environment.machines.in_parallel(remove, self.records)
 

@@ -3,10 +3,8 @@
 import os
 from collections.abc import Iterator
 from dataclasses import dataclass
-from functools import partial
 
 from ..consul.raft import write_probe
-from ..hosts import relay_data
 from ..model.errors import DeployError
 from ..output.preview import confirm_loss, describe_for_planner
 from ..policy.pools import is_new_pool_cluster
@@ -41,7 +39,7 @@ class CheckFile(Step):
                 "The servers are a pool, so ConsulGen can't reach their backups, or test one there. Pass a local "
                 "file, such as one that `backup.after` has copied. Don't use --list, --check or --limit."
             )
-        check_content(deployment, deployment.datacenters[0], path, partial(relay_data.search_snapshot, {}, path))
+        check_content(deployment, deployment.datacenters[0], path, path, relay=None)
 
 
 @dataclass

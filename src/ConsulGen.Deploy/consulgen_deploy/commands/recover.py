@@ -228,11 +228,8 @@ class FinishRecovery(Step):
 
     def execute(self, deployment: Deployment) -> None:
         for recovery in deployment.recoveries:
-            datacenter, state, survivor = (
-                recovery.datacenter,
-                deployment.state[recovery.datacenter],
-                recovery.survivors[0],
-            )
+            datacenter, survivor = recovery.datacenter, recovery.survivors[0]
+            state = deployment.state[datacenter]
             others = [record for record in state.hosts.values() if record.is_server and record.key != survivor.key]
             deployment.retry(
                 f"{datacenter} to answer", partial(force_leave, deployment.api_of(survivor), datacenter, others)

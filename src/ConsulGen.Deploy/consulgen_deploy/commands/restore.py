@@ -100,7 +100,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
         give_up_old_servers(deployment, datacenter, list_unrecorded_servers(deployment, deployment.snapshot))
         lines.append("The servers start empty. Hosts with systemd are fenced off from the old ones.")
     lines += [f"{text}." for text in describe_losses(deployment, datacenter)]
-    primary = deployment.contract.cluster_of(datacenter).primary_datacenter
+    primary = deployment.contract.primary_of(datacenter)
     if primary in deployment.omitted:
         lines.append(f"Afterwards, {datacenter} can't sign mesh certificates until it reaches {primary}.")
     return confirm_loss(deployment, lines, phases, **describe_for_planner(deployment))

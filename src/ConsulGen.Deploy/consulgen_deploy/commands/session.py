@@ -1,7 +1,5 @@
 """The command `exec`. The engine provides a token and a way to the API, and the launcher runs the user's command."""
 
-from __future__ import annotations
-
 import contextlib
 import contextvars
 import re

@@ -45,8 +45,7 @@ def ask_raft(deployment: Deployment, server: Host) -> RaftStatus | None:
 
 
 def has_leader(deployment: Deployment, datacenter: str) -> bool:
-    servers = [host for host in deployment.contract.servers_in(datacenter) if host.key in deployment.inspections]
-    trusted = [host for host in servers if not deployment.state.is_lost(host)]
+    trusted = [host for host in deployment.list_reachable_servers(datacenter) if not deployment.state.is_lost(host)]
     knows_leader = deployment.for_each(trusted, lambda host: bool(find_leader(deployment.api_of(host))))
     return True in knows_leader.values() or bool(ask_old_servers(deployment, datacenter))
 
@@ -179,8 +178,7 @@ def describe_unstoppable(options: Options, names: list[str]) -> str:
 
 def can_control(facts: Facts, server: Host) -> bool:
     """install.sh stops and starts only what it has installed."""
-    is_installed = bool(facts.inspections[server.key].cluster)
-    return is_installed and bool(server.raft)
+    return bool(facts.inspections[server.key].cluster and server.raft)
 
 
 def describe_quorum(servers: list[Server], statuses: dict[Host, RaftStatus | None]) -> str:

@@ -4,8 +4,6 @@ A token works only once, a failed attempt still writes the dialer's record, and 
 So only both records together, and the instances on both sides, show that a peering works (run with Consul 1.21.4).
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from ..model.errors import ApiError, list_names

@@ -1,7 +1,5 @@
 """Reaches Consul at the URL of `deploy.api`, without SSH."""
 
-from __future__ import annotations
-
 import base64
 import http.client
 import ipaddress

@@ -1,6 +1,5 @@
 """Time. The simulator replaces the clock, so nothing else in the engine sleeps."""
 
-import datetime
 import time
 
 
@@ -23,4 +22,4 @@ def format_unix_time(seconds: float) -> str:
 
 def format_utc_now() -> str:
     """Such as 2027-01-31T12:00:00. Times in this form sort as text."""
-    return datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S")
+    return format_unix_time(time.time()).removesuffix("Z")

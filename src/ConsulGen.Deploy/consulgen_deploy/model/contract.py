@@ -168,8 +168,11 @@ class Contract:
     def cluster_of(self, datacenter: str) -> Cluster:
         return self._clusters[datacenter]
 
+    def primary_of(self, datacenter: str) -> str:
+        return self.cluster_of(datacenter).primary_datacenter
+
     def is_primary(self, datacenter: str) -> bool:
-        return self.cluster_of(datacenter).primary_datacenter == datacenter
+        return self.primary_of(datacenter) == datacenter
 
     def servers_in(self, datacenter: str) -> list[Host]:
         """The managed ones."""
@@ -181,6 +184,9 @@ class Contract:
 
     def unmanaged_servers_in(self, datacenter: str) -> list[Host]:
         return [host for host in self._unmanaged_servers if host.datacenter == datacenter]
+
+    def all_servers_in(self, datacenter: str) -> list[Host]:
+        return [*self.servers_in(datacenter), *self.unmanaged_servers_in(datacenter)]
 
 
 def group_by_datacenter(hosts: Iterable[Host]) -> dict[str, list[Host]]:

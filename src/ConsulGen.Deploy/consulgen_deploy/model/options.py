@@ -3,7 +3,7 @@
 import os
 import re
 from collections.abc import Callable, Iterable, Set
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from typing import Any
 
 from .errors import DeployError
@@ -34,6 +34,7 @@ STORE_HAS_NEW_KEY = "store-has-only-new-key"
 
 # Ansible must not take {{ in these for a template.
 SHELL_COMMANDS = ("consulgen_only_if", "consulgen_before", "consulgen_after")
+SET_BY_ANSIBLE = ("is_check", "shows_diff")  # options without a variable
 
 
 @dataclass(frozen=True)
@@ -102,10 +103,12 @@ class Options:
 def parse_options(get_variable: Callable[[str], object]) -> Options:
     """get_variable returns the value of a variable such as consulgen_prune, or None. Raises DeployError."""
     values: dict[str, Any] = {}
-    for name, parse in PARSERS.items():
-        value = get_variable(f"consulgen_{name}")
+    for option in fields(Options):
+        variable = f"consulgen_{option.name}"
+        value = None if option.name in SET_BY_ANSIBLE else get_variable(variable)
         if value is not None:
-            values[name] = parse(f"consulgen_{name}", value)
+            parse = PARSERS_BY_NAME.get(option.name) or PARSERS_BY_TYPE[option.type]
+            values[option.name] = parse(variable, value)
     return Options(**values)
 
 
@@ -135,38 +138,10 @@ def parse_text(_: str, value: object) -> str:
     return str(value)
 
 
-PARSERS: dict[str, Callable[[str, object], object]] = {
+Parser = Callable[[str, object], object]
+PARSERS_BY_TYPE: dict[object, Parser] = {bool: parse_flag, int: parse_seconds, str: parse_text, Set[str]: parse_names}
+PARSERS_BY_NAME: dict[str, Parser] = {
     "secrets": parse_path,
-    "new_cluster": parse_flag,
-    "prune": parse_names,
-    "prune_all": parse_flag,
-    "adopt": parse_names,
-    "adopt_all": parse_flag,
-    "release": parse_names,
-    "accept": parse_names,
-    "approval": parse_names,
-    "fail_on_drift": parse_flag,
-    "take_lock": parse_flag,
-    "timeout": parse_seconds,
     "binaries": parse_path,
-    "mirror": parse_text,
-    "changed": parse_flag,
-    "api": parse_text,
-    "allow_http": parse_flag,
-    "command": parse_text,
-    "destroy": parse_text,
-    "lost": parse_names,
-    "snapshot": parse_text,
-    "datacenter": parse_names,
-    "list": parse_flag,
-    "history": parse_flag,
-    "reboot": parse_flag,
-    "only_if": parse_text,
-    "before": parse_text,
-    "after": parse_text,
     "drain": lambda name, value: 0 if str(value) == "0" else parse_seconds(name, value),
-    "token": parse_text,
-    "commit": parse_text,
-    "launcher": parse_text,
-    "asks": parse_flag,
 }

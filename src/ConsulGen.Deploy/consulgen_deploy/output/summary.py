@@ -72,9 +72,7 @@ def summarize(deployment: Deployment) -> str:
     if not result.has_succeeded:
         return f"{name}: Nothing was changed."
     ending = ", except for what is pending" if result.pending else ""
-    if (
-        deployment.options.launcher and deployment.options.command == "deploy"
-    ):  # It has shown each step with its changes.
+    if deployment.options.launcher and deployment.options.command == "deploy":  # It has shown each change.
         if deployment.is_limited or deployment.omitted:
             return (
                 f"The selected {'hosts' if deployment.is_limited else 'datacenters'} of {name} are up to date{ending}."

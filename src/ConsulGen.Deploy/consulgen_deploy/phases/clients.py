@@ -36,9 +36,7 @@ def decide(deployment: Deployment) -> Iterator[Step]:
         )
     for batch in create_batches(deployment, hosts):
         # A host that is replaced stays until its successor's turn.
-        replaced = (
-            [record for host in batch for record in list_replaced(deployment, host)] if deployment.old_hosts else []
-        )
+        replaced = [record for host in batch for record in list_replaced(deployment, host)]
         for record in replaced:
             if record.is_server:
                 yield from decide_removal(deployment, [record])

@@ -7,7 +7,6 @@ from ..model.contract import Host
 from ..model.errors import DeployError, Problem, Unreachable, count, list_names
 from ..policy.host_actions import compute_hash
 from ..policy.lost import list_fenced
-from ..policy.refusals import list_changes
 from ..rollout.installing import check_host
 from ..rollout.step import Step
 from ..run.deployment import Deployment
@@ -15,7 +14,7 @@ from ..run.deployment import Deployment
 
 def decide(deployment: Deployment) -> Iterator[Step]:
     # Only a host can tell whether it has registered services with a token.
-    if deployment.options.changed and not any(change.accessor for change in list_changes(deployment)):
+    if deployment.options.changed and not any(change.accessor for change in deployment.list_changes()):
         yield SkipUnchangedHosts()
     yield CompareHosts()
 
@@ -36,7 +35,7 @@ class SkipUnchangedHosts(Step):
                 return False
             return record.hash == compute_hash(deployment, host) and record.fenced == list_fenced(deployment, host)
 
-        registering = {change.agent for status in deployment.statuses.values() for change in status.changes}
+        registering = {change.agent for change in deployment.list_changes()}
         selected = [host for host in deployment.scope if host.key in registering or not may_skip(host)]
         deployment.skipped_hosts = len(deployment.scope) - len(selected)
         deployment.scope = selected

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from ..hosts.installer import Action, Report, format_admit
+from ..hosts.installer import Action, Report
 from ..model.contract import Host
 from ..model.errors import DeployError, count, list_names
 from ..model.state import HostRecord
@@ -19,7 +19,7 @@ from ..policy.host_actions import (
 )
 from ..policy.leftovers import may_remove
 from ..rollout.host_changes import require_all
-from ..rollout.installing import run_on_host
+from ..rollout.installing import load_firewall, run_on_host
 from ..rollout.step import Step
 from ..run.deployment import Deployment
 
@@ -52,7 +52,7 @@ def gets_initial_token(facts: Facts, host: Host) -> bool:
 def needs_backup_test(facts: Facts, host: Host) -> bool:
     if not host.is_server or not facts.settings_of(host).backup_dir:
         return False
-    primary = facts.contract.cluster_of(host.datacenter).primary_datacenter
+    primary = facts.contract.primary_of(host.datacenter)
     is_unsaved = host.datacenter in facts.state[primary].unsaved_secondaries
     restarts_once_saved = is_unsaved and names_leader(facts, host.datacenter)
     return is_changed(facts, host) or restarts_once_saved or lacks_backup(facts, host.datacenter)
@@ -115,10 +115,5 @@ class CloseFirewalls(Step):
         return f"Load the final firewall rules on {count(len(self.hosts), 'host')}"
 
     def execute(self, deployment: Deployment) -> None:
-        def load(host: Host) -> None:
-            run_on_host(
-                deployment, host, ["firewall", *format_admit(list_admitted(deployment, host, list_staying(deployment)))]
-            )
-            deployment.progress.changed.add(host.key)
-
-        require_all(deployment.for_each(self.hosts, load))
+        staying = list_staying(deployment)
+        require_all(deployment.for_each(self.hosts, lambda host: load_firewall(deployment, host, staying)))

@@ -10,6 +10,7 @@ from ..policy.pools import (
     compute_secrets_version,
     describe_store_update,
     find_running_images,
+    has_pools,
     list_pools,
     list_surveyed_meta,
 )
@@ -21,8 +22,8 @@ def decide_result(deployment: Deployment) -> Iterator[Step]:
     for cluster in deployment.clusters:
         datacenter = cluster.primary_datacenter
         key = deployment.secrets_of(datacenter).find_previous(cluster.gossip_key)
-        has_pools = any(list_pools(deployment, name) for name in cluster.datacenters)
-        if key and has_pools and datacenter in deployment.statuses and may_change_keyring(deployment, datacenter):
+        is_rotating = key and datacenter in deployment.statuses
+        if is_rotating and has_pools(deployment, datacenter) and may_change_keyring(deployment, datacenter):
             starts_empty = any(host.is_agent and not deployment.reports[host.key].has_data for host in deployment.hosts)
             keys = deployment.statuses[datacenter].keyring
             if starts_empty or keys.lacks(key) or not keys.is_complete:

@@ -8,13 +8,12 @@ from pathlib import Path
 
 from ..consul.members import is_alive
 from ..hosts.binaries import find_binary, hash_file
-from ..hosts.installer import format_admit
 from ..model.contract import Host
 from ..model.errors import Unreachable, count, list_names
 from ..model.state import MIXED_FILES, HostRecord
-from ..policy.host_actions import compute_hash, is_new, list_addresses, list_admitted
+from ..policy.host_actions import compute_hash, is_new, list_addresses
 from ..rollout.host_changes import require_all
-from ..rollout.installing import run_on_host, run_on_old_host
+from ..rollout.installing import load_firewall, run_on_old_host
 from ..rollout.step import Step
 from ..run.deployment import Deployment
 
@@ -29,11 +28,8 @@ def decide(deployment: Deployment) -> Iterator[Step]:
     outdated = [record for record in running if may_have_firewall(deployment, record)]
     with_new_rules = []
     for host in deployment.hosts:
-        record, settings, report = (
-            deployment.state.find_record(host),
-            deployment.settings_of(host),
-            deployment.reports[host.key],
-        )
+        record, report = deployment.state.find_record(host), deployment.reports[host.key]
+        settings = deployment.settings_of(host)
         # A reboot drops the addresses that an earlier run has admitted, and an old server can still become the leader.
         has_dropped_servers = has_old_servers and report.has_stale_firewall
         # A run for another datacenter has added it there, and this host's rules have never had it.
@@ -108,20 +104,14 @@ class OpenFirewalls(Step):
         return f"Load new firewall rules on {count(len(self.hosts), 'host')}"
 
     def execute(self, deployment: Deployment) -> None:
-        def load(host: Host) -> None:
-            run_on_host(
-                deployment, host, ["firewall", *format_admit(list_admitted(deployment, host, deployment.old_hosts))]
-            )
-            deployment.progress.opened_firewalls.add(host.key)
-            deployment.progress.changed.add(host.key)
-
         for host in self.hosts:
             record = deployment.state.find_record(host)
             # If the run fails, --changed must not take the host for one that still has the files of the last bundle.
             if record and record.hash and record.hash != compute_hash(deployment, host):
                 record.hash = MIXED_FILES
         deployment.save_state()
-        require_all(deployment.for_each(self.hosts, load))
+        require_all(deployment.for_each(self.hosts, lambda host: load_firewall(deployment, host, deployment.old_hosts)))
+        deployment.progress.opened_firewalls.update(host.key for host in self.hosts)
 
 
 @dataclass

@@ -5,12 +5,11 @@ from collections.abc import Iterator
 from ..hosts.installer import Report
 from ..model.errors import DeployError, list_names
 from ..model.options import IN_USE
-from ..policy import refusals
 from ..policy.approvals import find_missing_approvals, find_unknown_inventory
 from ..policy.federation import find_unconfirmed_losses, find_unsafe_election
 from ..policy.leftovers import list_leftovers
 from ..policy.ownership import describe_locks, list_adoptions, list_all_losses
-from ..policy.refusals import find_missing_confirmations, find_unconfirmed_removals, list_changes
+from ..policy.refusals import find_missing_confirmations, find_refusals, find_unconfirmed_removals
 from ..rollout.installing import check_host
 from ..rollout.step import Step
 from ..run.deployment import Deployment
@@ -18,7 +17,7 @@ from ..run.deployment import Deployment
 
 class Refuse(Step):
     def execute(self, deployment: Deployment) -> None:
-        problems = [*refusals.find_refusals(deployment), *find_closed_firewalls(deployment)]
+        problems = [*find_refusals(deployment), *find_closed_firewalls(deployment)]
         if deployment.options.asks:  # The preview shows them, and the answer confirms them.
             deployment.confirmed.prune |= {
                 leftover.name for leftover in list_leftovers(deployment) if leftover.needs_confirmation
@@ -26,7 +25,7 @@ class Refuse(Step):
             deployment.confirmed.adopt.update(list_adoptions(deployment))
             deployment.confirmed.losses = {loss for loss in list_all_losses(deployment) if loss.risk != IN_USE}
             deployment.confirmed.new_cluster = True
-        problems += describe_locks(deployment, list_changes(deployment))
+        problems += describe_locks(deployment, deployment.list_changes())
         unconfirmed = [*find_missing_confirmations(deployment), *find_unconfirmed_removals(deployment)]
         for datacenter in deployment.datacenters:
             unconfirmed += find_unknown_inventory(deployment, datacenter)

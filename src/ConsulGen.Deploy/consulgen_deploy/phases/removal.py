@@ -9,11 +9,7 @@ from ..run.deployment import Deployment
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:
-    replaced = (
-        [record for host in deployment.hosts for record in list_replaced(deployment, host)]
-        if deployment.old_hosts
-        else []
-    )
+    replaced = [record for host in deployment.hosts for record in list_replaced(deployment, host)]
     old = [record for record in deployment.old_hosts if may_remove(deployment, record) and record not in replaced]
     yield from decide_removal(deployment, [record for record in old if not record.is_server])
     # The servers of a removed datacenter need no quorum.

@@ -62,7 +62,7 @@ class SaveSecondary(TakeSnapshot):
     """From then on, it may copy its primary."""
 
     def describe_sequel(self, deployment: Deployment) -> str:
-        primary = deployment.contract.cluster_of(self.datacenter).primary_datacenter
+        primary = deployment.contract.primary_of(self.datacenter)
         is_ready = primary in deployment.statuses and not deployment.is_restoring(primary)
         names = list_names(host.name for host in deployment.contract.servers_in(self.datacenter))
         return names and f"Restart {names}" + ("" if is_ready else f" later, when {primary} is ready")
@@ -75,7 +75,7 @@ class SaveSecondary(TakeSnapshot):
         api.login = deployment.login_of(name)
         for server in deployment.contract.servers_in(name):
             record_host(deployment, server).must_restart = True
-        primary = deployment.contract.cluster_of(name).primary_datacenter
+        primary = deployment.contract.primary_of(name)
         deployment.state[primary].unsaved_secondaries.remove(name)
         deployment.save_state()
         if name in deployment.progress.snapshots:

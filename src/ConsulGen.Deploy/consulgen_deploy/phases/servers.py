@@ -99,7 +99,7 @@ def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
         )
     for record in others:
         yield from decide_removal(deployment, [record])
-    primary = deployment.contract.cluster_of(datacenter).primary_datacenter
+    primary = deployment.contract.primary_of(datacenter)
     if (
         old
         or changing

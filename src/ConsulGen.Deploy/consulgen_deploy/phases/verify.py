@@ -48,7 +48,7 @@ class VerifyDatacenter(Step):
                 obstacles = survey_with_token(deployment, self.datacenter)
             if obstacles:
                 return obstacles
-            primary = deployment.contract.cluster_of(self.datacenter).primary_datacenter
+            primary = deployment.contract.primary_of(self.datacenter)
             if not is_fresh and primary != self.datacenter and primary in deployment.apis:
                 ask_datacenter(deployment, primary)
             return [difference.text for difference in list_differences(deployment, self.datacenter)]

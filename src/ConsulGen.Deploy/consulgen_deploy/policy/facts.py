@@ -14,7 +14,7 @@ from ..model.errors import DeployError, list_names
 from ..model.options import DATA_LOST, Options
 from ..model.secrets import Secrets
 from ..model.state import DeploymentState, HostRecord
-from ..objects.changes import Loss
+from ..objects.changes import Change, Loss
 from .observations import AgentStatus, DatacenterStatus, FederationStatus, Recovery, Snapshot
 
 
@@ -122,7 +122,7 @@ class Facts:
 
     def _list_datacenters(self) -> list[str]:
         names = {host.datacenter for host in self.scope} if self.is_limited else set(self.contract.datacenters)
-        names |= {self.contract.cluster_of(name).primary_datacenter for name in names}
+        names |= {self.contract.primary_of(name) for name in names}
         return [name for name in self.contract.datacenters if name in names and name not in self.omitted]
 
     def omit(self, datacenter: str) -> None:
@@ -187,6 +187,10 @@ class Facts:
             for value in secrets.values:
                 text = text.replace(value, "***")
         return text
+
+    def list_changes(self) -> list[Change]:
+        """Of the objects in all datacenters."""
+        return [change for status in self.statuses.values() for change in status.changes]
 
     def list_reachable_servers(self, datacenter: str) -> list[Host]:
         return [host for host in self.contract.servers_in(datacenter) if host.key in self.inspections]

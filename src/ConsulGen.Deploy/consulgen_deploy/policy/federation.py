@@ -42,7 +42,7 @@ def compare_with_primary(facts: Facts, secondary: str, primary: str) -> Iterator
 
 
 def describe_link(facts: Facts, source: str, target: str) -> str:
-    servers = [*facts.contract.servers_in(target), *facts.contract.unmanaged_servers_in(target)]
+    servers = facts.contract.all_servers_in(target)
     ports = sorted({server.raft.rpartition(":")[2] for server in servers if server.raft}) or ["8300"]
     return (
         f"{source} can't reach {target}. Check WAN gossip, and the RPC port {list_names(ports)} of the servers in "
@@ -52,7 +52,7 @@ def describe_link(facts: Facts, source: str, target: str) -> str:
 
 def list_stale_objects(facts: Facts, secondary: str) -> list[str]:
     """The prune names of the managed objects that were created, changed or deleted only in the primary datacenter."""
-    primary = facts.federation.get(facts.contract.cluster_of(secondary).primary_datacenter)
+    primary = facts.federation.get(facts.contract.primary_of(secondary))
     wanted, found = primary.objects if primary else None, facts.federation[secondary].objects
     if wanted is None or found is None:
         return []
@@ -99,7 +99,7 @@ def names_leader(facts: Facts, datacenter: str) -> bool:
 
 def find_hosts_with_other_key(facts: Facts, datacenter: str) -> Iterator[str]:
     """An agent without data starts with the bundle's gossip key."""
-    primary = facts.contract.cluster_of(datacenter).primary_datacenter
+    primary = facts.contract.primary_of(datacenter)
     starts_empty = is_new_datacenter(facts, primary)
     lacks_key = lacks_gossip_key(facts, datacenter)
     if starts_empty and not all(name in facts.statuses for name in facts.state[primary].unsaved_secondaries):
@@ -131,7 +131,7 @@ def needs_primary_for_election(facts: Facts, datacenter: str) -> bool:
 
 
 def describe_unsafe_election(facts: Facts, datacenter: str) -> str:
-    primary = facts.contract.cluster_of(datacenter).primary_datacenter
+    primary = facts.contract.primary_of(datacenter)
     return (
         f"A new leader of {datacenter} couldn't sign mesh certificates until it reaches {primary}. To replace the "
         f"leader anyway, add {facts.options.spell_accept(PRIMARY_UNREACHABLE)}."
@@ -140,7 +140,7 @@ def describe_unsafe_election(facts: Facts, datacenter: str) -> str:
 
 def find_unsafe_election(facts: Facts, datacenter: str) -> Iterator[str]:
     """If this run starts the primary datacenter or lifts its fence, the server's own step waits for the link."""
-    primary, status = facts.contract.cluster_of(datacenter).primary_datacenter, facts.federation.get(datacenter)
+    primary, status = facts.contract.primary_of(datacenter), facts.federation.get(datacenter)
     if status is None or primary not in status.unreachable or not needs_primary_for_election(facts, datacenter):
         return
     is_mended = primary not in facts.statuses or datacenter in facts.state[primary].unsaved_secondaries
@@ -155,7 +155,7 @@ def find_unsafe_election(facts: Facts, datacenter: str) -> Iterator[str]:
 def find_missing_tokens(facts: Facts, datacenter: str) -> Iterator[str]:
     status = facts.federation.get(datacenter)
     if status and status.missing_tokens:
-        primary = facts.contract.cluster_of(datacenter).primary_datacenter
+        primary = facts.contract.primary_of(datacenter)
         yield (
             f"{datacenter} lacks the tokens {list_names(status.missing_tokens)}, and only {primary} can create them. "
             f"Undo that change for now, or deploy {primary} too."
@@ -182,7 +182,7 @@ def list_unsaved_secondaries(facts: Facts, cluster: Cluster) -> list[str]:
 def may_have_data(facts: Facts, secondary: str) -> bool:
     is_recorded = bool(facts.state[secondary].serial)
     if not facts.covers(secondary):  # The primary's servers have a copy of its state, unless they have lost theirs.
-        return is_recorded or not facts.state[facts.contract.cluster_of(secondary).primary_datacenter].serial
+        return is_recorded or not facts.state[facts.contract.primary_of(secondary)].serial
     has_servers = any(has_data(facts, host) for host in facts.contract.servers_in(secondary))
     return (is_recorded or has_servers or names_leader(facts, secondary)) and not is_new_datacenter(facts, secondary)
 

@@ -103,7 +103,7 @@ def needs_initial_token(facts: Facts, host: Host) -> bool:
     """The first leader with ACLs creates the management token from a file, which the servers get for this one run."""
     if not host.is_server or host.key not in facts.reports or host.key in facts.progress.with_initial_token:
         return False
-    primary = facts.contract.cluster_of(host.datacenter).primary_datacenter
+    primary = facts.contract.primary_of(host.datacenter)
     return facts.settings_of(host).takes_initial_token and not accepts_token(facts, primary)
 
 
@@ -209,7 +209,7 @@ def servers_have_bundle(facts: Facts, datacenter: str) -> bool:
 
 
 def list_server_addresses(contract: Contract, datacenter: str) -> list[str]:
-    return [server.address for server in (*contract.servers_in(datacenter), *contract.unmanaged_servers_in(datacenter))]
+    return [server.address for server in contract.all_servers_in(datacenter)]
 
 
 def list_interrupted(facts: Facts) -> list[Host]:

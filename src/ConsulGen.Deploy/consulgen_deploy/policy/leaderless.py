@@ -30,7 +30,7 @@ def is_leaderless(facts: Facts, datacenter: str) -> bool:
 
 def list_lost(facts: Facts, datacenter: str) -> list[Host]:
     """Reachable servers that had data, and have none or other data now."""
-    servers = [host for host in facts.contract.servers_in(datacenter) if host.key in facts.inspections]
+    servers = facts.list_reachable_servers(datacenter)
     return [host for host in servers if had_data(facts, host) and not has_data(facts, host)]
 
 

@@ -36,8 +36,7 @@ def find_foreign_servers(facts: Facts, datacenter: str, old: list[HostRecord]) -
     """Those that are voters or alive. They have no machine, because ConsulGen didn't install them."""
     status = facts.statuses[datacenter]
     known: list[Host | HostRecord] = [
-        *facts.contract.servers_in(datacenter),
-        *facts.contract.unmanaged_servers_in(datacenter),
+        *facts.contract.all_servers_in(datacenter),
         *(record for record in old if record.datacenter == datacenter and record.is_server),
     ]
     found = {}  # the Raft address, by node name
@@ -127,13 +126,10 @@ def list_leftovers(facts: Facts) -> list[Leftover]:
         difference = Difference(DifferenceKind.OLD_HOST, record.key, text)
         leftovers.append(Leftover(difference, name, may_remove(facts, record)))
     names = {record.key: leftover.name for record, leftover in zip(old_hosts, leftovers)}
-    for status in facts.statuses.values():
-        for change in status.changes:
-            if change.is_removal and (may_delete(facts, change) or not is_owned_by_omitted(facts, change)):
-                name = names.get(find_owner(facts, change), change.prune_name)
-                leftovers.append(
-                    Leftover(describe_change(change), name, may_delete(facts, change), change.verb is Verb.DELETE)
-                )
+    for change in facts.list_changes():
+        if change.is_removal and (may_delete(facts, change) or not is_owned_by_omitted(facts, change)):
+            name, is_confirmed = names.get(find_owner(facts, change), change.prune_name), may_delete(facts, change)
+            leftovers.append(Leftover(describe_change(change), name, is_confirmed, change.verb is Verb.DELETE))
     return leftovers
 
 
@@ -148,8 +144,7 @@ def list_unknown_names(facts: Facts) -> list[str]:
             known |= kind.list_recorded(datacenter)
         for record in datacenter.hosts.values():
             known.update([record.name, record.key, f"datacenter:{name}"])
-    for status in facts.statuses.values():
-        known.update(change.prune_name for change in status.changes)
+    known.update(change.prune_name for change in facts.list_changes())
     return sorted({*facts.options.prune, *facts.options.release} - known)
 
 

@@ -121,5 +121,5 @@ def find_inspection(facts: Facts, record: HostRecord) -> Inspection | None:
 
 def list_fenced_datacenters(facts: Facts, datacenter: str) -> list[str]:
     """The addresses of those that its servers must avoid: a former primary, and secondaries without a snapshot."""
-    primary = facts.contract.cluster_of(datacenter).primary_datacenter
+    primary = facts.contract.primary_of(datacenter)
     return [*facts.state[primary].old_primary_servers, *list_addresses(list_unsaved_servers(facts, datacenter))]

@@ -17,8 +17,7 @@ SHARED_TOKENS = ("management", "prometheus", "snapshots")
 
 def list_adoptions(facts: Facts) -> list[str]:
     """The names for the option adopt."""
-    changes = [change for status in facts.statuses.values() for change in status.changes]
-    return list(dict.fromkeys(change.prune_name for change in changes if change.is_foreign))
+    return list(dict.fromkeys(change.prune_name for change in facts.list_changes() if change.is_foreign))
 
 
 def list_losses(facts: Facts, changes: list[Change]) -> list[Loss]:

@@ -14,6 +14,7 @@ from .pools import (
     compute_ca_version,
     compute_secrets_version,
     find_last_key_step,
+    has_pools,
     is_new_pool_cluster,
     list_pools,
     list_surveyed_meta,
@@ -21,11 +22,8 @@ from .pools import (
 
 
 def find_missing_pool_confirmation(facts: Facts, datacenter: str) -> Iterator[str]:
-    if (
-        is_new_pool_cluster(facts, datacenter)
-        and not facts.confirmed.new_cluster
-        and not facts.is_restoring(datacenter)
-    ):
+    is_confirmed = facts.confirmed.new_cluster or facts.is_restoring(datacenter)
+    if is_new_pool_cluster(facts, datacenter) and not is_confirmed:
         yield (
             f"{datacenter} runs, but was never deployed. If it is new, add {facts.options.spell('new_cluster')}. "
             f"If its earlier servers had data, run {facts.options.spell_command('restore')} with a backup."
@@ -52,7 +50,7 @@ def find_pool_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
 
 def find_old_machines(facts: Facts, pool: Pool) -> Iterator[str]:
     """A step of a rotation needs the step before it on all machines."""
-    primary = facts.statuses.get(facts.contract.cluster_of(pool.datacenter).primary_datacenter)
+    primary = facts.statuses.get(facts.contract.primary_of(pool.datacenter))
     expiring = [change.name for change in primary.changes if change.verb is Verb.EXPIRE] if primary else []
     # An old management token has lost its own name.
     tokens = [
@@ -100,8 +98,8 @@ def list_machines_of_removed_pools(facts: Facts) -> list[str]:
 
 def find_early_key_step(facts: Facts, datacenter: str) -> Iterator[str]:
     cluster, step = facts.contract.cluster_of(datacenter), find_last_key_step(facts, datacenter)
-    has_pools = any(list_pools(facts, name) for name in cluster.datacenters)
-    if step is KeyStep.REMOVE_OLD and has_pools and facts.secrets_of(datacenter).find_previous(cluster.gossip_key):
+    old_key = facts.secrets_of(datacenter).find_previous(cluster.gossip_key)
+    if step is KeyStep.REMOVE_OLD and old_key and has_pools(facts, datacenter):
         yield (
             "The secrets of pools still have the old gossip key. Run `consulgen secrets --drop-previous gossip.key`, "
             f"and update your secret store, before you add {facts.options.spell_accept(STORE_HAS_NEW_KEY)}."

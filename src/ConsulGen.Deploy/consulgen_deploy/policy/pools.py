@@ -32,6 +32,11 @@ def list_pools(facts: Facts, datacenter: str) -> list[Pool]:
     return [pool for pool in facts.contract.pools if pool.datacenter == datacenter]
 
 
+def has_pools(facts: Facts, datacenter: str) -> bool:
+    """Whether any datacenter of its cluster has one."""
+    return any(list_pools(facts, name) for name in facts.contract.cluster_of(datacenter).datacenters)
+
+
 def list_meta(pool: Pool, members: Members, node_meta: dict[str, dict[str, str]]) -> list[dict[str, str]]:
     """Of each machine that is alive. It is empty until the agent has registered."""
     return [node_meta.get(name, {}) for name, one in members.items() if one.status == ALIVE and pool.has_node(name)]
@@ -121,15 +126,15 @@ def list_unknown_members(facts: Facts, datacenter: str) -> list[str]:
 
 
 def fingerprint_key(facts: Facts, datacenter: str) -> str:
-    return fingerprint(facts.secrets_of(datacenter).resolve(facts.contract.cluster_of(datacenter).gossip_key))
+    return fingerprint(facts.gossip_key_of(datacenter))
 
 
 def find_last_key_step(facts: Facts, datacenter: str) -> KeyStep:
     """How far a rotation may go in this run. Members that the inventory doesn't list have their key from somewhere."""
     datacenters = facts.contract.cluster_of(datacenter).datacenters
-    has_pools = any(list_pools(facts, name) for name in datacenters)
+
     has_others = any(list_unknown_members(facts, name) for name in datacenters if name in facts.statuses)
-    if STORE_HAS_NEW_KEY in facts.options.accept or not (has_pools or has_others):
+    if STORE_HAS_NEW_KEY in facts.options.accept or not (has_pools(facts, datacenter) or has_others):
         return KeyStep.REMOVE_OLD
     is_used = facts.state[datacenters[0]].gossip_key == fingerprint_key(facts, datacenter)
     return KeyStep.USE if is_used or STORE_HAS_BOTH_KEYS in facts.options.accept else KeyStep.INSTALL

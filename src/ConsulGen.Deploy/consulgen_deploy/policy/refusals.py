@@ -6,7 +6,6 @@ from collections.abc import Iterator
 
 from ..consul.raft import find_peer
 from ..hosts.installer import Action, Report
-from ..model.answer import Answer
 from ..model.clock import format_utc_now
 from ..model.contract import Host, parse_version
 from ..model.errors import Problem, ProblemKind, list_names
@@ -21,7 +20,6 @@ from ..model.options import (
 )
 from ..model.secrets import list_public_keys
 from ..model.state import REBUILD, abbreviate_accessor
-from ..objects.changes import Change
 from . import federation, leaderless
 from .facts import Facts
 from .host_actions import lacks_gossip_key, list_agents, list_changed_checks, list_server_addresses
@@ -38,10 +36,6 @@ PHASED_CHANGES = (
     ("tls", "tls-changed", "TLS"),
     ("acl", "acl-enforced", "Access control"),
 )
-
-
-def list_changes(facts: Facts) -> list[Change]:
-    return [change for status in facts.statuses.values() for change in status.changes]
 
 
 def find_refusals(facts: Facts) -> Iterator[str | Problem]:
@@ -85,7 +79,7 @@ def find_unfinished_command(facts: Facts, datacenter: str) -> Iterator[str]:
     elif command == "restore" and not facts.accepts_loss(datacenter):
         yield f"{text} To go on with the data that it has now, add {facts.options.spell_accept(DATA_LOST)}."
     # A secondary must not get its replication token back while its primary has only a part of its objects.
-    primary = facts.contract.cluster_of(datacenter).primary_datacenter
+    primary = facts.contract.primary_of(datacenter)
     is_given_up = facts.covers(primary) and facts.accepts_loss(primary)
     if facts.state[primary].unfinished == REBUILD and not is_given_up:
         yield describe_unfinished(facts, primary)
@@ -152,11 +146,8 @@ def find_foreign_agent(facts: Facts, host: Host, report: Report) -> Iterator[str
 
 
 def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]:
-    cluster, secrets, state = (
-        facts.contract.cluster_of(datacenter),
-        facts.secrets_of(datacenter),
-        facts.state[datacenter],
-    )
+    cluster, secrets = facts.contract.cluster_of(datacenter), facts.secrets_of(datacenter)
+    state = facts.state[datacenter]
     if secrets.cluster_id and state.cluster_id not in ("", secrets.cluster_id):
         text = f"These secrets belong to another cluster than the running {datacenter}. Use its secrets directory."
         yield Problem(text, ProblemKind.WRONG_SECRETS)
@@ -201,9 +192,8 @@ def find_risks(facts: Facts, datacenter: str) -> Iterator[str]:
     """Risks that the running cluster shows, whatever its record says. `consulgen plan` has the same names for them."""
     today = format_utc_now()[:10]
     for name, hosts, text in list_risks(facts, datacenter):
-        if name not in facts.options.accept and not any(
-            r.covers(name, hosts, today) for r in facts.contract.accepted_risks
-        ):
+        is_accepted = any(risk.covers(name, hosts, today) for risk in facts.contract.accepted_risks)
+        if not is_accepted and name not in facts.options.accept:
             yield f"{text} To go on anyway, add {facts.options.spell_accept(name)}."
 
 
@@ -276,7 +266,7 @@ def find_unconfirmed_removals(facts: Facts) -> Iterator[str]:
         unconfirmed = [leftover for leftover in list_leftovers(facts) if not leftover.is_confirmed]
         if unconfirmed:
             yield describe_leftovers(facts.options, unconfirmed)
-    for host in facts.hosts if facts.old_hosts and (facts.is_limited or facts.omitted) else []:
+    for host in facts.hosts if facts.is_limited or facts.omitted else []:
         for record in list_replaced(facts, host):
             if facts.is_limited or not facts.covers(record.datacenter):
                 yield (
@@ -287,21 +277,17 @@ def find_unconfirmed_removals(facts: Facts) -> Iterator[str]:
 
 def find_tokens_in_use(facts: Facts) -> Iterator[str]:
     """An agent whose token is deleted can't update its health checks, and the catalog keeps their last status."""
-    deleted = [change for change in list_changes(facts) if change.accessor and may_delete(facts, change)]
+    deleted = [change for change in facts.list_changes() if change.accessor and may_delete(facts, change)]
     if not deleted or OLD_MACHINES in facts.options.accept:
         return
     names = {abbreviate_accessor(change.accessor): change.name for change in deleted}
     omitted = [host for host in facts.contract.hosts.values() if host.datacenter in facts.omitted]
-    hosts = [
-        host
-        for host in (*facts.scope, *omitted, *facts.contract.unmanaged)
-        if keeps_token(facts, host, set(names)) is not Answer.NO
-    ]
-    if hosts:
-        records = filter(None, map(facts.state.find_record, hosts))
+    candidates = [host for host in (*facts.scope, *omitted, *facts.contract.unmanaged) if host.key not in facts.reports]
+    records = [record for record in map(facts.state.find_record, candidates) if record and names.keys() & record.tokens]
+    if records:
         tokens = sorted({names[token] for record in records for token in record.tokens if token in names})
         yield (
-            f"This run can't reach {list_names(host.name for host in hosts)}, and would delete the token "
+            f"This run can't reach {list_names(one.name for one in records)}, and would delete the token "
             f"{list_names(tokens)}, which may still be in use there. Make the hosts reachable, or remove them from "
             f"the inventory. To delete the tokens anyway, add {facts.options.spell_accept(OLD_MACHINES)}."
         )
@@ -312,14 +298,6 @@ def find_tokens_in_use(facts: Facts) -> Iterator[str]:
             f"{list_names(names.values())}. Keep the pool until its machines have retired. To go on anyway, add "
             f"{facts.options.spell_accept(OLD_MACHINES)}."
         )
-
-
-def keeps_token(facts: Facts, host: Host, tokens: set[str]) -> Answer:
-    """Whether the host still uses one of these old tokens at the end of this run."""
-    record = facts.state.find_record(host)
-    if host.key in facts.reports or record is None or tokens.isdisjoint(record.tokens):
-        return Answer.NO
-    return Answer.UNKNOWN
 
 
 def find_stranded_hosts(facts: Facts) -> Iterator[str]:

@@ -62,8 +62,7 @@ def describe_full_disks(facts: Facts, datacenter: str) -> list[str]:
 
 def list_voting_servers(facts: Facts, datacenter: str) -> list[Host]:
     """Those of the inventory, managed or not."""
-    servers = [*facts.contract.servers_in(datacenter), *facts.contract.unmanaged_servers_in(datacenter)]
-    return [host for host in servers if host.votes]
+    return [host for host in facts.contract.all_servers_in(datacenter) if host.votes]
 
 
 def describe_missing_voters(

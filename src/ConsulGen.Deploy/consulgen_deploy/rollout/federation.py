@@ -78,7 +78,7 @@ def ask_member(deployment: Deployment, datacenter: str, targets: list[str]) -> F
 
 def read_foreign_objects(deployment: Deployment, datacenter: str) -> dict[str, str]:
     """Those that others have made, and that replication can delete: see ObjectKind.read_foreign_replicated."""
-    primary, api = deployment.contract.cluster_of(datacenter).primary_datacenter, deployment.apis[datacenter]
+    primary, api = deployment.contract.primary_of(datacenter), deployment.apis[datacenter]
     scope = replace(create_scope(deployment, datacenter), datacenter=primary)
     return dict(item for kind in OBJECT_KINDS for item in kind.read_foreign_replicated(scope, api).items())
 
@@ -112,7 +112,7 @@ def await_links(deployment: Deployment, cluster: Cluster) -> None:
 
 def await_primary(deployment: Deployment, secondary: str) -> None:
     """Before it gets a new leader. Raises DeployError."""
-    primary = deployment.contract.cluster_of(secondary).primary_datacenter
+    primary = deployment.contract.primary_of(secondary)
 
     def find_obstacles() -> list[str]:
         names = list_unreachable(deployment.apis[secondary], [primary])
@@ -126,7 +126,7 @@ def await_primary(deployment: Deployment, secondary: str) -> None:
 
 def read_managed_objects(deployment: Deployment, datacenter: str) -> dict[str, str]:
     """Those that replication copies: see ObjectKind.read_replicated."""
-    scope = create_scope(deployment, deployment.contract.cluster_of(datacenter).primary_datacenter)
+    scope = create_scope(deployment, deployment.contract.primary_of(datacenter))
     api = deployment.apis[datacenter]
     return dict(item for kind in OBJECT_KINDS for item in kind.read_replicated(scope, api).items())
 

@@ -23,7 +23,7 @@ from ..policy.host_actions import (
 )
 from ..run.deployment import Deployment
 from .health import HealthGate, list_tested_checks, note_health
-from .installing import describe_log, run_on_host
+from .installing import check_host, describe_log, run_on_host
 from .quorum import await_quorum_without
 
 ROLLBACK_GATE_SECONDS = 20
@@ -105,9 +105,7 @@ def await_proxies(deployment: Deployment, hosts: list[Host]) -> dict[Host, Probl
     """Envoy opens its port once it has its configuration. Returns why each host has failed after the timeout."""
 
     def ask(host: Host) -> str:
-        report = run_on_host(
-            deployment, host, ["check", *create_install_options(deployment, host, deployment.old_hosts).to_arguments()]
-        )
+        report = check_host(deployment, host, deployment.old_hosts)
         return "; ".join(f"{host.name}: {text}" for text in report.silent_proxies)
 
     return deployment.poll_hosts([host for host in hosts if deployment.settings_of(host).has_proxies], ask)

@@ -5,12 +5,12 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 
-from ..hosts.installer import Report, pack_host, pack_old_host, pack_settings, run_installer
+from ..hosts.installer import Report, format_admit, pack_host, pack_old_host, pack_settings, run_installer
 from ..model.contract import Host
 from ..model.errors import DeployError, Unreachable
 from ..model.state import HostRecord
 from ..policy.facts import Facts
-from ..policy.host_actions import create_install_options
+from ..policy.host_actions import create_install_options, list_admitted
 from ..policy.leftovers import list_machine_names
 from ..run.deployment import Deployment
 
@@ -68,6 +68,12 @@ def check_host(deployment: Deployment, host: Host, admitted: list[HostRecord]) -
     if deployment.options.shows_diff:
         arguments.append("--diff")
     return run_on_host(deployment, host, ["check", *arguments])
+
+
+def load_firewall(deployment: Deployment, host: Host, admitted: list[HostRecord]) -> None:
+    """Loads the bundle's rules, and also lets these old hosts in. Raises DeployError."""
+    run_on_host(deployment, host, ["firewall", *format_admit(list_admitted(deployment, host, admitted))])
+    deployment.progress.changed.add(host.key)
 
 
 def compare_again(deployment: Deployment, server: Host) -> None:

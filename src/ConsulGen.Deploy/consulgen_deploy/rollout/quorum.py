@@ -6,7 +6,7 @@ from ..consul.raft import Peer, compute_quorum, find_peer, is_peer, read_peers, 
 from ..model.contract import Host
 from ..model.errors import DeployError, TimedOut, list_names
 from ..model.state import HostRecord
-from ..policy.voters import list_expected_voters
+from ..policy.voters import list_expected_voters, list_voting_servers
 from ..run.deployment import Deployment
 
 PROOF_SECONDS = 6  # Autopilot asks each server for its last index every two seconds.
@@ -46,7 +46,6 @@ def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float 
     datacenter, names = servers[0].datacenter, list_names(server.name for server in servers)
     proof = Proof(deployment, datacenter)
     expected = list_expected_voters(deployment, datacenter)
-    in_inventory = [*deployment.contract.servers_in(datacenter), *deployment.contract.unmanaged_servers_in(datacenter)]
 
     def find_obstacles() -> list[str]:
         proof.update()
@@ -57,7 +56,7 @@ def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float 
         unexpected = [peer.node for peer in proof.voters if not any(is_peer(other, peer) for other in expected)]
         total = len(expected) + len(unexpected)
         required = compute_quorum(total)
-        if total <= 2 and sum(host.votes for host in in_inventory) <= 2:
+        if total <= 2 and len(list_voting_servers(deployment, datacenter)) <= 2:
             required = total - 1  # `consulgen plan` announces this outage.
         if others >= required:
             return []

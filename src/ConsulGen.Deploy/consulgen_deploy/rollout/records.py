@@ -3,7 +3,7 @@
 from ..consul.api import call
 from ..consul.raft import find_ip, find_peer
 from ..model.contract import Host
-from ..model.state import HostRecord, SecretHistory, identify
+from ..model.state import HostRecord, SecretHistory
 from ..objects.table import OBJECT_KINDS
 from ..policy.approvals import is_takeover, is_unused
 from ..policy.federation import find_copied_datacenter
@@ -59,11 +59,8 @@ def list_present_hosts(deployment: Deployment) -> list[Host]:
 
 def record_host(deployment: Deployment, host: Host) -> HostRecord:
     hosts = deployment.state[host.datacenter].hosts
-    if identify(host) not in hosts:
-        hosts[identify(host)] = HostRecord(
-            host.datacenter, host.name, host.identity, host.role, host.node, host.address
-        )
-    record = hosts[identify(host)]
+    new = HostRecord(host.datacenter, host.name, host.identity, host.role, host.node, host.address)
+    record = hosts.setdefault(new.id, new)
     record.raft = host.raft
     record.wan_address = host.wan_address
     record.votes = host.votes

@@ -104,15 +104,20 @@ class Uninstall(Step):
         try:
             if self.leaves_first and run_on_old_host(deployment, record, ["remove", "--dry-run"]):
                 leave(deployment, record)
-            removed = run_on_old_host(deployment, record, ["remove"])
+            uninstall(deployment, record)
         except Unreachable as error:
             deployment.result.notes.append(f"The files, secrets and data of {record.name} stay on its disk. {error}")
-            return
-        if removed:
-            name, report = removed
-            deployment.result.changed_machines.append(name)
-            if report.moved_data:
-                deployment.result.notes.append(f"The data of {record.name} is in {report.moved_data} on its machine.")
+
+
+def uninstall(deployment: Deployment, record: HostRecord) -> bool:
+    """Returns whether the host was installed. Raises DeployError."""
+    removed = run_on_old_host(deployment, record, ["remove"])
+    if removed:
+        name, report = removed
+        deployment.result.changed_machines.append(name)
+        if report.moved_data:
+            deployment.result.notes.append(f"The data of {record.name} is in {report.moved_data} on its machine.")
+    return removed is not None
 
 
 def leave(deployment: Deployment, record: HostRecord) -> None:
