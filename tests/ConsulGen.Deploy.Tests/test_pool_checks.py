@@ -18,12 +18,12 @@ CHECKS = ["policy/*", "commands/*", "phases/survey", "phases/refusals", "phases/
 CHECKS += ["rollout/quorum", "rollout/health"]
 # The attributes of Contract and Facts that list hosts.
 HOSTS = {"hosts", "all_hosts", "scope", "unmanaged"}
-HOSTS |= {"servers_in", "clients_in", "unmanaged_servers_in", "list_reachable_servers"}
+HOSTS |= {"servers_in", "clients_in", "unmanaged_servers_in", "all_servers_in", "list_reachable_servers"}
 
 # The function that makes the same check for pools, and those that it stands in for.
 COUNTERPARTS = {
     "describe_tasks": "count_members list_outdated list_differences VerifyDatacenter",
-    "describe_missing_voters": "list_voting_servers restart.find_damage",
+    "describe_missing_voters": "list_voting_servers restart.find_down_servers",
     "read_kv_state": "history.read_state",
     "find_pool_backup": "find_backup lacks_backup",
     "find_pool_refusals": "is_leaderless leaderless.find_refusals",
@@ -31,7 +31,7 @@ COUNTERPARTS = {
     "find_early_key_step": "find_hosts_with_other_key",
     "list_image_sources": "list_risks find_stranded_hosts",
     "list_machines_of_removed_pools": "find_old_hosts list_leftovers",
-    "list_unfenced": "is_within_reach list_hosts_with_wrong_fences",
+    "list_unfenced": "can_reset list_hosts_with_wrong_fences",
     "join_restored_clients": "JoinClients",
     "describe_pools": """restart.Refuse restart.list_groups restart.group_servers restart.decide restart.Finish
         RestartHosts list_interrupted""",
@@ -45,8 +45,8 @@ REASONS = {
         find_clients_without_api find_closed_firewalls list_machine_names find_host
         list_unknown_names""",
     "It is about servers that a run stops or changes. In a pool, consul-retire proves the quorum.": """
-        await_quorum_without had_data list_expected_voters servers_have_bundle list_server_addresses
-        list_server_faults find_foreign_servers""",
+        had_data list_expected_voters servers_have_bundle list_server_addresses
+        list_server_problems find_foreign_servers""",
     "A pool of servers has its own workflow for `recover` and `restore`.": """
         list_backups ListBackups choose_datacenter choose_snapshot list_unrecorded_servers RestoreSnapshot
         recover.decide FinishRecovery has_leader list_datacenters_of_lost examine_datacenter find_obstacle""",

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from ..model.errors import DeployError, Unreachable, count, list_names
 from ..model.state import HostRecord
-from ..policy.federation import names_leader
+from ..policy.federation import reports_leader
 from ..rollout.installing import run_on_old_host
 from ..rollout.records import record_host
 from ..rollout.removal import uninstall
@@ -17,7 +17,7 @@ from ..run.deployment import Deployment
 
 def decide(deployment: Deployment) -> Iterator[Step]:
     for datacenter in deployment.datacenters:
-        if deployment.contract.servers_in(datacenter) and names_leader(deployment, datacenter):
+        if deployment.contract.servers_in(datacenter) and reports_leader(deployment, datacenter):
             yield TakeSnapshot(datacenter, f"{datacenter}-before-destroy")
     # The servers go last, because they have the deployment state for a second run.
     for is_server in (False, True):

@@ -73,7 +73,7 @@ class RestoreFile(Step):
     def title(self) -> str:
         return f"Restore the snapshot in {self.datacenter}"
 
-    def describe_sequel(self, deployment: Deployment) -> str:
+    def describe_next(self, deployment: Deployment) -> str:
         return "Reapply the inventory to the restored data"
 
     def execute(self, deployment: Deployment) -> None:

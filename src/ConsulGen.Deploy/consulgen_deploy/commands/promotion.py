@@ -165,7 +165,7 @@ class ReplaceMeshRoot(Step):
 class EndPromotion(Step):
     datacenter: str
 
-    def describe_sequel(self, deployment: Deployment) -> str:
+    def describe_next(self, deployment: Deployment) -> str:
         if not derive_bootstrap_token(deployment, self.datacenter):
             return ""
         return f"Restart the servers of {self.datacenter} again, without the bootstrap token"

@@ -19,7 +19,7 @@ from ..output.preview import confirm_loss, describe_for_planner
 from ..phases import leaders
 from ..phases.connect import omit_unreachable, require_servers
 from ..policy.facts import Facts
-from ..policy.federation import describe_losses, names_leader
+from ..policy.federation import describe_losses, reports_leader
 from ..policy.host_actions import accepts_token, list_addresses
 from ..policy.leaderless import is_new_datacenter
 from ..policy.promotion import list_obstacles
@@ -30,7 +30,7 @@ from ..rollout.survey import SurveyAgain
 from ..run.deployment import Deployment
 from .backups import list_backups
 from .promotion import UseTemporarySettings, survey_mesh_root
-from .restore import JoinClients, give_up_empty_servers, give_up_old_servers
+from .restore import JoinClients, mark_empty_servers_lost, mark_old_servers_lost
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:
@@ -38,7 +38,7 @@ def decide(deployment: Deployment) -> Iterator[Step]:
     source = deployment.state[datacenter].source if datacenter else ""
     if source:
         secondaries = deployment.contract.cluster_of(datacenter).secondaries
-        yield StopReplication([name for name in secondaries if names_leader(deployment, name)])
+        yield StopReplication([name for name in secondaries if reports_leader(deployment, name)])
         acl = {"enable_token_replication": True, "tokens": {"replication": deployment.login_of(source).token}}
         yield UseTemporarySettings(datacenter, {"primary_datacenter": source, "acl": acl})
         yield from leaders.decide(deployment, datacenter)
@@ -51,7 +51,7 @@ class SelectDatacenters(Step):
         omit_unreachable(deployment)
         for datacenter in deployment.datacenters:
             require_servers(deployment, datacenter)
-        give_up_empty_servers(deployment, deployment.rebuilt)
+        mark_empty_servers_lost(deployment, deployment.rebuilt)
 
 
 class ChooseSource(Step):
@@ -92,7 +92,7 @@ class Refuse(Step):
         survey_mesh_root(deployment, source)
         obstacles = [*list_obstacles(deployment, datacenter, source), *self._list_running(deployment, source)]
         for name in deployment.contract.cluster_of(datacenter).secondaries:
-            for server in deployment.contract.servers_in(name) if names_leader(deployment, name) else []:
+            for server in deployment.contract.servers_in(name) if reports_leader(deployment, name) else []:
                 agent = deployment.agents[server.key]
                 if agent.error:
                     obstacles.append(f"{server.name} doesn't answer. Start Consul there.")
@@ -102,8 +102,8 @@ class Refuse(Step):
                         "manages."
                     )
         if obstacles:
-            other_way = f"To use a backup, run {deployment.options.spell_command('restore')}."
-            raise DeployError(" ".join([f"{datacenter} can't be rebuilt from {source}.", *obstacles, other_way]))
+            alternative = f"To use a backup, run {deployment.options.spell_command('restore')}."
+            raise DeployError(" ".join([f"{datacenter} can't be rebuilt from {source}.", *obstacles, alternative]))
 
     def _list_running(self, facts: Facts, source: str) -> Iterator[str]:
         members = facts.statuses[source].wan_members
@@ -125,7 +125,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
             f"external services, `exported-services` and peerings, and changes that {source} hadn't replicated yet.",
         ]
     if is_new_datacenter(deployment, datacenter):
-        give_up_old_servers(deployment, datacenter, [])
+        mark_old_servers_lost(deployment, datacenter, [])
         backups = list_backups(deployment, datacenter)
         found = f"{backups[-1].server.name} has a backup from {backups[-1].written_at} UTC." if backups else ""
         command = deployment.options.spell_for_datacenter("restore", datacenter)
@@ -163,7 +163,7 @@ class AwaitCopy(Step):
     def title(self) -> str:
         return f"Wait for {self.datacenter} to replicate from {self.source}"
 
-    def describe_sequel(self, deployment: Deployment) -> str:
+    def describe_next(self, deployment: Deployment) -> str:
         return (
             f"Restart {self.datacenter} as the primary. A service mesh gets a new root CA, and keeps trusting the old "
             "one"

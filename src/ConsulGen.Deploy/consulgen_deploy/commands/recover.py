@@ -46,7 +46,7 @@ def decide(deployment: Deployment) -> Iterator[Step]:
         yield SaveStaleSnapshots(recovery)
         if len(recovery.survivors) > 1:
             yield ChooseSurvivor(recovery)
-    lost = [record for recovery in deployment.recoveries for record in [*recovery.lost, *recovery.given_up]]
+    lost = [record for recovery in deployment.recoveries for record in [*recovery.lost, *recovery.abandoned]]
     yield StopLostServers(lost, [record for record in lost if find_inspection(deployment, record)])
     exposed = [host for host in deployment.scope if needs_fence(deployment, host)]
     # Servers first: with thousands of clients, writes would otherwise wait for long.
@@ -139,7 +139,7 @@ class ChooseSurvivor(Step):
     def title(self) -> str:
         return f"Find the newest data in {self.recovery.datacenter}"
 
-    def describe_sequel(self, deployment: Deployment) -> str:
+    def describe_next(self, deployment: Deployment) -> str:
         return "Stop Consul on the other survivors"
 
     def execute(self, deployment: Deployment) -> None:

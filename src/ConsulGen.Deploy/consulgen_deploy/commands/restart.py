@@ -101,7 +101,9 @@ def describe_pools(facts: Facts) -> list[str]:
 class Refuse(Step):
     def execute(self, deployment: Deployment) -> None:
         interrupted = list_interrupted(deployment)
-        problems = [text for name in deployment.datacenters for text in find_damage(deployment, name, interrupted)]
+        problems = [
+            text for name in deployment.datacenters for text in find_down_servers(deployment, name, interrupted)
+        ]
         problems += [
             f"{host.name} hasn't come back from the last run. Bring it back, or remove it from the inventory."
             for host in interrupted
@@ -132,7 +134,7 @@ class Refuse(Step):
             raise DeployError(*problems)
 
 
-def find_damage(deployment: Deployment, datacenter: str, interrupted: list[Host]) -> Iterator[str]:
+def find_down_servers(deployment: Deployment, datacenter: str, interrupted: list[Host]) -> Iterator[str]:
     """The server at which the last run has stopped may be down, because this run starts it."""
     if datacenter not in deployment.statuses or deployment.state[datacenter].unfinished:
         yield f"{datacenter} has no leader, or its recovery hasn't finished. Run `consulgen status`."

@@ -17,7 +17,7 @@ from ..policy.federation import describe_losses, find_old_primary
 from ..policy.host_actions import is_up, list_addresses, list_management_tokens
 from ..policy.leaderless import has_lost_all_data, is_new_datacenter, list_lost
 from ..policy.leftovers import find_owner
-from ..policy.lost import describe_missing_fences, is_within_reach, list_lost_servers
+from ..policy.lost import can_reset, describe_missing_fences, list_lost_servers
 from ..policy.observations import Snapshot
 from ..policy.pools import list_pools
 from ..rollout.contacts import ignore_lost_servers
@@ -69,10 +69,10 @@ class ChooseSnapshot(Step):
             raise DeployError(f"{deployment.contract.name} can't be restored with --limit.")
         snapshot = choose_snapshot(deployment)
         deployment.snapshot = replace(snapshot, origin=check_snapshot(deployment, snapshot))
-        give_up_empty_servers(deployment, deployment.snapshot.datacenter)
+        mark_empty_servers_lost(deployment, deployment.snapshot.datacenter)
 
 
-def give_up_empty_servers(deployment: Deployment, datacenter: str) -> None:
+def mark_empty_servers_lost(deployment: Deployment, datacenter: str) -> None:
     """Some can run, with the data of a new and empty cluster."""
     if has_lost_all_data(deployment, datacenter):
         for host in list_lost(deployment, datacenter):
@@ -80,12 +80,12 @@ def give_up_empty_servers(deployment: Deployment, datacenter: str) -> None:
         ignore_lost_servers(deployment, datacenter)
 
 
-def give_up_old_servers(deployment: Deployment, datacenter: str, unrecorded: list[HostRecord]) -> None:
+def mark_old_servers_lost(deployment: Deployment, datacenter: str, unrecorded: list[HostRecord]) -> None:
     """Before a datacenter starts empty. Raises DeployError if one of them could come back without a fence."""
     recorded = [record for record in deployment.old_hosts if record.datacenter == datacenter and record.node_id]
     for record in recorded + unrecorded:
         deployment.state.mark_as_lost(record)
-    lost = [record for record in list_lost_servers(deployment) if not is_within_reach(deployment, record)]
+    lost = [record for record in list_lost_servers(deployment) if not can_reset(deployment, record)]
     obstacle = describe_missing_fences(deployment, lost)
     if obstacle:
         raise DeployError(obstacle)
@@ -97,7 +97,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     lines = [f"This replaces all data of {datacenter} with {deployment.snapshot}. Newer writes are lost."]
     if is_new_datacenter(deployment, datacenter):
         deployment.state[datacenter].unfinished = "restore"
-        give_up_old_servers(deployment, datacenter, list_unrecorded_servers(deployment, deployment.snapshot))
+        mark_old_servers_lost(deployment, datacenter, list_unrecorded_servers(deployment, deployment.snapshot))
         lines.append("The servers start empty. Hosts with systemd are fenced off from the old ones.")
     lines += [f"{text}." for text in describe_losses(deployment, datacenter)]
     primary = deployment.contract.primary_of(datacenter)
@@ -146,7 +146,7 @@ class RestoreSnapshot(Step):
     def title(self) -> str:
         return f"Restore the snapshot in {self.snapshot.datacenter}"
 
-    def describe_sequel(self, deployment: Deployment) -> str:
+    def describe_next(self, deployment: Deployment) -> str:
         names = list_names(host.name for host in self._list_affected_servers(deployment))
         return f"Restart {names}, one at a time, and reapply the inventory to the restored data"
 

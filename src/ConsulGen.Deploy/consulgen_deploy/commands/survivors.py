@@ -89,15 +89,15 @@ def examine_datacenter(deployment: Deployment, datacenter: str) -> Recovery:
     lines = [
         f"  {server.name:<15} {describe_server(deployment, server, statuses)}" for server in [*servers, *attempted]
     ]
-    given_up = [host for host in in_bundle if deployment.state.is_lost(host)]
-    reachable = [host for host in given_up if host.key in deployment.inspections]
+    abandoned = [host for host in in_bundle if deployment.state.is_lost(host)]
+    reachable = [host for host in abandoned if host.key in deployment.inspections]
     returned = {host: ask_raft(deployment, host) for host in reachable if deployment.inspections[host.key].has_data}
     lines += [
         f"  {host.name:<15} was marked as lost during a recovery, and {describe_server(deployment, host, returned)}"
-        for host in given_up
+        for host in abandoned
     ]
     running = [host for host, status in {**statuses, **returned}.items() if status]
-    recovery = Recovery(datacenter, survivors, lost, lines, [record_host(deployment, host) for host in given_up])
+    recovery = Recovery(datacenter, survivors, lost, lines, [record_host(deployment, host) for host in abandoned])
     recovery.discarded = [host for host in running if host not in survivors]
     obstacle = "" if is_repeated else describe_quorum(servers, statuses)
     obstacle = obstacle or describe_newer_data(deployment, recovery, {**statuses, **returned})
@@ -123,7 +123,7 @@ def describe_server(facts: Facts, server: Server, statuses: dict[Host, RaftStatu
 
 
 def describe_newer_data(deployment: Deployment, recovery: Recovery, statuses: dict[Host, RaftStatus | None]) -> str:
-    """Empty unless a server that an earlier recovery has given up is back, and may have writes that no survivor has."""
+    """Empty unless a server that an earlier recovery abandoned is back, and may have newer writes."""
     if not recovery.survivors or NEWER_DATA_LOST in deployment.options.accept:
         return ""
     positions = {host: status.position for host, status in statuses.items() if status}
@@ -158,15 +158,15 @@ def find_obstacle(facts: Facts, recovery: Recovery) -> str:
             f"If you can, bring {list_names(unnamed)} back with the data: then nothing is lost. If that is impossible, "
             f"add {options.spell('lost', sorted({*options.lost, *unnamed}))}."
         )
-    by_hand = [host.name for host in facts.contract.unmanaged_servers_in(recovery.datacenter)]
-    by_hand += [host.name for host in survivors if not can_control(facts, host)]
-    if by_hand:
-        return f"ConsulGen can't control {list_names(by_hand)}. Follow the manual steps in ConsulGen's docs/recover.md."
+    manual = [host.name for host in facts.contract.unmanaged_servers_in(recovery.datacenter)]
+    manual += [host.name for host in survivors if not can_control(facts, host)]
+    if manual:
+        return f"ConsulGen can't control {list_names(manual)}. Follow the manual steps in ConsulGen's docs/recover.md."
     inspections = {record.name: find_inspection(facts, record) for record in recovery.lost}
     foreign = [name for name, found in inspections.items() if found and found.has_data and not found.cluster]
     if foreign and NO_FENCE not in options.accept:
         return describe_unstoppable(options, foreign)
-    return describe_missing_fences(facts, [*recovery.lost, *recovery.given_up])
+    return describe_missing_fences(facts, [*recovery.lost, *recovery.abandoned])
 
 
 def describe_unstoppable(options: Options, names: list[str]) -> str:
@@ -205,7 +205,7 @@ def describe_recovery(facts: Facts, recovery: Recovery) -> list[str]:
         lines.append(f"Of {survivors}, the one with the newest data becomes the only server.")
     else:
         lines.append(f"{survivors} becomes the only server.")
-    lost = list_names(record.name for record in [*recovery.lost, *recovery.given_up])
+    lost = list_names(record.name for record in [*recovery.lost, *recovery.abandoned])
     if lost:
         lines.append(f"Writes that only {lost} had received are lost, even if Consul has acknowledged them.")
     if NO_FENCE in facts.options.accept:

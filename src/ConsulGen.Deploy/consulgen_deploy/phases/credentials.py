@@ -69,7 +69,7 @@ class CreateManagementToken(Step):
 
     title = "Create the new management token"
 
-    def describe_sequel(self, deployment: Deployment) -> str:
+    def describe_next(self, deployment: Deployment) -> str:
         """The survey can't list the token that it has logged in with as an old one."""
         kept = [*list_management_tokens(deployment, self.datacenter), *list_pool_tokens(deployment)]
         is_dropped = deployment.login_of(self.datacenter).token not in kept and not deployment.is_limited

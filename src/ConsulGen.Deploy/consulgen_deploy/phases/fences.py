@@ -8,8 +8,8 @@ from ..model.errors import DeployError, Unreachable, count, list_names
 from ..model.options import NO_FENCE
 from ..model.state import HostRecord
 from ..policy.lost import (
+    can_reset,
     find_host,
-    is_within_reach,
     list_fenced,
     list_hosts_with_wrong_fences,
     list_kept_fences,
@@ -21,7 +21,7 @@ from ..run.deployment import Deployment
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:
-    records = [record for record in list_lost_servers(deployment) if is_within_reach(deployment, record)]
+    records = [record for record in list_lost_servers(deployment) if can_reset(deployment, record)]
     if records:
         yield ResetLostServers(records)
     old_servers = [record for record in deployment.old_hosts if record.id in deployment.inspections]

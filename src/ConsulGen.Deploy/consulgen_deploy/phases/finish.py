@@ -9,7 +9,7 @@ from ..model.errors import DeployError, count, list_names
 from ..model.state import HostRecord
 from ..policy.differences import lacks_backup
 from ..policy.facts import Facts
-from ..policy.federation import names_leader
+from ..policy.federation import reports_leader
 from ..policy.host_actions import (
     create_install_options,
     list_admitted,
@@ -35,7 +35,7 @@ def decide(deployment: Deployment) -> Iterator[Step]:
         yield CloseFirewalls(hosts)
 
 
-def list_staying(facts: Facts) -> list[HostRecord]:
+def list_unpruned(facts: Facts) -> list[HostRecord]:
     """Old hosts whose removal isn't confirmed. Firewalls keep admitting them."""
     return [record for record in facts.old_hosts if not may_remove(facts, record)]
 
@@ -54,7 +54,7 @@ def needs_backup_test(facts: Facts, host: Host) -> bool:
         return False
     primary = facts.contract.primary_of(host.datacenter)
     is_unsaved = host.datacenter in facts.state[primary].unsaved_secondaries
-    restarts_once_saved = is_unsaved and names_leader(facts, host.datacenter)
+    restarts_once_saved = is_unsaved and reports_leader(facts, host.datacenter)
     return is_changed(facts, host) or restarts_once_saved or lacks_backup(facts, host.datacenter)
 
 
@@ -82,7 +82,7 @@ class FinishServers(Step):
 
     def execute(self, deployment: Deployment) -> None:
         def finish(host: Host) -> Report:
-            options = replace(create_install_options(deployment, host, list_staying(deployment)), resets_keyring=False)
+            options = replace(create_install_options(deployment, host, list_unpruned(deployment)), resets_keyring=False)
             if host.key in deployment.progress.with_initial_token:
                 # The reload registers its services at once, now that their tokens exist.
                 options = replace(options, repair=Action.RELOAD)
@@ -115,5 +115,5 @@ class CloseFirewalls(Step):
         return f"Load the final firewall rules on {count(len(self.hosts), 'host')}"
 
     def execute(self, deployment: Deployment) -> None:
-        staying = list_staying(deployment)
+        staying = list_unpruned(deployment)
         require_all(deployment.for_each(self.hosts, lambda host: load_firewall(deployment, host, staying)))

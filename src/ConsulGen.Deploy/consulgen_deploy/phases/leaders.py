@@ -75,7 +75,7 @@ def decide_start(deployment: Deployment, hosts: list[Host], is_new: bool = False
         report = deployment.reports[host.key]
         starts_as_at_boot = report.action is Action.START and not report.changed_files
         if host.is_server and not is_new and has_data(deployment, host) and not starts_as_at_boot:
-            yield SaveData(host)
+            yield BackUpData(host)
     expired = [host for host in starting if host in list_expired_servers(deployment, host.datacenter)]
     if expired and LONG_OUTAGE in deployment.options.accept:
         yield AllowRejoin(expired)
@@ -84,7 +84,7 @@ def decide_start(deployment: Deployment, hosts: list[Host], is_new: bool = False
 
 
 @dataclass
-class SaveData(Step):
+class BackUpData(Step):
     """A server that restarts without a leader knows only its last local snapshot, so this is the last chance."""
 
     server: Host
@@ -151,7 +151,7 @@ class AwaitLeader(Step):
     def title(self) -> str:
         return f"Wait for a leader in {self.datacenter}"
 
-    def describe_sequel(self, deployment: Deployment) -> str:
+    def describe_next(self, deployment: Deployment) -> str:
         if is_new_datacenter(deployment, self.datacenter):
             return ""
         return f"Compare {self.datacenter} again, then repair its servers (one at a time) and its objects"

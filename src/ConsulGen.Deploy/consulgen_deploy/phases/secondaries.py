@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from ..consul.api import Login
 from ..model.errors import list_names
-from ..policy.federation import describe_federation, list_unsaved_secondaries, names_leader
+from ..policy.federation import describe_federation, list_unsaved_secondaries, reports_leader
 from ..policy.host_actions import accepts_token
 from ..rollout.federation import list_missing_tokens, read_foreign_objects, survey_federation
 from ..rollout.records import record_host
@@ -53,7 +53,7 @@ class SurveyFederation(Step):
 def decide(deployment: Deployment) -> Iterator[Step]:
     for cluster in deployment.contract.clusters:
         for name in list(deployment.state[cluster.primary_datacenter].unsaved_secondaries):
-            if names_leader(deployment, name):
+            if reports_leader(deployment, name):
                 yield SaveSecondary(name, f"{name}-before-replication-{deployment.lock.run_id}")
 
 
@@ -61,7 +61,7 @@ def decide(deployment: Deployment) -> Iterator[Step]:
 class SaveSecondary(TakeSnapshot):
     """From then on, it may copy its primary."""
 
-    def describe_sequel(self, deployment: Deployment) -> str:
+    def describe_next(self, deployment: Deployment) -> str:
         primary = deployment.contract.primary_of(self.datacenter)
         is_ready = primary in deployment.statuses and not deployment.is_restoring(primary)
         names = list_names(host.name for host in deployment.contract.servers_in(self.datacenter))

@@ -13,7 +13,7 @@ from ..policy.host_actions import list_token_obstacles
 from ..rollout.federation import replicate_again, survey_federation
 from ..rollout.host_changes import await_proxies, record_open_tasks
 from ..rollout.installing import check_host
-from ..rollout.quorum import Proof
+from ..rollout.quorum import ReplicationCheck
 from ..rollout.step import Step
 from ..rollout.survey import ask_agents, ask_datacenter, survey_with_token
 from ..run.deployment import Deployment
@@ -34,7 +34,7 @@ class VerifyDatacenter(Step):
 
     def execute(self, deployment: Deployment) -> None:
         servers = [host for host in deployment.contract.servers_in(self.datacenter) if host.key in deployment.reports]
-        proof = Proof(deployment, self.datacenter)
+        check = ReplicationCheck(deployment, self.datacenter)
         # Without a change, the survey is still fresh.
         is_fresh = not (
             deployment.progress.has_started
@@ -43,7 +43,7 @@ class VerifyDatacenter(Step):
         )
 
         def find_obstacles() -> list[str]:
-            obstacles = self._list_unproven(deployment, proof, servers) if servers else []
+            obstacles = self._list_lagging(deployment, check, servers) if servers else []
             if not obstacles and not is_fresh:
                 obstacles = survey_with_token(deployment, self.datacenter)
             if obstacles:
@@ -58,9 +58,9 @@ class VerifyDatacenter(Step):
         except TimedOut as error:
             raise DeployError(f"{error}\nLook at Consul's log there, fix the cause, and deploy again.") from None
 
-    def _list_unproven(self, deployment: Deployment, proof: Proof, servers: list[Host]) -> list[str]:
+    def _list_lagging(self, deployment: Deployment, check: ReplicationCheck, servers: list[Host]) -> list[str]:
         """Each server must have applied a write that was made just now. Asking them is faster than autopilot."""
-        index = proof.write()
+        index = check.write()
         outcomes = deployment.for_each(servers, lambda server: has_applied(deployment.api_of(server), index))
         return [
             f"{host.name} doesn't replicate new writes" for host, outcome in outcomes.items() if outcome is not True

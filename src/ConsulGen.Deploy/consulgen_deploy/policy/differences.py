@@ -54,7 +54,7 @@ def list_agent_differences(facts: Facts, host: Host, status: DatacenterStatus) -
             describe(f"{host.name} has a different node ID in the catalog, so Consul rejects its services and checks")
         )
     if host.is_server:
-        differences += map(describe, list_server_faults(facts, host, status))
+        differences += map(describe, list_server_problems(facts, host, status))
         running = facts.agents[host.key].security
         for kind, phase in host.security.items():
             if running.get(kind, phase) != phase:
@@ -63,7 +63,7 @@ def list_agent_differences(facts: Facts, host: Host, status: DatacenterStatus) -
     return differences
 
 
-def list_server_faults(facts: Facts, host: Host, status: DatacenterStatus) -> Iterator[str]:
+def list_server_problems(facts: Facts, host: Host, status: DatacenterStatus) -> Iterator[str]:
     peer = find_peer(status.peers, host)
     if peer is None or (host.votes and not peer.is_voter):
         yield f"{host.name} is not a voter"

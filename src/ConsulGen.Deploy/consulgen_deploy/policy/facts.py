@@ -141,7 +141,7 @@ class Facts:
         """The primary datacenter is the first, unless it is omitted."""
         return [name for name in cluster.datacenters if name in self.datacenters]
 
-    def speaks_for_cluster(self, datacenter: str) -> bool:
+    def is_first_of_cluster(self, datacenter: str) -> bool:
         """Whether the run asks this datacenter about the secrets that they share."""
         return self.list_covered(self.contract.cluster_of(datacenter))[:1] == [datacenter]
 

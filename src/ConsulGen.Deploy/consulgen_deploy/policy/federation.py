@@ -87,12 +87,12 @@ def list_cut_off(facts: Facts, cluster: Cluster) -> list[str]:
         if name in facts.federation:
             others = [other for other in facts.federation[name].unreachable if other in facts.federation]
             texts += [describe_link(facts, name, other) for other in others]
-        elif not is_new_datacenter(facts, name) and not names_leader(facts, name):
+        elif not is_new_datacenter(facts, name) and not reports_leader(facts, name):
             texts.append(f"{name} has no leader")
     return texts
 
 
-def names_leader(facts: Facts, datacenter: str) -> bool:
+def reports_leader(facts: Facts, datacenter: str) -> bool:
     """Also if it rejects the management token, because it hasn't copied it."""
     return datacenter in facts.statuses or any(agent.leader for agent in list_agents(facts, datacenter))
 
@@ -143,8 +143,8 @@ def find_unsafe_election(facts: Facts, datacenter: str) -> Iterator[str]:
     primary, status = facts.contract.primary_of(datacenter), facts.federation.get(datacenter)
     if status is None or primary not in status.unreachable or not needs_primary_for_election(facts, datacenter):
         return
-    is_mended = primary not in facts.statuses or datacenter in facts.state[primary].unsaved_secondaries
-    if is_mended and primary not in facts.omitted:
+    is_link_repaired = primary not in facts.statuses or datacenter in facts.state[primary].unsaved_secondaries
+    if is_link_repaired and primary not in facts.omitted:
         return
     restarting = [host for host in facts.contract.servers_in(datacenter) if find_action(facts, host) is Action.RESTART]
     leaving = [record for record in facts.old_hosts if record.datacenter == datacenter and may_remove(facts, record)]
@@ -184,7 +184,7 @@ def may_have_data(facts: Facts, secondary: str) -> bool:
     if not facts.covers(secondary):  # The primary's servers have a copy of its state, unless they have lost theirs.
         return is_recorded or not facts.state[facts.contract.primary_of(secondary)].serial
     has_servers = any(has_data(facts, host) for host in facts.contract.servers_in(secondary))
-    return (is_recorded or has_servers or names_leader(facts, secondary)) and not is_new_datacenter(facts, secondary)
+    return (is_recorded or has_servers or reports_leader(facts, secondary)) and not is_new_datacenter(facts, secondary)
 
 
 def describe_losses(facts: Facts, primary: str, left_out: Container[str] = ()) -> Iterator[str]:
@@ -192,7 +192,7 @@ def describe_losses(facts: Facts, primary: str, left_out: Container[str] = ()) -
     for name in facts.state[primary].unsaved_secondaries:
         if name in left_out:
             continue
-        if not names_leader(facts, name):
+        if not reports_leader(facts, name):
             yield describe_unreached(facts, primary, name)
             continue
         objects = facts.federation[name].foreign_objects if name in facts.federation else []

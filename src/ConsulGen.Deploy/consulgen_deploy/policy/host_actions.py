@@ -42,14 +42,14 @@ def find_repair(facts: Facts, host: Host) -> Action:
     status = facts.statuses.get(host.datacenter)
     if status is None:
         return Action.NONE
-    if remembers_dropped_token(facts, host) or describe_membership(host, status.members):
+    if runs_with_revoked_token(facts, host) or describe_membership(host, status.members):
         return Action.RESTART
     if status.list_missing_services(host) or status.has_other_node_id(host):
         return Action.RELOAD
     return Action.NONE
 
 
-def remembers_dropped_token(facts: Facts, host: Host) -> bool:
+def runs_with_revoked_token(facts: Facts, host: Host) -> bool:
     """Until it restarts, a server creates its `initial_management` token again whenever it becomes the leader."""
     record = facts.state.find_record(host)
     if record is None or not record.initial_token:

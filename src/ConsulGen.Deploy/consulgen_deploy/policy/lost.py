@@ -14,7 +14,7 @@ from ..model.errors import list_names
 from ..model.options import NO_FENCE
 from ..model.state import HostRecord
 from .facts import Facts
-from .federation import names_leader
+from .federation import reports_leader
 from .host_actions import list_addresses
 from .leaderless import list_old_servers_with_data
 
@@ -29,7 +29,7 @@ def find_host(facts: Facts, record: HostRecord) -> Host | None:
     return host if host and host.identity == record.identity else None
 
 
-def is_within_reach(facts: Facts, record: HostRecord) -> bool:
+def can_reset(facts: Facts, record: HostRecord) -> bool:
     """Whether this run can make sure that the machine at its address doesn't have the old data."""
     if facts.is_limited or facts.recoveries or not facts.covers(record.datacenter):
         return False
@@ -74,7 +74,7 @@ def describe_missing_fences(facts: Facts, lost: list[HostRecord]) -> str:
 
 def list_fenced(facts: Facts, host: Host) -> list[str]:
     """The addresses that the host must not talk to after this run."""
-    lost = [record for record in list_lost_servers(facts) if not is_within_reach(facts, record)]
+    lost = [record for record in list_lost_servers(facts) if not can_reset(facts, record)]
     addresses = set(list_addresses(record for record in lost if is_exposed(facts, host, record)))
     if host.is_server:
         addresses.update(list_fenced_datacenters(facts, host.datacenter))
@@ -83,7 +83,7 @@ def list_fenced(facts: Facts, host: Host) -> list[str]:
 
 def list_unsaved_servers(facts: Facts, primary: str) -> list[Host | HostRecord]:
     """Those of the secondary datacenters that must not copy this one, because this run can't save their snapshots."""
-    names = [name for name in facts.state[primary].unsaved_secondaries if not names_leader(facts, name)]
+    names = [name for name in facts.state[primary].unsaved_secondaries if not reports_leader(facts, name)]
     if not names:
         return []
     hosts: list[Host | HostRecord] = [*facts.contract.all_hosts, *facts.old_hosts]
@@ -92,7 +92,7 @@ def list_unsaved_servers(facts: Facts, primary: str) -> list[Host | HostRecord]:
 
 def list_kept_fences(facts: Facts, record: HostRecord) -> list[str]:
     """Those of an old server that it keeps in this run. It can't get new ones."""
-    lost = [one for one in list_lost_servers(facts) if not is_within_reach(facts, one)]
+    lost = [one for one in list_lost_servers(facts) if not can_reset(facts, one)]
     needed = list(list_addresses(lost))
     if record.datacenter in facts.contract.datacenters:
         needed += list_fenced_datacenters(facts, record.datacenter)

@@ -95,7 +95,7 @@ class Recovery:
     survivors: list[Host]  # reachable servers with their data
     lost: list[HostRecord]
     lines: list[str]  # what each server has, for the operator
-    given_up: list[HostRecord]  # by an earlier recovery
+    abandoned: list[HostRecord]  # by an earlier recovery
     discarded: list[Host] = field(default_factory=list)  # lost or given up, but they run with data
 
 

@@ -11,7 +11,7 @@ from ..model.errors import list_names
 from ..model.options import NO_FENCE
 from ..model.state import REBUILD
 from .facts import Facts
-from .federation import can_fence_servers, find_old_primary, names_leader
+from .federation import can_fence_servers, find_old_primary, reports_leader
 from .host_actions import list_agents
 from .leaderless import list_old_servers_with_data
 from .voters import has_data
@@ -53,7 +53,7 @@ def list_obstacles(facts: Facts, primary: str, source: str) -> Iterator[str]:
     servers = [*facts.contract.servers_in(primary), *facts.contract.servers_in(source)]
     if (providers or cluster.management_token) and any(runs_old_consul(facts, host) for host in servers):
         yield f"The servers must run Consul {OLDEST_VERSION} or later."
-    silent = [name for name in facts.state[primary].unsaved_secondaries if not names_leader(facts, name)]
+    silent = [name for name in facts.state[primary].unsaved_secondaries if not reports_leader(facts, name)]
     if silent and not can_fence_servers(facts, primary):
         yield f"{list_names(silent)} doesn't answer, and can't be fenced off without systemd. Bring it back first."
 

@@ -80,8 +80,8 @@ def find_unfinished_command(facts: Facts, datacenter: str) -> Iterator[str]:
         yield f"{text} To go on with the data that it has now, add {facts.options.spell_accept(DATA_LOST)}."
     # A secondary must not get its replication token back while its primary has only a part of its objects.
     primary = facts.contract.primary_of(datacenter)
-    is_given_up = facts.covers(primary) and facts.accepts_loss(primary)
-    if facts.state[primary].unfinished == REBUILD and not is_given_up:
+    is_abandoned = facts.covers(primary) and facts.accepts_loss(primary)
+    if facts.state[primary].unfinished == REBUILD and not is_abandoned:
         yield describe_unfinished(facts, primary)
     lost = [host.name for host in facts.hosts if host.datacenter == datacenter and facts.state.is_lost(host)]
     if lost and facts.is_limited:
@@ -135,10 +135,10 @@ def find_foreign_agent(facts: Facts, host: Host, report: Report) -> Iterator[str
         return
     # An agent joins the members that it remembers, so it would merge their cluster with this one.
     status = facts.statuses.get(host.datacenter)
-    ours = {f"{member.name} {member.address}" for member in status.members.values()} if status else set()
+    members = {f"{member.name} {member.address}" for member in status.members.values()} if status else set()
     if status is None:
-        ours = {f"{other.node} {other.address}" for other in facts.contract.all_hosts}
-    if ours.isdisjoint(report.known_members) and (status or not host.is_server):
+        members = {f"{other.node} {other.address}" for other in facts.contract.all_hosts}
+    if members.isdisjoint(report.known_members) and (status or not host.is_server):
         yield (
             f"{host.name} is a member of another cluster, with {list_names(report.known_members, 3)}. Run `consul "
             f"leave` on it, and move {facts.settings_of(host).data_dir} away."
@@ -152,7 +152,7 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
         text = f"These secrets belong to another cluster than the running {datacenter}. Use its secrets directory."
         yield Problem(text, ProblemKind.WRONG_SECRETS)
         return
-    if not facts.speaks_for_cluster(datacenter):
+    if not facts.is_first_of_cluster(datacenter):
         return
     if datacenter in facts.lost_states and STATE_LOST not in facts.options.accept:
         yield (

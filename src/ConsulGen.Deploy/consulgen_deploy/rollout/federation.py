@@ -38,7 +38,7 @@ def ask_federation(deployment: Deployment, cluster: Cluster) -> None:
         targets = list(names)
         if cluster.primary_datacenter in deployment.omitted:
             targets.append(cluster.primary_datacenter)
-        return ask_member(deployment, datacenter, [name for name in targets if name != datacenter])
+        return ask_federated_datacenter(deployment, datacenter, [name for name in targets if name != datacenter])
 
     statuses = deployment.environment.machines.in_parallel(ask, names)
     for name in cluster.datacenters:
@@ -55,7 +55,7 @@ def connect_to_leader(deployment: Deployment, datacenter: str) -> Api:
     return deployment.apis[datacenter]
 
 
-def ask_member(deployment: Deployment, datacenter: str, targets: list[str]) -> FederationStatus:
+def ask_federated_datacenter(deployment: Deployment, datacenter: str, targets: list[str]) -> FederationStatus:
     cluster, api = deployment.contract.cluster_of(datacenter), connect_to_leader(deployment, datacenter)
     primary = cluster.primary_datacenter
     status = FederationStatus()

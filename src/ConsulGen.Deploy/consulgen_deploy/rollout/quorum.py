@@ -9,10 +9,10 @@ from ..model.state import HostRecord
 from ..policy.voters import list_expected_voters, list_voting_servers
 from ..run.deployment import Deployment
 
-PROOF_SECONDS = 6  # Autopilot asks each server for its last index every two seconds.
+REWRITE_SECONDS = 6  # Autopilot asks each server for its last index every two seconds.
 
 
-class Proof:
+class ReplicationCheck:
     """Finds the voters that have replicated a write made after this object was created."""
 
     def __init__(self, deployment: Deployment, datacenter: str) -> None:
@@ -22,11 +22,11 @@ class Proof:
         self._written_at = 0.0
         self._index = 0
         self.voters: list[Peer] = []
-        self.proven: list[Peer] = []
+        self.in_sync: list[Peer] = []
 
     def write(self) -> int:
         """Returns the index of the write. A long wait writes again. Raises ApiError without a quorum."""
-        if not self._index or self._clock.seconds() - self._written_at > PROOF_SECONDS:
+        if not self._index or self._clock.seconds() - self._written_at > REWRITE_SECONDS:
             self._index = write_probe(self._api, self._bundle_name)
             self._written_at = self._clock.seconds()
         return self._index
@@ -35,32 +35,32 @@ class Proof:
         """Raises ApiError without a quorum."""
         index = self.write()
         self.voters = [peer for peer in read_peers(self._api) if peer.is_voter]
-        self.proven = [peer for peer in self.voters if peer.has_replicated(index)]
+        self.in_sync = [peer for peer in self.voters if peer.has_replicated(index)]
 
     def list_others(self, *servers: Host | HostRecord) -> list[Peer]:
-        return [peer for peer in self.proven if not any(is_peer(server, peer) for server in servers)]
+        return [peer for peer in self.in_sync if not any(is_peer(server, peer) for server in servers)]
 
 
 def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float = 0) -> None:
     """Returns once stopping these servers of one datacenter can't stop writes. Raises DeployError after the timeout."""
     datacenter, names = servers[0].datacenter, list_names(server.name for server in servers)
-    proof = Proof(deployment, datacenter)
+    check = ReplicationCheck(deployment, datacenter)
     expected = list_expected_voters(deployment, datacenter)
 
     def find_obstacles() -> list[str]:
-        proof.update()
-        others = len(proof.list_others(*servers))
-        own = [peer for peer in proof.voters if any(is_peer(server, peer) for server in servers)]
-        if not own or (not any(peer.is_healthy for peer in own) and others >= compute_quorum(len(proof.voters))):
+        check.update()
+        others = len(check.list_others(*servers))
+        own = [peer for peer in check.voters if any(is_peer(server, peer) for server in servers)]
+        if not own or (not any(peer.is_healthy for peer in own) and others >= compute_quorum(len(check.voters))):
             return []  # The write didn't need them.
-        unexpected = [peer.node for peer in proof.voters if not any(is_peer(other, peer) for other in expected)]
+        unexpected = [peer.node for peer in check.voters if not any(is_peer(other, peer) for other in expected)]
         total = len(expected) + len(unexpected)
         required = compute_quorum(total)
         if total <= 2 and len(list_voting_servers(deployment, datacenter)) <= 2:
             required = total - 1  # `consulgen plan` announces this outage.
         if others >= required:
             return []
-        missing = [other.name for other in expected if other not in servers and not find_peer(proof.proven, other)]
+        missing = [other.name for other in expected if other not in servers and not find_peer(check.in_sync, other)]
         return [
             f"{datacenter} should have {total} voters, so {required} other servers must replicate a test write. Not "
             f"replicating: {list_names(missing or unexpected) or 'another server'}"
@@ -69,7 +69,9 @@ def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float 
     try:
         deployment.wait_until(f"{datacenter} to have a quorum without {names}", find_obstacles, seconds)
     except TimedOut as error:
-        old = [other.name for other in expected if other in deployment.old_hosts and not find_peer(proof.proven, other)]
+        old = [
+            other.name for other in expected if other in deployment.old_hosts and not find_peer(check.in_sync, other)
+        ]
         raise DeployError(
             f"{names} can't be stopped safely: {error} Bring the other servers back first. If one is gone for good, "
             f"replace it in the inventory, and add {deployment.options.spell('prune', old or ['NAME'])}."
@@ -78,19 +80,19 @@ def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float 
 
 def await_successors(deployment: Deployment, record: HostRecord, staying: list[Host]) -> list[Peer]:
     """Returns the voters, once removing the old server can't stop writes. Raises TimedOut."""
-    proof = Proof(deployment, record.datacenter)
+    check = ReplicationCheck(deployment, record.datacenter)
 
     def find_obstacles() -> list[str]:
-        proof.update()
-        own = find_peer(proof.voters, record)
-        others = len(proof.list_others(record))
-        if own is None or (not own.is_healthy and others >= compute_quorum(len(proof.voters))):
+        check.update()
+        own = find_peer(check.voters, record)
+        others = len(check.list_others(record))
+        if own is None or (not own.is_healthy and others >= compute_quorum(len(check.voters))):
             return []
         # An earlier run may have started a server that isn't a voter yet.
-        obstacles = [f"{host.name} is not a healthy voter" for host in staying if not find_peer(proof.proven, host)]
-        if others < max(1, min(compute_quorum(len(proof.voters)), len(proof.voters) - 1)):
+        obstacles = [f"{host.name} is not a healthy voter" for host in staying if not find_peer(check.in_sync, host)]
+        if others < max(1, min(compute_quorum(len(check.voters)), len(check.voters) - 1)):
             obstacles.append(f"{record.name} is required for the quorum of {record.datacenter}")
         return obstacles
 
     deployment.wait_until(f"other servers to take over from {record.name}", find_obstacles)
-    return proof.voters
+    return check.voters

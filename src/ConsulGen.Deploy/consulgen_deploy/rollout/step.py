@@ -15,7 +15,7 @@ class Step(abc.ABC):
         """What the operator reads when it starts, and in a preview. Empty only if it reads, or keeps records."""
         return ""
 
-    def describe_sequel(self, deployment: Deployment) -> str:
+    def describe_next(self, deployment: Deployment) -> str:
         """For a preview: the steps that later phases can only decide on once this one has run."""
         return ""
 
@@ -32,7 +32,7 @@ Phase = Union[Step, Callable[[Deployment], Iterable[Step]]]
 def list_titles(deployment: Deployment, phases: list[Phase]) -> list[str]:
     """What these phases would do."""
     titles = (
-        title for step in list_steps(deployment, phases) for title in (step.title, step.describe_sequel(deployment))
+        title for step in list_steps(deployment, phases) for title in (step.title, step.describe_next(deployment))
     )
     return list(dict.fromkeys(title for title in titles if title))
 
