@@ -57,7 +57,7 @@ class ForwardingAgent(Federation):
 
         with mock.patch.object(survey, "ask_agent", ask_for_both):
             self.succeeds(self.status())
-        self.assertEqual({(bool(agent.leader), bool(agent.security)) for agent in seen}, {(True, False)})
+        self.assertEqual({(agent.is_elsewhere, bool(agent.security)) for agent in seen}, {(True, False)})
 
 
 class CutLink(Federation):

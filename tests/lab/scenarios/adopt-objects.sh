@@ -43,11 +43,13 @@ succeeds answer y consulgen apply prod.yml
 
 title 'a policy that a foreign token links to stays'
 request acl/token -X PUT -o /dev/null -d '{"Policies": [{"Name": "a"}]}'
-revise '/^    [ab]: { operator/d' '/name: db, protocol/d' '/^  app\/empty/d' '/^  servers:$/,/dns:/d'
+revise '/^    [ab]: { operator/d' '/^    dns: { node_prefix/d' \
+    '/name: db, protocol/d' '/^  app\/empty/d' '/^  servers:$/,/dns:/d'
 fails 'The policy a is still used by the token' answer y consulgen apply prod.yml
 says '--accept in-use'
 for _ in 1 2; do
-    succeeds apply --yes --release policy:a,entry:service-defaults/db,key:app/empty,query:servers --prune policy:b
+    succeeds apply --yes --release policy:a,entry:service-defaults/db,key:app/empty,query:servers \
+        --prune policy:b,policy:dns
 done
 succeeds apply --check
 [[ $(request acl/policy/name/a | field Description) == '' ]]

@@ -95,7 +95,7 @@ succeeds launch status --history
 cat "$output"
 says "apply  succeeded  root@$HOSTNAME  $(git rev-parse --short=10 HEAD)" 'no commit'
 
-title 'the mesh CA signs nothing'
+title 'the mesh CA cannot sign'
 limit_signing() { # CERTIFICATES PER SECOND
     session --token management -- sh -c 'consul connect ca get-config | sed "$0" >ca.json &&
         consul connect ca set-config -config-file ca.json' "/CSRMax/d; s/\"Config\": {/& \"CSRMaxPerSecond\": $1,\n/"
@@ -105,7 +105,7 @@ if [[ ! -e consul/1.7.3 ]]; then # There, the mesh is off by default.
     says 'mesh CA         signs'
     succeeds limit_signing 0.0001
     succeeds launch status # It gets the last certificate for hours.
-    fails 'CA signs no certificate' launch status
+    fails "CA can't sign certificates" launch status
     cat "$output"
     succeeds limit_signing 50
 fi

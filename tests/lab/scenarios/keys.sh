@@ -47,7 +47,7 @@ check_promise
 
 title 'a locked key'
 session=$(api near session/create -X PUT | grep -oP '"ID":"\K[^"]+')
-put near "app/same?acquire=$session" same
+put near "app/same?acquire=$session" holder
 fails 'A session has locked app/same' launch apply --yes
 put near "app/same?release=$session" same
 

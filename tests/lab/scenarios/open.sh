@@ -25,7 +25,8 @@ fails 'The host dc1/web1 is left over' deploy
 fails 'The host dc1/server1 is left over' deploy -e consulgen_prune=web2
 says 'Nothing was changed'
 never_says 'web2 is left over'
-succeeds deploy -e consulgen_prune=datacenter:dc1
+fails consulgen_accept=primary-datacenter-changed deploy -e consulgen_prune=datacenter:dc1
+succeeds deploy -e consulgen_prune=datacenter:dc1 -e consulgen_accept=primary-datacenter-changed
 says 'web1: removed' 'server1: removed'
 [[ ! $(processes server1 web1 web2 || true) ]]
 succeeds deploy

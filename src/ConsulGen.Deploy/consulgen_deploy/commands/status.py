@@ -114,7 +114,7 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
     except DeployError as error:
         deployment.result.add_error(str(error))
     try:
-        if any(not agent.error for agent in agents):
+        if any(not agent.error and not agent.is_elsewhere for agent in agents):
             [members] = deployment.apis[datacenter].read(call_members())
             data["members"] = count_members(deployment, datacenter, parse_members(members))
     except ApiError as error:

@@ -107,8 +107,8 @@ def ask_agent(deployment: Deployment, datacenter: str, api: Api, election_second
     [agent] = api.send_with_any_token(call("GET", "agent/self"))
     is_guest = api.login.is_given and status.token is TokenStatus.ACCEPTED  # It needs no right for the agent.
     status.is_denied = agent.status == 403 and not is_guest
-    # The agent at `deploy.api` forwards requests to other datacenters, but its settings aren't theirs.
-    if agent.ok and "raft" in agent.body["Stats"] and agent.body["Config"]["Datacenter"].lower() == datacenter.lower():
+    status.is_elsewhere = agent.ok and agent.body["Config"]["Datacenter"].lower() != datacenter.lower()
+    if agent.ok and "raft" in agent.body["Stats"] and not status.is_elsewhere:
         status.security = settings.describe_security(agent.body)
         status.primary = settings.find_primary(agent.body)
         config = settings.flatten_config(agent.body)

@@ -140,7 +140,10 @@ class KvStore:
             self._lock.lose(f"Another run has changed {self._prefix}/state in the KV store")
 
     def lock(self, node: str) -> None:
-        """node: a server, or empty for the asked agent. A session ends when its node leaves. Raises Locked."""
+        """node: a server, or empty if the run knows none. A session ends when its node leaves. Raises Locked."""
+        if not node:  # Consul would take the asked agent, which can be in another datacenter.
+            [servers] = self._api.read(call("GET", "catalog/service/consul", fields=("Node",)))
+            node = servers[0]["Node"] if servers else ""
         body = {"Name": "consulgen", "Node": node, "Checks": [], "TTL": f"{LOCK_SECONDS}s", "LockDelay": "1ms"}
         body = {key: value for key, value in body.items() if value != ""}
         [session] = self._api.read(call("PUT", "session/create", body={**body, "Behavior": "delete"}))
