@@ -87,7 +87,7 @@ register "$(consulgen secrets prod.yml --show job)"
 succeeds consulgen secrets prod.yml --rotate job
 succeeds consulgen apply prod.yml --yes </dev/null
 succeeds consulgen secrets prod.yml --drop-previous job
-fails 'has registered job-1 on web1' consulgen apply prod.yml --yes </dev/null
+fails 'was used to register job-1 on web1' consulgen apply prod.yml --yes </dev/null
 register "$(consulgen secrets prod.yml --show job)"
 succeeds consulgen apply prod.yml --yes </dev/null
 says 'deleted token job'
