@@ -1,4 +1,4 @@
-# Runs all lab scenarios and live tests, which take too long for a pull request.
+# Runs all lab scenarios and live tests, and tries the packages. That takes too long for a pull request.
 name: nightly
 on:
   schedule:
@@ -10,4 +10,4 @@ jobs:
   labs:
     uses: ./.github/workflows/test.yml
     permissions: { contents: read }
-    with: { labs: true }
+    with: { labs: true, packages: true }

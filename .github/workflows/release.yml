@@ -24,6 +24,7 @@ jobs:
     needs: version
     uses: ./.github/workflows/test.yml
     permissions: { contents: read }
+    with: { packages: true }
 
   binary:
     name: ${{ matrix.system }}

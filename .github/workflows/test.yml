@@ -7,6 +7,7 @@ on:
   workflow_call:
     inputs:
       labs: { description: Also run all lab scenarios and live tests., type: boolean, default: false }
+      packages: { description: Also build and try the packages of a release., type: boolean, default: false }
 permissions: {}
 env:
   DOTNET_CLI_TELEMETRY_OPTOUT: 1
@@ -24,7 +25,7 @@ jobs:
         with: { global-json-file: global.json }
       - uses: actions/setup-node@v4
         with: { node-version: 22 }
-      # .ci/run installs ansible-lint and actionlint with it.
+      # .ci/install installs ansible-lint and actionlint with it.
       - uses: mamba-org/setup-micromamba@v2
         with: { init-shell: none }
       - name: Download the Consul release that init recommends
@@ -42,6 +43,9 @@ jobs:
           # Git refuses to read the clone of another user.
           sudo git config --system --add safe.directory "$PWD"
           sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/consul" .ci/run
+      - name: Build and try the packages
+        if: inputs.packages
+        run: sudo env "PATH=$PATH" packaging/check artifacts/native/publish/ConsulGen.Cli/release_linux-x64/consulgen
       - name: Run all lab scenarios and live tests
         if: inputs.labs
         run: sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/consul" .ci/labs

@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Support;
 
 /// <summary>
-/// A test that needs Node packages. <c>.ci/run</c> installs them, and the test is skipped without them.
+/// A test that needs Node packages. <c>.ci/install</c> adds them, and the test is skipped without them.
 /// </summary>
 internal sealed class NodeFactAttribute : FactAttribute, IDeclaresPrograms
 {

@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Editing;
 
 /// <summary>
-/// Node programs read our files for editors and CI. <c>.ci/run</c> installs them, and the tests are skipped without
+/// Node programs read our files for editors and CI. <c>.ci/install</c> adds them, and the tests are skipped without
 /// them.
 /// </summary>
 public sealed partial class NodeConsumerTests
