@@ -57,6 +57,8 @@ class SshErrors(Case):
             "Connection closed by UNKNOWN port 65535\r\n"
         )
         self.assertEqual(machines.describe_ssh_error(behind_bastion), "No route to host")
+        silent = "Timeout (7s) waiting for privilege escalation prompt: "
+        self.assertEqual(machines.describe_ssh_error(silent), "Timed out waiting for SSH or sudo")
         self.assertEqual(machines.describe_ssh_error("A banner\nSomething new.\n"), "Something new")
 
 

@@ -156,10 +156,19 @@ change_files() {
     if [[ ${removed[*]} ]]; then remove_empty_directories "${installed[parent]-}"; fi
 }
 
-start_extra_units() {
+changes_only_configuration() { # of Consul
+    local path
+    [[ $config_dir && ! ${stale_units[*]} ]] || return 1
+    for path in "${changed[@]}" "${removed[@]}"; do
+        [[ $path == "$config_dir"/* ]] || return 1
+    done
+}
+
+start_extra_units() { # ACTION
     local name
     if [[ ${stale_units[$service.service]-} ]]; then enable_service; fi
-    reload_systemd
+    # On a host with many units, this takes longer than the reload of Consul.
+    if [[ $1 != reload ]] || ! changes_only_configuration; then reload_systemd; fi
     while read -r name _; do
         if [[ $name && ${stale_units[$name]-} ]]; then
             start_extra_unit "$name" || fail "$(describe_unit_failure "$name")"
@@ -186,7 +195,7 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
     save_undo
     create_directories
     change_files
-    if [[ $has_service_manager && ! ${option[no-start]-} ]]; then start_extra_units; fi
+    if [[ $has_service_manager && ! ${option[no-start]-} ]]; then start_extra_units "$1"; fi
     if [[ $1 ]]; then
         commit_upgrade
         if ! reload_or_restart "${1/#start/restart}" >"$work_dir/cause"; then

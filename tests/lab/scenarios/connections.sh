@@ -29,7 +29,7 @@ printf '#!/bin/sh\necho >>"$HOME/commands"\nexec ssh "$@"\n' >"$HOME/bin/countin
 chmod 755 "$HOME/bin/counting-ssh"
 (($(count_commands launch status) == 3))
 (($(count_commands launch apply --yes) == 7))
-has_no_relays
+eventually has_no_relays
 
 title 'a sudo password, and a login as root'
 on server1 'echo deploy:secret | chpasswd && sed -i s/NOPASSWD:// /etc/sudoers.d/deploy'

@@ -98,6 +98,12 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
     data: Json = dict.fromkeys(["leader", "voters", "failure_tolerance", "members", "failing_checks", "mesh_ca"])
     has_state = any(host.key in deployment.inspections for host in deployment.contract.servers_in(datacenter))
     try:
+        if any(not agent.error and not agent.is_elsewhere for agent in agents):
+            [members] = deployment.apis[datacenter].read(call_members())
+            data["members"] = count_members(deployment, datacenter, parse_members(members))
+    except ApiError as error:
+        deployment.result.add_error(str(error))
+    try:
         if any(agent.leader for agent in agents):
             data.update(describe_raft(deployment, datacenter))
             has_state = True
@@ -112,12 +118,6 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
                 if change.verb in (Verb.CREATE, Verb.UPDATE):
                     deployment.result.add_error(f"{change}. Run `consulgen apply`.")
     except DeployError as error:
-        deployment.result.add_error(str(error))
-    try:
-        if any(not agent.error and not agent.is_elsewhere for agent in agents):
-            [members] = deployment.apis[datacenter].read(call_members())
-            data["members"] = count_members(deployment, datacenter, parse_members(members))
-    except ApiError as error:
         deployment.result.add_error(str(error))
     if deployment.state[datacenter].unfinished:  # Without managed servers, only a leader provides the state.
         deployment.result.add_error(describe_unfinished(deployment, datacenter))

@@ -28,6 +28,8 @@ def list_hosts(variables: Variables, kind: str) -> list[str]:
     """For `hosts:` of a play. "machines" are those of the bundle, and "affected" those that the report concerns."""
     if context.CLIARGS.get("syntax"):
         return []
+    if kind == "affected" and variables.get("consulgen_launcher"):  # It has the result already.
+        return []
     if kind == "affected":
         path = find_result_path(variables)
         return json.loads(path.read_bytes())["hosts"] if path.exists() else []  # --tags can skip the first play.
@@ -73,13 +75,12 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
 
     selected = {str(name) for name in variables["ansible_play_hosts_all"]}
     active = [str(name) for name in variables["ansible_play_hosts"]]
-    machines = AnsibleMachines(action, variables)
     try:
         options = parse_options(get_variable)
         options = replace(options, is_check=bool(action._task.check_mode), shows_diff=bool(action._task.diff))
         operator = Launcher(options.launcher) if options.launcher else Operator(show)
         environment = Environment(
-            machines=machines,
+            machines=AnsibleMachines(action, variables),
             operator=operator,
             clock=Clock(),
             decrypt=decrypt,
@@ -91,8 +92,6 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
         result = run_command(load_bundle(variables), options, environment)
     except DeployError as error:
         result = Result(errors=error.problems, summary="Nothing was changed.")
-    finally:
-        machines.close()
     find_result_path(variables).write_text(json.dumps(create_report(result, active)), "utf-8")
     return {"changed": False, "lines": lines}
 

@@ -32,7 +32,6 @@ from ..model.errors import Unreachable
 STARTED = "consulgen-started"  # A command prints it first, so that sudo's messages can be told from its own.
 # Ansible's error if sudo has refused, and ssh then takes more than a second to exit, as on a busy machine.
 SLOW_EXIT = "Timeout (1s) waiting for privilege escalation"
-EXIT_SECONDS = 2
 
 
 class AnsibleMachines:
@@ -40,22 +39,16 @@ class AnsibleMachines:
         self._action = action
         self._passwords = find_passwords(action, variables)
         self._machines: dict[str, Machine] = {}
-        self._shells: list[AnsibleShell] = []
         self._lock = threading.RLock()  # for Ansible's variables and plugin loaders
 
     def connect(self, name: str) -> Machine:
         with self._lock:
             if name not in self._machines:
                 try:
-                    self._shells.append(self._create_shell(name))
+                    self._machines[name] = ShellMachine(self._create_shell(name))
                 except AnsibleError as error:
                     raise Unreachable(f"{name}: {error}") from None
-                self._machines[name] = ShellMachine(self._shells[-1])
             return self._machines[name]
-
-    def close(self) -> None:
-        """Ends the commands that are still running."""
-        self.in_parallel(AnsibleShell.close, [shell for shell in self._shells if shell.channels])
 
     def in_parallel(self, function: Callable[[Item], Outcome], items: Sequence[Item]) -> list[Outcome]:
         """As many at a time as Ansible's `forks` allow."""
@@ -149,7 +142,6 @@ class AnsibleShell:
         """create_action: each result has a connection of its own."""
         self.name = name
         self.python = python
-        self.channels: dict[Channel, threading.Thread] = {}  # Ansible waits for the command in that thread.
         self._create_action = create_action
         self._action = create_action()
         self._requires_tty = False
@@ -180,7 +172,8 @@ class AnsibleShell:
     def open_channel(self, command: str, line: bytes) -> Channel | None:
         """Once it has become root, Ansible's connection ssh calls a method that writes the input, and closes it.
 
-        This replaces that method. Other plugins lack it, and with sudo's requiretty it is never called.
+        This replaces that method. Other plugins lack it, and with sudo's requiretty it is never called. The command
+        ends with the task, because Ansible runs each task in a process of its own.
         """
         if self._requires_tty or not hasattr(self._action._connection, "_send_initial_data"):
             return None
@@ -200,7 +193,6 @@ class AnsibleShell:
                 errors.append(channel.error)
                 return
             del action._connection._send_initial_data  # Ansible may repeat a command whose connection breaks.
-            self.channels[channel] = threading.current_thread()
             outcomes.put(channel)
             channel.closed.wait()
 
@@ -221,11 +213,6 @@ class AnsibleShell:
         if SLOW_EXIT in str(outcome):
             return None
         raise Unreachable(f"{self.name} is unreachable: {describe_ssh_error(' '.join([str(outcome), *errors]))}")
-
-    def close(self) -> None:
-        for channel, thread in self.channels.items():
-            channel.close()
-            thread.join(EXIT_SECONDS)
 
     @contextlib.contextmanager
     def upload(self, source: Path) -> Iterator[str]:

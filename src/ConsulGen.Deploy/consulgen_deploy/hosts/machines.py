@@ -304,4 +304,6 @@ def describe_ssh_error(text: str) -> str:
         match = re.search(cause, text)
         if match:
             return match[0]
+    if "waiting for privilege escalation" in text:  # Ansible also says this if the host doesn't answer at all.
+        return "Timed out waiting for SSH or sudo"
     return text.strip().rpartition("\n")[2].strip().rstrip(".")

@@ -64,7 +64,7 @@ def ask_agents(deployment: Deployment, datacenter: str, waits_for_election: bool
 
     statuses = deployment.environment.machines.in_parallel(ask, apis)
     deployment.agents.update(zip(host_keys, statuses))
-    for api, status in zip(apis, statuses):
+    for api, status in sorted(zip(apis, statuses), key=lambda pair: bool(pair[1].error)):  # Silent ones come last.
         if not status.leader or status.is_denied:
             deployment.apis[datacenter].avoid(api.transport)
     return statuses
