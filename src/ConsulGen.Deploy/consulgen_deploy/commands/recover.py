@@ -11,7 +11,6 @@ from functools import partial
 from ..consul.api import call
 from ..consul.members import force_leave
 from ..consul.raft import find_leader, write_probe
-from ..model.answer import Answer
 from ..model.contract import Host
 from ..model.errors import DeployError, list_names
 from ..model.options import NO_FENCE
@@ -178,7 +177,7 @@ class StopLostServers(Step):
         for record in self.records:
             deployment.state.mark_as_lost(record)
         for record in self.reachable:
-            if stop(deployment, record) is not Answer.YES and NO_FENCE not in deployment.options.accept:
+            if not stop(deployment, record) and NO_FENCE not in deployment.options.accept:
                 raise DeployError(describe_unstoppable(deployment.options, [record.name]))
 
 
@@ -243,12 +242,12 @@ class FinishRecovery(Step):
         )
 
 
-def stop(deployment: Deployment, record: HostRecord) -> Answer:
-    """Whether the server is stopped now. install.sh can't tell for an agent that it didn't install."""
+def stop(deployment: Deployment, record: HostRecord) -> bool:
+    """Whether the server is known to be stopped now. install.sh can't tell for an agent that it didn't install."""
     host = find_host(deployment, record)
     if host:
         is_stopped = run_without_files(deployment, host, ["stop"]).is_installed
     else:
         is_stopped = run_on_old_host(deployment, record, ["stop"]) is not None
     inspection = find_inspection(deployment, record)
-    return Answer.YES if is_stopped or (inspection and not inspection.has_data) else Answer.UNKNOWN
+    return is_stopped or (inspection is not None and not inspection.has_data)

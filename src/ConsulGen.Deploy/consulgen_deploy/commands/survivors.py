@@ -201,10 +201,8 @@ def describe_quorum(servers: list[Server], statuses: dict[Host, RaftStatus | Non
 def describe_recovery(facts: Facts, recovery: Recovery) -> list[str]:
     survivors = list_names(host.name for host in recovery.survivors)
     lines = [f"{recovery.datacenter} has lost its quorum.", *recovery.lines, ""]
-    if len(recovery.survivors) > 1:
-        lines.append(f"Of {survivors}, the one with the newest data becomes the only server.")
-    else:
-        lines.append(f"{survivors} becomes the only server.")
+    subject = f"Of {survivors}, the one with the newest data" if len(recovery.survivors) > 1 else survivors
+    lines.append(f"{subject} becomes the only server.")
     lost = list_names(record.name for record in [*recovery.lost, *recovery.abandoned])
     if lost:
         lines.append(f"Writes that only {lost} had received are lost, even if Consul has acknowledged them.")

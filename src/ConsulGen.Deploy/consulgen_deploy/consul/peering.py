@@ -31,7 +31,7 @@ def call_deletion(name: str) -> Request:
     return call("DELETE", "peering/{}", name)
 
 
-def list_link_faults(one: Side, other: Side) -> list[str]:
+def list_link_problems(one: Side, other: Side) -> list[str]:
     """Sentences without a period."""
     own, theirs = read_record(one, other), read_record(other, one)
     for side, peer, record in ((one, other, own), (other, one, theirs)):
@@ -42,7 +42,7 @@ def list_link_faults(one: Side, other: Side) -> list[str]:
     return []
 
 
-def list_import_faults(importer: Side, exporter: Side) -> list[str]:
+def list_import_problems(importer: Side, exporter: Side) -> list[str]:
     """Sentences without a period. After the exporter was restored, both sides can be active with wrong imports."""
     exported = list_exports(exporter, importer)
     stream = read_record(importer, exporter).get("StreamStatus") or {}
@@ -51,8 +51,8 @@ def list_import_faults(importer: Side, exporter: Side) -> list[str]:
     wanted = dict(zip(sorted(exported), read_instances(exporter.api, sorted(exported), peer="")))
     found = dict(zip(names, read_instances(importer.api, names, peer=exporter.name)))
     wrong = [name for name in names if found[name] != wanted.get(name, set())]
-    fault = f"The instances of {list_names(wrong)} in {importer.name} differ from those that {exporter.name} exports"
-    return [fault] if wrong else []
+    problem = f"The instances of {list_names(wrong)} in {importer.name} differ from those that {exporter.name} exports"
+    return [problem] if wrong else []
 
 
 def list_exports(exporter: Side, importer: Side) -> set[str]:

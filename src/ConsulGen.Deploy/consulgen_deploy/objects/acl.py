@@ -175,7 +175,7 @@ def name_managed(item: Json, mark: str) -> str:
     return str(item.get("Name") or item["Description"].removesuffix(mark))
 
 
-def compare_acl(api: Api, wanted: Json, cluster: Cluster, secrets: Secrets, ours: Ownership) -> list[Change]:
+def compare_acl(api: Api, wanted: Json, cluster: Cluster, secrets: Secrets, owned: Ownership) -> list[Change]:
     """wanted: acl.json of the bundle. Returns the changes in the order in which Consul accepts them."""
     policies, roles, tokens, login = api.require(
         call("GET", "acl/policies?dc={}", cluster.name, fields=("ID", "Name", "Description", "Hash")),
@@ -184,11 +184,11 @@ def compare_acl(api: Api, wanted: Json, cluster: Cluster, secrets: Secrets, ours
         call("GET", "acl/tokens?dc={}", cluster.name, fields=TOKEN_FIELDS),
         call("GET", "acl/token/self"),
     )
-    mark, kept = ours.mark, {login["AccessorID"], ANONYMOUS_ID}
+    mark, kept = owned.mark, {login["AccessorID"], ANONYMOUS_ID}
     wanted = leave_out_adopted_tokens(api, wanted, [t for t in tokens if t["AccessorID"] not in kept], mark, secrets)
-    changes = compare_policies(api, wanted["policies"], policies, ours)
-    changes += compare_roles(wanted.get("roles", {}), roles or [], ours)
-    changes += compare_anonymous(wanted.get(ANONYMOUS_NAME), tokens, ours)
+    changes = compare_policies(api, wanted["policies"], policies, owned)
+    changes += compare_roles(wanted.get("roles", {}), roles or [], owned)
+    changes += compare_anonymous(wanted.get(ANONYMOUS_NAME), tokens, owned)
     previous = secrets.find_previous(cluster.management_token)
     if previous:
         [response] = api.send(call("GET", "acl/token/self", token=previous))
@@ -200,14 +200,14 @@ def compare_acl(api: Api, wanted: Json, cluster: Cluster, secrets: Secrets, ours
         if accessor not in kept:
             kept.add(accessor)
             changes.append(Change(Verb.EXPIRE, "token", MANAGEMENT, call("DELETE", "acl/token/{}", accessor)))
-    changes += compare_tokens(api, wanted["tokens"], tokens, ours, secrets, kept)
+    changes += compare_tokens(api, wanted["tokens"], tokens, owned, secrets, kept)
     removals = sorted((change for change in changes if change.is_removal), key=lambda change: KINDS.index(change.kind))
-    removals = add_users(api, cluster, removals, tokens, roles or [], ours)
+    removals = add_users(api, cluster, removals, tokens, roles or [], owned)
     return [change for change in changes if not change.is_removal] + removals
 
 
 def add_users(
-    api: Api, cluster: Cluster, removals: list[Change], tokens: list[Json], roles: list[Json], ours: Ownership
+    api: Api, cluster: Cluster, removals: list[Change], tokens: list[Json], roles: list[Json], owned: Ownership
 ) -> list[Change]:
     """Consul deletes a policy or role although tokens link to it. They lose its rights."""
     if all(change.kind == "token" for change in removals):
@@ -216,8 +216,8 @@ def add_users(
     responses = dict(zip(cluster.secondaries, api.send(*requests)))
     tokens = tokens + [one for answer in responses.values() if answer.ok for one in answer.body if one.get("Local")]
     silent = [name for name, response in responses.items() if not response.ok]
-    foreign = {f"the token {token['AccessorID']}": token for token in tokens if not ours.includes("token", token)} | {
-        f"the role {role['Name']}": role for role in roles if not ours.includes("role", role)
+    foreign = {f"the token {token['AccessorID']}": token for token in tokens if not owned.includes("token", token)} | {
+        f"the role {role['Name']}": role for role in roles if not owned.includes("role", role)
     }
     rights = {name: list_rights(item) for name, item in foreign.items()}
 
@@ -227,7 +227,7 @@ def add_users(
         subject = f"The {change.kind} {change.name}"
         if users:
             return (Loss(IN_USE, f"{subject} is still used by {list_names(users)}"),)
-        if silent and link[0] and not ours.state.owners.get(change.prune_name):
+        if silent and link[0] and not owned.state.owners.get(change.prune_name):
             return (Loss(UNKNOWN_USE, f"{subject} may be used by local tokens in {list_names(silent)}"),)
         return ()
 
@@ -235,7 +235,7 @@ def add_users(
 
 
 def leave_out_adopted_tokens(api: Api, wanted: Json, listed: list[Json], mark: str, secrets: Secrets) -> Json:
-    """A token that the cluster had before it was taken over stays as it is, so it needs no policies of ours.
+    """A token that the cluster had before it was taken over stays as it is, so it needs no managed policies.
 
     listed: the cluster's tokens, except for the anonymous one and the management token.
     """
@@ -260,11 +260,11 @@ def leave_out_adopted_tokens(api: Api, wanted: Json, listed: list[Json], mark: s
     return {**wanted, "tokens": tokens, "policies": policies}
 
 
-def match_by_name(kind: str, wanted: Json, listed: list[Json], ours: Ownership) -> list[tuple[str, Json]]:
+def match_by_name(kind: str, wanted: Json, listed: list[Json], owned: Ownership) -> list[tuple[str, Json]]:
     """Each wanted name with the cluster's object, which is empty if it is missing. Then our other objects."""
     found = {item["Name"].lower(): item for item in listed}
     pairs = [(name, found.pop(name.lower(), {})) for name in wanted]
-    return pairs + [(item["Name"], item) for item in found.values() if ours.includes(kind, item)]
+    return pairs + [(item["Name"], item) for item in found.values() if owned.includes(kind, item)]
 
 
 def hash_policy(body: Json) -> str:
@@ -273,12 +273,12 @@ def hash_policy(body: Json) -> str:
     return base64.b64encode(hashlib.blake2b(text.encode(), digest_size=32).digest()).decode()
 
 
-def compare_policies(api: Api, wanted: Json, listed: list[Json], ours: Ownership) -> list[Change]:
+def compare_policies(api: Api, wanted: Json, listed: list[Json], owned: Ownership) -> list[Change]:
     bodies = {
-        name: {"Name": name, "Description": ours.add_mark(policy["description"]), "Rules": policy["rules"]}
+        name: {"Name": name, "Description": owned.add_mark(policy["description"]), "Rules": policy["rules"]}
         for name, policy in wanted.items()
     }
-    pairs = match_by_name("policy", wanted, listed, ours)
+    pairs = match_by_name("policy", wanted, listed, owned)
     changes = [
         Change(Verb.CREATE, "policy", name, call("PUT", "acl/policy", body=bodies[name]))
         for name, one in pairs
@@ -292,56 +292,56 @@ def compare_policies(api: Api, wanted: Json, listed: list[Json], ours: Ownership
         path = f"policy/{current['ID']}"
         if name in bodies:
             request = call("PUT", "acl/{}", path, body=bodies[name])
-            changes += ours.compare("policy", name, request, current, ("Name", "Description", "Rules"))
+            changes += owned.compare("policy", name, request, current, ("Name", "Description", "Rules"))
         else:
-            changes.append(ours.remove("policy", name, path, current))
+            changes.append(owned.remove("policy", name, path, current))
     return changes
 
 
-def compare_roles(wanted: Json, listed: list[Json], ours: Ownership) -> list[Change]:
+def compare_roles(wanted: Json, listed: list[Json], owned: Ownership) -> list[Change]:
     changes = []
-    for name, current in match_by_name("role", wanted, listed, ours):
+    for name, current in match_by_name("role", wanted, listed, owned):
         if name not in wanted:
-            changes.append(ours.remove("role", name, f"role/{current['ID']}", current))
+            changes.append(owned.remove("role", name, f"role/{current['ID']}", current))
             continue
         body = {
             "Name": name,
-            "Description": ours.add_mark(wanted[name].get("description", "")),
+            "Description": owned.add_mark(wanted[name].get("description", "")),
             **list_links(wanted[name]),
         }
         if current:
             request = call("PUT", "acl/role/{}", current["ID"], body=body)
-            changes += ours.compare("role", name, request, current, ("Name", "Description", "Policies"))
+            changes += owned.compare("role", name, request, current, ("Name", "Description", "Policies"))
         else:
             changes.append(Change(Verb.CREATE, "role", name, call("PUT", "acl/role", body=body)))
     return changes
 
 
-def compare_anonymous(wanted: Json | None, listed: list[Json], ours: Ownership) -> list[Change]:
+def compare_anonymous(wanted: Json | None, listed: list[Json], owned: Ownership) -> list[Change]:
     """Consul has this token from the start, so only its rights can be set and reset."""
     current = next((token for token in listed if token["AccessorID"] == ANONYMOUS_ID), {"Description": ""})
     path, empty = f"token/{ANONYMOUS_ID}", {"AccessorID": ANONYMOUS_ID, "Description": "Anonymous Token"}
     if wanted is None:
         reset = replace(
-            ours.remove("token", ANONYMOUS_NAME, path, current), request=call("PUT", "acl/{}", path, body=empty)
+            owned.remove("token", ANONYMOUS_NAME, path, current), request=call("PUT", "acl/{}", path, body=empty)
         )
-        return [reset] if ours.includes("token", current) else []
+        return [reset] if owned.includes("token", current) else []
     request = call(
-        "PUT", "acl/{}", path, body={**empty, "Description": ANONYMOUS_NAME + ours.mark, **list_links(wanted)}
+        "PUT", "acl/{}", path, body={**empty, "Description": ANONYMOUS_NAME + owned.mark, **list_links(wanted)}
     )
-    if not list_rights(current) and not ours.includes("token", current):
+    if not list_rights(current) and not owned.includes("token", current):
         return [Change(Verb.UPDATE, "token", ANONYMOUS_NAME, request)]
     # The inventory has no description for it.
-    current = {**current, "Description": ANONYMOUS_NAME + ours.mark * has_mark(current, ours.mark)}
-    return ours.compare("token", ANONYMOUS_NAME, request, current, ("Description", "Policies", "Roles"))
+    current = {**current, "Description": ANONYMOUS_NAME + owned.mark * has_mark(current, owned.mark)}
+    return owned.compare("token", ANONYMOUS_NAME, request, current, ("Description", "Policies", "Roles"))
 
 
 def compare_tokens(
-    api: Api, wanted: Json, listed: list[Json], ours: Ownership, secrets: Secrets, kept: set[str]
+    api: Api, wanted: Json, listed: list[Json], owned: Ownership, secrets: Secrets, kept: set[str]
 ) -> list[Change]:
     """kept: the accessor IDs of other tokens that must stay."""
     found = {token["AccessorID"]: token for token in listed}
-    kept, mark = set(kept), ours.mark
+    kept, mark = set(kept), owned.mark
     updates, creations, removals = [], [], []
     for name, token in wanted.items():
         secret, previous = secrets.resolve(token), secrets.find_previous(token)
@@ -365,7 +365,7 @@ def compare_tokens(
         if accessor not in kept and has_mark(token, mark):
             name = token["Description"].removesuffix(mark)
             verb = Verb.EXPIRE if name in wanted or name == MANAGEMENT else Verb.DELETE
-            removal = ours.remove("token", name, f"token/{accessor}", {key: one for key, one in token.items() if one})
+            removal = owned.remove("token", name, f"token/{accessor}", {key: one for key, one in token.items() if one})
             removals.append(replace(removal, verb=verb, accessor=accessor))
     return updates + creations + removals
 

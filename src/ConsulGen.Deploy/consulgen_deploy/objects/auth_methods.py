@@ -52,7 +52,7 @@ class AuthMethods(ObjectKind):
         return result
 
 
-def compare_auth_methods(api: Api, wanted: Json, ours: Ownership) -> list[Change]:
+def compare_auth_methods(api: Api, wanted: Json, owned: Ownership) -> list[Change]:
     """The API must be of their datacenter. A change of a binding rule counts as one of its method."""
     [listed] = api.send(call("GET", "acl/auth-methods"))
     if not listed.ok and not wanted and "local tokens" in str(listed.body).lower():
@@ -60,37 +60,37 @@ def compare_auth_methods(api: Api, wanted: Json, ours: Ownership) -> list[Change
     if not listed.ok:
         raise ApiError(f"{api.transport.name}: can't list the auth methods: {listed}")
     changes = []
-    for name, current in match_by_name(KIND, wanted, listed.body or [], ours):
+    for name, current in match_by_name(KIND, wanted, listed.body or [], owned):
         rules: list[Json] = []
         if current:
             paths = ("acl/auth-method/{}", "acl/binding-rules?authmethod={}")
             current, rules = api.require(*(call("GET", path, name) for path in paths))
         if name not in wanted:
-            removal = ours.remove(KIND, name, f"auth-method/{name}", current)
+            removal = owned.remove(KIND, name, f"auth-method/{name}", current)
             changes.append(replace(removal, losses=find_logins(api, name)))
             continue
-        request = call("PUT", "acl/auth-method", body=create_body(name, wanted[name], ours))
-        adopted = ours.state.objects.get(KIND, {}).get(name, [])
+        request = call("PUT", "acl/auth-method", body=create_body(name, wanted[name], owned))
+        adopted = owned.state.objects.get(KIND, {}).get(name, [])
         rule_requests = compare_binding_rules(
-            name, wanted[name].get("binding_rules", {}), rules or [], ours.mark, adopted
+            name, wanted[name].get("binding_rules", {}), rules or [], owned.mark, adopted
         )
         if not current:
             changes += [Change(Verb.CREATE, KIND, name, one) for one in (request, *rule_requests)]
             continue
         request = call("PUT", "acl/auth-method/{}", name, body=request.body)
-        own = ours.compare(KIND, name, request, normalize(current, request.body), KNOWN_FIELDS)
-        if ours.includes(KIND, current):
+        own = owned.compare(KIND, name, request, normalize(current, request.body), KNOWN_FIELDS)
+        if owned.includes(KIND, current):
             changes += own + [Change(Verb.UPDATE, KIND, name, one) for one in rule_requests]
         else:
             changes += own + [adopt(KIND, name, one, [describe_rule(one)]) for one in rule_requests]
     return changes
 
 
-def create_body(name: str, method: Json, ours: Ownership) -> Json:
+def create_body(name: str, method: Json, owned: Ownership) -> Json:
     body = {
         "Name": name,
         "Type": "jwt",
-        "Description": ours.add_mark(method.get("description", "")),
+        "Description": owned.add_mark(method.get("description", "")),
         "Config": method.get("config", {}),
         "MaxTokenTTL": method.get("max_token_ttl", "0s"),
     }
@@ -121,11 +121,9 @@ def find_logins(api: Api, name: str) -> tuple[Loss, ...]:
 
 
 def describe_rule(request: Request) -> str:
-    return (
-        f"Binding rule for {request.body['BindName']}: not set -> set"
-        if request.body
-        else "An old binding rule is deleted"
-    )
+    if not request.body:
+        return "An old binding rule is deleted"
+    return f"Binding rule for {request.body['BindName']}: not set -> set"
 
 
 def compare_binding_rules(

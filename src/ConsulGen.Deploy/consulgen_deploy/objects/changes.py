@@ -93,11 +93,9 @@ def send_changes(api: Api, changes: list[Change]) -> WriteResult:
                 made.append(change)
             else:
                 failed.append((change, response))
+        texts = [f"Can't {change.verb.value} the {change.kind} {change.name}: {why}" for change, why in failed]
         if not made and failed and is_agent_failure(failed[0][1]):
-            raise ApiError(
-                f"Can't {failed[0][0].verb.value} the {failed[0][0].kind} {failed[0][0].name}: {failed[0][1]}"
-            )
+            raise ApiError(texts[0])
         if len(failed) in (0, len(changes)):
-            texts = [f"Can't {change.verb.value} the {change.kind} {change.name}: {why}" for change, why in failed]
             return WriteResult(made, texts)
         changes = [change for change, _ in failed]

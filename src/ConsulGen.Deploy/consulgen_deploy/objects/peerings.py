@@ -68,18 +68,18 @@ def compare_peering(scope: Scope, name: str, record: Json | None) -> Change | No
     request = call("GET", "peering/{}", name)
     if record is None:
         return Change(Verb.CREATE, KIND, name, request, details=(f"{scope.datacenter} has no peering with {name}",))
-    faults = list_faults(scope, name) and list_faults(scope, name)  # An instance can have changed just now.
+    problems = list_problems(scope, name) and list_problems(scope, name)  # An instance can have changed just now.
     is_foreign = name not in scope.state.records_of(KIND) and not has_mark(scope, record)
-    if faults:
-        return Change(Verb.UPDATE, KIND, name, request, is_foreign=is_foreign, details=tuple(faults))
+    if problems:
+        return Change(Verb.UPDATE, KIND, name, request, is_foreign=is_foreign, details=tuple(problems))
     return Change(Verb.ADOPT, KIND, name, None, is_foreign=True) if is_foreign else None
 
 
-def list_faults(scope: Scope, name: str) -> list[str]:
-    """A peer that doesn't answer is a fault too. It doesn't keep the run from comparing this datacenter."""
+def list_problems(scope: Scope, name: str) -> list[str]:
+    """A peer that doesn't answer is a problem too. It doesn't keep the run from comparing this datacenter."""
     own, peer = Side(scope.datacenter, scope.api), Side(name, scope.apis[name])
     try:
-        return peering.list_link_faults(own, peer) or peering.list_import_faults(own, peer)
+        return peering.list_link_problems(own, peer) or peering.list_import_problems(own, peer)
     except ApiError as error:
         return [f"Can't check the peering of {own.name} with {name}: {error}"]
 
@@ -87,14 +87,14 @@ def list_faults(scope: Scope, name: str) -> list[str]:
 def repair(scope: Scope, name: str) -> None:
     """Raises ApiError if it must be tried again."""
     own, peer = Side(scope.datacenter, scope.api), Side(name, scope.apis[name])
-    if peering.list_link_faults(own, peer):
+    if peering.list_link_problems(own, peer):
         acceptor, dialer = (peer, own) if read_roles(scope)[name] == "dial" else (own, peer)
         peering.establish(acceptor, dialer, {MARK_KEY: scope.bundle.contract.name})
     try:
         scope.wait_until(
-            f"{own.name} to import the services of {name}", lambda: list_faults(scope, name), SETTLING_SECONDS
+            f"{own.name} to import the services of {name}", lambda: list_problems(scope, name), SETTLING_SECONDS
         )
     except TimedOut as error:
-        if not peering.list_link_faults(own, peer):  # Only a new stream corrects the imports.
+        if not peering.list_link_problems(own, peer):  # Only a new stream corrects the imports.
             own.api.require(peering.call_deletion(name))
         raise ApiError(str(error)) from None
