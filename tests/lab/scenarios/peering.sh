@@ -2,6 +2,7 @@
 # With peering.yml: dc2 dials dc1. After each fault, one deployment makes both sides right.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 exec </dev/null
+acceptor=a1 # a server of dc1
 
 ask_cluster() { # HOST PATH [OPTIONS OF curl]: like api, with the token of the host's own cluster
     local datacenter=dc1
@@ -13,15 +14,15 @@ ask_cluster() { # HOST PATH [OPTIONS OF curl]: like api, with the token of the h
 resolves() { [[ $(on "$1" "dig +short -p 8600 @127.0.0.1 $2" | sort | xargs) == "$3" ]]; } # HOST NAME ADDRESSES
 
 register() { # NUMBER: another instance of web, which no agent keeps
-    ask_cluster a1 catalog/register -X PUT \
+    ask_cluster "$acceptor" catalog/register -X PUT \
         -d "{\"Node\": \"x$1\", \"Address\": \"10.1.9.$1\", \"Service\": {\"Service\": \"web\"}}" >/dev/null
 }
 
 list_instances() { ask_cluster "$1" "health/service/$2" | jq -c '[.[].Node.Node] | sort'; } # HOST NAME?QUERY
 
 are_connected() {
-    [[ $(list_instances b1 'web?peer=dc1') == "$(list_instances a1 web)" ]] &&
-        [[ $(list_instances a1 'db?peer=dc2') == '["b1"]' ]]
+    [[ $(list_instances b1 'web?peer=dc1') == "$(list_instances "$acceptor" web)" ]] &&
+        [[ $(list_instances "$acceptor" 'db?peer=dc2') == '["b1"]' ]]
 }
 
 repair() { # [OPTIONS]: A new instance shows whether the link works, and `status` must agree.
@@ -162,9 +163,23 @@ are_connected
 succeeds launch apply --check
 succeeds launch status
 
+title 'all servers of the acceptor are replaced while the dialer is away'
+on b1 systemctl stop consul
+edit 's/"a\[1:2\]": .*/a1: { address: 10.1.0.1 }\n        a2: { address: 10.1.0.2 }/'
+for pair in 1:5 2:6 4:7; do
+    edit "s/a${pair%:*}: { address: 10.1.0.${pair%:*} /a${pair#*:}: { address: 10.1.0.${pair#*:} /"
+    prepare
+    succeeds launch apply --yes --datacenter dc1 --prune "a${pair%:*}"
+done
+acceptor=a5
+on b1 systemctl start consul
+eventually ask_cluster b1 peerings
+repair
+succeeds launch apply --check
+
 title 'the clusters are no longer peered'
 edit 's/^federation: peering/federation: none/' '/prepared_queries:/,+1d'
 fails 'peering:dc1' launch apply --yes --prune query:web
 succeeds launch apply --yes --prune query:web,peering:dc1,peering:dc2
-[[ $(ask_cluster a1 peerings | jq -c '[.[].Name]') == '["by-hand"]' && $(ask_cluster b1 peerings) == '[]' ]]
+[[ $(ask_cluster a5 peerings | jq -c '[.[].Name]') == '["by-hand"]' && $(ask_cluster b1 peerings) == '[]' ]]
 succeeds launch apply --check
