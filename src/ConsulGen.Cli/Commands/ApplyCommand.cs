@@ -8,7 +8,7 @@ namespace ConsulGen.Cli;
 [Example("consulgen apply prod.yml -- --ask-become-pass")]
 [CommandGroup("Run a cluster")]
 [Verb("apply", HelpText = "Compare the inventory with the running cluster, show the plan, ask, and deploy.")]
-internal sealed class ApplyOptions : ChangeOptions
+internal sealed class ApplyOptions : InstallOptions
 {
     [Option("check", HelpText = "Only show the plan. Exit with 1 if something differs.")]
     public bool Check { get; set; }
@@ -49,12 +49,6 @@ internal sealed class ApplyOptions : ChangeOptions
     [Option("datacenter", MetaValue = "NAMES", HelpText = "Change only these datacenters, while others are off.")]
     public string? Datacenter { get; set; }
 
-    [Option("binaries", MetaValue = "DIR", HelpText = "Has VERSION/amd64/consul, and so on, for `install: local`.")]
-    public string? Binaries { get; set; }
-
-    [Option("mirror", MetaValue = "URL", HelpText = "Download Consul from here, and not from HashiCorp.")]
-    public string? Mirror { get; set; }
-
     /// <summary>Whether the preview includes removals and new datacenters that no option confirms.</summary>
     public bool PreviewsAll => Check || !Yes;
 
@@ -71,8 +65,6 @@ internal sealed class ApplyOptions : ChangeOptions
             ("new_cluster", NewCluster),
             ("changed", Changed),
             ("datacenter", Datacenter),
-            ("binaries", Binaries),
-            ("mirror", Mirror),
         ];
 }
 

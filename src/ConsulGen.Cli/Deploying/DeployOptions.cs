@@ -63,8 +63,21 @@ internal abstract class ChangeOptions : LauncherOptions
         [("accept", Accept), ("take_lock", TakeLock), ("timeout", Timeout)];
 }
 
+/// <summary>Options of the commands that can install Consul on a host.</summary>
+internal abstract class InstallOptions : ChangeOptions
+{
+    [Option("binaries", MetaValue = "DIR", HelpText = "Has VERSION/amd64/consul, and so on, for `install: local`.")]
+    public string? Binaries { get; set; }
+
+    [Option("mirror", MetaValue = "URL", HelpText = "Download Consul from here, and not from HashiCorp.")]
+    public string? Mirror { get; set; }
+
+    public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
+        [.. base.ListVariables(), ("binaries", Binaries), ("mirror", Mirror)];
+}
+
 /// <summary>Options of the commands that can lose data.</summary>
-internal abstract class DisasterOptions : ChangeOptions
+internal abstract class DisasterOptions : InstallOptions
 {
     [Option("yes", HelpText = "Don't ask. This also needs --accept data-lost.")]
     public bool Yes { get; set; }
