@@ -81,13 +81,6 @@ internal sealed class LiveCluster : IDisposable
         _running.Add(host);
     }
 
-    /// <summary>Like <see cref="Start"/>, but waits until the agent has joined.</summary>
-    public void StartAndJoin(string host)
-    {
-        Start(host);
-        Until(() => $"{host} joined", () => Alive(host) > 1);
-    }
-
     /// <summary>The number of running members that a server sees. 0 if it doesn't respond.</summary>
     public int Alive(string host) =>
         Get(host, "agent/members") is JsonArray members ? members.Count(m => (int)m!["Status"]! == AliveMember) : 0;
