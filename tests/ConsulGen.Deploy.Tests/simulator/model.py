@@ -7,8 +7,10 @@ import functools
 import re
 import uuid
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NamedTuple
 
+import consulgen_deploy
 from consulgen_deploy.model.contract import Host
 
 if TYPE_CHECKING:
@@ -23,6 +25,26 @@ IS_BLOCKED = b"corp"  # another DNS domain, which the planner blocks
 
 class BrokenPromise(AssertionError):
     pass
+
+
+class ConfKey(NamedTuple):
+    """A row of install-conf.tsv."""
+
+    name: str
+    repeats: str
+    value: str
+    readers: str
+    meaning: str
+
+
+def read_conf_keys(reader: str = "") -> dict[str, ConfKey]:
+    """By name. With a reader, only the keys that it reads."""
+    lines = (Path(consulgen_deploy.__file__).parents[1] / "host/install-conf.tsv").read_text().splitlines()
+    keys = [ConfKey(*line.split("\t")) for line in lines if not line.startswith("#")]
+    return {key.name: key for key in keys if not reader or reader in key.readers.split()}
+
+
+MODELED_KEYS = read_conf_keys("simulator")
 
 
 @dataclass
@@ -42,6 +64,7 @@ class Installation:
     meta: dict[str, str] = field(default_factory=dict)  # what a machine of a pool adds to node_meta
 
     def get(self, name: str) -> str:
+        assert name in MODELED_KEYS, f"install-conf.tsv doesn't say that the simulator reads {name}"
         return self.conf.get(name, [""])[0]
 
     def find_setting(self, key: str) -> str:

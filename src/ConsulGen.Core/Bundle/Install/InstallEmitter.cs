@@ -26,8 +26,8 @@ internal sealed partial class InstallEmitter : ITopologyEmitter
 }
 
 /// <summary>
-/// <c>install.conf</c>: what <c>install.sh</c> must know about a host. One <c>name=value</c> per line; the value is the
-/// rest of the line, without quotes or escapes. A name that repeats is a list.
+/// <c>install.conf</c>: what <c>install.sh</c> and the engine must know about a host. <c>install-conf.tsv</c> describes
+/// its format and each key.
 /// </summary>
 internal static class InstallConf
 {
