@@ -13,6 +13,20 @@ internal static class DocPage
 
     public static string Text(string page) => File.ReadAllText(Repository.PathOf(page));
 
+    /// <summary>Checks that the output has the lines that a page shows below a command, except for "…".</summary>
+    public static void CheckExcerpt(string page, string command, string output)
+    {
+        var shown = Text(page)
+            .Split('\n')
+            .SkipWhile(line => line != $"$ {command}")
+            .Skip(1)
+            .TakeWhile(line => line is not (['$', ..] or "```"))
+            .Where(line => line != "…")
+            .ToList();
+        Assert.NotEmpty(shown);
+        Assert.Equal(shown, output.Split('\n').Where(shown.Contains).Distinct());
+    }
+
     /// <summary>Compares the text between two marks on a page with text that is generated from the code.</summary>
     public static void CheckPart(string page, string mark, string made)
     {

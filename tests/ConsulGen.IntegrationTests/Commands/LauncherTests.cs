@@ -49,6 +49,21 @@ public sealed class LauncherTests : IDisposable
         Assert.EndsWith("prod is up to date.\n", Succeeds(Apply("--yes", "--locked", "--prune", "")).Error);
     }
 
+    [ConsumerFact("python3", "script")]
+    public void the_readme_shows_what_a_first_start_prints_on_a_terminal()
+    {
+        const string OnTerminal = """echo y | NO_COLOR=1 SHELL=/bin/sh script -qec "$*" /dev/null""";
+        var init = Succeeds(Launch(["init"]));
+        DocPage.CheckExcerpt("README.md", "consulgen init", init.Out + init.Error);
+
+        string[] apply = [.. Tool.Program.Select(word => $"'{word}'"), "apply", "inventory.yml"];
+        var screen = Succeeds(Execute(["sh", "-c", OnTerminal, "sh", .. apply], [])).Out;
+
+        // The terminal may have echoed the answer before the question.
+        var lines = Regex.Replace(screen, @"\[y/N\] y?", "[y/N] y\n").Replace('\r', '\n');
+        DocPage.CheckExcerpt("README.md", "consulgen apply inventory.yml", lines);
+    }
+
     [ConsumerTheory("python3")]
     [InlineData("--check", 1, "Out of date: output/prod, secrets/prod.")]
     [InlineData("--diff", 2, "confirmation. To apply these changes, add --yes --new-cluster")]
@@ -357,6 +372,18 @@ public sealed class LauncherTests : IDisposable
         Fails(refused, "\u001b[31;1mError:\u001b[0m s1, s2 share a machine", "--accept outage");
         var preview = Succeeds(Run("restart", "--reboot", "--check", "--accept", "outage"));
         Assert.Contains("Reboot s1, s2, with an outage", preview.Out);
+    }
+
+    [Theory]
+    [InlineData(typeof(ApplyOptions))]
+    [InlineData(typeof(RestoreOptions))]
+    [InlineData(typeof(RecoverOptions))]
+    public void each_command_that_installs_consul_passes_on_where_it_comes_from(Type type)
+    {
+        var options = (InstallOptions)Activator.CreateInstance(type)!;
+        (options.Binaries, options.Mirror) = ("consul", "https://mirror.example.org");
+        var variables = options.ListVariables().ToDictionary(v => v.Name, v => $"{v.Value}");
+        Assert.Equal((options.Binaries, options.Mirror), (variables["binaries"], variables["mirror"]));
     }
 
     [Fact]

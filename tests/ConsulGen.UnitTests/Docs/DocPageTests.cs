@@ -81,6 +81,15 @@ public sealed partial class DocPageTests
         Golden.CheckFile(Repository.PathOf("docs/staging.svg"), ran.Out);
     }
 
+    /// <summary>The recording is from the lab. <c>LauncherTests</c> checks the output of <c>apply</c>.</summary>
+    [Fact]
+    public void the_readme_shows_what_audit_prints() =>
+        DocPage.CheckExcerpt(
+            "README.md",
+            "consulgen audit",
+            Tool.Run("audit", Path.Join(Cases.DirectoryPath, "audit/hand-made-1.21.4.json")).Out
+        );
+
     /// <summary>The README has two commands for a clone. This test run is the second one.</summary>
     [Fact]
     public void readmes_first_commands_work()
@@ -115,6 +124,13 @@ public sealed partial class DocPageTests
             {
                 var ran = CurrentDirectory.Run(directory, words[1..]);
                 text.Append(ran.Out).Append(ran.Error);
+            }
+            else if (words is ["find", var start, "-type", "f", "|", "sort"])
+            {
+                var files = Directory
+                    .GetFiles(Path.Join(directory, start), "*", SearchOption.AllDirectories)
+                    .Select(file => Path.GetRelativePath(directory, file).Replace('\\', '/') + "\n");
+                text.AppendJoin("", files.Order(StringComparer.Ordinal));
             }
             else
             {
