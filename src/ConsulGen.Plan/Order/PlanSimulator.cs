@@ -83,6 +83,7 @@ internal sealed class PlanSimulator
         var next = change.Agent;
         if (change.Old is { } old)
             Stop(old);
+        Stop(next); // A promotion restarts servers twice.
         // An agent that didn't leave also finds the others in its gossip snapshot.
         var isEmpty = change.Update is HostUpdate.Add or HostUpdate.Replace;
         var mustJoin = isEmpty || (change.Update == HostUpdate.Restart && change.Old!.Stop.Leaves);

@@ -40,7 +40,8 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         foreach (var datacenter in kept.Where(d => d.KeptServers.Any(IsPromotedWithAcls)))
         {
             _stages.Add(new Stage(StageAction.Snapshot, []));
-            Add(StageAction.Restart, datacenter.KeptServers);
+            foreach (var server in datacenter.KeptServers)
+                Add(new Stage(StageAction.Restart, [server.Agent]));
         }
 
         AddIf(objects.Writes(ClusterObjects.Entry), StageAction.WriteEntries);

@@ -175,7 +175,7 @@ class Deployment(Facts):
             if obstacles[0] != shown:
                 shown = obstacles[0]
                 self.environment.operator.show_wait(self.hide_secrets(shown))
-            # Each question starts programs on a server. One that answers slowly gets more time for its own work.
+            # A server that answers slowly gets more time for its own work.
             self.clock.sleep(min(3, max(0.5 if waited < 15 else 1, self.clock.seconds() - asked_at)))
 
     def poll_hosts(self, hosts: list[Host], ask: Callable[[Host], str], seconds: float = 0) -> dict[Host, Problem]:
