@@ -100,7 +100,7 @@ public sealed record PlanSettings
     /// </summary>
     public IReadOnlySet<string>? Hosts { get; init; }
 
-    /// <summary>What the datacenters run that don't run the old inventory, after runs with <c>--datacenter</c>.</summary>
+    /// <summary>What datacenters run instead of the old inventory, after runs with <c>--datacenter</c>.</summary>
     public Dictionary<string, Topology> OtherTopologies { get; init; } = [];
 
     /// <summary>Such as <c>2027-01-31</c>, to find expired acceptances. Null skips this check.</summary>
