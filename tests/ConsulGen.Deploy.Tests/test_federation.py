@@ -95,6 +95,16 @@ class CutLink(Federation):
         self.fails(self.story.deploy(ONE_MORE_CLIENT, generation=1), "can't reach dc2")
         self.assertEqual(self.story.world.datacenters["dc1"].servers[0].data.keyring, keyring)
 
+    def test_a_datacenter_without_a_leader_keeps_the_gossip_key_of_those_that_are_left_out(self) -> None:
+        data = self.story.world.datacenters["dc3"].servers[0].data
+        keyring = list(data.keyring)
+        self.story.fail("stopped", "third1")
+        self.succeeds(self.story.deploy(ONE_MORE_CLIENT, generation=1, datacenter={"dc3"}))
+        self.assertEqual(data.keyring, keyring)
+        self.story.fail("unmounted", "third1")
+        outcomes = self.story.deploy(ONE_MORE_CLIENT, generation=1, datacenter={"dc3"}, new_cluster=True)
+        self.fails(outcomes, "third1 would start with the new gossip key", "Nothing was changed")
+
     def test_an_old_gossip_key_that_only_a_secondary_still_has_is_removed(self) -> None:
         data = self.story.world.datacenters["dc2"].servers[0].data
         data.keyring = [*data.keyring, "b2xkIG9sZCBvbGQgb2xkIQ=="]

@@ -138,7 +138,7 @@ class DatacenterState:
     # Of a primary: the secondaries that would copy its empty or older data, until a run has saved their snapshots.
     unsaved_secondaries: list[str] = field(default_factory=list)
     origin: str = ""  # the ID of the datacenter's data: see consul/origin.py
-    gossip_key: str = ""  # the fingerprint of the key that the first start or the last rotation has put to use
+    gossip_key: str = ""  # the fingerprint of the key that the agents use
     pools: dict[str, dict[str, str]] = field(default_factory=dict)  # by name: the versions of "secrets" and "ca"
     images: dict[str, str] = field(default_factory=dict)  # the source of the files of pools, by their hash
     restarts: dict[str, Restart] = field(default_factory=dict)  # by the ID of the host

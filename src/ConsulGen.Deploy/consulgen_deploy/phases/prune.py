@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from ..consul import keyring
 from ..objects.table import OBJECT_KINDS
 from ..policy.differences import describe_keyring
-from ..policy.federation import covers_keyring
+from ..policy.host_actions import covers_keyring
 from ..policy.leftovers import may_delete_any
 from ..policy.pools import KeyStep, find_last_key_step
 from ..rollout.federation import await_links

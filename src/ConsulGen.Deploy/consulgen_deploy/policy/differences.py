@@ -7,7 +7,8 @@ from ..consul.members import describe_membership, is_alive
 from ..consul.raft import find_peer
 from ..model.contract import Host
 from .facts import Facts
-from .federation import covers_keyring, list_cut_off
+from .federation import list_cut_off
+from .host_actions import covers_keyring
 from .observations import DatacenterStatus, Difference, DifferenceKind, describe_change
 from .pools import KeyStep, find_last_key_step
 

@@ -8,10 +8,17 @@ from ..model.contract import Cluster
 from ..model.errors import list_names
 from ..model.options import DATA_LOST, PRIMARY_UNREACHABLE
 from .facts import Facts
-from .host_actions import find_action, is_leader, is_new, lacks_gossip_key, list_agents
+from .host_actions import (
+    covers_keyring,
+    find_action,
+    has_recorded_other_key,
+    is_leader,
+    is_new,
+    lacks_gossip_key,
+    list_agents,
+)
 from .leaderless import has_lost_all_data, is_new_datacenter
 from .leftovers import may_remove
-from .pools import fingerprint_key
 from .voters import has_data
 
 # --- The proof ---
@@ -74,12 +81,6 @@ def may_change_keyring(facts: Facts, datacenter: str) -> bool:
     return covers_keyring(facts, datacenter) and not list_cut_off(facts, facts.contract.cluster_of(datacenter))
 
 
-def covers_keyring(facts: Facts, datacenter: str) -> bool:
-    """Whether the run has all hosts that share the gossip key."""
-    cluster = facts.contract.cluster_of(datacenter)
-    return not facts.is_limited and facts.list_covered(cluster) == cluster.datacenters
-
-
 def list_cut_off(facts: Facts, cluster: Cluster) -> list[str]:
     """A sentence without a period for each cut link, and for each datacenter without a leader that is not new."""
     texts = []
@@ -103,7 +104,7 @@ def find_hosts_with_other_key(facts: Facts, datacenter: str) -> Iterator[str]:
     starts_empty = is_new_datacenter(facts, primary)
     lacks_key = lacks_gossip_key(facts, datacenter)
     if starts_empty and not all(name in facts.statuses for name in facts.state[primary].unsaved_secondaries):
-        lacks_key |= facts.state[primary].gossip_key not in ("", fingerprint_key(facts, primary))
+        lacks_key |= has_recorded_other_key(facts, primary)
     if not lacks_key or (may_change_keyring(facts, datacenter) and not starts_empty):
         return
     names = [

@@ -14,6 +14,7 @@ from ..objects.acl import derive_accessor
 from .facts import Facts
 from .leftovers import list_replaced
 from .observations import AgentStatus, TokenStatus
+from .pools import fingerprint_key
 
 
 def find_action(facts: Facts, host: Host) -> Action:
@@ -144,10 +145,22 @@ def compute_hash(facts: Facts, host: Host) -> str:
     return fingerprint([facts.bundle.list_host_hashes(host), secrets])
 
 
+def covers_keyring(facts: Facts, datacenter: str) -> bool:
+    """Whether the run has all hosts that share the gossip key."""
+    cluster = facts.contract.cluster_of(datacenter)
+    return not facts.is_limited and facts.list_covered(cluster) == cluster.datacenters
+
+
 def lacks_gossip_key(facts: Facts, datacenter: str) -> bool:
     """Whether the cluster's keyring still lacks the bundle's key."""
     names = [name for name in facts.contract.cluster_of(datacenter).datacenters if name in facts.statuses]
+    if not names and not covers_keyring(facts, datacenter):  # The hosts that the run leaves out may still use it.
+        return has_recorded_other_key(facts, datacenter)
     return any(facts.statuses[name].keyring.lacks(facts.gossip_key_of(datacenter)) for name in names)
+
+
+def has_recorded_other_key(facts: Facts, datacenter: str) -> bool:
+    return facts.state[facts.contract.primary_of(datacenter)].gossip_key not in ("", fingerprint_key(facts, datacenter))
 
 
 def create_install_options(facts: Facts, host: Host, admitted: Iterable[HostRecord]) -> InstallOptions:

@@ -9,6 +9,7 @@ from ..policy.approvals import is_takeover, is_unused
 from ..policy.federation import find_copied_datacenter
 from ..policy.host_actions import list_admitted
 from ..policy.leaderless import has_lost_all_data
+from ..policy.pools import fingerprint_key
 from ..run.deployment import Deployment
 from .objects import create_scope
 from .step import Step
@@ -28,6 +29,7 @@ class RecordIntent(Step):
             if datacenter in deployment.statuses and has_lost_all_data(deployment, datacenter):
                 deployment.state[datacenter].origin = ""
             record_peers(deployment, datacenter)
+            record_gossip_key(deployment, datacenter)
             deployment.state[datacenter].primary = find_copied_datacenter(deployment, datacenter)
             if not deployment.is_restoring(datacenter):
                 deployment.state[datacenter].unfinished = ""  # The operator has given it up.
@@ -37,6 +39,14 @@ class RecordIntent(Step):
         for cluster in deployment.clusters:
             record_secrets(deployment, cluster.primary_datacenter)
         deployment.save_state(repairs_copies=True)
+
+
+def record_gossip_key(deployment: Deployment, datacenter: str) -> None:
+    """A cluster that was taken over has had neither a first start nor a rotation."""
+    status = deployment.statuses.get(datacenter)
+    if status and status.keyring.keys == {deployment.gossip_key_of(datacenter)}:
+        state = deployment.state[datacenter]
+        state.gossip_key = state.gossip_key or fingerprint_key(deployment, datacenter)
 
 
 def record_secrets(deployment: Deployment, primary: str) -> None:
