@@ -80,7 +80,7 @@ get app1:8008/replica >/dev/null
 eventually get app2:8200/v1/sys/health
 reboot_with Vault app2
 get app1:8200/v1/sys/health >/dev/null
-get 'app2:8200/v1/sys/health?standbyok' >/dev/null
+get 'app2:8200/v1/sys/health?standbyok=true' >/dev/null
 
 succeeds run_job
 eventually is_routed
