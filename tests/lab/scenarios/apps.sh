@@ -77,10 +77,11 @@ get app2:8008/primary >/dev/null
 get app1:8008/replica >/dev/null
 [[ $(sql app2 'select max(n) from writes') == 2 ]]
 
-eventually get app2:8200/v1/sys/health
-reboot_with Vault app2
-get app1:8200/v1/sys/health >/dev/null
-get 'app2:8200/v1/sys/health?standbyok=true' >/dev/null
+eventually eval 'get app1:8200/v1/sys/health || get app2:8200/v1/sys/health'
+if get app1:8200/v1/sys/health &>/dev/null; then active=app1 standby=app2; else active=app2 standby=app1; fi
+reboot_with Vault "$active"
+get "$standby:8200/v1/sys/health" -o /dev/null
+get "$active:8200/v1/sys/health?standbyok=true" -o /dev/null
 
 succeeds run_job
 eventually is_routed
