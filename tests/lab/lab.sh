@@ -320,7 +320,8 @@ make_system() { # ROOT FILE SYSTEM
     local root=$LAB/run/system-${1##*/} i
     mkdir -p "$root"/{usr,proc,sys,run,dev,root/.ssh,tmp,opt,srv,home,disk/{usr/local/{bin,sbin,lib,share},work}}
     mkdir -p "$root"/var/{cache,spool,tmp,log/{nginx,supervisor},lib/{nginx,haproxy}}
-    setfattr -n trusted.overlay.opaque -v y "$root/disk/usr/local" 2>/dev/null || :
+    # This machine's /usr/local must not show through.
+    python3 -c 'import os, sys; os.setxattr(sys.argv[1], "trusted.overlay.opaque", b"y")' "$root/disk/usr/local"
     chmod 1777 "$root"/{tmp,var/tmp}
     for i in bin sbin lib lib64; do [[ ! -e $1/$i ]] || ln -s "usr/$i" "$root/$i"; done
     ln -s ../run "$root/var/run"

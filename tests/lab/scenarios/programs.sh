@@ -65,7 +65,7 @@ start_app() { # HOST APP: as a unit with the app's name
     case $2 in
         nomad-*) command="nomad agent -config /etc/$2.hcl -config /etc/consul-apps/$2/consul.hcl" ;;
         vault) command='vault server -config /etc/vault.hcl -config /etc/consul-apps/vault/consul.hcl' ;;
-        patroni) user=postgres command='patroni /etc/patroni.d' ;;
+        patroni) user=postgres command=$'patroni /etc/patroni.d\nKillMode=process' ;; # as in its package
         traefik)
             command='env TRAEFIK_ENTRYPOINTS_WEB_ADDRESS=:8080 TRAEFIK_GLOBAL_CHECKNEWVERSION=false'
             command+=' TRAEFIK_PROVIDERS_CONSULCATALOG_REFRESHINTERVAL=1s traefik'
