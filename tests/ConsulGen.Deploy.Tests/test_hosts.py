@@ -1,5 +1,6 @@
 """How the engine finds, locks and reaches machines, and gets Consul for them."""
 
+import fcntl
 import functools
 import http.server
 import json
@@ -92,6 +93,20 @@ class Locking(Case):
         self.assertEqual(write("a", {}, dc1=2), ["dc1"])
         stored = json.loads((self.directory / "prod.deployment").read_text())
         self.assertEqual({name: part["run"] for name, part in stored.items()}, {"dc1": "b", "dc2": "a"})
+
+    def test_a_run_sees_the_machine_only_once_the_installer_of_a_killed_run_has_ended(self):
+        installer = os.open(self.directory, os.O_RDONLY)
+        fcntl.flock(installer, fcntl.LOCK_EX)
+
+        def finish_installing(_):
+            (self.directory / "consul.state").write_text("unit=consul\ncluster=prod\n")
+            os.close(installer)
+
+        agent = {"unit": "consul", "bundle": "prod", "data_dir": "/none", "address": "127.0.0.1"}
+        request = {"agent": agent, "holder": {"run": "a"}, "lock_action": "take", "operation": "inspect"}
+        with mock.patch.object(relay, "DIRECTORY", str(self.directory)), mock.patch("time.sleep", finish_installing):
+            self.addCleanup(os.umask, os.umask(0o077))
+            self.assertEqual(relay.handle({**request, "arguments": {}})["result"]["cluster"], "prod")
 
     def test_it_expires(self):
         with mock.patch.object(relay, "LOCK_SECONDS", -1):

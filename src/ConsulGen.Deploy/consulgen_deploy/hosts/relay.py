@@ -26,6 +26,7 @@ Json = Dict[str, Any]
 DIRECTORY = "/var/lib/consulgen"
 LOCK_SECONDS = 30 * 60  # after the holder's last request
 ORPHAN_SECONDS = 60  # after the holder's connection has ended. It may be about to connect again.
+INSTALLER_SECONDS = 300  # as long as one install.sh waits for another
 HEARTBEAT_SECONDS = 1
 ANSWER = "consulgen-answer "  # starts its line
 COPIES_KEPT = 3  # of each kind in DIRECTORY/snapshots
@@ -342,6 +343,19 @@ def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
     return None
 
 
+def await_installer() -> None:
+    """That of a killed run goes on alone, and has a lock on the directory. What the run sees meanwhile is outdated."""
+    descriptor, deadline = os.open(DIRECTORY, os.O_RDONLY), time.monotonic() + INSTALLER_SECONDS
+    try:
+        while time.monotonic() < deadline:
+            with contextlib.suppress(BlockingIOError):
+                fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
+                return
+            time.sleep(0.1)
+    finally:
+        os.close(descriptor)
+
+
 def handle(request: Json) -> Json:
     """Returns one of the keys `result`, `locked_by` and `lacks_address`."""
     os.umask(0o077)
@@ -352,6 +366,8 @@ def handle(request: Json) -> Json:
         other = update_lock(agent["bundle"], request["holder"], request["lock_action"])
         if other is not None:
             return {"locked_by": other}
+    if request["lock_action"] == "take":
+        await_installer()
     # A running agent has the API and data of its installed files, which this deployment may change.
     agent = dict(agent, **find_record(agent))
     return {"result": OPERATIONS[request["operation"]](agent, **request["arguments"])}
