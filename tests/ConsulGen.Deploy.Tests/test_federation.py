@@ -313,6 +313,14 @@ class LostPrimary(Federation):
         self.succeeds(outcomes, "dc1-before-replication")
         self.check_survivors("dc1", "dc2", "dc3")
 
+    def test_a_promotion_keeps_the_fence_of_a_primary_that_has_started_empty(self) -> None:
+        self.lose_primary()
+        self.succeeds(self.story.deploy(ONE_MORE_CLIENT, datacenter={"dc1"}, **EmptyPrimary.EMPTY), "fenced off")
+        self.fails(self.story.deploy(commits.SWITCHED, **self.PROMOTE), "dc1 is fenced off", "Nothing was changed")
+        self.story.lose_primary(DC1, "none")
+        self.succeeds(self.story.deploy(commits.PROMOTED, **self.PROMOTE))
+        self.assertTrue(self.has_hand_made_policy("dc2") and self.has_hand_made_policy("dc3"))
+
     def test_a_running_primary_changes_places_with_a_secondary_and_back(self) -> None:
         self.story.lose_primary(DC1, "none")
         self.succeeds(self.story.deploy(commits.SWITCHED, **self.PROMOTE))

@@ -80,6 +80,10 @@ class InspectPromotion(Step):
             self._inherit(deployment, datacenter, find_old_primary(deployment, datacenter))
             Survey(datacenter).execute(deployment)
             survey_mesh_root(deployment, datacenter)
+        for cluster in deployment.clusters:  # A former primary that comes back has no secondaries to wait for.
+            for name in cluster.secondaries if not find_old_primary(deployment, cluster.primary_datacenter) else []:
+                if deployment.covers(name):
+                    deployment.state[name].unsaved_secondaries = []
         # This run makes these machines secondaries, or removes them.
         inspected = [record for record in deployment.old_hosts if record.id in deployment.inspections]
         for cluster in deployment.clusters if not deployment.is_limited else []:

@@ -12,6 +12,7 @@ from ..policy.pools import KeyStep, find_last_key_step
 from ..rollout.federation import await_links
 from ..rollout.objects import WriteObjects
 from ..rollout.step import Step
+from ..rollout.survey import SurveyKeyring
 from ..run.deployment import Deployment
 
 
@@ -24,6 +25,8 @@ def decide(deployment: Deployment) -> Iterator[Step]:
         datacenter = cluster.primary_datacenter
         if datacenter not in deployment.statuses or not covers_keyring(deployment, datacenter):
             continue
+        if deployment.statuses[datacenter].keyring.error:  # The run may have repaired the cause since.
+            yield SurveyKeyring(datacenter)
         if (
             describe_keyring(deployment, datacenter)
             and find_last_key_step(deployment, datacenter) is KeyStep.REMOVE_OLD

@@ -15,7 +15,7 @@ from ..rollout.federation import list_missing_tokens, read_foreign_objects, surv
 from ..rollout.records import record_host
 from ..rollout.snapshots import TakeSnapshot
 from ..rollout.step import Step
-from ..rollout.survey import find_older_token, survey_keyring
+from ..rollout.survey import SurveyKeyring, find_older_token
 from ..run.deployment import Deployment
 
 
@@ -24,7 +24,8 @@ class SurveyFederation(Step):
         for cluster in deployment.contract.clusters:
             survey_federation(deployment, cluster)
             if cluster.secondaries and cluster.primary_datacenter in deployment.statuses:
-                self._survey_keyring(deployment, cluster.primary_datacenter)
+                # Only now is it known whether the members of all datacenters can be asked.
+                SurveyKeyring(cluster.primary_datacenter).execute(deployment)
             state = deployment.state[cluster.primary_datacenter]
             deployment.confirmed.secondaries.update(state.unsaved_secondaries)
             state.unsaved_secondaries = list_unsaved_secondaries(deployment, cluster)
@@ -34,11 +35,6 @@ class SurveyFederation(Step):
             if not deployment.options.launcher and not deployment.options.is_check:  # A preview has them.
                 for text in describe_federation(deployment, cluster):
                     deployment.show(f"{text}.")
-
-    def _survey_keyring(self, deployment: Deployment, primary: str) -> None:
-        """Only now is it known whether the members of all datacenters can be asked."""
-        keyring = deployment.retry(f"{primary} to answer", lambda: survey_keyring(deployment, primary))
-        deployment.statuses[primary].keyring = keyring
 
     def _survey_secondary(self, deployment: Deployment, name: str, primary: str) -> None:
         status = deployment.federation[name]

@@ -92,10 +92,10 @@ def list_unsaved_servers(facts: Facts, primary: str) -> list[Host | HostRecord]:
 
 def list_kept_fences(facts: Facts, record: HostRecord) -> list[str]:
     """Those of an old server that it keeps in this run. It can't get new ones."""
+    if record.datacenter not in facts.contract.datacenters:  # It can be an empty primary that a promotion replaces.
+        return record.fenced
     lost = [one for one in list_lost_servers(facts) if not can_reset(facts, one)]
-    needed = list(list_addresses(lost))
-    if record.datacenter in facts.contract.datacenters:
-        needed += list_fenced_datacenters(facts, record.datacenter)
+    needed = [*list_addresses(lost), *list_fenced_datacenters(facts, record.datacenter)]
     return [address for address in record.fenced if address in needed]
 
 

@@ -28,6 +28,11 @@ def find_promotion_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
         obstacles.append("A promotion affects all hosts. Deploy without --limit.")
     if datacenter not in facts.statuses:
         obstacles.append(f"{datacenter} has no leader. First repair it with the old `primary_datacenter`.")
+    if any(name.lower() == old and facts.state[name].unsaved_secondaries for name in facts.contract.datacenters):
+        obstacles.append(
+            f"{old} is fenced off, because the other datacenters would delete the objects that it lacks. Remove it "
+            "from the inventory for the promotion, and add it again afterwards."
+        )
     unfenced = [name for name in facts.datacenters if not can_fence_servers(facts, name)]
     if facts.state[datacenter].old_primary_servers and unfenced and NO_FENCE not in facts.options.accept:
         obstacles.append(

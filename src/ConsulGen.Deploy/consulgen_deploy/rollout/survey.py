@@ -187,6 +187,15 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
     deployment.old_hosts = find_old_hosts(deployment)
 
 
+@dataclass
+class SurveyKeyring(Step):
+    datacenter: str
+
+    def execute(self, deployment: Deployment) -> None:
+        keyring = deployment.retry(f"{self.datacenter} to answer", lambda: survey_keyring(deployment, self.datacenter))
+        deployment.statuses[self.datacenter].keyring = keyring
+
+
 def survey_keyring(deployment: Deployment, datacenter: str) -> Keyring:
     """That of the primary counts for its secondaries. Raises ApiError."""
     cluster, is_primary = deployment.contract.cluster_of(datacenter), deployment.contract.is_primary(datacenter)
