@@ -86,6 +86,8 @@ get "$active:8200/v1/sys/health?standbyok=true" -o /dev/null
 succeeds run_job
 eventually is_routed
 reboot_with 'Nomad client' server1
-get app1:4646/v1/nodes | grep '"SchedulingEligibility":"eligible"' | grep -q '"LastDrain":{[^}]*"Status":"complete"'
+get app1:4646/v1/nodes | python3 -c 'import json, sys
+[node] = json.load(sys.stdin)
+assert (node["SchedulingEligibility"], node["LastDrain"]["Status"]) == ("eligible", "complete"), node'
 eventually is_routed
 title 'done'
