@@ -77,7 +77,7 @@ never_says 'ed token|eload'
 [[ $(processes "${hosts[@]}") == "$before" ]]
 sed -i 's/^acl:/&\n  enabled: true/' prod.yml
 fails 'agent-tokens-replaced' consulgen apply prod.yml --yes </dev/null
-says 'Agents lose all rights except' 'They lose all other rights of the anonymous token'
+says 'Agents lose all rights except to register' 'other rights'
 
 title 'a token that has registered a service stays'
 sed -i '/^  enabled: true$/d' prod.yml
