@@ -28,7 +28,8 @@ def find_promotion_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
         obstacles.append("A promotion affects all hosts. Deploy without --limit.")
     if datacenter not in facts.statuses:
         obstacles.append(f"{datacenter} has no leader. First repair it with the old `primary_datacenter`.")
-    if any(name.lower() == old and facts.state[name].unsaved_secondaries for name in facts.contract.datacenters):
+    fenced = {one for host in facts.hosts if host.datacenter.lower() == old for one in facts.reports[host.key].fenced}
+    if any(host.address in fenced for host in facts.contract.servers_in(datacenter)):
         obstacles.append(
             f"{old} is fenced off, because the other datacenters would delete the objects that it lacks. Remove it "
             "from the inventory for the promotion, and add it again afterwards."
