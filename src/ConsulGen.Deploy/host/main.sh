@@ -256,9 +256,11 @@ lock_state() {
 }
 
 print_errors() {
-    local line
+    local line lines
     [[ -s $work_dir/errors ]] || return 0
-    while IFS= read -r line; do warn "$line"; done <"$work_dir/errors"
+    # All at once: if the connection is gone, each attempt to print adds a line to this file.
+    mapfile -t lines <"$work_dir/errors"
+    for line in "${lines[@]}"; do warn "$line"; done
     : >"$work_dir/errors"
 }
 

@@ -41,6 +41,16 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     [ConsumerFact("bash")]
+    public void ends_if_it_cannot_print_because_its_connection_is_gone()
+    {
+        const string Command = "exec timeout --signal KILL 60 bash \"$@\" &>/dev/full";
+        string[] arguments = [_host.Script, "apply", "--root", _host.Root, _host.HostDirectory];
+
+        Assert.Equal(1, Run.Program("bash", ["-c", Command, "bash", .. arguments]).ExitCode);
+        Assert.Equal(0, _host.Install().ExitCode);
+    }
+
+    [ConsumerFact("bash")]
     public void fills_in_secrets_whatever_characters_they_have()
     {
         const string Key = """a"b\c&d@agent_token@$(e) 'f' *""";
