@@ -38,7 +38,7 @@ internal static class ManualTasks
         let server = cluster.Datacenters.SelectMany(d => change.Datacenter(d.Name)?.Old?.Servers ?? []).FirstOrDefault()
         where
             server is { Acl.IsOn: true }
-            && change.Old.RequiredSecrets.ClusterOf(server).ManagementToken?.Reference is null
+            && change.OldOf(server.Datacenter).RequiredSecrets.ClusterOf(server).ManagementToken?.Reference is null
         select $"Save the cluster's management token as `{cluster.PathOf(SecretFiles.ManagementToken)}` in the "
             + "directory of secrets.";
 
@@ -121,7 +121,8 @@ internal static class ManualTasks
     private static IEnumerable<string> ForApps(TopologyChange change) =>
         from agent in change.Agents
         where agent is { Old: not null, New: { IsDeployed: true, Apps.IsEmpty: false } }
-        from files in AppFile.FindChanged(agent.Old!, change.Old, agent.Agent, change.New).GroupBy(f => f.App.Name)
+        let old = change.OldOf(agent.Agent.Datacenter)
+        from files in AppFile.FindChanged(agent.Old!, old, agent.Agent, change.New).GroupBy(f => f.App.Name)
         where files.First().App.Preset != AppPreset.Envoy
         let action = files.Any(f => f.Action == "restart") ? "Restart" : "Reload"
         group agent.Name by (action, App: files.Key, Directory: files.First().App.DirectoryOn(agent.Agent)) into hosts

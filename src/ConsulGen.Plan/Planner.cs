@@ -10,13 +10,13 @@ public static class Planner
         if (old is { Topology: null } || next.Topology is not { } topology)
             return null;
         settings ??= new PlanSettings();
-        var canBuild = old?.HasErrors is not true && !next.HasErrors;
+        var canBuild = old?.HasErrors is not true && !next.HasErrors && !settings.Others.Values.Any(c => c.HasErrors);
         var change = TopologyDifference.Compare(old?.Topology ?? new(topology.Name, []), topology, canBuild) with
         {
             OldName = old is { Inventory.HasName: true } || settings.IsSameFile ? old?.Topology?.Name : null,
         };
-        foreach (var (name, running) in settings.OtherTopologies)
-            change = change.ReplaceDatacenter(name, TopologyDifference.Compare(running, topology, canBuild));
+        foreach (var (name, running) in settings.Others)
+            change = change.ReplaceDatacenter(name, TopologyDifference.Compare(running.Topology!, topology, canBuild));
         var objects = new ClusterObjects(change);
         var stages = next.HasErrors ? [] : Schedule.Create(change, objects);
         ImmutableArray<RiskAcceptance> acceptances =
@@ -101,7 +101,7 @@ public sealed record PlanSettings
     public IReadOnlySet<string>? Hosts { get; init; }
 
     /// <summary>What datacenters run instead of the old inventory, after runs with <c>--datacenter</c>.</summary>
-    public Dictionary<string, Topology> OtherTopologies { get; init; } = [];
+    public Dictionary<string, Compilation> Others { get; init; } = [];
 
     /// <summary>Such as <c>2027-01-31</c>, to find expired acceptances. Null skips this check.</summary>
     public string? Today { get; init; }

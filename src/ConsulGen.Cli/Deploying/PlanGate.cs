@@ -36,12 +36,12 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
 
         ChangePlan? CreatePlan(int index)
         {
-            var others = new Dictionary<string, Topology>();
+            var others = new Dictionary<string, Compilation>();
             foreach (var (datacenter, own) in preview.SourceIndexes)
-                if (own is [var first, ..] && !own.Contains(index) && deployed[first]?.Topology is { } topology)
-                    others[datacenter] = topology;
+                if (own is [var first, ..] && !own.Contains(index) && deployed[first] is { Topology: not null } other)
+                    others[datacenter] = other;
             return deployed[index] is { } old
-                ? Planner.CreatePlan(old, inventory, settings with { OtherTopologies = others })
+                ? Planner.CreatePlan(old, inventory, settings with { Others = others })
                 : null;
         }
 

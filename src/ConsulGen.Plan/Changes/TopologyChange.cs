@@ -54,6 +54,9 @@ public sealed record TopologyChange(
 
     public DatacenterChange? Datacenter(string name) => Datacenters.FirstOrDefault(d => d.Name == name);
 
+    /// <summary>The topology that has the datacenter's old agents.</summary>
+    public Topology OldOf(string datacenter) => Replacements.GetValueOrDefault(datacenter)?.Old ?? Old;
+
     /// <summary>Takes the change of one datacenter from another change that has the same new topology.</summary>
     public TopologyChange ReplaceDatacenter(string name, TopologyChange other)
     {

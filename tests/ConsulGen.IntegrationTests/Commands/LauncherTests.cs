@@ -219,6 +219,18 @@ public sealed class LauncherTests : IDisposable
     }
 
     [ConsumerFact("python3")]
+    public void a_datacenter_that_was_added_alone_is_unknown_to_the_inventory_of_the_others()
+    {
+        Edit("log_level", "primary_datacenter: dc1\n  log_level");
+        Edit("acl: {}\n", "");
+        Start();
+        Edit("datacenters:\n", $"datacenters:\n{SecondDatacenter}");
+        Edit("servers: { hosts: { far1", "servers: { apps: { tool: { user: root } }, hosts: { far1");
+        Succeeds(Apply("--yes", "--new-cluster", "--datacenter", "dc2"));
+        Succeeds(Apply("--yes"));
+    }
+
+    [ConsumerFact("python3")]
     public void many_objects_of_a_type_share_a_line_without_diff()
     {
         Start();

@@ -7,18 +7,17 @@ internal sealed class CallsDenied : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        if (!change.Old.UsesMesh)
-            return;
         foreach (var datacenter in change.Datacenters)
         {
-            if (datacenter is not { IsLive: true, Old: { } old, New: { } next })
+            var running = change.OldOf(datacenter.Name);
+            if (!running.UsesMesh || datacenter is not { IsLive: true, Old: { } old, New: { } next })
                 continue;
-            var (were, are) = (new Intentions(change.Old, old), new Intentions(change.New, next));
+            var (were, are) = (new Intentions(running, old), new Intentions(change.New, next));
             // Configuration entries are written after the agents have restarted.
-            var meanwhile = new Intentions(change.Old, next);
+            var meanwhile = new Intentions(running, next);
             var mesh = MeshServices.Find(change.New, datacenter.Name);
             var before = MeshServices
-                .Find(change.Old, datacenter.Name)
+                .Find(running, datacenter.Name)
                 .Calls.Where(c => were.For(c).Allows is true)
                 .ToLookup(Pair);
             var denied = mesh

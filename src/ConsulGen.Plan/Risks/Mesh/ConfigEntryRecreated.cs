@@ -21,7 +21,8 @@ internal sealed class ConfigEntryRecreated : RiskRule
 
     private static void Check(TopologyChange change, string datacenter, Report report)
     {
-        var (present, wanted) = (ById(change.Old.EntriesIn(datacenter)), ById(change.New.EntriesIn(datacenter)));
+        var old = change.OldOf(datacenter);
+        var (present, wanted) = (ById(old.EntriesIn(datacenter)), ById(change.New.EntriesIn(datacenter)));
         var pending = wanted
             .Keys.Union(present.Keys)
             .Where(id =>
@@ -34,7 +35,7 @@ internal sealed class ConfigEntryRecreated : RiskRule
             || (long)pending.Count * (present.Count + wanted.Count) > MaxChecks
         )
             return;
-        List<ConfigEntry> bootstrapped = [.. ConfigEntry.FindBootstrapped(change.Old.Datacenters)];
+        List<ConfigEntry> bootstrapped = [.. ConfigEntry.FindBootstrapped(old.Datacenters)];
         // Invalid before or after the change, so they need entries that the inventory doesn't have.
         HashSet<EntryId> unknown = [.. FindRejected(present), .. FindRejected(wanted)];
         while (pending.FindIndex(id => !FindBroken(id).Any()) is >= 0 and var next)

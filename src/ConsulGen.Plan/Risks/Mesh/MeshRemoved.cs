@@ -39,7 +39,7 @@ internal sealed class MeshRemoved : RiskRule
     private static void ReportLostServices(TopologyChange change, DatacenterChange datacenter, Report report)
     {
         var (before, after) = (
-            MeshServices.Find(change.Old, datacenter.Name),
+            MeshServices.Find(change.OldOf(datacenter.Name), datacenter.Name),
             MeshServices.Find(change.New, datacenter.Name)
         );
         foreach (var calls in after.Calls.GroupBy(c => c.Destination, StringComparer.OrdinalIgnoreCase))

@@ -31,8 +31,8 @@ internal sealed class UpgradeSkipsStops : RiskRule
                 }
 
                 var hops = UpgradePath.FindHops(servers.Key.Old, servers.Key.New);
-                var keys = UpgradeNote.KeysOf(old);
-                var notes = hops.Select(h => (h.To, Text: string.Join(" ", UpgradeNote.For(h, old, change.Old, keys))))
+                var (keys, running) = (UpgradeNote.KeysOf(old), change.OldOf(old.Name));
+                var notes = hops.Select(h => (h.To, Text: string.Join(" ", UpgradeNote.For(h, old, running, keys))))
                     .Where(n => n.Text.Length > 0)
                     .Select(n => $" For the upgrade to {n.To}: {n.Text}");
                 report(

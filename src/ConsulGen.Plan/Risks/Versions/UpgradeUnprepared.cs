@@ -15,7 +15,7 @@ internal sealed class UpgradeUnprepared : RiskRule
                 if (hop is not [var only] || datacenter.Old is not { } old)
                     continue;
                 var notes = UpgradeNote.All.Where(n =>
-                    n.IsNeeded(only, old, n.IsPartOfUpgrade ? change.New : change.Old)
+                    n.IsNeeded(only, old, n.IsPartOfUpgrade ? change.New : change.OldOf(datacenter.Name))
                 );
                 foreach (var note in notes)
                 {
