@@ -71,8 +71,8 @@ class ConfigEntries(ObjectKind):
 
     def read_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
         known = {**scope.state.records_of(DELETED), **scope.state.records_of(KIND)}
-        tenancies = {name: one["tenancy"] for name, one in known.items() if name.startswith(REPLICATED_KINDS)}
-        return {f"{KIND}:{name}": fingerprint_stored(body) for name, body in read_stored(api, tenancies).items()}
+        records = {name: one for name, one in known.items() if name.startswith(REPLICATED_KINDS)}
+        return {f"{KIND}:{name}": fingerprint_stored(body) for name, body in read_recorded(api, records).items()}
 
     def read_foreign_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
         responses = api.send_with_any_token(*(call("GET", "config/{}", kind) for kind in REPLICATED_KINDS))
@@ -127,10 +127,10 @@ def call_entry(method: str, name: str, tenancy: dict[str, str]) -> Request:
     return call(method, "config/{}?" + query if query else "config/{}", name, *tenancy.values())
 
 
-def read_stored(api: Api, tenancies: dict[str, dict[str, str]]) -> Json:
-    """The entries with these names, KIND/NAME, that exist. Raises ApiError unless Consul says of each whether it does.
+def list_stored(api: Api, tenancies: dict[str, dict[str, str]]) -> Json:
+    """Of the entries with these names, KIND/NAME, those that one request for each kind finds.
 
-    A list leaves out what the token may not read, so an entry that it lacks gets a request of its own.
+    A list can fail, and leaves out what the token may not read. So each of the others needs a request of its own.
     """
     groups: dict[Request, list[str]] = {}
     for name, tenancy in tenancies.items():
@@ -140,19 +140,29 @@ def read_stored(api: Api, tenancies: dict[str, dict[str, str]]) -> Json:
     for names, response in zip(groups.values(), api.send_with_any_token(*groups)):
         listed = {name_entry(entry): entry for entry in response.body or []} if response.ok else {}
         stored.update((name, listed[name]) for name in names if name in listed)
-    others = [name for name in tenancies if name not in stored]
-    responses = api.send_with_any_token(*(call_entry("GET", name, tenancies[name]) for name in others))
+    return stored
+
+
+def read_stored(api: Api, entries: Json) -> Json:
+    """For the bundle's entries, by KIND/NAME. None for one that doesn't exist. Raises ApiError if that is unknown."""
+    tenancies = {name: find_tenancy(entry) for name, entry in entries.items()}
+    stored = list_stored(api, tenancies)
+    others = [name for name in entries if name not in stored]
+    return {**stored, **dict(zip(others, api.read(*(call_entry("GET", name, tenancies[name]) for name in others))))}
+
+
+def read_recorded(api: Api, records: Json) -> Json:
+    """The recorded entries that exist, by KIND/NAME. Raises ApiError unless Consul says of each one whether it does."""
+    stored = list_stored(api, {name: record["tenancy"] for name, record in records.items()})
+    others = [name for name in records if name not in stored]
+    responses = api.send_with_any_token(*(call_entry("GET", name, records[name]["tenancy"]) for name in others))
     return {**stored, **{name: one.body for name, one in zip(others, responses) if exists(name, one)}}
-
-
-def list_tenancies(entries: Json) -> dict[str, dict[str, str]]:
-    return {name: find_tenancy(entry) for name, entry in entries.items()}
 
 
 def describe_entries(api: Api, entries: Json) -> Json:
     """What the deployment state records for each entry, by KIND/NAME."""
-    stored = read_stored(api, list_tenancies(entries))
-    return {name: describe_entry(entry, stored.get(name)) for name, entry in entries.items()}
+    stored = read_stored(api, entries)
+    return {name: describe_entry(entry, stored[name]) for name, entry in entries.items()}
 
 
 def describe_entry(entry: Json, body: Json | None) -> Json:
@@ -175,15 +185,14 @@ def exists(name: str, response: Response) -> bool:
 
 def read_create_indexes(api: Api, records: Json) -> dict[str, int]:
     """Of the entries that exist. Raises ApiError if that is unknown."""
-    stored = read_stored(api, {name: record["tenancy"] for name, record in records.items()})
-    return {name: body["CreateIndex"] for name, body in stored.items()}
+    return {name: body["CreateIndex"] for name, body in read_recorded(api, records).items()}
 
 
 def compare_entries(api: Api, entries: Json, recorded: Json) -> list[Change]:
     changes = []
-    stored = read_stored(api, list_tenancies(entries))
+    stored = read_stored(api, entries)
     for name, entry in entries.items():
-        request, record, body = call("PUT", "config", body=entry), recorded.get(name, {}), stored.get(name)
+        request, record, body = call("PUT", "config", body=entry), recorded.get(name, {}), stored[name]
         if not body:
             changes.append(Change(Verb.CREATE, KIND, name, request))
         elif not record.get("written"):

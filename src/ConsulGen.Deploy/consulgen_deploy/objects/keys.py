@@ -20,7 +20,8 @@ RELEASED = "released key"  # records of keys that were managed until `once` or -
 # The limits of a transaction (agent/txn_endpoint.go): 64 operations in Consul 1.7, and 512 KiB of JSON.
 MAX_OPERATIONS = 64
 MAX_BYTES = 500_000
-MAX_READS = 4 * MAX_OPERATIONS  # For more keys, an operation reads all with a prefix.
+MAX_READS = 4 * MAX_OPERATIONS  # For more keys, an operation reads all with a prefix,
+MIN_GROUP = 8  # if at least this many of them have it.
 
 
 class Keys(ObjectKind):
@@ -84,15 +85,17 @@ def read_keys(api: Api, names: list[str]) -> Json:
 def shorten_names(names: list[str]) -> dict[str, list[str]]:
     """Prefixes, each with the names that it stands for. They are as long as MAX_READS allows, so that they cover few
     keys of others. None leaves its top-level directory, because another one can have all of Vault's data."""
-    groups: dict[str, list[str]] = {}
+    reads: list[list[str]] = []
     for length in range(max(map(len, names), default=0), 0, -1):
-        groups = {}
+        groups: dict[str, list[str]] = {}
         for name in names:
             shortest = name.find("/") + 1 or len(name)
             groups.setdefault(name[: max(length, shortest)], []).append(name)
-        if len(groups) <= MAX_READS:
+        reads = [group for group in groups.values() if len(group) >= MIN_GROUP]
+        reads += [[name] for group in groups.values() if len(group) < MIN_GROUP for name in group]
+        if len(reads) <= MAX_READS:
             break
-    return {os.path.commonprefix(covered): covered for covered in groups.values()}
+    return {os.path.commonprefix(covered): covered for covered in reads}
 
 
 def compare_keys(
