@@ -138,6 +138,10 @@ class Story:
             for machine in set(self.world.machines.values()) - wanted:
                 for name in list(machine.units):
                     abandon(machine, name)
+        selected = [host for name in values.get("datacenter", ()) for host in bundle.contract.servers_in(name)]
+        if values["asks"] and selected and not any(self.world.machine_of(host).state for host in selected):
+            for datacenter in map(self.world.datacenter_of, selected):  # The question says that it starts empty.
+                datacenter.may_lose_data |= not datacenter.has_quorum()
         self.world.may_lose_objects |= "data-lost" in values.get("accept", ())
         if "data-lost" in values.get("accept", ()) and values.get("command") != "recover":
             self.world.kept_objects.clear()
@@ -338,12 +342,15 @@ class Story:
         for _ in range(8):
             outcomes = self.deploy(variant, generation, take_lock=True, **options)
             needs_other_inventory = re.search(
-                "keep one old server|leave out the new hosts", outcomes.text, re.IGNORECASE
+                "keep one old server|leave out the new hosts|remove it from the inventory for the promotion",
+                outcomes.text,
+                re.IGNORECASE,
             )
             if outcomes.is_green or needs_other_inventory:
                 return
             # After two rotations without the primary, no secret opens the secondaries.
-            may_rebuild = self.world.kept_objects and "can't be read: ACL not found" not in outcomes.text
+            is_lost = self.world.kept_objects or "The rebuild of dc1 hasn't finished" in outcomes.text
+            may_rebuild = is_lost and "can't be read: ACL not found" not in outcomes.text
             if "consulgen_command=recover with" in outcomes.text and may_rebuild:
                 outcomes = self.rebuild(variant, generation, prune_all=True)
                 if outcomes.is_green:
