@@ -39,6 +39,14 @@ says 'sudo password'
 sed -i 's/=wrong/=secret/' "$HOME/hosts.ini"
 (($(count_commands launch status) == 3))
 
+fails consulgen_timeout launch apply --yes --timeout 0
+if ansible-doc -t connection ssh | grep password_mechanism >/dev/null; then # It passes a password in shared memory.
+    sed -i "s/^server2 .*/& ansible_password=password-$LAB_ID/" "$HOME/hosts.ini"
+    succeeds launch status
+    if grep -qrs "password-$LAB_ID" /dev/shm; then false; fi
+    sed -i 's/ ansible_password=.*//' "$HOME/hosts.ini"
+fi
+
 title "sudo's requiretty, and a connection plugin that closes its input"
 on server2 'echo "Defaults requiretty" >>/etc/sudoers.d/deploy'
 succeeds launch status

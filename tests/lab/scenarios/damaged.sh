@@ -51,7 +51,7 @@ cp "$HOME/first.yml" "$INVENTORY"
 
 change 'an entry is deleted, and a restore by hand brings it back' \
     's/^config_entries:/&\n  - { kind: service-defaults, name: db, protocol: tcp }/'
-api server1 snapshot -o /tmp/by-hand.snap
+eventually api server1 snapshot -o /tmp/by-hand.snap
 change 'the deletion' '/name: db/d' -- -e consulgen_prune_all=true
 api server1 snapshot -X PUT --data-binary @/tmp/by-hand.snap
 fails 'service-defaults/db is left over' deploy

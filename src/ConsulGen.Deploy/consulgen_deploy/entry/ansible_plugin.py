@@ -56,7 +56,7 @@ def run_task(action: Any, variables: Variables) -> dict[str, Any]:
 
 
 def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
-    """Never fails, so that the second play can count the changes on their hosts before it reports an error."""
+    """Leaves an error to the second play, which first counts the changes on their hosts."""
     lines: list[str] = []
 
     def show(line: str) -> None:
@@ -91,6 +91,8 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
         )
         result = run_command(load_bundle(variables), options, environment)
     except DeployError as error:
+        if variables.get("consulgen_launcher"):  # It shows Ansible's output if it gets no result.
+            return {"failed": True, "msg": str(error)}
         result = Result(errors=error.problems, summary="Nothing was changed.")
     find_result_path(variables).write_text(json.dumps(create_report(result, active)), "utf-8")
     return {"changed": False, "lines": lines}

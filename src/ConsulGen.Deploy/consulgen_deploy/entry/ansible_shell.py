@@ -193,6 +193,9 @@ class AnsibleShell:
                 errors.append(channel.error)
                 return
             del action._connection._send_initial_data  # Ansible may repeat a command whose connection breaks.
+            # From 2.19 on, this memory has the SSH password until the command ends, which the task doesn't wait for.
+            with contextlib.suppress(AttributeError, FileNotFoundError):
+                action._connection.shm.unlink()
             outcomes.put(channel)
             channel.closed.wait()
 

@@ -54,7 +54,7 @@ class Channel:
                     received += self._read(readable[-1])
                 else:
                     unsent = unsent[os.write(self._stdin.fileno(), unsent[:BLOCK_SIZE]) :]
-        except OSError:
+        except BaseException:  # Otherwise the next request would get this answer.
             self.close()
             raise
         self._used_at = time.monotonic()

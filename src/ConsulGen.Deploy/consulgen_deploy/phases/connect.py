@@ -188,6 +188,7 @@ def read_old_servers(deployment: Deployment) -> None:
             machine = deployment.environment.machines.connect(name)
             relay = deployment.create_relay(record, machine, {"unit": record.unit, "data_dir": "", "api": ""})
             try:
+                machine.start_relay()
                 return relay, relay.lock_and_inspect()
             except Unreachable:
                 break
