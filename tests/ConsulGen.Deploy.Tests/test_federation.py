@@ -321,6 +321,15 @@ class LostPrimary(Federation):
         self.succeeds(self.story.deploy(commits.PROMOTED, **self.PROMOTE))
         self.assertTrue(self.has_hand_made_policy("dc2") and self.has_hand_made_policy("dc3"))
 
+    def test_a_secondary_that_has_missed_a_new_management_token_follows_a_promotion(self) -> None:
+        self.story.fail("off", "third1")
+        self.succeeds(self.story.deploy(ONE_MORE_CLIENT, generation=2, datacenter={"dc1", "dc2"}))
+        self.story.lose_primary(DC1, "off")
+        self.story.find_machine("third1").power_on()
+        self.story.wait(30)
+        self.succeeds(self.story.deploy(commits.PROMOTED, generation=2, **self.PROMOTE))
+        self.succeeds(self.status(commits.PROMOTED, generation=2))
+
     def test_a_running_primary_changes_places_with_a_secondary_and_back(self) -> None:
         self.story.lose_primary(DC1, "none")
         self.succeeds(self.story.deploy(commits.SWITCHED, **self.PROMOTE))

@@ -175,5 +175,6 @@ class EndPromotion(Step):
         return f"Restart the servers of {self.datacenter} again, without the bootstrap token"
 
     def execute(self, deployment: Deployment) -> None:
+        deployment.login_of(self.datacenter).fallback = ""
         deployment.state[self.datacenter].primary = ""
         deployment.save_state()

@@ -62,6 +62,7 @@ class Login:
 
     token: str
     is_outdated: bool = False  # It is from before a rotation.
+    fallback: str = ""  # an older one, for a secondary datacenter that has stopped replicating before a rotation
     is_given: bool = False  # The secrets have no management token. This one may have only some rights.
 
     def lacks_right(self, errors: Sequence[str]) -> bool:
@@ -108,6 +109,9 @@ class Api:
         with_tokens[0] = replace(with_tokens[0], timeout=with_tokens[0].timeout or self._timeout)
         try:
             responses = transport.send(with_tokens)
+            for index, request in enumerate(requests if self.login.fallback else []):
+                if request.token is None and is_token_rejected(responses[index]):
+                    [responses[index]] = transport.send([replace(request, token=self.login.fallback)])
         except Unreachable as error:
             self.avoid(transport)
             raise ApiError(str(error)) from None

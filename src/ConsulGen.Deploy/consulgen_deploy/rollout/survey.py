@@ -12,7 +12,7 @@ from ..consul.origin import call_origin, parse_origin
 from ..consul.raft import parse_peers
 from ..model.errors import ApiError, DeployError, TimedOut
 from ..model.secrets import parse_certificates
-from ..policy.federation import may_change_keyring
+from ..policy.federation import find_old_primary, may_change_keyring
 from ..policy.host_actions import list_pool_tokens, list_token_obstacles
 from ..policy.leftovers import find_old_hosts
 from ..policy.observations import AgentStatus, DatacenterStatus, TokenStatus
@@ -128,13 +128,18 @@ def log_in(deployment: Deployment, datacenter: str, api: Api) -> TokenStatus:
     """If the cluster doesn't have the management token yet, or no longer, the run goes on with an older one."""
     [response] = api.send(call("GET", "acl/token/self"))
     status = TOKEN_STATUSES.get(response.status, TokenStatus.UNKNOWN)
-    if status is not TokenStatus.REJECTED or not deployment.contract.is_primary(datacenter):
+    is_primary, primary = deployment.contract.is_primary(datacenter), deployment.contract.primary_of(datacenter)
+    # A secondary gets the token only once its servers have restarted with the new primary, and their gates need one.
+    is_promotion = deployment.options.command == "deploy" and find_old_primary(deployment, primary)
+    if status is not TokenStatus.REJECTED or not (is_primary or is_promotion):
         return status
     token = find_older_token(deployment, datacenter, api)
     if not token:
         return status
-    api.login.token = token
-    api.login.is_outdated = True
+    if is_primary:
+        api.login.token, api.login.is_outdated = token, True
+    else:
+        api.login.fallback = token
     return TokenStatus.ACCEPTED
 
 
