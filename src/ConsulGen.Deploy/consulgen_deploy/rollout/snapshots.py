@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from ..consul.api import Api, call
 from ..consul.raft import write_probe
+from ..hosts.direct import DirectTransport
 from ..model.errors import ApiError, DeployError, TimedOut
 from ..model.options import NO_SNAPSHOT
 from ..policy.host_actions import is_leader, servers_have_bundle
@@ -42,10 +43,11 @@ class TakeSnapshot(Step):
         [response] = api.send_with_any_token(call("GET", "snapshot", snapshot_name=file))
         if not response.ok:
             raise ApiError(f"{name} can't save a snapshot: {response}")
-        deployment.progress.snapshots[self.datacenter] = f"{response.body} on {name}"
+        place = "this machine" if isinstance(api.transport, DirectTransport) else name
+        deployment.progress.snapshots[self.datacenter] = f"{response.body} on {place}"
         if not self.name and not state.first_snapshot:
             state.first_snapshot = deployment.progress.snapshots[self.datacenter]
-        deployment.show(f"{self.datacenter}: saved a snapshot on {name} as {response.body}")
+        deployment.show(f"{self.datacenter}: saved a snapshot on {place} as {response.body}")
 
 
 def download_snapshot(api: Api, endpoint: str, path: str) -> None:
