@@ -53,7 +53,7 @@ REASONS = {
     "It is about servers of several datacenters, and a pool of servers has only one.": """
         describe_link describe_unexpected_datacenters find_unsafe_election may_have_data
         list_unsaved_servers report_gossip can_fence_servers find_old_primary list_obstacles is_lost_primary
-        InspectPromotion UseTemporarySettings StopReplication rebuild.Refuse""",
+        InspectPromotion UseTemporarySettings StopReplication rebuild.Refuse find_promotion_refusals""",
     "It asks Consul about all members, so that includes the machines of pools.": """
         find_registrations AwaitCatalog report_servers""",
     "It can't know this without SSH, and docs/pools.md says so.": """
