@@ -103,6 +103,14 @@ reload_through_api() { [[ ! ${conf[agent_token]-} ]] && ask_agent 60 reload; }
 last_rejection() { control log 600 2>/dev/null | grep 'Reload config failed' | tail -n 1 || true; }
 
 reload_or_restart() { # reload|restart: false if the service doesn't run well afterwards. Prints why, if it knows.
+    local start=$SECONDS
+    if try_reload_or_restart "$1"; then return 0; fi
+    # On a busy machine, a client of Consul 1.7 can panic while it starts, whatever its files are (acl_client.go).
+    [[ $1 == restart && $(control log $((SECONDS - start + 1)) 2>/dev/null) == *monitorACLMode* ]] || return 1
+    try_reload_or_restart restart
+}
+
+try_reload_or_restart() {
     local answer started rejection deadline=$((SECONDS + 30))
     if [[ $1 == reload && $role != load_balancer ]] && is_listening; then
         if answer=$(reload_through_api); then

@@ -437,6 +437,29 @@ public class InstallTests
     }
 
     [NamespaceTheory("unshare", "mount", "pivot_root", "setpriv", SystemdMachine.Systemd, OfRoot = true)]
+    [ConsulRelease("1.7.3")]
+    public void only_the_known_panic_of_a_start_gets_a_second_try(string version)
+    {
+        var said = SystemdMachine.Tell(
+            version,
+            Functions
+                + """
+                mkdir /etc/systemd/system/consul.service.d
+                printf '[Service]\nRestart=no\nExecStartPre=+/bin/sh -c "! cat /once || ! rm /once"\n' \
+                    >/etc/systemd/system/consul.service.d/once.conf
+                for cause in other monitorACLMode; do
+                    echo "panic: $cause" >/once
+                    install good >/dev/null 2>&1 || :
+                    systemctl is-active --quiet consul && echo "$cause: runs" || echo "$cause: stopped"
+                done
+                """,
+            ("good", Inventory(version, "systemd", SystemdMachine.Address))
+        );
+
+        Assert.Equal("other: stopped\nmonitorACLMode: runs", said.Trim());
+    }
+
+    [NamespaceTheory("unshare", "mount", "pivot_root", "setpriv", SystemdMachine.Systemd, OfRoot = true)]
     [ConsulRelease("1.21.4")]
     public void what_the_agent_really_runs_with_is_compared(string version)
     {
