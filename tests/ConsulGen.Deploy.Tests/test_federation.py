@@ -228,7 +228,7 @@ class LostPrimary(Federation):
 
     def test_it_is_rebuilt_on_other_servers(self) -> None:
         self.story.lose_primary(DC1, "disk_lost")
-        self.fails(self.story.deploy(ONE_MORE_CLIENT), "consulgen_command=recover with -e consulgen_datacenter=dc1")
+        self.fails(self.story.deploy(ONE_MORE_CLIENT), "consulgen_command=recover and -e consulgen_datacenter=dc1")
         outcomes = self.story.rebuild(REPLACED_SERVER, prune_all=True, accept=set())
         self.fails(outcomes, "Data that only dc1 had is lost", "consulgen_command=restore", "Nothing was changed")
         self.succeeds(self.story.rebuild(REPLACED_SERVER, prune_all=True))
@@ -243,7 +243,7 @@ class LostPrimary(Federation):
 
     def test_the_simulator_notices_secondaries_that_go_on_replicating(self) -> None:
         self.story.lose_primary(DC1, "disk_lost")
-        with mock.patch("consulgen_deploy.commands.rebuild.StopReplication.execute"):
+        with mock.patch("consulgen_deploy.commands.rebuild.stop_replication"):
             self.assertRaisesRegex(BrokenPromise, "has lost", self.story.rebuild, ONE_MORE_CLIENT)
 
     def test_the_simulator_notices_an_open_bootstrap(self) -> None:
@@ -253,7 +253,7 @@ class LostPrimary(Federation):
 
     def test_no_deployment_interferes_with_an_unfinished_rebuild(self) -> None:
         self.story.lose_primary(DC1, "disk_lost")
-        with mock.patch("consulgen_deploy.commands.rebuild.AwaitCopy.execute", side_effect=DeployError("Stopped.")):
+        with mock.patch("consulgen_deploy.commands.rebuild.await_copy", side_effect=DeployError("Stopped.")):
             self.fails(self.story.rebuild(ONE_MORE_CLIENT), "Stopped.")
         for datacenter in (set(), {"dc2"}):
             self.fails(self.story.deploy(ONE_MORE_CLIENT, datacenter=datacenter), "The rebuild of dc1")

@@ -13,7 +13,7 @@ from simulator.store_api import StoreCall
 from test_stories import Case
 
 from consulgen_deploy.model.errors import DeployError
-from consulgen_deploy.rollout.removal import RemoveHosts
+from consulgen_deploy.rollout import removal
 
 
 class Gates(Case):
@@ -155,13 +155,13 @@ class Promises(Case):
 
     def test_a_run_for_changed_hosts_closes_firewalls_that_admit_a_removed_host(self) -> None:
         self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
-        with mock.patch.object(RemoveHosts, "execute", side_effect=DeployError("The run has failed.")):
+        with mock.patch.object(removal, "remove_hosts", side_effect=DeployError("The run has failed.")):
             self.fails(self.story.deploy(commits.RESTART, prune_all=True))
         self.assertTrue(self.story.find_machine("web1").admits("10.0.1.3"))
         self.succeeds(self.story.deploy(commits.RESTART, changed=True, prune_all=True))
         self.assertFalse(self.story.find_machine("web1").admits("10.0.1.3"))
 
     def test_servers_that_are_left_over_know_the_newer_ones(self) -> None:
-        with mock.patch.object(RemoveHosts, "execute", side_effect=DeployError("The run has failed.")):
+        with mock.patch.object(removal, "remove_hosts", side_effect=DeployError("The run has failed.")):
             self.fails(self.story.deploy(commits.TWO_REPLACED_SERVERS, prune_all=True))
         self.assertEqual(self.story.find_machine("server1").state, self.story.find_machine("server5").state)

@@ -22,7 +22,7 @@ HOSTS |= {"servers_in", "clients_in", "unmanaged_servers_in", "all_servers_in", 
 
 # The function that makes the same check for pools, and those that it stands in for.
 COUNTERPARTS = {
-    "describe_tasks": "count_members list_outdated list_differences VerifyDatacenter",
+    "describe_tasks": "count_members list_outdated list_differences verify_datacenter",
     "describe_missing_voters": "list_voting_servers restart.find_down_servers",
     "read_kv_state": "history.read_state",
     "find_pool_backup": "find_backup lacks_backup",
@@ -32,30 +32,31 @@ COUNTERPARTS = {
     "list_image_sources": "list_risks find_stranded_hosts",
     "list_machines_of_removed_pools": "find_old_hosts list_leftovers",
     "list_unfenced": "can_reset list_hosts_with_wrong_fences",
-    "join_restored_clients": "JoinClients",
-    "describe_pools": """restart.Refuse restart.list_groups restart.group_servers restart.decide restart.Finish
-        RestartHosts list_interrupted""",
-    "Summarize": "destroy.decide FindInstalledHosts",
+    "join_restored_clients": "join_clients",
+    "describe_pools": """restart.refuse restart.list_groups restart.group_servers restart.decide finish_restart
+        list_interrupted""",
+    "summarize_removal": "destroy.decide find_installed_hosts",
 }
 
 # Why the others need no counterpart, or what they can't know.
 REASONS = {
     "It protects or proves what a run does on a host, and no run changes a pool's machine.": """
-        HealthGate VerifyHosts find_unfinished_command find_foreign_agent find_unconfirmed_removals
+        HealthGate verify_hosts find_unfinished_command find_foreign_agent find_unconfirmed_removals
         find_clients_without_api find_closed_firewalls list_machine_names find_host
         list_unknown_names""",
     "It is about servers that a run stops or changes. In a pool, consul-retire proves the quorum.": """
         had_data list_expected_voters servers_have_bundle list_server_addresses
         list_server_problems find_foreign_servers""",
     "A pool of servers has its own workflow for `recover` and `restore`.": """
-        list_backups ListBackups choose_datacenter choose_snapshot list_unrecorded_servers RestoreSnapshot
-        recover.decide FinishRecovery has_leader list_datacenters_of_lost examine_datacenter find_obstacle""",
+        list_backups show_backups choose_datacenter choose_snapshot list_unrecorded_servers list_affected_servers
+        recover.decide finish_recovery has_leader list_datacenters_of_lost examine_datacenter find_obstacle""",
     "It is about servers of several datacenters, and a pool of servers has only one.": """
         describe_link describe_unexpected_datacenters find_unsafe_election may_have_data
         list_unsaved_servers report_gossip can_fence_servers find_old_primary list_obstacles is_lost_primary
-        InspectPromotion UseTemporarySettings StopReplication rebuild.Refuse find_promotion_refusals""",
+        inspect_promotion inherit_state use_temporary_settings
+        stop_replication rebuild.refuse find_promotion_refusals""",
     "It asks Consul about all members, so that includes the machines of pools.": """
-        find_registrations AwaitCatalog report_servers""",
+        find_registrations await_catalog find_catalog_errors report_servers""",
     "It can't know this without SSH, and docs/pools.md says so.": """
         list_expired_servers list_certificates find_free_bytes""",
     "It can't know from which inventory a machine is, if no run has recorded its files.": "find_unknown_inventory",

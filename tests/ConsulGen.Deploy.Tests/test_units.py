@@ -13,7 +13,7 @@ from simulator import commits
 from simulator.history import Story
 
 from consulgen_deploy.commands import backups, pool_restore
-from consulgen_deploy.consul import settings
+from consulgen_deploy.consul import members, settings
 from consulgen_deploy.consul.api import Response, call
 from consulgen_deploy.consul.origin import Origin, call_origin
 from consulgen_deploy.hosts import machines, relay_data
@@ -105,6 +105,16 @@ class Tokens(Case):
         wanted = {"tokens": tokens, "policies": {"dns": {}, "web": {}, "billing": {}}}
         left = acl.leave_out_adopted_tokens(api, wanted, [self.token("random", mark="")], self.MARK, found)
         self.assertEqual((list(left["tokens"]), list(left["policies"])), (["b"], ["web", "billing"]))
+
+    def test_replacing_a_token_of_others_needs_a_confirmation_only_if_it_loses_a_right(self):
+        def list_risks(*policies):
+            api = mock.Mock(send=lambda _: [Response(200, self.token("random", policies=policies, mark=""))])
+            found = mock.Mock(resolve=lambda token: "new", find_previous=lambda token: "previous")
+            [change] = acl.compare_tokens(api, {"web": {"policies": ["dns"]}}, [], self.OURS, found, set())
+            return [loss.risk for loss in change.losses]
+
+        self.assertEqual(list_risks("dns"), [])
+        self.assertEqual(list_risks("dns", "legacy"), ["agent-tokens-replaced"])
 
     def test_only_our_old_tokens_go(self):
         listed = [self.token("new"), self.token("previous"), self.token("older"), self.token("gone", "db")]
@@ -199,7 +209,7 @@ class Snapshots(Case):
         run.options = Options(snapshot=str(self.directory / "pool.snap"), accept={"no-snapshot"})
         run.apis["dc1"] = mock.Mock()
         with mock.patch.object(run, "retry", side_effect=errors.TimedOut("The disk is full.")):
-            pool_restore.SaveCurrentData("dc1").execute(run)
+            pool_restore.save_current_data(run, "dc1")
         self.assertEqual(run.result.notes, ["dc1 was changed without a snapshot. The disk is full."])
         self.assertEqual(list(self.directory.glob("pool.snap*")), [])
 
@@ -243,6 +253,12 @@ class LargeState(unittest.TestCase):
         self.assertEqual(DatacenterState.decode(store.load(store.read_head())["dc1"]), state["dc1"])
         with self.assertRaisesRegex(errors.DeployError, "wasn't written by ConsulGen with these secrets"):
             KvStore(api, "large", "another key", run.lock, Options()).load(store.read_head())
+
+
+class Members(unittest.TestCase):
+    def test_their_order_does_not_depend_on_the_answer(self) -> None:
+        body = [{"Name": name, "Addr": "", "Status": 1, "Tags": {}} for name in ("old2", "old3", "old1")]
+        self.assertEqual(list(members.parse_members(body)), ["old1", "old2", "old3"])
 
 
 class TlsPorts(unittest.TestCase):

@@ -1,6 +1,7 @@
 """The order of everything that a command does. Each phase is a file in phases/ or commands/."""
 
 from collections.abc import Callable
+from functools import partial
 from typing import NamedTuple
 
 from .commands import (
@@ -42,40 +43,40 @@ from .phases import (
     survey,
     verify,
 )
-from .rollout.records import RecordIntent
-from .rollout.step import Phase
+from .rollout.records import record_intent
+from .rollout.step import Phase, as_phase
 from .run.deployment import Deployment
 
 
 class Workflow(NamedTuple):
-    inspect: list[Phase]  # These change nothing but the lock. A preview runs them too.
+    inspect: list[Callable[[Deployment], None]]  # These change nothing but the lock. A preview runs them too.
     change: list[Phase]  # These run after the operator has confirmed their steps.
     confirm: Callable[[Deployment, list[Phase]], bool] = lambda deployment, phases: True
     deploys: bool = False  # It installs the bundle, so the change of the inventory needs an approval.
 
 
-LOCK_ALL = connect.LockServers(requires_servers=True)
-LOCK_REACHABLE = connect.LockServers(requires_servers=False)
+LOCK_ALL = partial(connect.lock_servers, requires_servers=True)
+LOCK_REACHABLE = partial(connect.lock_servers, requires_servers=False)
 
 DEPLOY = Workflow(
     inspect=[
-        connect.CheckInputs(),
+        connect.check_inputs,
         LOCK_ALL,  # Lock the servers, and read the deployment state.
-        survey.decide,  # Ask the cluster.
-        survey.ReportWeakServers(),
-        compare.decide,  # Compare each host with the bundle.
-        promotion.InspectPromotion(),
-        secondaries.SurveyFederation(),  # Ask the datacenters about each other.
-        refusals.Refuse(),  # Stop if the change isn't safe, or isn't confirmed.
+        survey.survey_datacenters,  # Ask the cluster.
+        survey.report_weak_servers,
+        compare.compare_hosts,  # Compare each host with the bundle.
+        promotion.inspect_promotion,
+        secondaries.inspect_federation,  # Ask the datacenters about each other.
+        refusals.refuse,  # Stop if the change isn't safe, or isn't confirmed.
     ],
     change=[
-        RecordIntent(),  # Remember what the run is about to install.
+        as_phase(record_intent),  # Remember what the run is about to install.
         secondaries.decide,  # Save the secondary datacenters that are about to copy other data.
         fences.decide,  # Move the data of lost servers aside, or keep all agents away from them.
         prepare.decide,  # Copy Consul, and let new hosts through the firewalls.
         rebuild.decide,  # Only for the command recover: an empty primary datacenter copies a secondary.
         promotion.decide,  # Make a secondary datacenter the primary one.
-        credentials.plan_credentials_before_servers,  # Install the gossip key, and create tokens.
+        credentials.decide_before_servers,  # Install the gossip key, and create tokens.
         leaders.decide_primaries,  # Start datacenters that have no leader.
         restore.decide_primary,  # Only for the command restore.
         credentials.decide_after_repair,  # Create credentials in a datacenter that was started or restored.
@@ -91,7 +92,7 @@ DEPLOY = Workflow(
         clients.decide,  # Reload agents, and change clients and load balancers, in batches.
         objects.decide_after_clients,  # Register external services.
         removal.decide,  # Remove old clients, load balancers and datacenters.
-        record.RecordSecrets(),  # From here on, the old secrets count as replaced.
+        as_phase(record.settle_secrets),  # From here on, the old secrets count as replaced.
         prune.decide,  # Delete old entries, keys, tokens, policies and gossip keys.
         record.decide_origin,  # Mark the data as this cluster's, for its backups.
         restore.decide_end,  # The restored data has the inventory's objects now.
@@ -99,7 +100,7 @@ DEPLOY = Workflow(
         verify.decide,  # Ask the hosts and the cluster again.
         restore.decide_result,
         pools.decide_result,
-        record.RecordResult(),
+        as_phase(record.record_result),
     ],
     confirm=confirm_deployment,
     deploys=True,
@@ -108,14 +109,14 @@ DEPLOY = Workflow(
 # A deployment with a snapshot in its middle. Its other phases start empty servers, and repair what the snapshot undoes.
 RESTORE = Workflow(
     inspect=[
-        connect.CheckInputs(),
+        connect.check_inputs,
         LOCK_ALL,
-        restore.ChooseSnapshot(),  # Choose the snapshot, and check it.
-        survey.decide,
-        compare.decide,
-        promotion.InspectPromotion(),
-        secondaries.SurveyFederation(),
-        refusals.Refuse(),
+        restore.select_snapshot,  # Choose the snapshot, and check it.
+        survey.survey_datacenters,
+        compare.compare_hosts,
+        promotion.inspect_promotion,
+        secondaries.inspect_federation,
+        refusals.refuse,
     ],
     change=DEPLOY.change,
     confirm=restore.confirm,
@@ -123,64 +124,59 @@ RESTORE = Workflow(
 )
 
 RESTORE_POOL = Workflow(
-    inspect=[pool_restore.CheckFile(), *DEPLOY.inspect],
+    inspect=[pool_restore.check_file, *DEPLOY.inspect],
     change=[pool_restore.decide, *DEPLOY.change],
     confirm=pool_restore.confirm,
     deploys=True,
 )
 
-LIST_BACKUPS = Workflow(inspect=[LOCK_REACHABLE, backups.ListBackups()], change=[])
+LIST_BACKUPS = Workflow(inspect=[LOCK_REACHABLE, backups.show_backups], change=[])
 
-CHECK_SNAPSHOT = Workflow(inspect=[LOCK_REACHABLE, backups.TrySnapshot()], change=[])
+CHECK_SNAPSHOT = Workflow(inspect=[LOCK_REACHABLE, backups.try_snapshot], change=[])
 
-RECOVER = Workflow(inspect=[LOCK_REACHABLE, recover.FindSurvivors()], change=[recover.decide], confirm=recover.confirm)
+RECOVER = Workflow(inspect=[LOCK_REACHABLE, recover.find_survivors], change=[recover.decide], confirm=recover.confirm)
 
 # `recover` goes on with this if the primary datacenter has no data left.
 REBUILD_PRIMARY = Workflow(
     inspect=[
-        connect.CheckInputs(),
-        rebuild.SelectDatacenters(),
-        survey.decide,
-        compare.decide,
-        rebuild.ChooseSource(),
-        secondaries.SurveyFederation(),
-        rebuild.Refuse(),
-        refusals.Refuse(),
+        connect.check_inputs,
+        rebuild.select_datacenters,
+        survey.survey_datacenters,
+        compare.compare_hosts,
+        rebuild.choose_source,
+        secondaries.inspect_federation,
+        rebuild.refuse,
+        refusals.refuse,
     ],
     change=DEPLOY.change,
     confirm=rebuild.confirm,
     deploys=True,
 )
 
-RECOVER_POOL = Workflow(
-    inspect=[LOCK_REACHABLE, pool_recover.FindSurvivor()], change=[pool_recover.SaveStaleSnapshot()]
-)
+RECOVER_POOL = Workflow(inspect=[LOCK_REACHABLE, pool_recover.find_survivor], change=[pool_recover.decide])
 
-STATUS = Workflow(inspect=[LOCK_REACHABLE, status.ShowStatus()], change=[])
+STATUS = Workflow(inspect=[LOCK_REACHABLE, status.show_status], change=[])
 
-HISTORY = Workflow(inspect=[LOCK_REACHABLE, history.ShowHistory()], change=[])
+HISTORY = Workflow(inspect=[LOCK_REACHABLE, history.show_history], change=[])
 
 RESTART = Workflow(
     inspect=[
-        connect.CheckInputs(),
+        connect.check_inputs,
         LOCK_ALL,
-        survey.decide,
-        restart.SelectHosts(),
-        compare.decide,
-        restart.Refuse(),
+        survey.survey_datacenters,
+        restart.select_hosts,
+        compare.compare_hosts,
+        restart.refuse,
     ],
     change=[restart.decide],
     confirm=restart.confirm,
 )
 
-EXEC = Workflow(inspect=[LOCK_REACHABLE, session.RunSession()], change=[])
+EXEC = Workflow(inspect=[LOCK_REACHABLE, session.run_session], change=[])
 
-READ = Workflow(inspect=[LOCK_REACHABLE, read.AnswerRequests()], change=[])
+READ = Workflow(inspect=[LOCK_REACHABLE, read.answer_requests], change=[])
 
-DESTROY = Workflow(
-    inspect=[connect.CheckInputs(), LOCK_ALL, destroy.FindInstalledHosts()],
-    change=[destroy.decide, destroy.Summarize()],
-)
+DESTROY = Workflow(inspect=[connect.check_inputs, LOCK_ALL, destroy.find_installed_hosts], change=[destroy.decide])
 
 
 COMMANDS = {

@@ -351,7 +351,7 @@ class Story:
             # After two rotations without the primary, no secret opens the secondaries.
             is_lost = self.world.kept_objects or "The rebuild of dc1 hasn't finished" in outcomes.text
             may_rebuild = is_lost and "can't be read: ACL not found" not in outcomes.text
-            if "consulgen_command=recover with" in outcomes.text and may_rebuild:
+            if "consulgen_command=recover and" in outcomes.text and may_rebuild:
                 outcomes = self.rebuild(variant, generation, prune_all=True)
                 if outcomes.is_green:
                     continue

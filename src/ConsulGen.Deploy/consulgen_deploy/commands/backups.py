@@ -21,7 +21,6 @@ from ..model.options import FOREIGN_SNAPSHOT
 from ..policy.host_actions import list_management_tokens
 from ..policy.observations import Snapshot
 from ..rollout.host_changes import require_all
-from ..rollout.step import Step
 from ..run.deployment import Deployment
 
 COPIES = f"{DIRECTORY}/snapshots"  # what runs have saved before their changes
@@ -68,18 +67,17 @@ def format_backups(deployment: Deployment, backups: list[Backup]) -> list[str]:
     return lines
 
 
-class ListBackups(Step):
-    def execute(self, deployment: Deployment) -> None:
-        datacenters = [choose_datacenter(deployment)] if deployment.options.datacenter else deployment.datacenters
-        backups = [backup for name in datacenters for backup in list_backups(deployment, name, with_copies=True)]
-        deployment.result.lines += format_backups(deployment, backups) if backups else []
-        servers = [host for name in datacenters for host in deployment.contract.servers_in(name)]
-        unknown = [host.name for host in servers if host.key not in deployment.relays]
-        text = f"Can't reach {list_names(unknown)}, so the snapshots there are unknown."
-        if len(unknown) == len(servers):
-            raise DeployError(text if servers else f"ConsulGen manages no servers of {deployment.contract.name}.")
-        deployment.result.notes += [text] if unknown else []
-        deployment.result.summary = f"{count(len(backups), 'snapshot')}."
+def show_backups(deployment: Deployment) -> None:
+    datacenters = [choose_datacenter(deployment)] if deployment.options.datacenter else deployment.datacenters
+    backups = [backup for name in datacenters for backup in list_backups(deployment, name, with_copies=True)]
+    deployment.result.lines += format_backups(deployment, backups) if backups else []
+    servers = [host for name in datacenters for host in deployment.contract.servers_in(name)]
+    unknown = [host.name for host in servers if host.key not in deployment.relays]
+    text = f"Can't reach {list_names(unknown)}, so the snapshots there are unknown."
+    if len(unknown) == len(servers):
+        raise DeployError(text if servers else f"ConsulGen manages no servers of {deployment.contract.name}.")
+    deployment.result.notes += [text] if unknown else []
+    deployment.result.summary = f"{count(len(backups), 'snapshot')}."
 
 
 def choose_datacenter(deployment: Deployment) -> str:
@@ -183,34 +181,30 @@ def provide_on_server(deployment: Deployment, snapshot: Snapshot) -> Iterator[st
             deployment.relay_of(snapshot.server).remove_file(path)
 
 
-class TrySnapshot(Step):
+def try_snapshot(deployment: Deployment) -> None:
     """Only a restore proves a snapshot: `consul snapshot inspect` accepts some that Consul can't restore."""
-
-    def execute(self, deployment: Deployment) -> None:
-        snapshot = choose_snapshot(deployment)
-        origin, server = check_snapshot(deployment, snapshot), snapshot.server
-        if not deployment.inspections[server.key].cluster:
-            raise DeployError(f"{server.name} doesn't have Consul yet, so it can't test the snapshot.")
-        token = str(uuid.uuid4()) if deployment.login_of(server.datacenter).token else ""
-        contents = {noun: path for noun, path in CONTENTS.items() if token or noun != "token"}
-        with provide_on_server(deployment, snapshot) as path:
-            result = deployment.relay_of(server).try_snapshot(
-                path, deployment.settings_of(server).user, configure_trial(server, token), token, [*contents.values()]
-            )
-        if "error" in result:
-            raise DeployError(f"{server.name} can't restore {snapshot}: {result['error']}")
-        counts = dict(zip(contents, result["counts"]))
-        if token:
-            counts["token"] -= 1  # the temporary agent's own
-        deployment.result.lines.append(str(snapshot))
-        if origin:
-            deployment.result.lines.append(
-                f"  is from {origin.datacenter} of {origin.cluster}, with Consul {origin.version}"
-            )
-        deployment.result.lines.append(f"  has {list_names(count(number, noun) for noun, number in counts.items())}")
-        deployment.result.summary = (
-            f"a temporary agent on {server.name} has restored the snapshot. Nothing was changed."
+    snapshot = choose_snapshot(deployment)
+    origin, server = check_snapshot(deployment, snapshot), snapshot.server
+    if not deployment.inspections[server.key].cluster:
+        raise DeployError(f"{server.name} doesn't have Consul yet, so it can't test the snapshot.")
+    token = str(uuid.uuid4()) if deployment.login_of(server.datacenter).token else ""
+    contents = {noun: path for noun, path in CONTENTS.items() if token or noun != "token"}
+    with provide_on_server(deployment, snapshot) as path:
+        result = deployment.relay_of(server).try_snapshot(
+            path, deployment.settings_of(server).user, configure_trial(server, token), token, [*contents.values()]
         )
+    if "error" in result:
+        raise DeployError(f"{server.name} can't restore {snapshot}: {result['error']}")
+    counts = dict(zip(contents, result["counts"]))
+    if token:
+        counts["token"] -= 1  # the temporary agent's own
+    deployment.result.lines.append(str(snapshot))
+    if origin:
+        deployment.result.lines.append(
+            f"  is from {origin.datacenter} of {origin.cluster}, with Consul {origin.version}"
+        )
+    deployment.result.lines.append(f"  has {list_names(count(number, noun) for noun, number in counts.items())}")
+    deployment.result.summary = f"a temporary agent on {server.name} has restored the snapshot. Nothing was changed."
 
 
 def configure_trial(server: Host, token: str) -> dict[str, Any]:

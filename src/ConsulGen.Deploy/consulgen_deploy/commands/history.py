@@ -7,7 +7,6 @@ from dataclasses import asdict, replace
 from ..model.clock import format_unix_time
 from ..model.errors import DeployError, list_names
 from ..model.state import RunRecord
-from ..rollout.step import Step
 from ..rollout.survey import ask_agents, read_kv_state
 from ..run.deployment import Deployment
 
@@ -55,21 +54,20 @@ def record_run(deployment: Deployment, run: RunRecord, deploys: bool) -> None:
             state.history = [*(other for other in state.history if other.id != run.id), run][-RUNS_KEPT:]
 
 
-class ShowHistory(Step):
-    def execute(self, deployment: Deployment) -> None:
-        runs: dict[str, RunRecord] = {}
-        for datacenter in deployment.datacenters:
-            read_state(deployment, datacenter)
-            history = deployment.state[datacenter].history
-            for run in history:
-                # A later run has had the lock.
-                is_killed = run.result == "unfinished" and run is not history[-1]
-                if run.id not in runs or run.result != "unfinished" or is_killed:
-                    runs[run.id] = replace(run, result="killed") if is_killed else run
-        newest = sorted(runs.values(), key=lambda run: run.time)[-RUNS_KEPT:]
-        deployment.result.data = {"runs": [asdict(run) for run in newest]}
-        deployment.result.lines += [line for run in newest for line in format_run(run)]
-        deployment.result.summary = "these times are in UTC." if newest else "no run is recorded."
+def show_history(deployment: Deployment) -> None:
+    runs: dict[str, RunRecord] = {}
+    for datacenter in deployment.datacenters:
+        read_state(deployment, datacenter)
+        history = deployment.state[datacenter].history
+        for run in history:
+            # A later run has had the lock.
+            is_killed = run.result == "unfinished" and run is not history[-1]
+            if run.id not in runs or run.result != "unfinished" or is_killed:
+                runs[run.id] = replace(run, result="killed") if is_killed else run
+    newest = sorted(runs.values(), key=lambda run: run.time)[-RUNS_KEPT:]
+    deployment.result.data = {"runs": [asdict(run) for run in newest]}
+    deployment.result.lines += [line for run in newest for line in format_run(run)]
+    deployment.result.summary = "these times are in UTC." if newest else "no run is recorded."
 
 
 def read_state(deployment: Deployment, datacenter: str) -> None:

@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Iterator
-from dataclasses import dataclass
+from functools import partial
 
 from ..consul.raft import write_probe
 from ..model.errors import DeployError
@@ -10,7 +10,7 @@ from ..output.preview import confirm_loss, describe_for_planner
 from ..policy.pools import is_new_pool_cluster
 from ..rollout.snapshots import download_snapshot, go_on_without_snapshot, take_snapshot
 from ..rollout.step import Phase, Step
-from ..rollout.survey import SurveyAgain
+from ..rollout.survey import survey_again
 from ..run.deployment import Deployment
 from .backups import check_content
 from .restore import adopt_restored_data, list_removals, upload_snapshot
@@ -26,69 +26,52 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:
-    if not is_new_pool_cluster(deployment, deployment.datacenters[0]):
-        yield SaveCurrentData(deployment.datacenters[0])
-    yield RestoreFile(deployment.datacenters[0])
+    datacenter = deployment.datacenters[0]
+    if not is_new_pool_cluster(deployment, datacenter):
+        yield Step(partial(save_current_data, deployment, datacenter), "Take a snapshot")
+    restore = partial(restore_file, deployment, datacenter)
+    yield Step(restore, f"Restore the snapshot in {datacenter}", "Reapply the inventory to the restored data")
 
 
-class CheckFile(Step):
-    def execute(self, deployment: Deployment) -> None:
-        path = deployment.options.snapshot
-        if deployment.options.list or deployment.options.is_check or deployment.is_limited or not os.path.isfile(path):
-            raise DeployError(
-                "The servers are a pool, so ConsulGen can't reach their backups, or test one there. Pass a local "
-                "file, such as one that `backup.after` has copied. Don't use --list, --check or --limit."
-            )
-        check_content(deployment, deployment.datacenters[0], path, path, relay=None)
-
-
-@dataclass
-class SaveCurrentData(Step):
-    """No server is within reach, so the copy is beside the file."""
-
-    datacenter: str
-
-    title = "Take a snapshot"
-
-    def execute(self, deployment: Deployment) -> None:
-        api = deployment.apis[self.datacenter]
-        path = os.path.abspath(f"{deployment.options.snapshot}.before-restore-{deployment.lock.run_id}")
-
-        def save() -> None:
-            write_probe(api, deployment.contract.name)  # After a server has joined or left, Raft needs a write first.
-            download_snapshot(api, "snapshot", path)
-            deployment.result.notes.append(f"The data from before the restore is in {path}. It contains all tokens.")
-
-        try:
-            take_snapshot(deployment, self.datacenter, save)
-        except OSError as error:
-            go_on_without_snapshot(deployment, self.datacenter, f"Can't create {path}: {error.strerror}.")
-
-
-@dataclass
-class RestoreFile(Step):
-    datacenter: str
-
-    @property
-    def title(self) -> str:
-        return f"Restore the snapshot in {self.datacenter}"
-
-    def describe_next(self, deployment: Deployment) -> str:
-        return "Reapply the inventory to the restored data"
-
-    def execute(self, deployment: Deployment) -> None:
-        datacenter, path = self.datacenter, deployment.options.snapshot
-        left_over, state = list_removals(deployment, datacenter), {datacenter: deployment.state[datacenter].encode()}
-        upload_snapshot(deployment, datacenter, deployment.apis[datacenter], path, path)
-
-        # The lock and the deployment state are now those of the snapshot. The newer of the two states wins.
-        del deployment.stores[datacenter], deployment.statuses[datacenter]
-        deployment.lock.replaces_others = True
-        SurveyAgain(datacenter).execute(deployment)
-        deployment.state.merge(state, ignored=set())
-        deployment.state[datacenter].unfinished = "restore"
-        adopt_restored_data(deployment, datacenter, left_over)
-        deployment.result.pending.append(
-            "Replace the servers, one at a time, to empty their caches. Also replace the clients that `consul-ready` "
-            "rejects, such as those that have booted since the servers were lost."
+def check_file(deployment: Deployment) -> None:
+    path = deployment.options.snapshot
+    if deployment.options.list or deployment.options.is_check or deployment.is_limited or not os.path.isfile(path):
+        raise DeployError(
+            "The servers are a pool, so ConsulGen can't reach their backups, or test one there. Pass a local "
+            "file, such as one that `backup.after` has copied. Don't use --list, --check or --limit."
         )
+    check_content(deployment, deployment.datacenters[0], path, path, relay=None)
+
+
+def save_current_data(deployment: Deployment, datacenter: str) -> None:
+    """No server is within reach, so the copy is beside the file."""
+    api = deployment.apis[datacenter]
+    path = os.path.abspath(f"{deployment.options.snapshot}.before-restore-{deployment.lock.run_id}")
+
+    def save() -> None:
+        write_probe(api, deployment.contract.name)  # After a server has joined or left, Raft needs a write first.
+        download_snapshot(api, "snapshot", path)
+        deployment.result.notes.append(f"The data from before the restore is in {path}. It contains all tokens.")
+
+    try:
+        take_snapshot(deployment, datacenter, save)
+    except OSError as error:
+        go_on_without_snapshot(deployment, datacenter, f"Can't create {path}: {error.strerror}.")
+
+
+def restore_file(deployment: Deployment, datacenter: str) -> None:
+    path = deployment.options.snapshot
+    left_over, state = list_removals(deployment, datacenter), {datacenter: deployment.state[datacenter].encode()}
+    upload_snapshot(deployment, datacenter, deployment.apis[datacenter], path, path)
+
+    # The lock and the deployment state are now those of the snapshot. The newer of the two states wins.
+    del deployment.stores[datacenter], deployment.statuses[datacenter]
+    deployment.lock.replaces_others = True
+    survey_again(deployment, datacenter)
+    deployment.state.merge(state, ignored=set())
+    deployment.state[datacenter].unfinished = "restore"
+    adopt_restored_data(deployment, datacenter, left_over)
+    deployment.result.pending.append(
+        "Replace the servers, one at a time, to empty their caches. Also replace the clients that `consul-ready` "
+        "rejects, such as those that have booted since the servers were lost."
+    )

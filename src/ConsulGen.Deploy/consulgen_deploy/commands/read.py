@@ -2,19 +2,17 @@
 
 from ..consul.api import Json, Request, Response
 from ..model.errors import DeployError
-from ..rollout.step import Step
 from ..rollout.survey import ask_agents
 from ..run.deployment import Deployment
 
 
-class AnswerRequests(Step):
-    def execute(self, deployment: Deployment) -> None:
-        primary = deployment.datacenters[0]
-        if primary not in deployment.apis or not any(agent.leader for agent in ask_agents(deployment, primary)):
-            raise DeployError(f"No agent of {primary} reports a leader. Run `consulgen status`.")
-        responses: list[Response] = []
-        while paths := deployment.environment.operator.exchange([describe(response) for response in responses]):
-            responses = deployment.apis[primary].send(*(Request("GET", f"/v1/{path}") for path in paths))
+def answer_requests(deployment: Deployment) -> None:
+    primary = deployment.datacenters[0]
+    if primary not in deployment.apis or not any(agent.leader for agent in ask_agents(deployment, primary)):
+        raise DeployError(f"No agent of {primary} reports a leader. Run `consulgen status`.")
+    responses: list[Response] = []
+    while paths := deployment.environment.operator.exchange([describe(response) for response in responses]):
+        responses = deployment.apis[primary].send(*(Request("GET", f"/v1/{path}") for path in paths))
 
 
 def describe(response: Response) -> Json:

@@ -6,7 +6,7 @@ have a replication token that doesn't exist. With the real one, they would delet
 
 import uuid
 from collections.abc import Iterator
-from dataclasses import dataclass
+from functools import partial
 
 from ..consul.api import call
 from ..consul.federation import read_mesh_root
@@ -26,92 +26,96 @@ from ..policy.promotion import list_obstacles
 from ..rollout.federation import connect_to_leader, read_foreign_objects, read_managed_objects
 from ..rollout.host_changes import require_all
 from ..rollout.step import Phase, Step
-from ..rollout.survey import SurveyAgain
+from ..rollout.survey import survey_again
 from ..run.deployment import Deployment
 from .backups import list_backups
-from .promotion import UseTemporarySettings, survey_mesh_root
-from .restore import JoinClients, mark_empty_servers_lost, mark_old_servers_lost
+from .promotion import survey_mesh_root, use_temporary_settings
+from .restore import decide_join, mark_empty_servers_lost, mark_old_servers_lost
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:
     datacenter = deployment.rebuilt
     source = deployment.state[datacenter].source if datacenter else ""
-    if source:
-        secondaries = deployment.contract.cluster_of(datacenter).secondaries
-        yield StopReplication([name for name in secondaries if reports_leader(deployment, name)])
-        acl = {"enable_token_replication": True, "tokens": {"replication": deployment.login_of(source).token}}
-        yield UseTemporarySettings(datacenter, {"primary_datacenter": source, "acl": acl})
-        yield from leaders.decide(deployment, datacenter)
-        yield JoinClients(datacenter)
-        yield AwaitCopy(datacenter, source)
+    if not source:
+        return
+    secondaries = deployment.contract.cluster_of(datacenter).secondaries
+    running = [name for name in secondaries if reports_leader(deployment, name)]
+    yield Step(partial(stop_replication, deployment, running), f"Stop the replication in {list_names(running)}")
+    acl = {"enable_token_replication": True, "tokens": {"replication": deployment.login_of(source).token}}
+    yield Step(partial(use_temporary_settings, deployment, datacenter, {"primary_datacenter": source, "acl": acl}))
+    yield from leaders.decide(deployment, datacenter)
+    yield decide_join(deployment, datacenter)
+    yield Step(
+        partial(await_copy, deployment, datacenter, source),
+        f"Wait for {datacenter} to replicate from {source}",
+        f"Restart {datacenter} as the primary. A service mesh gets a new root CA, and keeps trusting the old one",
+    )
 
 
-class SelectDatacenters(Step):
-    def execute(self, deployment: Deployment) -> None:
-        omit_unreachable(deployment)
-        for datacenter in deployment.datacenters:
-            require_servers(deployment, datacenter)
-        mark_empty_servers_lost(deployment, deployment.rebuilt)
+def select_datacenters(deployment: Deployment) -> None:
+    omit_unreachable(deployment)
+    for datacenter in deployment.datacenters:
+        require_servers(deployment, datacenter)
+    mark_empty_servers_lost(deployment, deployment.rebuilt)
 
 
-class ChooseSource(Step):
+def choose_source(deployment: Deployment) -> None:
     """A run that continues keeps the choice. Once the primary has the copy, there is none."""
-
-    def execute(self, deployment: Deployment) -> None:
-        datacenter, state = deployment.rebuilt, deployment.state[deployment.rebuilt]
-        secondaries = deployment.contract.cluster_of(datacenter).secondaries
-        working = [name for name in secondaries if name in deployment.statuses and accepts_token(deployment, name)]
-        if is_new_datacenter(deployment, datacenter):
-            if not working:
-                raise DeployError(
-                    *(f"{cause}." for cause in deployment.unreachable.values()),
-                    f"{datacenter} can only be rebuilt from a secondary datacenter that has a leader, accepts the "
-                    "management token, and whose servers are all reachable. Repair one, or run "
-                    f"{deployment.options.spell_command('restore')}.",
-                )
-            state.source = max(working, key=lambda name: self._find_position(deployment, name))
-        if state.source and state.source not in working:
+    datacenter, state = deployment.rebuilt, deployment.state[deployment.rebuilt]
+    secondaries = deployment.contract.cluster_of(datacenter).secondaries
+    working = [name for name in secondaries if name in deployment.statuses and accepts_token(deployment, name)]
+    if is_new_datacenter(deployment, datacenter):
+        if not working:
             raise DeployError(
-                f"{datacenter} has begun to replicate from {state.source}, which doesn't answer. Bring it back. Or "
-                f"stop Consul on the servers of {datacenter}, move their `data_dir` away, and run this command again."
+                *(f"{cause}." for cause in deployment.unreachable.values()),
+                f"{datacenter} can only be rebuilt from a secondary datacenter that has a leader, accepts the "
+                "management token, and whose servers are all reachable. Repair one, or run "
+                f"{deployment.options.spell_command('restore')}.",
             )
-        state.unfinished = REBUILD
+        state.source = max(working, key=lambda name: find_replicated_index(deployment, name))
+    if state.source and state.source not in working:
+        raise DeployError(
+            f"{datacenter} has begun to replicate from {state.source}, which doesn't answer. Bring it back. Or "
+            f"stop Consul on the servers of {datacenter}, move their `data_dir` away, and run this command again."
+        )
+    state.unfinished = REBUILD
 
-    def _find_position(self, deployment: Deployment, secondary: str) -> int:
-        """The primary's Raft index of the last ACL object that it has copied. A new leader has forgotten it."""
-        api = connect_to_leader(deployment, secondary)
-        [status] = deployment.retry(f"{secondary} to answer", lambda: api.require(call("GET", "acl/replication")))
-        return max(int(status[f"Replicated{kind}Index"]) for kind in ("", "Role", "Token"))
+
+def find_replicated_index(deployment: Deployment, secondary: str) -> int:
+    """The primary's Raft index of the last ACL object that it has copied. A new leader has forgotten it."""
+    api = connect_to_leader(deployment, secondary)
+    [status] = deployment.retry(f"{secondary} to answer", lambda: api.require(call("GET", "acl/replication")))
+    return max(int(status[f"Replicated{kind}Index"]) for kind in ("", "Role", "Token"))
 
 
-class Refuse(Step):
-    def execute(self, deployment: Deployment) -> None:
-        datacenter, source = deployment.rebuilt, deployment.state[deployment.rebuilt].source
-        if not source:
-            return
-        survey_mesh_root(deployment, source)
-        obstacles = [*list_obstacles(deployment, datacenter, source), *self._list_running(deployment, source)]
-        for name in deployment.contract.cluster_of(datacenter).secondaries:
-            for server in deployment.contract.servers_in(name) if reports_leader(deployment, name) else []:
-                agent = deployment.agents[server.key]
-                if agent.error:
-                    obstacles.append(f"{server.name} doesn't answer. Start Consul there.")
-                elif not agent.saves_tokens or not deployment.settings_of(server).has_replication_token:
-                    obstacles.append(
-                        f"{server.name} must have `enable_token_persistence`, and a replication token that ConsulGen "
-                        "manages."
-                    )
-        if obstacles:
-            alternative = f"To use a backup, run {deployment.options.spell_command('restore')}."
-            raise DeployError(" ".join([f"{datacenter} can't be rebuilt from {source}.", *obstacles, alternative]))
+def refuse(deployment: Deployment) -> None:
+    datacenter, source = deployment.rebuilt, deployment.state[deployment.rebuilt].source
+    if not source:
+        return
+    survey_mesh_root(deployment, source)
+    obstacles = [*list_obstacles(deployment, datacenter, source), *describe_running_servers(deployment, source)]
+    for name in deployment.contract.cluster_of(datacenter).secondaries:
+        for server in deployment.contract.servers_in(name) if reports_leader(deployment, name) else []:
+            agent = deployment.agents[server.key]
+            if agent.error:
+                obstacles.append(f"{server.name} doesn't answer. Start Consul there.")
+            elif not agent.saves_tokens or not deployment.settings_of(server).has_replication_token:
+                obstacles.append(
+                    f"{server.name} must have `enable_token_persistence`, and a replication token that ConsulGen "
+                    "manages."
+                )
+    if obstacles:
+        alternative = f"To use a backup, run {deployment.options.spell_command('restore')}."
+        raise DeployError(" ".join([f"{datacenter} can't be rebuilt from {source}.", *obstacles, alternative]))
 
-    def _list_running(self, facts: Facts, source: str) -> Iterator[str]:
-        members = facts.statuses[source].wan_members
-        for record in facts.old_hosts:
-            member = members.get(f"{record.node}.{facts.rebuilt}".lower())
-            is_running = member and member.status == ALIVE and member.address in list_addresses([record])
-            if is_running and record.id not in facts.inspections:
-                yield f"{record.name} still runs, and may have the data. Make it reachable, or switch it off."
+
+def describe_running_servers(facts: Facts, source: str) -> Iterator[str]:
+    members = facts.statuses[source].wan_members
+    for record in facts.old_hosts:
+        member = members.get(f"{record.node}.{facts.rebuilt}".lower())
+        is_running = member and member.status == ALIVE and member.address in list_addresses([record])
+        if is_running and record.id not in facts.inspections:
+            yield f"{record.name} still runs, and may have the data. Make it reachable, or switch it off."
 
 
 def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
@@ -135,57 +139,36 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     return confirm_loss(deployment, lines, phases, **describe_for_planner(deployment))
 
 
-@dataclass
-class StopReplication(Step):
+def stop_replication(deployment: Deployment, secondaries: list[str]) -> None:
     """install.sh deletes the saved token when the phase `servers` restarts them."""
 
-    secondaries: list[str]
+    def stop(server: Host) -> None:
+        request = call("PUT", "agent/token/replication", body={"Token": str(uuid.uuid4())})
+        deployment.retry(f"{server.name} to answer", lambda: deployment.api_of(server).require(request))
 
-    @property
-    def title(self) -> str:
-        return f"Stop the replication in {list_names(self.secondaries)}"
-
-    def execute(self, deployment: Deployment) -> None:
-        def stop(server: Host) -> None:
-            request = call("PUT", "agent/token/replication", body={"Token": str(uuid.uuid4())})
-            deployment.retry(f"{server.name} to answer", lambda: deployment.api_of(server).require(request))
-
-        servers = [server for name in self.secondaries for server in deployment.contract.servers_in(name)]
-        require_all(deployment.for_each(servers, stop))
+    servers = [server for name in secondaries for server in deployment.contract.servers_in(name)]
+    require_all(deployment.for_each(servers, stop))
 
 
-@dataclass
-class AwaitCopy(Step):
-    datacenter: str
-    source: str
+def await_copy(deployment: Deployment, datacenter: str, source: str) -> None:
+    survey_again(deployment, datacenter)
+    deployment.wait_until(f"the replication from {source}", lambda: list_uncopied(deployment, datacenter, source))
+    state = deployment.state[datacenter]
+    state.source, state.primary = "", source.lower()
+    deployment.save_state()
 
-    @property
-    def title(self) -> str:
-        return f"Wait for {self.datacenter} to replicate from {self.source}"
 
-    def describe_next(self, deployment: Deployment) -> str:
-        return (
-            f"Restart {self.datacenter} as the primary. A service mesh gets a new root CA, and keeps trusting the old "
-            "one"
-        )
+def list_uncopied(deployment: Deployment, datacenter: str, source: str) -> list[str]:
+    wanted, found = (read_copied_objects(deployment, name) for name in (source, datacenter))
+    missing = [name for name, content in wanted.items() if found.get(name) != content]
+    return [f"{datacenter} lacks {list_names(missing)}"] if missing else []
 
-    def execute(self, deployment: Deployment) -> None:
-        SurveyAgain(self.datacenter).execute(deployment)
-        deployment.wait_until(f"the replication from {self.source}", lambda: self._find_obstacles(deployment))
-        state = deployment.state[self.datacenter]
-        state.source, state.primary = "", self.source.lower()
-        deployment.save_state()
 
-    def _find_obstacles(self, deployment: Deployment) -> list[str]:
-        wanted, found = (self._read(deployment, name) for name in (self.source, self.datacenter))
-        missing = [name for name, content in wanted.items() if found.get(name) != content]
-        return [f"{self.datacenter} lacks {list_names(missing)}"] if missing else []
-
-    def _read(self, deployment: Deployment, datacenter: str) -> dict[str, object]:
-        api = deployment.apis[datacenter]
-        return {
-            **read_managed_objects(deployment, datacenter),
-            **read_foreign_objects(deployment, datacenter),
-            "some ACL objects": len(list_global_objects(api)),
-            "the root CA of the service mesh": read_mesh_root(api),
-        }
+def read_copied_objects(deployment: Deployment, datacenter: str) -> dict[str, object]:
+    api = deployment.apis[datacenter]
+    return {
+        **read_managed_objects(deployment, datacenter),
+        **read_foreign_objects(deployment, datacenter),
+        "some ACL objects": len(list_global_objects(api)),
+        "the root CA of the service mesh": read_mesh_root(api),
+    }

@@ -5,18 +5,17 @@ The steps follow Consul's "Disaster recovery" with peers.json. The fence before 
 
 import contextlib
 from collections.abc import Iterator
-from dataclasses import dataclass
 from functools import partial
 
 from ..consul.api import call
 from ..consul.members import force_leave
 from ..consul.raft import find_leader, write_probe
-from ..model.contract import Host
+from ..model.contract import Host, name_hosts
 from ..model.errors import DeployError, list_names
 from ..model.options import NO_FENCE
 from ..model.state import HostRecord, identify
 from ..output.preview import confirm_loss
-from ..phases.fences import UpdateFences
+from ..phases import fences
 from ..policy.facts import Facts
 from ..policy.host_actions import list_addresses
 from ..policy.lost import can_fence, find_host, find_inspection, is_exposed, list_lost_servers
@@ -42,23 +41,25 @@ SERIAL_LEAP = 1000
 
 def decide(deployment: Deployment) -> Iterator[Step]:
     for recovery in deployment.recoveries:
-        yield SaveStaleSnapshots(recovery)
+        running = [*recovery.survivors, *recovery.discarded]
+        yield Step(partial(save_stale_snapshots, deployment, running), f"Back up the data of {name_hosts(running)}")
         if len(recovery.survivors) > 1:
-            yield ChooseSurvivor(recovery)
+            choose = partial(choose_survivor, deployment, recovery)
+            yield Step(choose, f"Find the newest data in {recovery.datacenter}", "Stop Consul on the other survivors")
     lost = [record for recovery in deployment.recoveries for record in [*recovery.lost, *recovery.abandoned]]
-    yield StopLostServers(lost, [record for record in lost if find_inspection(deployment, record)])
+    reachable = [record for record in lost if find_inspection(deployment, record)]
+    title = f"Stop Consul on {name_hosts(reachable)}" if reachable else ""
+    yield Step(partial(stop_lost_servers, deployment, lost, reachable), title)
     exposed = [host for host in deployment.scope if needs_fence(deployment, host)]
     # Servers first: with thousands of clients, writes would otherwise wait for long.
-    servers = [host for host in exposed if host.is_server]
-    clients = [host for host in exposed if not host.is_server]
-    if servers:
-        yield UpdateFences(servers)
-    yield RecordLostServers()
+    yield from fences.decide_update(deployment, [host for host in exposed if host.is_server])
+    yield Step(partial(record_lost_servers, deployment))
     for recovery in deployment.recoveries:
-        yield Elect(recovery.survivors)
-    if clients:
-        yield UpdateFences(clients)
-    yield FinishRecovery()
+        survivor, *others = recovery.survivors  # Only a preview has several.
+        name = "the newest survivor" if others else survivor.name
+        yield Step(partial(elect, deployment, survivor), f"Make {name} the leader of {recovery.datacenter}")
+    yield from fences.decide_update(deployment, [host for host in exposed if not host.is_server])
+    yield Step(partial(finish_recovery, deployment), "Remove the lost servers from the cluster")
 
 
 def needs_fence(facts: Facts, host: Host) -> bool:
@@ -70,23 +71,21 @@ def needs_fence(facts: Facts, host: Host) -> bool:
     return bool(list_addresses(record for record in lost if is_exposed(facts, host, record)))
 
 
-class FindSurvivors(Step):
-    def execute(self, deployment: Deployment) -> None:
-        if deployment.is_limited:
-            raise DeployError(f"{deployment.contract.name} can't be recovered with --limit.")
-        named = [name for name in deployment.datacenters if name in deployment.options.datacenter]
-        deployment.rebuilt = next((name for name in named if is_lost_primary(deployment, name)), "")
-        if deployment.rebuilt:
-            return
-        for datacenter in list_datacenters_of_lost(deployment):
-            if deployment.state[datacenter].unfinished == "recover" or not has_leader(deployment, datacenter):
-                deployment.recoveries.append(examine_datacenter(deployment, datacenter))
-        if not deployment.recoveries:
-            raise DeployError(
-                f"{list_names(list_datacenters_of_lost(deployment))} has a leader, so there is nothing to recover. "
-                "To replace "
-                f"a lost server, deploy. To bring old data back, run {deployment.options.spell_command('restore')}."
-            )
+def find_survivors(deployment: Deployment) -> None:
+    if deployment.is_limited:
+        raise DeployError(f"{deployment.contract.name} can't be recovered with --limit.")
+    named = [name for name in deployment.datacenters if name in deployment.options.datacenter]
+    deployment.rebuilt = next((name for name in named if is_lost_primary(deployment, name)), "")
+    if deployment.rebuilt:
+        return
+    for datacenter in list_datacenters_of_lost(deployment):
+        if deployment.state[datacenter].unfinished == "recover" or not has_leader(deployment, datacenter):
+            deployment.recoveries.append(examine_datacenter(deployment, datacenter))
+    if not deployment.recoveries:
+        raise DeployError(
+            f"{list_names(list_datacenters_of_lost(deployment))} has a leader, so there is nothing to recover. To "
+            f"replace a lost server, deploy. To bring old data back, run {deployment.options.spell_command('restore')}."
+        )
 
 
 def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
@@ -97,149 +96,100 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     return confirm_loss(deployment, lines, phases)
 
 
-@dataclass
-class SaveStaleSnapshots(Step):
+def save_stale_snapshots(deployment: Deployment, servers: list[Host]) -> None:
     """After a restart without a leader, a server knows only its last local snapshot. So this is the last chance."""
 
-    recovery: Recovery
+    def save(server: Host) -> None:
+        request = call("GET", "snapshot?stale", snapshot_name=name_copy(deployment, server))
+        [response] = deployment.api_of(server).send(request)
+        if response.ok:
+            deployment.result.notes.append(f"A snapshot from before the recovery is {server.name}:{response.body}")
+        else:
+            deployment.result.notes.append(f"{server.name} can't save a snapshot, but keeps its Raft data: {response}")
 
-    @property
-    def title(self) -> str:
-        return f"Back up the data of {list_names(host.name for host in self._list_servers())}"
-
-    def _list_servers(self) -> list[Host]:
-        return [*self.recovery.survivors, *self.recovery.discarded]
-
-    def execute(self, deployment: Deployment) -> None:
-        def save(server: Host) -> None:
-            request = call("GET", "snapshot?stale", snapshot_name=name_copy(deployment, server))
-            [response] = deployment.api_of(server).send(request)
-            if response.ok:
-                deployment.result.notes.append(f"A snapshot from before the recovery is {server.name}:{response.body}")
-            else:
-                deployment.result.notes.append(
-                    f"{server.name} can't save a snapshot, but keeps its Raft data: {response}"
-                )
-
-        deployment.for_each(self._list_servers(), save)
+    deployment.for_each(servers, save)
 
 
 def name_copy(deployment: Deployment, server: Host) -> str:
     return f"{server.datacenter}-before-recovery-{deployment.lock.run_id}"
 
 
-@dataclass
-class ChooseSurvivor(Step):
+def choose_survivor(deployment: Deployment, recovery: Recovery) -> None:
     """The others count as lost from here on."""
-
-    recovery: Recovery
-
-    @property
-    def title(self) -> str:
-        return f"Find the newest data in {self.recovery.datacenter}"
-
-    def describe_next(self, deployment: Deployment) -> str:
-        return "Stop Consul on the other survivors"
-
-    def execute(self, deployment: Deployment) -> None:
-        survivors = self.recovery.survivors
-        positions = {host: self._find_position(deployment, host) for host in survivors}
-        survivors.sort(key=lambda host: positions[host], reverse=True)
-        self.recovery.lost += [record_host(deployment, host) for host in survivors[1:]]
-        del survivors[1:]
-        deployment.show(f"{survivors[0].name}: has the newest data")
-
-    def _find_position(self, deployment: Deployment, server: Host) -> tuple[int, int]:
-        raft = ask_raft(deployment, server)
-        if raft is None:
-            with contextlib.suppress(DeployError):
-                run_without_files(deployment, server, ["start"])
-                raft = ask_raft(deployment, server)
-        if raft is None:
-            raise DeployError(
-                f"{server.name} doesn't report its last Raft index. Repair it, or add it to the lost servers."
-            )
-        return raft.position
+    survivors = recovery.survivors
+    positions = {host: find_position(deployment, host) for host in survivors}
+    survivors.sort(key=lambda host: positions[host], reverse=True)
+    recovery.lost += [record_host(deployment, host) for host in survivors[1:]]
+    del survivors[1:]
+    deployment.show(f"{survivors[0].name}: has the newest data")
 
 
-@dataclass
-class StopLostServers(Step):
-    """Those that are reachable. Their data stays where it is, in case the survivor fails."""
-
-    records: list[HostRecord]
-    reachable: list[HostRecord]
-
-    @property
-    def title(self) -> str:
-        return f"Stop Consul on {list_names(record.name for record in self.reachable)}" if self.reachable else ""
-
-    def execute(self, deployment: Deployment) -> None:
-        for record in self.records:
-            deployment.state.mark_as_lost(record)
-        for record in self.reachable:
-            if not stop(deployment, record) and NO_FENCE not in deployment.options.accept:
-                raise DeployError(describe_unstoppable(deployment.options, [record.name]))
-
-
-class RecordLostServers(Step):
-    """Until now, a deployment could undo everything. From here on, no run trusts them, and this command must finish."""
-
-    def execute(self, deployment: Deployment) -> None:
-        for recovery in deployment.recoveries:
-            deployment.state[recovery.datacenter].unfinished = "recover"
-            deployment.state[recovery.datacenter].serial += SERIAL_LEAP
-        deployment.save_state()
-
-
-@dataclass
-class Elect(Step):
-    survivors: list[Host]  # Only a preview has several.
-
-    @property
-    def title(self) -> str:
-        name = self.survivors[0].name if len(self.survivors) == 1 else "the newest survivor"
-        return f"Make {name} the leader of {self.survivors[0].datacenter}"
-
-    def execute(self, deployment: Deployment) -> None:
-        [server] = self.survivors
-        relay, api = deployment.relay_of(server), deployment.api_of(server)
-        raft = ask_raft(deployment, server)
-        # An earlier run can have got this far, and its election can still be going on.
-        if find_leader(api) != server.raft and (raft is None or raft.voters != {server.raft}):
-            node_id = deployment.inspections[server.key].node_id or record_host(deployment, server).node_id
-            if not run_without_files(deployment, server, ["stop"]).is_installed:
-                raise DeployError(f"{server.name} wasn't stopped, because its machine has another agent's files.")
-            copy = relay.copy_data(name_copy(deployment, server))
-            deployment.result.notes.append(f"The Raft data from before the recovery is in {server.name}:{copy}")
-            relay.write_peers(node_id, server.raft)
+def find_position(deployment: Deployment, server: Host) -> tuple[int, int]:
+    raft = ask_raft(deployment, server)
+    if raft is None:
+        with contextlib.suppress(DeployError):
             run_without_files(deployment, server, ["start"])
-            deployment.progress.changed.add(server.key)
-
-        def write() -> None:
-            ask_agents(deployment, server.datacenter)  # finds the management token that works
-            write_probe(api, deployment.contract.name)
-
-        deployment.retry(f"{server.datacenter} to accept a write", write)
-
-
-class FinishRecovery(Step):
-    title = "Remove the lost servers from the cluster"
-
-    def execute(self, deployment: Deployment) -> None:
-        for recovery in deployment.recoveries:
-            datacenter, survivor = recovery.datacenter, recovery.survivors[0]
-            state = deployment.state[datacenter]
-            others = [record for record in state.hosts.values() if record.is_server and record.key != survivor.key]
-            deployment.retry(
-                f"{datacenter} to answer", partial(force_leave, deployment.api_of(survivor), datacenter, others)
-            )
-            state.unfinished = ""
-        deployment.save_state()
-        names = list_names(recovery.datacenter for recovery in deployment.recoveries)
-        command = "`consulgen apply`" if deployment.options.launcher else "the playbook"
-        deployment.result.summary = (
-            f"{names} accepts writes again, but has only one server. To add the others, run {command}."
+            raft = ask_raft(deployment, server)
+    if raft is None:
+        raise DeployError(
+            f"{server.name} doesn't report its last Raft index. Repair it, or add it to the lost servers."
         )
+    return raft.position
+
+
+def stop_lost_servers(deployment: Deployment, records: list[HostRecord], reachable: list[HostRecord]) -> None:
+    """Those that are reachable. Their data stays where it is, in case the survivor fails."""
+    for record in records:
+        deployment.state.mark_as_lost(record)
+    for record in reachable:
+        if not stop(deployment, record) and NO_FENCE not in deployment.options.accept:
+            raise DeployError(describe_unstoppable(deployment.options, [record.name]))
+
+
+def record_lost_servers(deployment: Deployment) -> None:
+    """Until now, a deployment could undo everything. From here on, no run trusts them, and this command must finish."""
+    for recovery in deployment.recoveries:
+        deployment.state[recovery.datacenter].unfinished = "recover"
+        deployment.state[recovery.datacenter].serial += SERIAL_LEAP
+    deployment.save_state()
+
+
+def elect(deployment: Deployment, server: Host) -> None:
+    relay, api = deployment.relay_of(server), deployment.api_of(server)
+    raft = ask_raft(deployment, server)
+    # An earlier run can have got this far, and its election can still be going on.
+    if find_leader(api) != server.raft and (raft is None or raft.voters != {server.raft}):
+        node_id = deployment.inspections[server.key].node_id or record_host(deployment, server).node_id
+        if not run_without_files(deployment, server, ["stop"]).is_installed:
+            raise DeployError(f"{server.name} wasn't stopped, because its machine has another agent's files.")
+        copy = relay.copy_data(name_copy(deployment, server))
+        deployment.result.notes.append(f"The Raft data from before the recovery is in {server.name}:{copy}")
+        relay.write_peers(node_id, server.raft)
+        run_without_files(deployment, server, ["start"])
+        deployment.progress.changed.add(server.key)
+
+    def write() -> None:
+        ask_agents(deployment, server.datacenter)  # finds the management token that works
+        write_probe(api, deployment.contract.name)
+
+    deployment.retry(f"{server.datacenter} to accept a write", write)
+
+
+def finish_recovery(deployment: Deployment) -> None:
+    for recovery in deployment.recoveries:
+        datacenter, survivor = recovery.datacenter, recovery.survivors[0]
+        state = deployment.state[datacenter]
+        others = [record for record in state.hosts.values() if record.is_server and record.key != survivor.key]
+        deployment.retry(
+            f"{datacenter} to answer", partial(force_leave, deployment.api_of(survivor), datacenter, others)
+        )
+        state.unfinished = ""
+    deployment.save_state()
+    names = list_names(recovery.datacenter for recovery in deployment.recoveries)
+    command = "`consulgen apply`" if deployment.options.launcher else "the playbook"
+    deployment.result.summary = (
+        f"{names} accepts writes again, but has only one server. To add the others, run {command}."
+    )
 
 
 def stop(deployment: Deployment, record: HostRecord) -> bool:

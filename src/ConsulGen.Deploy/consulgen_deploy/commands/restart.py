@@ -6,13 +6,13 @@ The deployment state records each host before its maintenance starts, and again 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from functools import partial
 
 from ..consul.raft import compute_quorum, read_peers
 from ..hosts.installer import Action, Report
 from ..hosts.relay_client import LockLost
 from ..model.answer import Answer
-from ..model.contract import Host, group_by_datacenter
+from ..model.contract import Host, group_by_datacenter, name_hosts
 from ..model.errors import DeployError, count, list_names
 from ..model.options import NO_MAINTENANCE, OUTAGE
 from ..model.state import Restart, identify
@@ -28,7 +28,7 @@ from ..rollout.federation import ask_federation
 from ..rollout.host_changes import GATE_RISKS, await_gates, record_attempts, record_success, require_all
 from ..rollout.installing import check_host, describe_log, run_without_files
 from ..rollout.maintenance import await_other_instances, end_maintenance, start_maintenance
-from ..rollout.snapshots import TakeSnapshot
+from ..rollout.snapshots import decide_snapshot
 from ..rollout.step import Phase, Step, list_titles
 from ..run.deployment import Deployment
 
@@ -49,27 +49,23 @@ def list_machines(hosts: list[Host]) -> list[Host]:
     return list({host.machine: host for host in hosts}.values())
 
 
-class SelectHosts(Step):
+def select_hosts(deployment: Deployment) -> None:
     """Narrows the scope. A host that an earlier run has left in maintenance stays in it."""
-
-    def execute(self, deployment: Deployment) -> None:
-        options = deployment.options
-        hosts = [host for host in deployment.scope if host.is_agent or options.reboot]
-        if deployment.omitted:  # Their agents can share a machine with the others.
-            raise DeployError("To restart only some hosts, use --limit.")
-        if not hosts:
-            raise DeployError(*describe_pools(deployment), "No agent is selected that ConsulGen can restart.")
-        done = [host for host in hosts if (restart := find_progress(deployment, host)) and restart.is_done]
-        left = [host for host in hosts if host not in done]
-        if options.reboot:
-            machines = {host.machine for host in left}
-            left = [host for host in hosts if host.machine in machines]
-        if len(left) < len(hosts):
-            deployment.result.notes.append(
-                f"An interrupted run has already restarted {list_names(h.name for h in done)}."
-            )
-        machines = select_machines(deployment, left) | {host.machine for host in list_interrupted(deployment)}
-        deployment.scope = [host for host in left if host.machine in machines]
+    options = deployment.options
+    hosts = [host for host in deployment.scope if host.is_agent or options.reboot]
+    if deployment.omitted:  # Their agents can share a machine with the others.
+        raise DeployError("To restart only some hosts, use --limit.")
+    if not hosts:
+        raise DeployError(*describe_pools(deployment), "No agent is selected that ConsulGen can restart.")
+    done = [host for host in hosts if (restart := find_progress(deployment, host)) and restart.is_done]
+    left = [host for host in hosts if host not in done]
+    if options.reboot:
+        machines = {host.machine for host in left}
+        left = [host for host in hosts if host.machine in machines]
+    if len(left) < len(hosts):
+        deployment.result.notes.append(f"An interrupted run has already restarted {name_hosts(done)}.")
+    machines = select_machines(deployment, left) | {host.machine for host in list_interrupted(deployment)}
+    deployment.scope = [host for host in left if host.machine in machines]
 
 
 def select_machines(deployment: Deployment, hosts: list[Host]) -> set[str]:
@@ -98,40 +94,37 @@ def describe_pools(facts: Facts) -> list[str]:
     ]
 
 
-class Refuse(Step):
-    def execute(self, deployment: Deployment) -> None:
-        interrupted = list_interrupted(deployment)
-        problems = [
-            text for name in deployment.datacenters for text in find_down_servers(deployment, name, interrupted)
-        ]
+def refuse(deployment: Deployment) -> None:
+    interrupted = list_interrupted(deployment)
+    problems = [text for name in deployment.datacenters for text in find_down_servers(deployment, name, interrupted)]
+    problems += [
+        f"{host.name} hasn't come back from the last run. Bring it back, or remove it from the inventory."
+        for host in interrupted
+        if host in deployment.scope and host.key not in deployment.reports
+    ]
+    different = [host.name for host in deployment.hosts if differs(deployment, host, host in interrupted)]
+    if different:
+        problems.append(
+            f"These hosts are stopped, or differ from the inventory: {list_names(different)}. A restart could load "
+            "files that no run has tested. Run `consulgen apply` first."
+        )
+    if problems:
+        raise DeployError(*problems)
+    for host in deployment.hosts:  # The order and the gates go by the reports.
+        if deployment.reports[host.key].action is not Action.START:
+            deployment.reports[host.key].action = Action.RESTART
+    for cluster in deployment.clusters:
+        ask_federation(deployment, cluster)
+    problems += [text for name in deployment.datacenters for text in find_unsafe_election(deployment, name)]
+    for hosts in list_groups(deployment) if OUTAGE not in deployment.options.accept else []:
         problems += [
-            f"{host.name} hasn't come back from the last run. Bring it back, or remove it from the inventory."
-            for host in interrupted
-            if host in deployment.scope and host.key not in deployment.reports
+            f"{name_hosts(servers)} share a machine, so {name} would lose its quorum "
+            f"during the reboot. To go on anyway, add {deployment.options.spell_accept(OUTAGE)}."
+            for name, servers in group_servers(deployment, hosts).items()
+            if len(servers) > 1 and has_outage(deployment, servers)
         ]
-        different = [host.name for host in deployment.hosts if differs(deployment, host, host in interrupted)]
-        if different:
-            problems.append(
-                f"These hosts are stopped, or differ from the inventory: {list_names(different)}. A restart could load "
-                "files that no run has tested. Run `consulgen apply` first."
-            )
-        if problems:
-            raise DeployError(*problems)
-        for host in deployment.hosts:  # The order and the gates go by the reports.
-            if deployment.reports[host.key].action is not Action.START:
-                deployment.reports[host.key].action = Action.RESTART
-        for cluster in deployment.clusters:
-            ask_federation(deployment, cluster)
-        problems += [text for name in deployment.datacenters for text in find_unsafe_election(deployment, name)]
-        for hosts in list_groups(deployment) if OUTAGE not in deployment.options.accept else []:
-            problems += [
-                f"{list_names(server.name for server in servers)} share a machine, so {name} would lose its quorum "
-                f"during the reboot. To go on anyway, add {deployment.options.spell_accept(OUTAGE)}."
-                for name, servers in group_servers(deployment, hosts).items()
-                if len(servers) > 1 and has_outage(deployment, servers)
-            ]
-        if problems:
-            raise DeployError(*problems)
+    if problems:
+        raise DeployError(*problems)
 
 
 def find_down_servers(deployment: Deployment, datacenter: str, interrupted: list[Host]) -> Iterator[str]:
@@ -199,55 +192,46 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
 def decide(deployment: Deployment) -> Iterator[Step]:
     for datacenter in dict.fromkeys(host.datacenter for host in deployment.hosts if host.is_server):
         if not set(list_interrupted(deployment)) & set(deployment.contract.servers_in(datacenter)):
-            yield TakeSnapshot(datacenter, f"{datacenter}-before-restart")
+            yield decide_snapshot(deployment, datacenter, f"{datacenter}-before-restart")
     for hosts in list_groups(deployment):
         outage = any(has_outage(deployment, servers) for servers in group_servers(deployment, hosts).values())
-        verb, names = "Reboot" if deployment.options.reboot else "Restart", list_names(host.name for host in hosts)
-        yield RestartHosts(hosts, f"{verb} {names}{', with an outage' if outage else ''}")
-    yield Finish()
+        title = f"{'Reboot' if deployment.options.reboot else 'Restart'} {name_hosts(hosts)}"
+        yield Step(partial(restart_hosts, deployment, hosts), f"{title}, with an outage" if outage else title)
+    yield Step(partial(finish_restart, deployment))
 
 
-@dataclass
-class RestartHosts(Step):
-    hosts: list[Host]
-    text: str
-
-    @property
-    def title(self) -> str:
-        return self.text
-
-    def execute(self, deployment: Deployment) -> None:
-        agents = [host for host in self.hosts if host.is_agent]
-        stopping = [host for host in self.hosts if not has_rebooted(deployment, host)]
-        stopped = [host for host in self.hosts if deployment.reports[host.key].action is Action.START]
-        require_all(run_subcommand(deployment, stopped, "start"))
-        await_agents(deployment, stopped)
-        await_quorum(deployment, stopping)
-        for datacenter, own in group_by_datacenter(agents).items():
-            await_other_instances(deployment, datacenter, own)
-            record_attempts(deployment, datacenter, own)
-        record_progress(deployment, stopping)
-        try:
-            drained = start_maintenance(deployment, agents)
-            if stopping:
-                stop_and_start(deployment, stopping)
-            run_hook(deployment, self.hosts, "--after", deployment.options.after)
-            failures = await_gates(deployment, {host: deployment.reports[host.key] for host in agents})
-            if failures:
-                risks = {GATE_RISKS[failure.kind] for failure in failures.values() if failure.kind in GATE_RISKS}
-                advice = [f"To go on anyway, add {deployment.options.spell_accept(risk)}." for risk in sorted(risks)]
-                raise DeployError(*failures.values(), *advice)
-            end_maintenance(deployment, drained)
-        except LockLost:
-            raise
-        except DeployError as error:
-            names = list_names(host.name for host in self.hosts)
-            text = f"{names} may still be in maintenance mode. Fix the cause, and run the same command again to go on."
-            raise DeployError(*error.problems, text) from None
-        for host in self.hosts:
-            record_success(deployment, host)
-            deployment.progress.changed.add(host.key)
-        record_progress(deployment, self.hosts, is_done=True)
+def restart_hosts(deployment: Deployment, hosts: list[Host]) -> None:
+    agents = [host for host in hosts if host.is_agent]
+    stopping = [host for host in hosts if not has_rebooted(deployment, host)]
+    stopped = [host for host in hosts if deployment.reports[host.key].action is Action.START]
+    require_all(run_subcommand(deployment, stopped, "start"))
+    await_agents(deployment, stopped)
+    await_quorum(deployment, stopping)
+    for datacenter, own in group_by_datacenter(agents).items():
+        await_other_instances(deployment, datacenter, own)
+        record_attempts(deployment, datacenter, own)
+    record_progress(deployment, stopping)
+    try:
+        drained = start_maintenance(deployment, agents)
+        if stopping:
+            stop_and_start(deployment, stopping)
+        run_hook(deployment, hosts, "--after", deployment.options.after)
+        failures = await_gates(deployment, {host: deployment.reports[host.key] for host in agents})
+        if failures:
+            risks = {GATE_RISKS[failure.kind] for failure in failures.values() if failure.kind in GATE_RISKS}
+            advice = [f"To go on anyway, add {deployment.options.spell_accept(risk)}." for risk in sorted(risks)]
+            raise DeployError(*failures.values(), *advice)
+        end_maintenance(deployment, drained)
+    except LockLost:
+        raise
+    except DeployError as error:
+        names = name_hosts(hosts)
+        text = f"{names} may still be in maintenance mode. Fix the cause, and run the same command again to go on."
+        raise DeployError(*error.problems, text) from None
+    for host in hosts:
+        record_success(deployment, host)
+        deployment.progress.changed.add(host.key)
+    record_progress(deployment, hosts, is_done=True)
 
 
 def record_progress(deployment: Deployment, hosts: list[Host], is_done: bool = False, boots: bool = False) -> None:
@@ -311,9 +295,7 @@ def reboot(deployment: Deployment, hosts: list[Host]) -> None:
     seconds = BOOT_TIMEOUTS * deployment.options.timeout
     failures = deployment.poll_hosts(machines, ask, seconds)
     if failures:
-        raise DeployError(
-            f"{list_names(host.name for host in failures)} didn't come back within {seconds} s.", *failures.values()
-        )
+        raise DeployError(f"{name_hosts(failures)} didn't come back within {seconds} s.", *failures.values())
 
 
 def await_agents(deployment: Deployment, hosts: list[Host]) -> None:
@@ -351,17 +333,15 @@ def run_hook(deployment: Deployment, hosts: list[Host], option: str, command: st
         deployment.environment.operator.show_wait(f"the {option} command succeeded")
 
 
-class Finish(Step):
+def finish_restart(deployment: Deployment) -> None:
     """The next run starts from the beginning, unless this one couldn't reach a host."""
-
-    def execute(self, deployment: Deployment) -> None:
-        limit = deployment.environment.limit
-        for host in [] if deployment.result.errors else deployment.contract.hosts.values():
-            if limit is None or deployment.machine_names[host.key] in limit:
-                restarts = deployment.state[host.datacenter].restarts
-                if identify(host) in restarts and restarts[identify(host)].is_done:
-                    del restarts[identify(host)]
-        deployment.save_state()
-        deployment.result.pending += describe_interrupted(deployment)
-        verb = "rebooted" if deployment.options.reboot else "restarted"
-        deployment.result.summary = f"{count(len(deployment.progress.changed), 'host')} {verb}."
+    limit = deployment.environment.limit
+    for host in [] if deployment.result.errors else deployment.contract.hosts.values():
+        if limit is None or deployment.machine_names[host.key] in limit:
+            restarts = deployment.state[host.datacenter].restarts
+            if identify(host) in restarts and restarts[identify(host)].is_done:
+                del restarts[identify(host)]
+    deployment.save_state()
+    deployment.result.pending += describe_interrupted(deployment)
+    verb = "rebooted" if deployment.options.reboot else "restarted"
+    deployment.result.summary = f"{count(len(deployment.progress.changed), 'host')} {verb}."

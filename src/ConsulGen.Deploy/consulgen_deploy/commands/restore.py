@@ -1,11 +1,12 @@
 """The command `restore`. It is a deployment with these steps in its middle, which other deployments skip."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from functools import partial
 
 from ..consul.api import Api, call
 from ..consul.members import call_members, is_alive, parse_members
-from ..model.contract import SERVER, Host
+from ..model.contract import SERVER, Host, name_hosts
 from ..model.errors import DeployError, list_names
 from ..model.state import HostRecord
 from ..objects.acl import close_bootstrap
@@ -24,9 +25,9 @@ from ..rollout.contacts import ignore_lost_servers
 from ..rollout.installing import compare_again
 from ..rollout.objects import create_scope
 from ..rollout.records import record_host
-from ..rollout.snapshots import TakeSnapshot
+from ..rollout.snapshots import decide_snapshot
 from ..rollout.step import Phase, Step
-from ..rollout.survey import SurveyAgain, ask_agents
+from ..rollout.survey import ask_agents, survey_again
 from ..run.deployment import Deployment
 from . import promotion
 from .backups import check_snapshot, choose_snapshot, provide_on_server
@@ -49,27 +50,34 @@ def decide(deployment: Deployment, snapshot: Snapshot) -> Iterator[Step]:
     datacenter = snapshot.datacenter
     if datacenter in deployment.statuses and not is_up(deployment, snapshot.server):
         yield from servers.decide(deployment, datacenter)
-    yield JoinClients(datacenter)
-    yield TakeSnapshot(datacenter, f"{datacenter}-before-restore-{deployment.lock.run_id}")
-    yield RestoreSnapshot(snapshot)
+    yield decide_join(deployment, datacenter)
+    yield decide_snapshot(deployment, datacenter, f"{datacenter}-before-restore-{deployment.lock.run_id}")
+    names = name_hosts(list_affected_servers(deployment, snapshot))
+    afterwards = f"Restart {names}, one at a time, and reapply the inventory to the restored data"
+    yield Step(partial(restore_snapshot, deployment, snapshot), f"Restore the snapshot in {datacenter}", afterwards)
     yield from promotion.decide(deployment)  # if the snapshot is from before the datacenter became the primary
 
 
+def decide_join(deployment: Deployment, datacenter: str) -> Step:
+    return Step(partial(join_clients, deployment, datacenter), f"Connect the clients of {datacenter} to its servers")
+
+
 def decide_end(deployment: Deployment) -> Iterator[Step]:
-    return (EndRestore(name) for name in deployment.datacenters if deployment.is_restoring(name))
+    for datacenter in filter(deployment.is_restoring, deployment.datacenters):
+        yield Step(partial(end_restore, deployment, datacenter))
 
 
 def decide_result(deployment: Deployment) -> Iterator[Step]:
-    return (AwaitCatalog(name) for name in deployment.datacenters if deployment.is_restoring(name))
+    for datacenter in filter(deployment.is_restoring, deployment.datacenters):
+        yield Step(partial(await_catalog, deployment, datacenter), "Wait until the catalog is up to date")
 
 
-class ChooseSnapshot(Step):
-    def execute(self, deployment: Deployment) -> None:
-        if deployment.is_limited:
-            raise DeployError(f"{deployment.contract.name} can't be restored with --limit.")
-        snapshot = choose_snapshot(deployment)
-        deployment.snapshot = replace(snapshot, origin=check_snapshot(deployment, snapshot))
-        mark_empty_servers_lost(deployment, deployment.snapshot.datacenter)
+def select_snapshot(deployment: Deployment) -> None:
+    if deployment.is_limited:
+        raise DeployError(f"{deployment.contract.name} can't be restored with --limit.")
+    snapshot = choose_snapshot(deployment)
+    deployment.snapshot = replace(snapshot, origin=check_snapshot(deployment, snapshot))
+    mark_empty_servers_lost(deployment, deployment.snapshot.datacenter)
 
 
 def mark_empty_servers_lost(deployment: Deployment, datacenter: str) -> None:
@@ -114,71 +122,48 @@ def list_unrecorded_servers(deployment: Deployment, snapshot: Snapshot) -> list[
     return [HostRecord(datacenter, address, "restored", SERVER, "", address) for address in addresses]
 
 
-@dataclass
-class JoinClients(Step):
+def join_clients(deployment: Deployment, datacenter: str) -> None:
     """They don't find servers at new addresses. The leader would remove them from the catalog, with their sessions."""
+    clients = [host for host in deployment.contract.clients_in(datacenter) if host.key in deployment.reports]
+    members = deployment.statuses[datacenter].members
+    running = [
+        host for host in clients if deployment.reports[host.key].running_version and not is_alive(members, host.node)
+    ]
+    # If it fails, the phase `clients` restarts them.
+    deployment.apis[datacenter].send(*(call("PUT", "agent/join/{}", one.address) for one in running[:CLIENTS_JOINED]))
 
-    datacenter: str
 
-    @property
-    def title(self) -> str:
-        return f"Connect the clients of {self.datacenter} to its servers"
-
-    def execute(self, deployment: Deployment) -> None:
-        clients = [host for host in deployment.contract.clients_in(self.datacenter) if host.key in deployment.reports]
-        members = deployment.statuses[self.datacenter].members
-        running = [
-            host
-            for host in clients
-            if deployment.reports[host.key].running_version and not is_alive(members, host.node)
-        ]
-        # If it fails, the phase `clients` restarts them.
-        deployment.apis[self.datacenter].send(
-            *(call("PUT", "agent/join/{}", one.address) for one in running[:CLIENTS_JOINED])
+def restore_snapshot(deployment: Deployment, snapshot: Snapshot) -> None:
+    datacenter = snapshot.datacenter
+    if datacenter in deployment.progress.snapshots:
+        deployment.result.notes.append(
+            f"The data from before the restore is in {deployment.progress.snapshots[datacenter]}."
         )
+    left_over = list_removals(deployment, datacenter)
+    deployment.state[datacenter].unfinished = "restore"
+    deployment.save_state()
+    with provide_on_server(deployment, snapshot) as path:
+        upload_snapshot(deployment, datacenter, deployment.api_of(snapshot.server), path, str(snapshot))
+    survey_again(deployment, datacenter)
+    require_restarts(deployment, snapshot)
+    adopt_restored_data(deployment, datacenter, left_over)
+    deployment.progress.repaired.add(datacenter)
 
 
-@dataclass
-class RestoreSnapshot(Step):
-    snapshot: Snapshot
+def list_affected_servers(facts: Facts, snapshot: Snapshot) -> list[Host]:
+    datacenter, contract = snapshot.datacenter, facts.contract
+    names = contract.cluster_of(datacenter).datacenters if contract.is_primary(datacenter) else [datacenter]
+    running = [name for name in names if name == datacenter or name in facts.statuses]
+    return [host for name in running for host in contract.servers_in(name)]
 
-    @property
-    def title(self) -> str:
-        return f"Restore the snapshot in {self.snapshot.datacenter}"
 
-    def describe_next(self, deployment: Deployment) -> str:
-        names = list_names(host.name for host in self._list_affected_servers(deployment))
-        return f"Restart {names}, one at a time, and reapply the inventory to the restored data"
-
-    def _list_affected_servers(self, facts: Facts) -> list[Host]:
-        datacenter, contract = self.snapshot.datacenter, facts.contract
-        names = contract.cluster_of(datacenter).datacenters if contract.is_primary(datacenter) else [datacenter]
-        running = [name for name in names if name == datacenter or name in facts.statuses]
-        return [host for name in running for host in contract.servers_in(name)]
-
-    def execute(self, deployment: Deployment) -> None:
-        datacenter = self.snapshot.datacenter
-        if datacenter in deployment.progress.snapshots:
-            deployment.result.notes.append(
-                f"The data from before the restore is in {deployment.progress.snapshots[datacenter]}."
-            )
-        left_over = list_removals(deployment, datacenter)
-        deployment.state[datacenter].unfinished = "restore"
-        deployment.save_state()
-        with provide_on_server(deployment, self.snapshot) as path:
-            upload_snapshot(deployment, datacenter, deployment.api_of(self.snapshot.server), path, str(self.snapshot))
-        SurveyAgain(datacenter).execute(deployment)
-        self._require_restarts(deployment)
-        adopt_restored_data(deployment, datacenter, left_over)
-        deployment.progress.repaired.add(datacenter)
-
-    def _require_restarts(self, deployment: Deployment) -> None:
-        """A restart ends the queries that wait for the old indexes, empties caches of tokens and mesh certificates, and
-        makes all agents register again."""
-        for server in self._list_affected_servers(deployment):
-            if server.key in deployment.progress.applied:
-                compare_again(deployment, server)
-            record_host(deployment, server).must_restart = True
+def require_restarts(deployment: Deployment, snapshot: Snapshot) -> None:
+    """A restart ends the queries that wait for the old indexes, empties caches of tokens and mesh certificates, and
+    makes all agents register again."""
+    for server in list_affected_servers(deployment, snapshot):
+        if server.key in deployment.progress.applied:
+            compare_again(deployment, server)
+        record_host(deployment, server).must_restart = True
 
 
 def upload_snapshot(deployment: Deployment, datacenter: str, api: Api, path: str, name: str) -> None:
@@ -210,7 +195,7 @@ def join_restored_clients(deployment: Deployment, datacenter: str) -> None:
 def adopt_restored_data(deployment: Deployment, datacenter: str, left_over: set[str]) -> None:
     """What ConsulGen has deleted since the snapshot goes again. What was left over before still needs confirmation."""
     deployment.retry(f"{datacenter} to answer", lambda: adopt_owned(create_scope(deployment, datacenter)))
-    SurveyAgain(datacenter).execute(deployment)
+    survey_again(deployment, datacenter)
     origin = deployment.statuses[datacenter].origin
     deployment.state[datacenter].origin = origin.id if origin else ""
     deployment.state[datacenter].primary = origin.primary if origin else ""
@@ -220,13 +205,9 @@ def adopt_restored_data(deployment: Deployment, datacenter: str, left_over: set[
     deployment.confirmed.prune |= list_removals(deployment, datacenter) - left_over
 
 
-@dataclass
-class EndRestore(Step):
-    datacenter: str
-
-    def execute(self, deployment: Deployment) -> None:
-        deployment.state[self.datacenter].unfinished = ""
-        deployment.save_state()
+def end_restore(deployment: Deployment, datacenter: str) -> None:
+    deployment.state[datacenter].unfinished = ""
+    deployment.save_state()
 
 
 def list_removals(deployment: Deployment, datacenter: str) -> set[str]:
@@ -236,45 +217,33 @@ def list_removals(deployment: Deployment, datacenter: str) -> set[str]:
     return {change.prune_name for change in changes if find_owner(deployment, change) not in old_hosts}
 
 
-@dataclass
-class AwaitCatalog(Step):
+def await_catalog(deployment: Deployment, datacenter: str) -> None:
     """The snapshot calls agents healthy that have died since. The leader corrects that within a minute."""
-
-    datacenter: str
-
-    title = "Wait until the catalog is up to date"
-
-    def execute(self, deployment: Deployment) -> None:
-        deployment.wait_until("the catalog to be up to date", lambda: self._find_obstacles(deployment))
-        if deployment.login_of(self.datacenter).token and not deployment.rebuilt:
-            deployment.result.notes.append(
-                "ConsulGen has revoked its own old tokens again. Other tokens that you revoked after the snapshot are "
-                "valid again, and those that you created after it are gone."
-            )
-        hosts = [host for host in deployment.hosts if host.datacenter == self.datacenter]
-        apps = sorted({app for host in hosts for app in deployment.settings_of(host).apps})
-        deployment.result.pending.append(
-            "Restart the applications that watch Consul or hold its locks, because they can keep old values for "
-            f"minutes: {', '.join([*apps, 'consul-template', 'Envoy'])} and the like."
+    deployment.wait_until("the catalog to be up to date", lambda: find_catalog_errors(deployment, datacenter))
+    if deployment.login_of(datacenter).token and not deployment.rebuilt:
+        deployment.result.notes.append(
+            "ConsulGen has revoked its own old tokens again. Other tokens that you revoked after the snapshot are "
+            "valid again, and those that you created after it are gone."
         )
+    hosts = [host for host in deployment.hosts if host.datacenter == datacenter]
+    apps = sorted({app for host in hosts for app in deployment.settings_of(host).apps})
+    deployment.result.pending.append(
+        "Restart the applications that watch Consul or hold its locks, because they can keep old values for "
+        f"minutes: {', '.join([*apps, 'consul-template', 'Envoy'])} and the like."
+    )
 
-    def _find_obstacles(self, deployment: Deployment) -> list[str]:
-        members_body, checks, instances = deployment.apis[self.datacenter].read(
-            call_members(),
-            call("GET", "health/state/passing", fields=("Node", "CheckID")),
-            call("GET", "catalog/service/consul", fields=("Node",)),
-        )
-        members = parse_members(members_body)
-        unlisted = {host.node for host in deployment.contract.all_hosts if not host.listed}
-        healthy = {check["Node"] for check in checks or [] if check["CheckID"] == "serfHealth"} - unlisted
-        dead = sorted(node for node in healthy if not is_alive(members, node))
-        registered = {instance["Node"].lower() for instance in instances or []}
-        missing = [
-            host.name for host in deployment.contract.servers_in(self.datacenter) if host.node.lower() not in registered
-        ]
-        obstacles = (
-            [f"The catalog lists {list_names(dead)} as healthy, but they aren't alive in the gossip pool"]
-            if dead
-            else []
-        )
-        return obstacles + [f"The catalog lacks the server {name}" for name in missing]
+
+def find_catalog_errors(deployment: Deployment, datacenter: str) -> list[str]:
+    members_body, checks, instances = deployment.apis[datacenter].read(
+        call_members(),
+        call("GET", "health/state/passing", fields=("Node", "CheckID")),
+        call("GET", "catalog/service/consul", fields=("Node",)),
+    )
+    members = parse_members(members_body)
+    unlisted = {host.node for host in deployment.contract.all_hosts if not host.listed}
+    healthy = {check["Node"] for check in checks or [] if check["CheckID"] == "serfHealth"} - unlisted
+    dead = sorted(node for node in healthy if not is_alive(members, node))
+    registered = {instance["Node"].lower() for instance in instances or []}
+    missing = [host.name for host in deployment.contract.servers_in(datacenter) if host.node.lower() not in registered]
+    stale = f"The catalog lists {list_names(dead)} as healthy, but they aren't alive in the gossip pool"
+    return ([stale] if dead else []) + [f"The catalog lacks the server {name}" for name in missing]

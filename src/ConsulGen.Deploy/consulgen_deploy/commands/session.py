@@ -17,7 +17,6 @@ from ..objects.acl import MANAGEMENT
 from ..policy.host_actions import list_agents
 from ..policy.observations import TokenStatus
 from ..rollout.federation import connect_to_leader
-from ..rollout.step import Step
 from ..rollout.survey import ask_agents
 from ..run.deployment import Deployment
 
@@ -32,26 +31,25 @@ READ_RULES = 'acl = "read"\noperator = "read"\n' + "".join(
 CLEARED = dict.fromkeys(["CONSUL_HTTP_TOKEN_FILE", "CONSUL_HTTP_SSL", "CONSUL_HTTP_SSL_VERIFY"], "")
 
 
-class RunSession(Step):
-    def execute(self, deployment: Deployment) -> None:
-        [datacenter] = deployment.datacenters
-        if datacenter not in deployment.apis or all(agent.error for agent in ask_agents(deployment, datacenter)):
-            causes = [*deployment.unreachable.values(), *(agent.error for agent in list_agents(deployment, datacenter))]
-            raise DeployError(f"No agent of {datacenter} answers: {list_names(causes, 3) or 'none can be reached'}.")
-        transport = connect_to_leader(deployment, datacenter).transport
-        with contextlib.ExitStack() as stack:
-            directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="consulgen-")))  # with mode 700
-            token = provide_token(deployment, datacenter, stack)
-            variables = {**CLEARED, "CONSUL_HTTP_ADDR": deployment.options.api, "CONSUL_HTTP_TOKEN": token}
-            if isinstance(transport, Relay):
-                stack.enter_context(open_tunnel(deployment, transport, directory / "api"))
-                variables["CONSUL_HTTP_ADDR"] = f"unix://{directory}/api"
-            elif not deployment.contract.is_primary(datacenter):
-                deployment.show(f"`deploy.api` leads to another datacenter. Pass -datacenter={datacenter} to consul.")
-            if deployment.secrets_of(datacenter).has("ca.pem"):
-                (directory / "ca.pem").write_text(deployment.secrets_of(datacenter).get("ca.pem"), "utf-8")
-                variables["CONSUL_CACERT"] = str(directory / "ca.pem")
-            deployment.environment.operator.run_session(variables)
+def run_session(deployment: Deployment) -> None:
+    [datacenter] = deployment.datacenters
+    if datacenter not in deployment.apis or all(agent.error for agent in ask_agents(deployment, datacenter)):
+        causes = [*deployment.unreachable.values(), *(agent.error for agent in list_agents(deployment, datacenter))]
+        raise DeployError(f"No agent of {datacenter} answers: {list_names(causes, 3) or 'none can be reached'}.")
+    transport = connect_to_leader(deployment, datacenter).transport
+    with contextlib.ExitStack() as stack:
+        directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="consulgen-")))  # with mode 700
+        token = provide_token(deployment, datacenter, stack)
+        variables = {**CLEARED, "CONSUL_HTTP_ADDR": deployment.options.api, "CONSUL_HTTP_TOKEN": token}
+        if isinstance(transport, Relay):
+            stack.enter_context(open_tunnel(deployment, transport, directory / "api"))
+            variables["CONSUL_HTTP_ADDR"] = f"unix://{directory}/api"
+        elif not deployment.contract.is_primary(datacenter):
+            deployment.show(f"`deploy.api` leads to another datacenter. Pass -datacenter={datacenter} to consul.")
+        if deployment.secrets_of(datacenter).has("ca.pem"):
+            (directory / "ca.pem").write_text(deployment.secrets_of(datacenter).get("ca.pem"), "utf-8")
+            variables["CONSUL_CACERT"] = str(directory / "ca.pem")
+        deployment.environment.operator.run_session(variables)
 
 
 def provide_token(deployment: Deployment, datacenter: str, stack: contextlib.ExitStack) -> str:

@@ -27,7 +27,6 @@ from ..policy.voters import describe_full_disks, describe_missing_voters, find_f
 from ..rollout.contacts import list_contacts
 from ..rollout.federation import survey_federation
 from ..rollout.objects import create_scope
-from ..rollout.step import Step
 from ..rollout.survey import ask_agents, read_kv_state
 from ..run.deployment import Deployment
 from .backups import list_backups
@@ -42,27 +41,25 @@ UNSEEN = [
 ]
 
 
-class ShowStatus(Step):
+def show_status(deployment: Deployment) -> None:
     """What needs attention becomes an error."""
-
-    def execute(self, deployment: Deployment) -> None:
-        result = deployment.result
-        result.data = {"datacenters": {name: describe_datacenter(deployment, name) for name in deployment.datacenters}}
-        report_federation(deployment)
-        result.errors += map(Problem, describe_interrupted(deployment))
-        result.data.update(next_expiry=describe_expiry(deployment), ui=deployment.contract.ui_urls, not_checked=UNSEEN)
-        for name, datacenter in result.data["datacenters"].items():
-            rows = format_datacenter(datacenter)
-            result.lines += [name, *(f"  {label:<15} {text}" for label, text in rows)]
-        expiry = result.data["next_expiry"]
-        if expiry:
-            result.lines.append(f"{'next expiry':<17} {expiry['time'][:10]} ({expiry['secret']})")
-        result.lines += [f"{'web UI':<17} {url}" for url in deployment.contract.ui_urls]
-        result.notes.append(
-            f"Only servers were asked, so this doesn't cover {', '.join(UNSEEN)}. "
-            "`consulgen apply --check` compares the hosts and all objects."
-        )
-        result.summary = f"{count(len(set(result.errors)), 'problem')}." if result.errors else "healthy."
+    result = deployment.result
+    result.data = {"datacenters": {name: describe_datacenter(deployment, name) for name in deployment.datacenters}}
+    report_federation(deployment)
+    result.errors += map(Problem, describe_interrupted(deployment))
+    result.data.update(next_expiry=describe_expiry(deployment), ui=deployment.contract.ui_urls, not_checked=UNSEEN)
+    for name, datacenter in result.data["datacenters"].items():
+        rows = format_datacenter(datacenter)
+        result.lines += [name, *(f"  {label:<15} {text}" for label, text in rows)]
+    expiry = result.data["next_expiry"]
+    if expiry:
+        result.lines.append(f"{'next expiry':<17} {expiry['time'][:10]} ({expiry['secret']})")
+    result.lines += [f"{'web UI':<17} {url}" for url in deployment.contract.ui_urls]
+    result.notes.append(
+        f"Only servers were asked, so this doesn't cover {', '.join(UNSEEN)}. "
+        "`consulgen apply --check` compares the hosts and all objects."
+    )
+    result.summary = f"{count(len(set(result.errors)), 'problem')}." if result.errors else "healthy."
 
 
 def report_federation(deployment: Deployment) -> None:
@@ -299,12 +296,10 @@ def find_backup(deployment: Deployment, datacenter: str) -> tuple[Answer, int | 
     if not servers:
         return Answer.NO if deployment.contract.servers_in(datacenter) else Answer.UNKNOWN, None
     origin = deployment.state[datacenter].origin
-    age = min(
-        (int(backup.age) for backup in list_backups(deployment, datacenter) if backup.origin == origin), default=None
-    )
-    if any(
-        host.key not in deployment.inspections for host in servers
-    ):  # It can have the newest one, and is an error anyway.
+    ages = [int(backup.age) for backup in list_backups(deployment, datacenter) if backup.origin == origin]
+    age = min(ages, default=None)
+    if any(host.key not in deployment.inspections for host in servers):
+        # That server can have the newest one, and is an error anyway.
         return Answer.UNKNOWN if age is None else Answer.YES, age
     if age is None:
         deployment.result.add_error(f"No server of {datacenter} has a backup.")

@@ -8,7 +8,7 @@ from typing import NamedTuple, Union
 from ..consul.api import call
 from ..consul.raft import compute_quorum, find_leader
 from ..consul.settings import find_log_position
-from ..model.contract import Host
+from ..model.contract import Host, name_hosts
 from ..model.errors import DeployError, list_names
 from ..model.options import NEWER_DATA_LOST, NO_FENCE, Options
 from ..model.state import HostRecord
@@ -199,11 +199,11 @@ def describe_quorum(servers: list[Server], statuses: dict[Host, RaftStatus | Non
 
 
 def describe_recovery(facts: Facts, recovery: Recovery) -> list[str]:
-    survivors = list_names(host.name for host in recovery.survivors)
+    survivors = name_hosts(recovery.survivors)
     lines = [f"{recovery.datacenter} has lost its quorum.", *recovery.lines, ""]
     subject = f"Of {survivors}, the one with the newest data" if len(recovery.survivors) > 1 else survivors
     lines.append(f"{subject} becomes the only server.")
-    lost = list_names(record.name for record in [*recovery.lost, *recovery.abandoned])
+    lost = name_hosts([*recovery.lost, *recovery.abandoned])
     if lost:
         lines.append(f"Writes that only {lost} had received are lost, even if Consul has acknowledged them.")
     if NO_FENCE in facts.options.accept:

@@ -36,8 +36,9 @@ def call_members(wan: bool = False) -> Request:
 
 
 def parse_members(body: list[dict[str, Any]] | None) -> Members:
+    """Sorted, because Consul's order changes with each request, and a run compares its preview with a later one."""
     members = {}
-    for item in body or []:
+    for item in sorted(body or [], key=lambda item: str(item["Name"])):
         tags = item["Tags"]
         members[item["Name"].lower()] = Member(
             name=item["Name"],

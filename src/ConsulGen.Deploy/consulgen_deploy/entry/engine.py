@@ -1,6 +1,7 @@
 """Runs the phases of a command, and always ends with a result and without a lock."""
 
 import contextlib
+from collections.abc import Iterable
 from dataclasses import replace
 
 from ..commands.history import record_end, record_start
@@ -10,7 +11,7 @@ from ..model.options import Options
 from ..output.summary import finish_result
 from ..policy.approvals import require_approvals
 from ..rollout.contacts import unlock
-from ..rollout.step import Phase, list_steps, list_titles
+from ..rollout.step import Phase, as_phase, list_titles
 from ..run.deployment import Deployment, Environment
 from ..run.operator import Result
 from ..workflows import REBUILD_PRIMARY, Workflow, choose_workflow
@@ -32,10 +33,10 @@ def run_workflow(deployment: Deployment, workflow: Workflow) -> Result:
     run = None
     try:
         try:
-            run_phases(deployment, workflow.inspect)
+            run_phases(deployment, map(as_phase, workflow.inspect))
             if deployment.rebuilt:  # Only the servers show which kind of recovery it is.
                 workflow = REBUILD_PRIMARY
-                run_phases(deployment, workflow.inspect)
+                run_phases(deployment, map(as_phase, workflow.inspect))
             if workflow.confirm(deployment, workflow.change) and not deployment.options.is_check:
                 if workflow.deploys:
                     require_approvals(deployment)  # the one gate of all commands, with or without a launcher
@@ -55,13 +56,13 @@ def run_workflow(deployment: Deployment, workflow: Workflow) -> Result:
     return finish_result(deployment, workflow.deploys, is_complete)
 
 
-def run_phases(deployment: Deployment, phases: list[Phase]) -> None:
+def run_phases(deployment: Deployment, phases: Iterable[Phase]) -> None:
     operator = deployment.environment.operator
-    for step in list_steps(deployment, phases):
+    for step in (step for phase in phases for step in phase(deployment)):
         deployment.lock.require()
         if operator.wants_to_stop():
             raise DeployError("The run was interrupted. Run the same command again to finish it.")
         if step.title:
             deployment.progress.has_started = True
             operator.start_step(step.title)
-        step.execute(deployment)
+        step.execute()

@@ -191,9 +191,9 @@ def restore_and_count(process: "subprocess.Popen[bytes]", path: str, token: str,
     wait_until_ready()
     answers = [ask("GET", endpoint) for endpoint in paths]
     errors = [str(body) for status, body in answers if status not in (200, 404)]
-    return (
-        {"error": errors[0]} if errors else {"counts": [len(body) if status == 200 else 0 for status, body in answers]}
-    )
+    if errors:
+        return {"error": errors[0]}
+    return {"counts": [len(body) if status == 200 else 0 for status, body in answers]}
 
 
 def remove_file(_: Json, path: str) -> None:

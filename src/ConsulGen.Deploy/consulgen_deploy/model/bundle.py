@@ -100,6 +100,7 @@ class Bundle:
                 self._shared_paths.append(path)
         self._contents: dict[str, bytes] = {}
         self._settings: dict[str, HostSettings] = {}
+        self._directories: dict[str, dict[str, Any]] = {}
         self._acls: dict[str, dict[str, Any]] = {}
         self._token_references: dict[str, set[str]] = {}
         self.contract = Contract(json.loads(self._read("deploy/contract.json")))
@@ -158,8 +159,10 @@ class Bundle:
 
     def read_directory(self, prefix: str) -> dict[str, Any]:
         """JSON files by their path below the prefix, without the extension."""
-        paths = (path for path in self._shared_paths if path.startswith(prefix))
-        return {path[len(prefix) : -len(".json")]: json.loads(self._read(path)) for path in paths}
+        if prefix not in self._directories:
+            paths = (path for path in self._shared_paths if path.startswith(prefix))
+            self._directories[prefix] = {one[len(prefix) : -len(".json")]: json.loads(self._read(one)) for one in paths}
+        return self._directories[prefix]
 
     def _read(self, path: str) -> bytes:
         content = self._try_read(path)
@@ -169,15 +172,15 @@ class Bundle:
 
     def _try_read(self, path: str) -> bytes | None:
         """Keeps the content, so that a build during the run changes nothing for it."""
-        expected = self._hashes.get(path, "")
-        try:
-            content = self._contents.get(path) or (self.root / path).read_bytes()
-        except OSError:
-            return None
-        if path not in self._contents and hashlib.sha256(content).hexdigest() != expected:
-            return None
-        self._contents[path] = content
-        return content
+        if path not in self._contents:
+            try:
+                with open(f"{self.root}/{path}", "rb", buffering=0) as file:
+                    content = file.read()
+            except OSError:
+                return None
+            if hashlib.sha256(content).hexdigest() == self._hashes.get(path):
+                self._contents[path] = content
+        return self._contents.get(path)
 
     def _describe_mismatch(self, paths: list[str]) -> DeployError:
         return DeployError(

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any, TypedDict
 
-from .errors import DeployError
+from .errors import DeployError, list_names
 
 SERVER = "server"
 CLIENT = "client"
@@ -187,6 +187,11 @@ class Contract:
 
     def all_servers_in(self, datacenter: str) -> list[Host]:
         return [*self.servers_in(datacenter), *self.unmanaged_servers_in(datacenter)]
+
+
+def name_hosts(hosts: Iterable[NamedHost]) -> str:
+    """Such as "web1, web2 and 3 more"."""
+    return list_names(host.name for host in hosts)
 
 
 def group_by_datacenter(hosts: Iterable[Host]) -> dict[str, list[Host]]:

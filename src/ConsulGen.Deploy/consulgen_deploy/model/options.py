@@ -97,7 +97,8 @@ class Options:
         return f"`consulgen {command}`" if self.launcher else f"the playbook with -e consulgen_command={command}"
 
     def spell_for_datacenter(self, command: str, datacenter: str) -> str:
-        return f"{self.spell_command(command)} with {self.spell('datacenter', [datacenter])}"
+        conjunction = "with" if self.launcher else "and"
+        return f"{self.spell_command(command)} {conjunction} {self.spell('datacenter', [datacenter])}"
 
 
 def parse_options(get_variable: Callable[[str], object]) -> Options:

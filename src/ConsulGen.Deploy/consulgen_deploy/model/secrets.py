@@ -50,6 +50,7 @@ class Secrets:
         self.values: set[str] = set()  # all that were read, so that messages can hide them
         self._directory = Path(directory, cluster.secrets)
         self._decrypt = decrypt
+        self._lasting: dict[str, str] = {}  # the values that were verified, and can't expire
         self._texts: dict[str, str] = {}
         self._tables: dict[str, dict[str, Any]] = {}
         self._index: dict[str, dict[str, str]] = {}
@@ -74,6 +75,8 @@ class Secrets:
 
     def get(self, reference: str) -> str:
         """Raises DeployError if the value is missing, isn't the one in the index, or isn't valid today."""
+        if reference in self._lasting:
+            return self._lasting[reference]
         file, _, key = reference.partition("#")
         value = self._read_table(file).get(key) if key else self._read_text(file).rstrip("\n")
         entry = self._index.get(reference)
@@ -88,6 +91,8 @@ class Secrets:
             raise DeployError(f"{self._directory}/{reference} expired on {entry['expires']}. Run `consulgen secrets`.")
         if entry.get("not_before", "")[: len(now)] > now:
             raise DeployError(f"{self._directory}/{reference} isn't valid before {entry['not_before']}.")
+        if "expires" not in entry:
+            self._lasting[reference] = value
         self.values.add(value)
         return value
 

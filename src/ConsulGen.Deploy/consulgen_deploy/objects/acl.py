@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import functools
 import hashlib
 import uuid
 from dataclasses import dataclass, replace
@@ -156,6 +157,7 @@ def list_global_objects(api: Api) -> list[tuple[str, Json]]:
     return [(kind, item) for kind, items in lists.items() for item in items or [] if not item.get("Local")]
 
 
+@functools.cache
 def derive_accessor(secret: str) -> str:
     """It follows from the secret, so a list of tokens shows which ones exist. It doesn't reveal the secret."""
     return str(uuid.UUID(bytes=hashlib.sha256(f"accessor of {secret}".encode()).digest()[:16]))
@@ -353,7 +355,7 @@ def compare_tokens(
         if accessor not in found:
             request = call("PUT", "acl/token", body={**body, "SecretID": secret})
             is_of_others = previous and derive_accessor(previous) not in found
-            losses = find_lost_rights(api, name, previous) if is_of_others else ()
+            losses = find_lost_rights(api, name, previous, body) if is_of_others else ()
             creations.append(Change(Verb.CREATE, "token", name, request, losses=losses))
         elif differs(found[accessor], body):
             losses = find_lost_fields(
@@ -370,10 +372,10 @@ def compare_tokens(
     return updates + creations + removals
 
 
-def find_lost_rights(api: Api, name: str, previous: str) -> tuple[Loss, ...]:
-    """For a token that replaces one from before the takeover."""
+def find_lost_rights(api: Api, name: str, previous: str, new: Json) -> tuple[Loss, ...]:
+    """For a token that replaces one from before the takeover, or one that Consul has made from a server's files."""
     [old] = api.send(call("GET", "acl/token/self", token=previous))
-    if not old.ok:
+    if not old.ok or list_rights(old.body) <= list_rights(new):
         return ()
     links = [link["Name"] for key in ("Policies", "Roles") for link in old.body.get(key) or []]
     rights = list_names(links) or "its identities"

@@ -198,7 +198,7 @@ def compare_entries(api: Api, entries: Json, recorded: Json) -> list[Change]:
         elif not record.get("written"):
             details = describe_differences(list_fields(body), list_fields(entry))
             changes += [adopt(KIND, name, request, details)] if details or not record else []
-        elif record != describe_entry(entry, body):
+        elif (record["written"], record["stored"]) != (fingerprint(entry), fingerprint_stored(body)):
             losses = find_lost_fields(f"entry {name}", list_fields(body), [*list_fields(entry), *record["fields"]])
             changes.append(Change(Verb.UPDATE, KIND, name, request, losses=losses))
     return changes

@@ -18,7 +18,7 @@ from ..policy.lost import list_hosts_with_wrong_fences
 from ..policy.observations import Difference, DifferenceKind
 from ..policy.ownership import list_adoptions, list_all_losses
 from ..rollout.step import Phase, list_titles
-from ..rollout.survey import Survey
+from ..rollout.survey import survey_datacenter
 from ..run.deployment import Deployment
 
 
@@ -33,7 +33,7 @@ def confirm_deployment(deployment: Deployment, phases: list[Phase]) -> bool:
         return False
     if deployment.options.asks and preview["steps"] and not deployment.options.is_check:
         for datacenter in deployment.apis:
-            Survey(datacenter).execute(deployment)
+            survey_datacenter(deployment, datacenter)
         again = create_preview(deployment, phases)
         if any(again[key] != preview[key] for key in ("differences", "losses")):
             raise DeployError(f"{deployment.contract.name} has changed since the preview. Run the command again.")

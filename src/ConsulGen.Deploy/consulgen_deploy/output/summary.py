@@ -74,9 +74,8 @@ def summarize(deployment: Deployment) -> str:
     ending = ", except for what is pending" if result.pending else ""
     if deployment.options.launcher and deployment.options.command == "deploy":  # It has shown each change.
         if deployment.is_limited or deployment.omitted:
-            return (
-                f"The selected {'hosts' if deployment.is_limited else 'datacenters'} of {name} are up to date{ending}."
-            )
+            selection = "hosts" if deployment.is_limited else "datacenters"
+            return f"The selected {selection} of {name} are up to date{ending}."
         return f"{name} is up to date{ending}."
     subject = "The cluster matches"
     if deployment.is_limited or deployment.skipped_hosts:
@@ -132,9 +131,8 @@ def list_host_notes(facts: Facts) -> list[str]:
 def list_foreign_members(facts: Facts) -> Iterator[str]:
     for datacenter, status in facts.statuses.items():
         names = list_unknown_members(facts, datacenter)
-        if names and (
-            facts.contract.servers_in(datacenter) or facts.contract.clients_in(datacenter) or facts.contract.pools
-        ):
+        has_hosts = facts.contract.servers_in(datacenter) or facts.contract.clients_in(datacenter)
+        if names and (has_hosts or facts.contract.pools):
             yield f"{datacenter} has members that aren't in the inventory: {list_names(names)}."
         yield from describe_unexpected_datacenters(facts, status.wan_members)
 

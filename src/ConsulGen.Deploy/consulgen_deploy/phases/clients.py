@@ -1,11 +1,10 @@
 """Changes hosts in batches: servers that only reload, clients, and load balancers."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from functools import partial
 
 from ..hosts.installer import Action
-from ..model.contract import Host
-from ..model.errors import list_names
+from ..model.contract import Host, name_hosts
 from ..policy.facts import Facts
 from ..policy.host_actions import (
     find_action,
@@ -41,7 +40,7 @@ def decide(deployment: Deployment) -> Iterator[Step]:
             if record.is_server:
                 yield from decide_removal(deployment, [record])
         yield from decide_removal(deployment, [record for record in replaced if not record.is_server])
-        yield ChangeBatch(batch, find_verb(deployment, batch))
+        yield Step(partial(change_batch, deployment, batch), f"{find_verb(deployment, batch)} {name_hosts(batch)}")
 
 
 def is_changed_elsewhere(facts: Facts, host: Host) -> bool:
@@ -114,21 +113,12 @@ def find_verb(facts: Facts, batch: list[Host]) -> str:
     return found.pop() if len(found) == 1 else "Change"
 
 
-@dataclass
-class ChangeBatch(Step):
-    hosts: list[Host]
-    verb: str
-
-    @property
-    def title(self) -> str:
-        return f"{self.verb} {list_names(host.name for host in self.hosts)}"
-
-    def execute(self, deployment: Deployment) -> None:
-        canaries = find_missing_canaries(deployment, self.hosts) if len(self.hosts) > 1 else []
-        others = [host for host in self.hosts if host not in canaries]
-        for hosts in filter(None, [canaries, others]):
-            # Without the option, install.sh restarts no server, even if one turns out to need it.
-            change_hosts(deployment, {host: create_options(deployment, host, may_restart=False) for host in hosts})
+def change_batch(deployment: Deployment, hosts: list[Host]) -> None:
+    canaries = find_missing_canaries(deployment, hosts) if len(hosts) > 1 else []
+    others = [host for host in hosts if host not in canaries]
+    for group in filter(None, [canaries, others]):
+        # Without the option, install.sh restarts no server, even if one turns out to need it.
+        change_hosts(deployment, {host: create_options(deployment, host, may_restart=False) for host in group})
 
 
 def find_missing_canaries(deployment: Deployment, hosts: list[Host]) -> list[Host]:

@@ -1,68 +1,57 @@
 """Asks install.sh on each host what differs from the bundle."""
 
-from collections.abc import Iterator
-
 from ..hosts.installer import Report
 from ..model.contract import Host
 from ..model.errors import DeployError, Problem, Unreachable, count, list_names
 from ..policy.host_actions import compute_hash
 from ..policy.lost import list_fenced
 from ..rollout.installing import check_host
-from ..rollout.step import Step
 from ..run.deployment import Deployment
 
 
-def decide(deployment: Deployment) -> Iterator[Step]:
+def compare_hosts(deployment: Deployment) -> None:
     # Only a host can tell whether it has registered services with a token.
     if deployment.options.changed and not any(change.accessor for change in deployment.list_changes()):
-        yield SkipUnchangedHosts()
-    yield CompareHosts()
+        skip_unchanged_hosts(deployment)
+    deployment.bundle.verify(deployment.scope)
+    errors: list[str | Problem] = []
+    outcomes = deployment.for_each(list_hosts_to_compare(deployment), lambda host: check_host(deployment, host, []))
+    for host, outcome in outcomes.items():
+        if isinstance(outcome, Report):
+            deployment.reports[host.key] = outcome
+            if deployment.state.is_lost(host):
+                outcome.anticipate_reset()
+        elif not isinstance(outcome, Unreachable) or host.is_server:
+            errors += outcome.problems
+        else:
+            report_unreachable(deployment, host, outcome)
+    errors += describe_missing_requirements(deployment)
+    if errors:
+        raise DeployError(*errors)
 
 
-class SkipUnchangedHosts(Step):
+def skip_unchanged_hosts(deployment: Deployment) -> None:
     """Servers stay in the run, because it has contacted them anyway."""
+    old_nodes = {(record.datacenter, record.node) for record in deployment.old_hosts if record.is_agent}
 
-    def execute(self, deployment: Deployment) -> None:
-        old_nodes = {(record.datacenter, record.node) for record in deployment.old_hosts if record.is_agent}
+    def may_skip(host: Host) -> bool:
+        if (host.datacenter, host.node) in old_nodes:
+            return False
+        record = deployment.state.find_record(host)
+        if host.key in deployment.relays or record is None or deployment.state.find_attempt(host):
+            return False
+        if record.admits_others or record.has_open_tasks:
+            return False
+        return record.hash == compute_hash(deployment, host) and record.fenced == list_fenced(deployment, host)
 
-        def may_skip(host: Host) -> bool:
-            if (host.datacenter, host.node) in old_nodes:
-                return False
-            record = deployment.state.find_record(host)
-            if host.key in deployment.relays or record is None or deployment.state.find_attempt(host):
-                return False
-            if record.admits_others or record.has_open_tasks:
-                return False
-            return record.hash == compute_hash(deployment, host) and record.fenced == list_fenced(deployment, host)
-
-        registering = {change.agent for change in deployment.list_changes()}
-        selected = [host for host in deployment.scope if host.key in registering or not may_skip(host)]
-        deployment.skipped_hosts = len(deployment.scope) - len(selected)
-        deployment.scope = selected
-        if deployment.skipped_hosts:
-            deployment.result.notes.append(
-                f"The run didn't check {count(deployment.skipped_hosts, 'host')} with unchanged files."
-            )
-
-
-class CompareHosts(Step):
-    def execute(self, deployment: Deployment) -> None:
-        deployment.bundle.verify(deployment.scope)
-        errors: list[str | Problem] = []
-        for host, outcome in deployment.for_each(
-            list_hosts_to_compare(deployment), lambda host: check_host(deployment, host, [])
-        ).items():
-            if isinstance(outcome, Report):
-                deployment.reports[host.key] = outcome
-                if deployment.state.is_lost(host):
-                    outcome.anticipate_reset()
-            elif not isinstance(outcome, Unreachable) or host.is_server:
-                errors += outcome.problems
-            else:
-                report_unreachable(deployment, host, outcome)
-        errors += describe_missing_requirements(deployment)
-        if errors:
-            raise DeployError(*errors)
+    registering = {change.agent for change in deployment.list_changes()}
+    selected = [host for host in deployment.scope if host.key in registering or not may_skip(host)]
+    deployment.skipped_hosts = len(deployment.scope) - len(selected)
+    deployment.scope = selected
+    if deployment.skipped_hosts:
+        deployment.result.notes.append(
+            f"The run didn't check {count(deployment.skipped_hosts, 'host')} with unchanged files."
+        )
 
 
 def report_unreachable(deployment: Deployment, host: Host, error: DeployError) -> None:

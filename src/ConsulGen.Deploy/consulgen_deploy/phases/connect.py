@@ -3,60 +3,53 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
 
 from ..consul.api import Api, Transport
 from ..consul.raft import compute_quorum
 from ..hosts.client_tokens import ClientTokens
 from ..hosts.direct import DirectTransport, read_operator_token
 from ..hosts.relay_client import Inspection, Relay, WrongMachine
-from ..model.contract import Host
+from ..model.contract import Host, name_hosts
 from ..model.errors import DeployError, Problem, ProblemKind, Unreachable, list_names
 from ..model.state import HostRecord
 from ..policy.leftovers import find_old_hosts, list_machine_names
 from ..rollout.contacts import ignore_lost_servers, list_contacts
-from ..rollout.step import Step
 from ..run.deployment import Deployment
 from ..run.stores import DiskStore
 
 
-class CheckInputs(Step):
+def check_inputs(deployment: Deployment) -> None:
     """Finds a changed bundle, a missing secret or a wrong Vault password before anything is locked."""
-
-    def execute(self, deployment: Deployment) -> None:
-        if deployment.is_limited and (deployment.options.prune or deployment.options.prune_all):
-            raise DeployError("A run with --limit removes nothing. Leave out either --limit or the prune option.")
-        deployment.bundle.verify([])
-        for cluster in deployment.clusters:
-            secrets = deployment.secrets_of(cluster.primary_datacenter)
-            secrets.resolve(cluster.gossip_key)
-            for token in deployment.bundle.read_acl(cluster).get("tokens", {}).values():
-                secrets.resolve(token)
+    if deployment.is_limited and (deployment.options.prune or deployment.options.prune_all):
+        raise DeployError("A run with --limit removes nothing. Leave out either --limit or the prune option.")
+    deployment.bundle.verify([])
+    for cluster in deployment.clusters:
+        secrets = deployment.secrets_of(cluster.primary_datacenter)
+        secrets.resolve(cluster.gossip_key)
+        for token in deployment.bundle.read_acl(cluster).get("tokens", {}).values():
+            secrets.resolve(token)
 
 
-@dataclass
-class LockServers(Step):
-    requires_servers: bool  # If false, the caller deals with unreachable ones.
-
-    def execute(self, deployment: Deployment) -> None:
-        log_in_as_guest(deployment)
-        contacts = [host for datacenter in deployment.datacenters for host in list_contacts(deployment, datacenter)]
-        contacts = contact(deployment, contacts, lambda host: deployment.machine_of(host).start_relay())
-        # All runs start with the same agent, so that one of two concurrent runs gets all locks.
-        for hosts in (contacts[:1], contacts[1:]) if deployment.lock.holder else (contacts,):
-            contact(deployment, hosts, lambda host: lock(deployment, host))
-        if self.requires_servers and deployment.options.command == "restore":
-            omit_unreachable(deployment)
-        for datacenter in deployment.datacenters:
-            connect_datacenter(deployment, datacenter)
-        for datacenter in deployment.datacenters:
-            ignore_lost_servers(deployment, datacenter)
-            if self.requires_servers:
-                require_servers(deployment, datacenter)
-        deployment.old_hosts = find_old_hosts(deployment)
-        read_old_servers(deployment)
-        deployment.old_hosts = find_old_hosts(deployment)
-        deployment.note_state_as_saved()
+def lock_servers(deployment: Deployment, requires_servers: bool) -> None:
+    """If it doesn't require them, the caller deals with unreachable ones."""
+    log_in_as_guest(deployment)
+    contacts = [host for datacenter in deployment.datacenters for host in list_contacts(deployment, datacenter)]
+    contacts = contact(deployment, contacts, lambda host: deployment.machine_of(host).start_relay())
+    # All runs start with the same agent, so that one of two concurrent runs gets all locks.
+    for hosts in (contacts[:1], contacts[1:]) if deployment.lock.holder else (contacts,):
+        contact(deployment, hosts, lambda host: lock(deployment, host))
+    if requires_servers and deployment.options.command == "restore":
+        omit_unreachable(deployment)
+    for datacenter in deployment.datacenters:
+        connect_datacenter(deployment, datacenter)
+    for datacenter in deployment.datacenters:
+        ignore_lost_servers(deployment, datacenter)
+        if requires_servers:
+            require_servers(deployment, datacenter)
+    deployment.old_hosts = find_old_hosts(deployment)
+    read_old_servers(deployment)
+    deployment.old_hosts = find_old_hosts(deployment)
+    deployment.note_state_as_saved()
 
 
 def contact(deployment: Deployment, hosts: list[Host], function: Callable[[Host], None]) -> list[Host]:
@@ -88,9 +81,8 @@ def lock(deployment: Deployment, host: Host) -> None:
 
 def omit_unreachable(deployment: Deployment) -> None:
     """A restore needs only the datacenter that it restores."""
-    for datacenter in (
-        set(deployment.datacenters) - deployment.options.datacenter if deployment.options.datacenter else ()
-    ):
+    chosen = deployment.options.datacenter or set(deployment.datacenters)
+    for datacenter in set(deployment.datacenters) - chosen:
         if any(host.key in deployment.unreachable for host in deployment.contract.servers_in(datacenter)):
             deployment.omit(datacenter)
 
@@ -127,7 +119,7 @@ def require_servers(deployment: Deployment, datacenter: str) -> None:
     if any(host in deployment.scope for host in missing):
         raise DeployError(
             *causes,
-            f"Bring {list_names(host.name for host in missing)} back. If a server is gone for good, replace it "
+            f"Bring {name_hosts(missing)} back. If a server is gone for good, replace it "
             f"in the inventory, and add {deployment.options.spell('prune', ['NAME'])}. To change other hosts, "
             "use --limit.",
             *others,
@@ -198,7 +190,7 @@ def read_old_servers(deployment: Deployment) -> None:
 
     records = [record for record in deployment.old_hosts if record.is_server and record.machine]
     records = [record for record in records if deployment.covers(record.datacenter)]
-    for record, found in zip(records, deployment.environment.machines.in_parallel(inspect, records)):
+    for record, found in zip(records, deployment.in_parallel(inspect, records)):
         if found is None:
             continue
         deployment.relays[record.id] = found[0]

@@ -1,10 +1,11 @@
 """Takes back what was only needed during the run, and tries the backup."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from functools import partial
 
 from ..hosts.installer import Action, Report
-from ..model.contract import Host
+from ..model.contract import Host, name_hosts
 from ..model.errors import DeployError, count, list_names
 from ..model.state import HostRecord
 from ..policy.differences import lacks_backup
@@ -29,10 +30,14 @@ def decide(deployment: Deployment) -> Iterator[Step]:
     with_backup = [host for host in deployment.hosts if needs_backup_test(deployment, host)]
     servers = list(dict.fromkeys(with_token + with_backup))
     if servers:
-        yield FinishServers(servers, removes_token=bool(with_token), tests_backup=bool(with_backup))
+        task = "Test the backup"
+        if with_token:
+            task = "Remove the bootstrap token" + (" and test the backup" if with_backup else "")
+        yield Step(partial(finish_servers, deployment, servers), f"{task} on {name_hosts(servers)}")
     hosts = [host for host in deployment.hosts if host not in servers and needs_final_rules(deployment, host)]
     if hosts:
-        yield CloseFirewalls(hosts)
+        title = f"Load the final firewall rules on {count(len(hosts), 'host')}"
+        yield Step(partial(close_firewalls, deployment, hosts), title)
 
 
 def list_unpruned(facts: Facts) -> list[HostRecord]:
@@ -65,55 +70,32 @@ def needs_final_rules(facts: Facts, host: Host) -> bool:
     return bool(list_admitted(facts, host, removed))
 
 
-@dataclass
-class FinishServers(Step):
+def finish_servers(deployment: Deployment, servers: list[Host]) -> None:
     """Removes the file with the management token, loads the final firewall rules, and saves a backup."""
 
-    servers: list[Host]
-    removes_token: bool
-    tests_backup: bool
+    def finish(host: Host) -> Report:
+        options = replace(create_install_options(deployment, host, list_unpruned(deployment)), resets_keyring=False)
+        if host.key in deployment.progress.with_initial_token:
+            # The reload registers its services at once, now that their tokens exist.
+            options = replace(options, repair=Action.RELOAD)
+        report = run_on_host(deployment, host, ["apply", "--backup", *options.to_arguments()])
+        if report.action is not Action.NONE:
+            deployment.progress.changed.add(host.key)
+        return report
 
-    @property
-    def title(self) -> str:
-        task = "Test the backup"
-        if self.removes_token:
-            task = "Remove the bootstrap token" + (" and test the backup" if self.tests_backup else "")
-        return f"{task} on {list_names(host.name for host in self.servers)}"
-
-    def execute(self, deployment: Deployment) -> None:
-        def finish(host: Host) -> Report:
-            options = replace(create_install_options(deployment, host, list_unpruned(deployment)), resets_keyring=False)
-            if host.key in deployment.progress.with_initial_token:
-                # The reload registers its services at once, now that their tokens exist.
-                options = replace(options, repair=Action.RELOAD)
-            report = run_on_host(deployment, host, ["apply", "--backup", *options.to_arguments()])
-            if report.action is not Action.NONE:
-                deployment.progress.changed.add(host.key)
-            return report
-
-        outcomes = deployment.for_each(self.servers, finish)
-        require_all(outcomes)
-        with_backup = {
-            host.datacenter for host, report in outcomes.items() if isinstance(report, Report) and report.has_backup
-        }
-        missing = [
-            name for name in deployment.datacenters if lacks_backup(deployment, name) and name not in with_backup
-        ]
-        if missing:
-            raise DeployError(
-                f"No server of {list_names(missing)} has saved a backup. Only the leader saves one, so set `backup` "
-                "on all servers."
-            )
+    outcomes = deployment.for_each(servers, finish)
+    require_all(outcomes)
+    with_backup = {
+        host.datacenter for host, report in outcomes.items() if isinstance(report, Report) and report.has_backup
+    }
+    missing = [name for name in deployment.datacenters if lacks_backup(deployment, name) and name not in with_backup]
+    if missing:
+        raise DeployError(
+            f"No server of {list_names(missing)} has saved a backup. Only the leader saves one, so set `backup` "
+            "on all servers."
+        )
 
 
-@dataclass
-class CloseFirewalls(Step):
-    hosts: list[Host]
-
-    @property
-    def title(self) -> str:
-        return f"Load the final firewall rules on {count(len(self.hosts), 'host')}"
-
-    def execute(self, deployment: Deployment) -> None:
-        staying = list_unpruned(deployment)
-        require_all(deployment.for_each(self.hosts, lambda host: load_firewall(deployment, host, staying)))
+def close_firewalls(deployment: Deployment, hosts: list[Host]) -> None:
+    staying = list_unpruned(deployment)
+    require_all(deployment.for_each(hosts, lambda host: load_firewall(deployment, host, staying)))

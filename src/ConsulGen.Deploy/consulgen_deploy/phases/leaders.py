@@ -1,13 +1,13 @@
 """Starts a datacenter that has no leader, or that the run can't ask yet. leaderless.py says what is safe there."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from functools import partial
 
 from ..consul.api import ANONYMOUS, call
 from ..consul.raft import find_peer, read_peers
 from ..hosts.installer import Action
-from ..model.contract import Host
-from ..model.errors import DeployError, TimedOut, list_names
+from ..model.contract import Host, name_hosts
+from ..model.errors import DeployError, TimedOut
 from ..model.options import LONG_OUTAGE
 from ..policy import refusals
 from ..policy.approvals import find_missing_approvals
@@ -18,10 +18,10 @@ from ..policy.pools import fingerprint_key
 from ..policy.voters import has_data
 from ..rollout.host_changes import change_hosts, create_options, require_all
 from ..rollout.installing import describe_log
-from ..rollout.records import RecordIntent
-from ..rollout.removal import Uninstall
+from ..rollout.records import record_intent
+from ..rollout.removal import leave_and_uninstall
 from ..rollout.step import Step
-from ..rollout.survey import Survey, SurveyAgain, ask_agents, ask_datacenter
+from ..rollout.survey import ask_agents, ask_datacenter, survey_again, survey_datacenter
 from ..run.deployment import Deployment
 
 
@@ -53,8 +53,10 @@ def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
         )
     else:
         yield from decide_start(deployment, [host for host in contacts if stays_up(deployment, host)])
-    yield AwaitLeader(datacenter, [host for host in contacts if is_new and host.votes])
-    yield RecordIntent()
+    wait = partial(await_leader, deployment, datacenter, [host for host in contacts if is_new and host.votes])
+    repair = f"Compare {datacenter} again, then repair its servers (one at a time) and its objects"
+    yield Step(wait, f"Wait for a leader in {datacenter}", "" if is_new_datacenter(deployment, datacenter) else repair)
+    yield Step(partial(record_intent, deployment))
 
 
 def decide_repair(deployment: Deployment, datacenter: str, servers: list[Host]) -> Iterator[Step]:
@@ -62,7 +64,7 @@ def decide_repair(deployment: Deployment, datacenter: str, servers: list[Host]) 
     running = [host for host in servers if find_action(deployment, host) not in (Action.START, Action.NONE)]
     yield from decide_start(deployment, [host for host in servers if find_action(deployment, host) is Action.START])
     for host in sorted(running, key=lambda host: not is_unproven(deployment, host)):
-        yield Survey(datacenter)
+        yield Step(partial(survey_datacenter, deployment, datacenter))
         if is_leaderless(deployment, datacenter):
             yield from decide_start(deployment, [host])
 
@@ -71,133 +73,92 @@ def decide_start(deployment: Deployment, hosts: list[Host], is_new: bool = False
     starting = [host for host in hosts if is_new or find_action(deployment, host) is not Action.NONE]
     for host in starting:
         for record in list_replaced(deployment, host):
-            yield Uninstall(record, leaves_first=False)
+            uninstall = partial(leave_and_uninstall, deployment, record, leaves_first=False)
+            yield Step(uninstall, f"Uninstall the old {record.name}")
         report = deployment.reports[host.key]
         starts_as_at_boot = report.action is Action.START and not report.changed_files
         if host.is_server and not is_new and has_data(deployment, host) and not starts_as_at_boot:
-            yield BackUpData(host)
+            yield Step(partial(back_up_data, deployment, host), f"Back up the data of {host.name}")
     expired = [host for host in starting if host in list_expired_servers(deployment, host.datacenter)]
     if expired and LONG_OUTAGE in deployment.options.accept:
-        yield AllowRejoin(expired)
+        yield Step(partial(allow_rejoin, deployment, expired), f"Delete server_metadata.json on {name_hosts(expired)}")
     if starting:
-        yield StartAgents(starting, is_new)
+        yield Step(partial(start_agents, deployment, starting, is_new), f"Start {name_hosts(starting)}")
 
 
-@dataclass
-class BackUpData(Step):
+def back_up_data(deployment: Deployment, server: Host) -> None:
     """A server that restarts without a leader knows only its last local snapshot, so this is the last chance."""
-
-    server: Host
-
-    @property
-    def title(self) -> str:
-        return f"Back up the data of {self.server.name}"
-
-    def execute(self, deployment: Deployment) -> None:
-        server = self.server
-        if not deployment.agents[server.key].error:
-            request = call("GET", "snapshot?stale", snapshot_name=f"{server.datacenter}-stale")
-            [response] = deployment.api_of(server).send_with_any_token(request)
-            if response.ok:
-                deployment.show(f"{server.name}: saved a snapshot of its own data as {response.body}")
-        deployment.show(f"{server.name}: copied its data to {deployment.relay_of(server).copy_data(server.datacenter)}")
+    if not deployment.agents[server.key].error:
+        request = call("GET", "snapshot?stale", snapshot_name=f"{server.datacenter}-stale")
+        [response] = deployment.api_of(server).send_with_any_token(request)
+        if response.ok:
+            deployment.show(f"{server.name}: saved a snapshot of its own data as {response.body}")
+    deployment.show(f"{server.name}: copied its data to {deployment.relay_of(server).copy_data(server.datacenter)}")
 
 
-@dataclass
-class AllowRejoin(Step):
-    servers: list[Host]
-
-    @property
-    def title(self) -> str:
-        return f"Delete server_metadata.json on {list_names(host.name for host in self.servers)}"
-
-    def execute(self, deployment: Deployment) -> None:
-        require_all(deployment.for_each(self.servers, lambda server: deployment.relay_of(server).allow_rejoin()))
+def allow_rejoin(deployment: Deployment, servers: list[Host]) -> None:
+    require_all(deployment.for_each(servers, lambda server: deployment.relay_of(server).allow_rejoin()))
 
 
-@dataclass
-class StartAgents(Step):
-    hosts: list[Host]
-    is_new_datacenter: bool
-
-    @property
-    def title(self) -> str:
-        return f"Start {list_names(host.name for host in self.hosts)}"
-
-    def execute(self, deployment: Deployment) -> None:
-        options = {}
-        for host in self.hosts:
-            # Where ACLs have worked, it would become a second management token that no later run recognizes.
-            record = deployment.state.find_record(host)
-            may_lack_token = not stays_up(deployment, host) and not (record and record.node_id and record.agent_token)
-            with_token = needs_initial_token(deployment, host) and (self.is_new_datacenter or may_lack_token)
-            may_restart = is_leaderless(deployment, host.datacenter) or not stays_up(deployment, host)
-            options[host] = create_options(deployment, host, may_restart, with_token)
-        if self.is_new_datacenter:
-            state = deployment.state[self.hosts[0].datacenter]
-            state.origin = ""
-            state.gossip_key = fingerprint_key(deployment, self.hosts[0].datacenter)
-            for record in state.hosts.values():
-                record.node_id = ""
-        change_hosts(deployment, options)
+def start_agents(deployment: Deployment, hosts: list[Host], is_new: bool) -> None:
+    options = {}
+    for host in hosts:
+        # Where ACLs have worked, it would become a second management token that no later run recognizes.
+        record = deployment.state.find_record(host)
+        may_lack_token = not stays_up(deployment, host) and not (record and record.node_id and record.agent_token)
+        with_token = needs_initial_token(deployment, host) and (is_new or may_lack_token)
+        may_restart = is_leaderless(deployment, host.datacenter) or not stays_up(deployment, host)
+        options[host] = create_options(deployment, host, may_restart, with_token)
+    if is_new:
+        state = deployment.state[hosts[0].datacenter]
+        state.origin = ""
+        state.gossip_key = fingerprint_key(deployment, hosts[0].datacenter)
+        for record in state.hosts.values():
+            record.node_id = ""
+    change_hosts(deployment, options)
 
 
-@dataclass
-class AwaitLeader(Step):
-    datacenter: str
-    voters: list[Host]  # The servers of a new datacenter become voters together.
+def await_leader(deployment: Deployment, datacenter: str, voters: list[Host]) -> None:
+    """voters: the servers of a new datacenter, which become voters together."""
+    try:
+        deployment.wait_until(f"a leader in {datacenter}", lambda: check_election(deployment, datacenter, voters))
+    except TimedOut as error:
+        raise DeployError(str(error), *explain_timeout(deployment, datacenter)) from None
+    if any(key.startswith(f"{datacenter}/") for key in deployment.progress.with_initial_token):
+        survey_again(deployment, datacenter)
+    else:
+        deployment.retry(f"{datacenter} to answer", lambda: ask_agents_and_datacenter(deployment, datacenter))
+    deployment.progress.repaired.add(datacenter)
+    # The datacenter may only now have said what speaks against the change.
+    problems = [*refusals.find_wrong_secrets(deployment, datacenter), *refusals.find_missing_confirmations(deployment)]
+    problems += find_missing_approvals(deployment)
+    if not deployment.is_restoring(datacenter):  # Its objects are about to be replaced.
+        problems += refusals.find_unconfirmed_removals(deployment)
+    if problems:
+        raise DeployError(*problems)
 
-    @property
-    def title(self) -> str:
-        return f"Wait for a leader in {self.datacenter}"
 
-    def describe_next(self, deployment: Deployment) -> str:
-        if is_new_datacenter(deployment, self.datacenter):
-            return ""
-        return f"Compare {self.datacenter} again, then repair its servers (one at a time) and its objects"
+def explain_timeout(deployment: Deployment, datacenter: str) -> list[str]:
+    ask_agents(deployment, datacenter)
+    servers = [host for host in deployment.list_reachable_servers(datacenter) if not deployment.state.is_lost(host)]
+    started = [host for host in servers if host.key in deployment.progress.applied or has_data(deployment, host)]
+    silent = [host for host in started if deployment.agents[host.key].error]
+    if silent:
+        return [f"{host.name} doesn't answer. {describe_log(deployment, host)}" for host in silent]
+    recover = deployment.options.spell_command("recover")
+    return [f"Check that the servers reach each other. If most of them are lost, run {recover}."]
 
-    def execute(self, deployment: Deployment) -> None:
-        try:
-            deployment.wait_until(f"a leader in {self.datacenter}", lambda: self._find_obstacles(deployment))
-        except TimedOut as error:
-            raise DeployError(str(error), *self._explain_timeout(deployment)) from None
-        if any(key.startswith(f"{self.datacenter}/") for key in deployment.progress.with_initial_token):
-            SurveyAgain(self.datacenter).execute(deployment)
-        else:
-            deployment.retry(f"{self.datacenter} to answer", lambda: self._survey(deployment))
-        deployment.progress.repaired.add(self.datacenter)
-        # The datacenter may only now have said what speaks against the change.
-        problems = [
-            *refusals.find_wrong_secrets(deployment, self.datacenter),
-            *refusals.find_missing_confirmations(deployment),
-        ]
-        problems += find_missing_approvals(deployment)
-        if not deployment.is_restoring(self.datacenter):  # Its objects are about to be replaced.
-            problems += refusals.find_unconfirmed_removals(deployment)
-        if problems:
-            raise DeployError(*problems)
 
-    def _explain_timeout(self, deployment: Deployment) -> list[str]:
-        ask_agents(deployment, self.datacenter)
-        servers = [
-            host for host in deployment.list_reachable_servers(self.datacenter) if not deployment.state.is_lost(host)
-        ]
-        started = [host for host in servers if host.key in deployment.progress.applied or has_data(deployment, host)]
-        silent = [host for host in started if deployment.agents[host.key].error]
-        if silent:
-            return [f"{host.name} doesn't answer. {describe_log(deployment, host)}" for host in silent]
-        recover = deployment.options.spell_command("recover")
-        return [f"Check that the servers reach each other. If most of them are lost, run {recover}."]
+def ask_agents_and_datacenter(deployment: Deployment, datacenter: str) -> None:
+    ask_agents(deployment, datacenter)
+    ask_datacenter(deployment, datacenter)
 
-    def _survey(self, deployment: Deployment) -> None:
-        ask_agents(deployment, self.datacenter)
-        ask_datacenter(deployment, self.datacenter)
 
-    def _find_obstacles(self, deployment: Deployment) -> list[str]:
-        api = deployment.apis[self.datacenter]
-        transport = api.transport
-        if not api.require(call("GET", "status/leader", token=ANONYMOUS))[0]:
-            api.avoid(transport)
-            return [f"{self.datacenter} has no leader"]
-        voters = [peer for peer in read_peers(api) if peer.is_voter and peer.is_healthy] if self.voters else []
-        return [f"{host.name} is not a voter yet" for host in self.voters if not find_peer(voters, host)]
+def check_election(deployment: Deployment, datacenter: str, voters: list[Host]) -> list[str]:
+    api = deployment.apis[datacenter]
+    transport = api.transport
+    if not api.require(call("GET", "status/leader", token=ANONYMOUS))[0]:
+        api.avoid(transport)
+        return [f"{datacenter} has no leader"]
+    healthy = [peer for peer in read_peers(api) if peer.is_voter and peer.is_healthy] if voters else []
+    return [f"{host.name} is not a voter yet" for host in voters if not find_peer(healthy, host)]

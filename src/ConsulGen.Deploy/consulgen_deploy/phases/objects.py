@@ -1,12 +1,12 @@
 """Writes the objects that live in Consul. The phase `credentials` writes those that agents need."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from functools import partial
 
 from ..objects.kind import ObjectKind, Stage
 from ..objects.table import OBJECT_KINDS
 from ..policy.leftovers import may_delete_any
-from ..rollout.objects import WriteObjects, choose_verb, create_scope, needs_write
+from ..rollout.objects import create_scope, decide_write, needs_write
 from ..rollout.step import Step
 from ..run.deployment import Deployment
 
@@ -26,18 +26,11 @@ def decide(deployment: Deployment, stage: Stage) -> Iterator[Step]:
                 continue
             if needs_write(deployment, kind, datacenter):
                 waits_for_deletions = not kind.retries_rejections and may_delete_any(deployment, datacenter, kind)
-                yield WriteObjects(
-                    kind, datacenter, is_final=not waits_for_deletions, verb=choose_verb(deployment, kind, datacenter)
-                )
+                yield decide_write(deployment, kind, datacenter, is_final=not waits_for_deletions)
             elif datacenter in deployment.statuses:
-                yield RecordMatches(kind, datacenter)
+                yield Step(partial(record_matches, deployment, kind, datacenter))
 
 
-@dataclass
-class RecordMatches(Step):
-    kind: ObjectKind
-    datacenter: str
-
-    def execute(self, deployment: Deployment) -> None:
-        changes = deployment.statuses[self.datacenter].list_changes(*self.kind.names)
-        self.kind.record_matches(create_scope(deployment, self.datacenter), changes)
+def record_matches(deployment: Deployment, kind: ObjectKind, datacenter: str) -> None:
+    changes = deployment.statuses[datacenter].list_changes(*kind.names)
+    kind.record_matches(create_scope(deployment, datacenter), changes)

@@ -1,7 +1,7 @@
 """Keeps the cluster open to the machines of pools, and remembers which files and secrets they should have."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from functools import partial
 
 from ..consul import keyring
 from ..policy.federation import may_change_keyring
@@ -27,37 +27,29 @@ def decide_result(deployment: Deployment) -> Iterator[Step]:
             starts_empty = any(host.is_agent and not deployment.reports[host.key].has_data for host in deployment.hosts)
             keys = deployment.statuses[datacenter].keyring
             if starts_empty or keys.lacks(key) or not keys.is_complete:
-                yield InstallPreviousKey(datacenter, key)
-    yield RecordPools()
+                title = "Install the old gossip key for the machines of pools"
+                yield Step(partial(install_previous_key, deployment, datacenter, key), title)
+    yield Step(partial(record_pools, deployment))
 
 
-@dataclass
-class InstallPreviousKey(Step):
+def install_previous_key(deployment: Deployment, datacenter: str, key: str) -> None:
     """During a rotation, a machine of a pool boots with the old key first. A host that starts empty lacks that key."""
-
-    datacenter: str
-    key: str = field(repr=False)
-
-    title = "Install the old gossip key for the machines of pools"
-
-    def execute(self, deployment: Deployment) -> None:
-        api = deployment.apis[self.datacenter]
-        deployment.retry("all members to install the old gossip key", lambda: keyring.install_key(api, self.key))
+    api = deployment.apis[datacenter]
+    deployment.retry("all members to install the old gossip key", lambda: keyring.install_key(api, key))
 
 
-class RecordPools(Step):
-    def execute(self, deployment: Deployment) -> None:
-        for datacenter in deployment.statuses:
-            state, pools = deployment.state[datacenter], list_pools(deployment, datacenter)
-            running = dict(item for pool in pools for item in find_running_images(deployment, pool).items())
-            state.images = {**running, **{pool.files: deployment.bundle.read_source() for pool in pools}}
-            earlier, state.pools = state.pools, {}
-            for pool in pools:
-                versions = {
-                    "secrets": compute_secrets_version(deployment, pool),
-                    "ca": compute_ca_version(deployment, pool),
-                }
-                state.pools[pool.name] = versions
-                # Running machines show what the store had. Without any, only this run can tell.
-                if pool.secrets and versions != earlier.get(pool.name) and not list_surveyed_meta(deployment, pool):
-                    deployment.result.pending.append(f"{describe_store_update(pool)}, before a machine boots.")
+def record_pools(deployment: Deployment) -> None:
+    for datacenter in deployment.statuses:
+        state, pools = deployment.state[datacenter], list_pools(deployment, datacenter)
+        running = dict(item for pool in pools for item in find_running_images(deployment, pool).items())
+        state.images = {**running, **{pool.files: deployment.bundle.read_source() for pool in pools}}
+        earlier, state.pools = state.pools, {}
+        for pool in pools:
+            versions = {
+                "secrets": compute_secrets_version(deployment, pool),
+                "ca": compute_ca_version(deployment, pool),
+            }
+            state.pools[pool.name] = versions
+            # Running machines show what the store had. Without any, only this run can tell.
+            if pool.secrets and versions != earlier.get(pool.name) and not list_surveyed_meta(deployment, pool):
+                deployment.result.pending.append(f"{describe_store_update(pool)}, before a machine boots.")

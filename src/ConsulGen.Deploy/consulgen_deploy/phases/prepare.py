@@ -3,13 +3,13 @@
 import contextlib
 import tempfile
 from collections.abc import Iterator
-from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from ..consul.members import is_alive
 from ..hosts.binaries import find_binary, hash_file
-from ..model.contract import Host
-from ..model.errors import Unreachable, count, list_names
+from ..model.contract import Host, name_hosts
+from ..model.errors import Unreachable, count
 from ..model.state import MIXED_FILES, HostRecord
 from ..policy.host_actions import compute_hash, is_new, list_addresses
 from ..rollout.host_changes import require_all
@@ -21,7 +21,7 @@ from ..run.deployment import Deployment
 def decide(deployment: Deployment) -> Iterator[Step]:
     without_binary = [host for host in deployment.hosts if deployment.reports[host.key].needed_binary]
     if without_binary:
-        yield CopyBinaries(without_binary)
+        yield Step(partial(copy_binaries, deployment, without_binary), f"Copy Consul to {name_hosts(without_binary)}")
     joining = [host for host in deployment.hosts if is_joining(deployment, host)]
     has_old_servers = any(record.is_server for record in deployment.old_hosts)
     running = [one for one in deployment.old_hosts if one.id in deployment.inspections and not deployment.is_limited]
@@ -40,13 +40,15 @@ def decide(deployment: Deployment) -> Iterator[Step]:
         elif (joining and report.changes_firewall) or (has_dropped_servers and settings.firewall):
             with_new_rules.append(host)
     if with_new_rules:
-        yield OpenFirewalls(with_new_rules)
+        title = f"Load new firewall rules on {count(len(with_new_rules), 'host')}"
+        yield Step(partial(open_firewalls, deployment, with_new_rules), title)
     # Servers too that an earlier run has started.
     addresses = list_addresses(
         [*joining, *(host for host in deployment.hosts if host.is_server), *deployment.old_hosts]
     )
     if joining and outdated and addresses:
-        yield AdmitInOldFirewalls(outdated, addresses)
+        title = f"Let new hosts through the old firewall of {name_hosts(outdated)}"
+        yield Step(partial(admit_in_old_firewalls, deployment, outdated, addresses), title)
 
 
 def may_have_firewall(deployment: Deployment, record: HostRecord) -> bool:
@@ -63,75 +65,49 @@ def is_joining(deployment: Deployment, host: Host) -> bool:
     return host.is_agent and host.listed and not is_alive(status.members, host.node)
 
 
-@dataclass
-class CopyBinaries(Step):
-    hosts: list[Host]
+def copy_binaries(deployment: Deployment, hosts: list[Host]) -> None:
+    with tempfile.TemporaryDirectory() as scratch:
+        found: dict[tuple[str, ...], tuple[Path, str]] = {}
+        copies: dict[Host, tuple[Path, str]] = {}
+        destinations = set()
+        for host in hosts:
+            settings, report = deployment.settings_of(host), deployment.reports[host.key]
+            kind = (host.version, report.architecture, settings.install, *settings.checksums.values())
+            if kind not in found:
+                path = find_binary(host, settings, report.architecture, deployment.options, Path(scratch))
+                found[kind] = (path, hash_file(path))
+            if (host.machine, report.needed_binary) not in destinations:
+                destinations.add((host.machine, report.needed_binary))
+                copies[host] = found[kind]
 
-    @property
-    def title(self) -> str:
-        return f"Copy Consul to {list_names(host.name for host in self.hosts)}"
+        def copy(host: Host) -> None:
+            deployment.machine_of(host).copy_binary(*copies[host], deployment.reports[host.key].needed_binary)
+            deployment.progress.changed.add(host.key)
 
-    def execute(self, deployment: Deployment) -> None:
-        with tempfile.TemporaryDirectory() as scratch:
-            found: dict[tuple[str, ...], tuple[Path, str]] = {}
-            copies: dict[Host, tuple[Path, str]] = {}
-            destinations = set()
-            for host in self.hosts:
-                settings, report = deployment.settings_of(host), deployment.reports[host.key]
-                kind = (host.version, report.architecture, settings.install, *settings.checksums.values())
-                if kind not in found:
-                    path = find_binary(host, settings, report.architecture, deployment.options, Path(scratch))
-                    found[kind] = (path, hash_file(path))
-                if (host.machine, report.needed_binary) not in destinations:
-                    destinations.add((host.machine, report.needed_binary))
-                    copies[host] = found[kind]
-
-            def copy(host: Host) -> None:
-                deployment.machine_of(host).copy_binary(*copies[host], deployment.reports[host.key].needed_binary)
-                deployment.progress.changed.add(host.key)
-
-            require_all(deployment.for_each(list(copies), copy))
+        require_all(deployment.for_each(list(copies), copy))
 
 
-@dataclass
-class OpenFirewalls(Step):
+def open_firewalls(deployment: Deployment, hosts: list[Host]) -> None:
     """Loads the new rules, and keeps old hosts admitted until they are removed."""
-
-    hosts: list[Host]
-
-    @property
-    def title(self) -> str:
-        return f"Load new firewall rules on {count(len(self.hosts), 'host')}"
-
-    def execute(self, deployment: Deployment) -> None:
-        for host in self.hosts:
-            record = deployment.state.find_record(host)
-            # If the run fails, --changed must not take the host for one that still has the files of the last bundle.
-            if record and record.hash and record.hash != compute_hash(deployment, host):
-                record.hash = MIXED_FILES
-        deployment.save_state()
-        require_all(deployment.for_each(self.hosts, lambda host: load_firewall(deployment, host, deployment.old_hosts)))
-        deployment.progress.opened_firewalls.update(host.key for host in self.hosts)
+    for host in hosts:
+        record = deployment.state.find_record(host)
+        # If the run fails, --changed must not take the host for one that still has the files of the last bundle.
+        if record and record.hash and record.hash != compute_hash(deployment, host):
+            record.hash = MIXED_FILES
+    deployment.save_state()
+    require_all(deployment.for_each(hosts, lambda host: load_firewall(deployment, host, deployment.old_hosts)))
+    deployment.progress.opened_firewalls.update(host.key for host in hosts)
 
 
-@dataclass
-class AdmitInOldFirewalls(Step):
+def admit_in_old_firewalls(deployment: Deployment, records: list[HostRecord], addresses: tuple[str, ...]) -> None:
     """The bundle has no rules for an old server, which may be the leader, or for a firewall that goes away."""
 
-    records: list[HostRecord]
-    addresses: tuple[str, ...]
+    def admit(record: HostRecord) -> None:
+        # It may not matter. If it does, the wait for the new host says so.
+        with contextlib.suppress(Unreachable):
+            run_on_old_host(deployment, record, ["admit", ",".join(addresses)])
 
-    @property
-    def title(self) -> str:
-        return f"Let new hosts through the old firewall of {list_names(record.name for record in self.records)}"
-
-    def execute(self, deployment: Deployment) -> None:
-        def admit(record: HostRecord) -> None:
-            # It may not matter. If it does, the wait for the new host says so.
-            with contextlib.suppress(Unreachable):
-                run_on_old_host(deployment, record, ["admit", ",".join(self.addresses)])
-
-        for record in self.records:
-            record.admits_others = True
-        deployment.save_state()
-        deployment.environment.machines.in_parallel(admit, self.records)
+    for record in records:
+        record.admits_others = True
+    deployment.save_state()
+    deployment.in_parallel(admit, records)

@@ -11,35 +11,33 @@ from ..policy.leftovers import list_leftovers
 from ..policy.ownership import describe_locks, list_adoptions, list_all_losses
 from ..policy.refusals import find_missing_confirmations, find_refusals, find_unconfirmed_removals
 from ..rollout.installing import check_host
-from ..rollout.step import Step
 from ..run.deployment import Deployment
 
 
-class Refuse(Step):
-    def execute(self, deployment: Deployment) -> None:
-        problems = [*find_refusals(deployment), *find_closed_firewalls(deployment)]
-        if deployment.options.asks:  # The preview shows them, and the answer confirms them.
-            deployment.confirmed.prune |= {
-                leftover.name for leftover in list_leftovers(deployment) if leftover.needs_confirmation
-            }
-            deployment.confirmed.adopt.update(list_adoptions(deployment))
-            deployment.confirmed.losses = {loss for loss in list_all_losses(deployment) if loss.risk != IN_USE}
-            deployment.confirmed.new_cluster = True
-        problems += describe_locks(deployment, deployment.list_changes())
-        unconfirmed = [*find_missing_confirmations(deployment), *find_unconfirmed_removals(deployment)]
-        for datacenter in deployment.datacenters:
-            unconfirmed += find_unknown_inventory(deployment, datacenter)
-            unconfirmed += find_unsafe_election(deployment, datacenter)
-        for cluster in deployment.contract.clusters:
-            unconfirmed += find_unconfirmed_losses(deployment, cluster.primary_datacenter)
-        if not deployment.options.launcher:  # A launcher approves when it has seen the preview.
-            unconfirmed += find_missing_approvals(deployment)
-        if deployment.options.is_check:
-            deployment.result.notes += unconfirmed
-        else:
-            problems += unconfirmed
-        if problems:
-            raise DeployError(*problems)
+def refuse(deployment: Deployment) -> None:
+    problems = [*find_refusals(deployment), *find_closed_firewalls(deployment)]
+    if deployment.options.asks:  # The preview shows them, and the answer confirms them.
+        deployment.confirmed.prune |= {
+            leftover.name for leftover in list_leftovers(deployment) if leftover.needs_confirmation
+        }
+        deployment.confirmed.adopt.update(list_adoptions(deployment))
+        deployment.confirmed.losses = {loss for loss in list_all_losses(deployment) if loss.risk != IN_USE}
+        deployment.confirmed.new_cluster = True
+    problems += describe_locks(deployment, deployment.list_changes())
+    unconfirmed = [*find_missing_confirmations(deployment), *find_unconfirmed_removals(deployment)]
+    for datacenter in deployment.datacenters:
+        unconfirmed += find_unknown_inventory(deployment, datacenter)
+        unconfirmed += find_unsafe_election(deployment, datacenter)
+    for cluster in deployment.contract.clusters:
+        unconfirmed += find_unconfirmed_losses(deployment, cluster.primary_datacenter)
+    if not deployment.options.launcher:  # A launcher approves when it has seen the preview.
+        unconfirmed += find_missing_approvals(deployment)
+    if deployment.options.is_check:
+        deployment.result.notes += unconfirmed
+    else:
+        problems += unconfirmed
+    if problems:
+        raise DeployError(*problems)
 
 
 def find_closed_firewalls(deployment: Deployment) -> Iterator[str]:

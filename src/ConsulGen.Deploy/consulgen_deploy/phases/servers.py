@@ -1,7 +1,7 @@
 """Adds, restarts and removes the servers of a datacenter that has a leader, one at a time.
 
 A server restarts if `install.sh check` has reported that its new files need that, or if it doesn't work as its files
-say. After one snapshot, `decide` orders the servers by Rank. For each, ChangeServer does this:
+say. After one snapshot, `decide` orders the servers by Rank. For each, `change_server` does this:
 
 1. The other servers must replicate a new write, and be a quorum of those that should vote (quorum.py).
 2. A leader hands over its leadership.
@@ -14,7 +14,8 @@ from __future__ import annotations
 
 import enum
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from functools import partial
 
 from ..consul.api import call
 from ..consul.members import is_alive
@@ -41,9 +42,9 @@ from ..rollout.installing import run_on_host
 from ..rollout.quorum import await_quorum_without
 from ..rollout.records import record_node_id
 from ..rollout.removal import decide_removal
-from ..rollout.snapshots import ReleaseFirstSnapshot, TakeSnapshot
+from ..rollout.snapshots import decide_snapshot, release_first_snapshot
 from ..rollout.step import Step
-from ..rollout.survey import SurveyAgain
+from ..rollout.survey import survey_again
 from ..run.deployment import Deployment
 
 
@@ -82,10 +83,9 @@ def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
     others = [record for record in old if record not in dead and not any(record in r for r in replaced.values())]
     others.sort(key=lambda record: is_leader(deployment, record))
 
-    if old or any(
-        is_new(deployment, host) or (is_up(deployment, host) and not stays_up(deployment, host)) for host in changing
-    ):
-        yield TakeSnapshot(datacenter)
+    restarts = any(is_up(deployment, host) and not stays_up(deployment, host) for host in changing)
+    if old or restarts or any(is_new(deployment, host) for host in changing):
+        yield decide_snapshot(deployment, datacenter)
     for record in dead:
         yield from decide_removal(deployment, [record])
     yield from decide_repairs(
@@ -94,19 +94,21 @@ def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
     for host in changing:
         for record in replaced[host]:
             yield from decide_removal(deployment, [record])
-        yield ChangeServer(
-            host, find_action(deployment, host), is_new(deployment, host), is_broken_and_alone(deployment, host)
-        )
+        yield decide_change(deployment, host)
     for record in others:
         yield from decide_removal(deployment, [record])
-    primary = deployment.contract.primary_of(datacenter)
-    if (
-        old
-        or changing
-        or any(host.key in deployment.progress.applied for host in deployment.contract.servers_in(primary))
-    ):
-        yield SurveyAgain(datacenter)
-    yield ReleaseFirstSnapshot(datacenter)
+    primary_servers = deployment.contract.servers_in(deployment.contract.primary_of(datacenter))
+    if old or changing or any(host.key in deployment.progress.applied for host in primary_servers):
+        yield Step(partial(survey_again, deployment, datacenter))
+    yield Step(partial(release_first_snapshot, deployment, datacenter))
+
+
+def decide_change(deployment: Deployment, server: Host) -> Step:
+    action, is_alone = find_action(deployment, server), is_broken_and_alone(deployment, server)
+    verbs = {Action.START: "Add" if is_new(deployment, server) else "Start", Action.RESTART: "Restart"}
+    outage = ", the only server, with an outage" if is_alone and action is Action.RESTART else ""
+    change = partial(change_server, deployment, server, action, needs_quorum=not is_alone)
+    return Step(change, f"{verbs.get(action, 'Change')} {server.name}{outage}")
 
 
 def is_working(deployment: Deployment, record: HostRecord) -> bool:
@@ -123,11 +125,8 @@ def is_broken_and_alone(deployment: Deployment, server: Host) -> bool:
 
 def find_rank(deployment: Deployment, host: Host, replaced: list[HostRecord]) -> Rank:
     if any(record.is_server and record.datacenter == host.datacenter for record in replaced):
-        return (
-            Rank.REPLACES_LEADER
-            if any(is_leader(deployment, record) for record in replaced)
-            else Rank.REPLACES_FOLLOWER
-        )
+        replaces_leader = any(is_leader(deployment, record) for record in replaced)
+        return Rank.REPLACES_LEADER if replaces_leader else Rank.REPLACES_FOLLOWER
     if is_broken_and_alone(deployment, host):
         return Rank.BROKEN_AND_ALONE
     if is_new(deployment, host):
@@ -139,40 +138,21 @@ def find_rank(deployment: Deployment, host: Host, replaced: list[HostRecord]) ->
     return Rank.LEADER if is_leader(deployment, host) else Rank.FOLLOWER
 
 
-@dataclass
-class ChangeServer(Step):
+def change_server(deployment: Deployment, server: Host, action: Action, needs_quorum: bool) -> None:
     """Stops a server only while the others prove a quorum. It must then vote and catch up, or it is rolled back."""
-
-    server: Host
-    action: Action
-    is_new: bool
-    is_broken_and_alone: bool
-
-    @property
-    def title(self) -> str:
-        verbs = {Action.START: "Add" if self.is_new else "Start", Action.RESTART: "Restart"}
-        has_outage = self.is_broken_and_alone and self.action is Action.RESTART
-        outage = ", the only server, with an outage" if has_outage else ""
-        return f"{verbs.get(self.action, 'Change')} {self.server.name}{outage}"
-
-    def execute(self, deployment: Deployment) -> None:
-        server = self.server
-        options = create_options(
-            deployment, server, may_restart=True, with_initial_token=needs_initial_token(deployment, server)
-        )
-        action = self.action
-        if action not in (Action.START, Action.RESTART):  # The management token can need a restart.
-            action = run_on_host(
-                deployment, server, ["check", *options.to_arguments()], options.with_initial_token
-            ).action
-        deployment.apis[server.datacenter].avoid(deployment.relays[server.key])
-        if action is Action.RESTART:
-            prepare_stop(deployment, [server], needs_quorum=not self.is_broken_and_alone)
-        else:
-            options = replace(options, restart=False)
-        change_hosts(deployment, {server: options})
-        deployment.apis[server.datacenter].prefer(deployment.relays[server.key])
-        record_node_id(deployment, server)
+    options = create_options(
+        deployment, server, may_restart=True, with_initial_token=needs_initial_token(deployment, server)
+    )
+    if action not in (Action.START, Action.RESTART):  # The management token can need a restart.
+        action = run_on_host(deployment, server, ["check", *options.to_arguments()], options.with_initial_token).action
+    deployment.apis[server.datacenter].avoid(deployment.relays[server.key])
+    if action is Action.RESTART:
+        prepare_stop(deployment, [server], needs_quorum)
+    else:
+        options = replace(options, restart=False)
+    change_hosts(deployment, {server: options})
+    deployment.apis[server.datacenter].prefer(deployment.relays[server.key])
+    record_node_id(deployment, server)
 
 
 def prepare_stop(deployment: Deployment, servers: list[Host], needs_quorum: bool = True) -> None:

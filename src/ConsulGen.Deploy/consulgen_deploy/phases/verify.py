@@ -1,7 +1,7 @@
 """Keeps the promise: asks the changed hosts and the cluster again, and fails unless they are what the bundle says."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from functools import partial
 
 from ..consul.raft import has_applied
 from ..hosts.installer import Action
@@ -22,90 +22,75 @@ from ..run.deployment import Deployment
 def decide(deployment: Deployment) -> Iterator[Step]:
     for cluster in deployment.contract.clusters:
         if cluster.federated and (deployment.progress.has_started or describe_federation(deployment, cluster)):
-            yield VerifyFederation(cluster)
+            yield Step(partial(verify_federation, deployment, cluster))
     for datacenter in deployment.apis:
-        yield VerifyDatacenter(datacenter)
-    yield VerifyHosts()
+        yield Step(partial(verify_datacenter, deployment, datacenter))
+    yield Step(partial(verify_hosts, deployment))
 
 
-@dataclass
-class VerifyDatacenter(Step):
-    datacenter: str
+def verify_datacenter(deployment: Deployment, datacenter: str) -> None:
+    servers = [host for host in deployment.contract.servers_in(datacenter) if host.key in deployment.reports]
+    check = ReplicationCheck(deployment, datacenter)
+    # Without a change, the survey is still fresh.
+    is_fresh = not (
+        deployment.progress.has_started
+        or list_token_obstacles(deployment, datacenter)
+        or list_differences(deployment, datacenter)
+    )
 
-    def execute(self, deployment: Deployment) -> None:
-        servers = [host for host in deployment.contract.servers_in(self.datacenter) if host.key in deployment.reports]
-        check = ReplicationCheck(deployment, self.datacenter)
-        # Without a change, the survey is still fresh.
-        is_fresh = not (
-            deployment.progress.has_started
-            or list_token_obstacles(deployment, self.datacenter)
-            or list_differences(deployment, self.datacenter)
-        )
+    def find_obstacles() -> list[str]:
+        obstacles = list_lagging(deployment, check, servers) if servers else []
+        if not obstacles and not is_fresh:
+            obstacles = survey_with_token(deployment, datacenter)
+        if obstacles:
+            return obstacles
+        primary = deployment.contract.primary_of(datacenter)
+        if not is_fresh and primary != datacenter and primary in deployment.apis:
+            ask_datacenter(deployment, primary)
+        return [difference.text for difference in list_differences(deployment, datacenter)]
 
-        def find_obstacles() -> list[str]:
-            obstacles = self._list_lagging(deployment, check, servers) if servers else []
-            if not obstacles and not is_fresh:
-                obstacles = survey_with_token(deployment, self.datacenter)
-            if obstacles:
-                return obstacles
-            primary = deployment.contract.primary_of(self.datacenter)
-            if not is_fresh and primary != self.datacenter and primary in deployment.apis:
-                ask_datacenter(deployment, primary)
-            return [difference.text for difference in list_differences(deployment, self.datacenter)]
-
-        try:
-            deployment.wait_until(f"{self.datacenter} to match the bundle", find_obstacles)
-        except TimedOut as error:
-            raise DeployError(f"{error}\nLook at Consul's log there, fix the cause, and deploy again.") from None
-
-    def _list_lagging(self, deployment: Deployment, check: ReplicationCheck, servers: list[Host]) -> list[str]:
-        """Each server must have applied a write that was made just now. Asking them is faster than autopilot."""
-        index = check.write()
-        outcomes = deployment.for_each(servers, lambda server: has_applied(deployment.api_of(server), index))
-        return [
-            f"{host.name} doesn't replicate new writes" for host, outcome in outcomes.items() if outcome is not True
-        ]
+    try:
+        deployment.wait_until(f"{datacenter} to match the bundle", find_obstacles)
+    except TimedOut as error:
+        raise DeployError(f"{error}\nLook at Consul's log there, fix the cause, and deploy again.") from None
 
 
-@dataclass
-class VerifyFederation(Step):
-    cluster: Cluster
-
-    def execute(self, deployment: Deployment) -> None:
-        def find_obstacles() -> list[str]:
-            names = [name for name in deployment.list_covered(self.cluster) if name in deployment.statuses]
-            for name in names:
-                ask_agents(deployment, name)
-            survey_federation(deployment, self.cluster)
-            replicate_again(deployment, self.cluster)
-            silent = [f"{name} has no leader" for name in names if name not in deployment.federation]
-            return silent + describe_federation(deployment, self.cluster)
-
-        deployment.wait_until("the federation to be healthy", find_obstacles)
+def list_lagging(deployment: Deployment, check: ReplicationCheck, servers: list[Host]) -> list[str]:
+    """Each server must have applied a write that was made just now. Asking them is faster than autopilot."""
+    index = check.write()
+    outcomes = deployment.for_each(servers, lambda server: has_applied(deployment.api_of(server), index))
+    return [f"{host.name} doesn't replicate new writes" for host, outcome in outcomes.items() if outcome is not True]
 
 
-class VerifyHosts(Step):
-    def execute(self, deployment: Deployment) -> None:
-        touched = deployment.progress.changed | deployment.progress.applied
-        changed = [host for host in deployment.hosts if host.key in touched]
-        # The servers of a new datacenter have passed no health gate.
-        failures = await_proxies(deployment, [host for host in changed if host.is_server])
-        if failures:
-            raise DeployError(*failures.values())
-        reports = {host: deployment.reports[host.key] for host in deployment.hosts}
-        for host, outcome in deployment.for_each(
-            changed, lambda host: check_host(deployment, host, deployment.old_hosts)
-        ).items():
-            if isinstance(outcome, DeployError):
-                raise outcome
-            reports[host] = outcome
-            if outcome.action is not Action.NONE:
-                details = "; ".join([*outcome.changed_files, *outcome.removed_files, *outcome.problems])
-                raise DeployError(
-                    f"{host.name} differs from the bundle again: {details or outcome.summary}. Deploy again."
-                )
-        for host, report in reports.items():
-            deployment.result.errors += [
-                Problem(f"{host.name}: {text}", subject=host.key) for text in report.unrepairable
-            ]
-            record_open_tasks(deployment, host, report)
+def verify_federation(deployment: Deployment, cluster: Cluster) -> None:
+    def find_obstacles() -> list[str]:
+        names = [name for name in deployment.list_covered(cluster) if name in deployment.statuses]
+        for name in names:
+            ask_agents(deployment, name)
+        survey_federation(deployment, cluster)
+        replicate_again(deployment, cluster)
+        silent = [f"{name} has no leader" for name in names if name not in deployment.federation]
+        return silent + describe_federation(deployment, cluster)
+
+    deployment.wait_until("the federation to be healthy", find_obstacles)
+
+
+def verify_hosts(deployment: Deployment) -> None:
+    touched = deployment.progress.changed | deployment.progress.applied
+    changed = [host for host in deployment.hosts if host.key in touched]
+    # The servers of a new datacenter have passed no health gate.
+    failures = await_proxies(deployment, [host for host in changed if host.is_server])
+    if failures:
+        raise DeployError(*failures.values())
+    reports = {host: deployment.reports[host.key] for host in deployment.hosts}
+    outcomes = deployment.for_each(changed, lambda host: check_host(deployment, host, deployment.old_hosts))
+    for host, outcome in outcomes.items():
+        if isinstance(outcome, DeployError):
+            raise outcome
+        reports[host] = outcome
+        if outcome.action is not Action.NONE:
+            details = "; ".join([*outcome.changed_files, *outcome.removed_files, *outcome.problems])
+            raise DeployError(f"{host.name} differs from the bundle again: {details or outcome.summary}. Deploy again.")
+    for host, report in reports.items():
+        deployment.result.errors += [Problem(f"{host.name}: {text}", subject=host.key) for text in report.unrepairable]
+        record_open_tasks(deployment, host, report)

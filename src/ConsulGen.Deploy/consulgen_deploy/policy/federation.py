@@ -240,6 +240,6 @@ def find_copied_datacenter(facts: Facts, datacenter: str) -> str:
 def find_old_primary(facts: Facts, datacenter: str) -> str:
     """Empty unless the bundle promotes the datacenter."""
     is_secondary = datacenter in facts.contract.cluster_of(datacenter).primaries
-    return (
-        "" if is_secondary or not facts.contract.servers_in(datacenter) else find_copied_datacenter(facts, datacenter)
-    )
+    if is_secondary or not facts.contract.servers_in(datacenter):
+        return ""
+    return find_copied_datacenter(facts, datacenter)

@@ -227,10 +227,9 @@ def list_server_addresses(contract: Contract, datacenter: str) -> list[str]:
 
 def list_interrupted(facts: Facts) -> list[Host]:
     """The hosts at which the command restart has stopped."""
-    restarts = (
-        (host, facts.state[host.datacenter].restarts.get(identify(host))) for host in facts.contract.hosts.values()
-    )
-    return [host for host, restart in restarts if restart and not restart.is_done and facts.covers(host.datacenter)]
+    hosts = [host for host in facts.contract.hosts.values() if facts.covers(host.datacenter)]
+    restarts = {host: facts.state[host.datacenter].restarts.get(identify(host)) for host in hosts}
+    return [host for host, restart in restarts.items() if restart and not restart.is_done]
 
 
 def describe_interrupted(facts: Facts) -> list[str]:

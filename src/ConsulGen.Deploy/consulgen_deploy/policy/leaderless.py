@@ -7,7 +7,7 @@ that lacks acknowledged writes. So an empty server starts only in a new datacent
 from collections.abc import Iterator
 
 from ..consul.raft import compute_quorum
-from ..model.contract import Host
+from ..model.contract import Host, name_hosts
 from ..model.errors import count, list_names
 from ..model.options import DATA_LOST, LONG_OUTAGE
 from ..model.state import HostRecord
@@ -74,8 +74,8 @@ def find_empty_cluster(facts: Facts, datacenter: str) -> Iterator[str]:
         return
     text = (
         f"{datacenter} runs, but all of its servers have lost their data. If the data is on volumes, stop Consul, and "
+        f"mount them. Otherwise run {spell_restore(facts, datacenter)}. To go on without the data, "
     )
-    text += f"mount them. Otherwise run {spell_restore(facts, datacenter)}. To go on without the data, "
     if status:
         yield f"{text}add {spell_empty_start(facts)}."
     else:  # It has no management token.
@@ -128,8 +128,8 @@ def describe_lost_quorum(facts: Facts, datacenter: str, lost: list[Host], intact
     text = "".join(f"{host.name} had data, but {facts.settings_of(host).data_dir} has none now. " for host in lost)
     text += (
         f"{datacenter} has no leader, and only {intact} of {expected} servers have their data, too few for a quorum. "
+        "If the data is on volumes, mount them. Otherwise run "
     )
-    text += "If the data is on volumes, mount them. Otherwise run "
     if intact:
         return f"{text}{facts.options.spell_command('recover')}."
     return f"{text}{spell_restore(facts, datacenter)}. To start an empty datacenter, add {spell_empty_start(facts)}."
@@ -142,7 +142,7 @@ def find_missing_confirmation(facts: Facts, datacenter: str) -> Iterator[str]:
     is_confirmed = facts.confirmed.new_cluster or facts.is_restoring(datacenter)
     if starts_empty(facts, datacenter) and (facts.is_limited or not is_confirmed):
         yield (
-            f"{datacenter} has no data on {list_names(host.name for host in servers)}. To start a new, empty "
+            f"{datacenter} has no data on {name_hosts(servers)}. To start a new, empty "
             f"datacenter, deploy without --limit, and add {facts.options.spell('new_cluster')}. If it had data, run "
             f"{spell_restore(facts, datacenter)}. To replace all servers, keep one old server in the inventory, and "
             "remove it in a second deployment."

@@ -114,9 +114,8 @@ def list_pending(facts: Facts) -> Iterator[str]:
 
 def list_unknown_members(facts: Facts, datacenter: str) -> list[str]:
     """Those that are alive, and are neither hosts nor machines of a pool."""
-    known = {host.node.lower() for host in facts.contract.all_hosts} | {
-        record.node.lower() for record in facts.old_hosts
-    }
+    known = {host.node.lower() for host in facts.contract.all_hosts}
+    known |= {record.node.lower() for record in facts.old_hosts}
     pools = list_pools(facts, datacenter)
     return [
         member.name
@@ -132,7 +131,6 @@ def fingerprint_key(facts: Facts, datacenter: str) -> str:
 def find_last_key_step(facts: Facts, datacenter: str) -> KeyStep:
     """How far a rotation may go in this run. Members that the inventory doesn't list have their key from somewhere."""
     datacenters = facts.contract.cluster_of(datacenter).datacenters
-
     has_others = any(list_unknown_members(facts, name) for name in datacenters if name in facts.statuses)
     if STORE_HAS_NEW_KEY in facts.options.accept or not (has_pools(facts, datacenter) or has_others):
         return KeyStep.REMOVE_OLD

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ..consul.raft import find_peer
 from ..hosts.installer import Action, Report
 from ..model.clock import format_utc_now
-from ..model.contract import Host, parse_version
+from ..model.contract import Host, name_hosts, parse_version
 from ..model.errors import Problem, ProblemKind, list_names
 from ..model.options import (
     DATA_LOST,
@@ -287,7 +287,7 @@ def find_tokens_in_use(facts: Facts) -> Iterator[str]:
     if records:
         tokens = sorted({names[token] for record in records for token in record.tokens if token in names})
         yield (
-            f"This run can't reach {list_names(one.name for one in records)}, and would delete the token "
+            f"This run can't reach {name_hosts(records)}, and would delete the token "
             f"{list_names(tokens)}, which may still be in use there. Make the hosts reachable, or remove them from "
             f"the inventory. To delete the tokens anyway, add {facts.options.spell_accept(OLD_MACHINES)}."
         )

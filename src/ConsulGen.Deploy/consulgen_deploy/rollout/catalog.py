@@ -1,12 +1,11 @@
 """Makes the cluster forget an old node ID. Consul reserves the node's name for it, and rejects a new ID."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from functools import partial
 
 from ..consul.members import deregister_nodes, force_leave
 from ..consul.raft import find_peer
-from ..model.contract import Host
-from ..model.errors import list_names
+from ..model.contract import Host, name_hosts
 from ..policy.host_actions import is_new
 from ..policy.leftovers import list_replaced
 from ..run.deployment import Deployment
@@ -23,44 +22,26 @@ def decide_repairs(deployment: Deployment, hosts: list[Host]) -> Iterator[Step]:
     known = [host for host in agents if host.node.lower() in status.members or find_peer(status.peers, host)]
     empty = [host for host in known if is_new(deployment, host)]
     if empty:
-        yield ForgetLostData(empty)
+        title = f"Remove the stale member and catalog entries of {name_hosts(empty)}"
+        yield Step(partial(forget_lost_data, deployment, empty), title)
     mismatched = [host for host in agents if host not in empty and status.has_other_node_id(host)]
     if mismatched:
-        yield ForgetNodeIds(mismatched)
+        title = f"Remove the old node IDs of {name_hosts(mismatched)} from the catalog"
+        yield Step(partial(forget_node_ids, deployment, mismatched), title)
 
 
-@dataclass
-class ForgetLostData(Step):
+def forget_lost_data(deployment: Deployment, hosts: list[Host]) -> None:
     """For agents that have lost their data, before they start empty."""
-
-    hosts: list[Host]
-
-    @property
-    def title(self) -> str:
-        return f"Remove the stale member and catalog entries of {list_names(host.name for host in self.hosts)}"
-
-    def execute(self, deployment: Deployment) -> None:
-        datacenter = self.hosts[0].datacenter
-        api = deployment.apis[datacenter]
-        for host in self.hosts:
-            if host.is_server:
-                await_quorum_without(deployment, host)
-        deployment.wait_until("the old agents to leave", lambda: force_leave(api, datacenter, self.hosts))
-        ForgetNodeIds(self.hosts).execute(deployment)
+    datacenter = hosts[0].datacenter
+    api = deployment.apis[datacenter]
+    for host in hosts:
+        if host.is_server:
+            await_quorum_without(deployment, host)
+    deployment.wait_until("the old agents to leave", lambda: force_leave(api, datacenter, hosts))
+    forget_node_ids(deployment, hosts)
 
 
-@dataclass
-class ForgetNodeIds(Step):
+def forget_node_ids(deployment: Deployment, hosts: list[Host]) -> None:
     """For agents that run with another ID than the catalog has, as after a restore. They register again."""
-
-    hosts: list[Host]
-
-    @property
-    def title(self) -> str:
-        return f"Remove the old node IDs of {list_names(host.name for host in self.hosts)} from the catalog"
-
-    def execute(self, deployment: Deployment) -> None:
-        api = deployment.apis[self.hosts[0].datacenter]
-        deployment.retry(
-            "the old nodes to be deregistered", lambda: deregister_nodes(api, (h.node for h in self.hosts))
-        )
+    api = deployment.apis[hosts[0].datacenter]
+    deployment.retry("the old nodes to be deregistered", lambda: deregister_nodes(api, (h.node for h in hosts)))

@@ -45,6 +45,4 @@ def unlock(deployment: Deployment) -> None:
             store.unlock()
         except DeployError as error:
             deployment.result.notes.append(f"The lock in the KV store wasn't released: {error}")
-    deployment.result.notes += filter(
-        None, deployment.environment.machines.in_parallel(release, list(deployment.relays.values()))
-    )
+    deployment.result.notes += filter(None, deployment.in_parallel(release, list(deployment.relays.values())))

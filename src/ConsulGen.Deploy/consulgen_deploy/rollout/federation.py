@@ -40,7 +40,7 @@ def ask_federation(deployment: Deployment, cluster: Cluster) -> None:
             targets.append(cluster.primary_datacenter)
         return ask_federated_datacenter(deployment, datacenter, [name for name in targets if name != datacenter])
 
-    statuses = deployment.environment.machines.in_parallel(ask, names)
+    statuses = deployment.in_parallel(ask, names)
     for name in cluster.datacenters:
         deployment.federation.pop(name, None)
     deployment.federation.update(zip(names, statuses))

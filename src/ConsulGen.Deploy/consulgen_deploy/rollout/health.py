@@ -189,9 +189,7 @@ class HealthGate:
         """Open connections outlive a bad certificate. Clients need no Python, so one of them stands for all."""
         deployment, report = self._deployment, self._reports[host]
         settings = deployment.settings_of(host)
-        has_new_files = report.action is Action.NONE or not set(report.changed_files).isdisjoint(
-            settings.rpc_tls.values()
-        )
+        has_new_files = report.action is Action.NONE or set(report.changed_files) & set(settings.rpc_tls.values())
         if not settings.rpc_tls or not has_new_files or (self._has_probed_client and not host.is_server):
             return None
         servers = deployment.list_reachable_servers(host.datacenter)
@@ -201,11 +199,8 @@ class HealthGate:
             return None
         pairs = [(host, other)]
         # The other server has the files that the bundle names, unless it is still to change.
-        if (
-            host.is_server
-            and deployment.settings_of(other).rpc_tls
-            and deployment.agents[other.key].security.get("tls", 0) >= 2
-        ):
+        is_possible = host.is_server and deployment.settings_of(other).rpc_tls
+        if is_possible and deployment.agents[other.key].security.get("tls", 0) >= 2:
             pairs.append((other, host))
         for source, target in pairs:
             try:

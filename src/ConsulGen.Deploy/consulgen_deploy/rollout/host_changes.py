@@ -58,10 +58,8 @@ def change_hosts(deployment: Deployment, options: dict[Host, InstallOptions]) ->
         record_success(deployment, host)
     for datacenter in {host.datacenter for host in passed}:
         record_source(deployment, datacenter)
-    for host, outcome in deployment.for_each(
-        list(failures), lambda host: handle_failure(deployment, host, failures[host])
-    ).items():
-        errors.append(replace(failures[host], text=f"{failures[host].text} {outcome}"))
+    outcomes = deployment.for_each(list(failures), lambda host: handle_failure(deployment, host, failures[host]))
+    errors += [replace(failures[host], text=f"{failures[host].text} {outcome}") for host, outcome in outcomes.items()]
     if errors:
         raise DeployError(*errors)
 
@@ -233,18 +231,14 @@ def describe_unusable_secrets(deployment: Deployment, host: Host, record: HostRe
     if record.expires and record.expires < format_utc_now():
         return "its old certificate has expired"
     reference = deployment.settings_of(host).agent_token
-    if (
-        record.agent_token
-        and reference
-        and record.agent_token != derive_accessor(deployment.secrets_of(host.datacenter).get(reference))
-    ):
-        try:
-            [response] = deployment.apis[host.datacenter].send(call("GET", "acl/token/{}", record.agent_token))
-        except ApiError:
-            return ""
-        if response.status in (403, 404):
-            return "its old token was deleted"
-    return ""
+    token = deployment.secrets_of(host.datacenter).get(reference) if reference else ""
+    if not token or record.agent_token in ("", derive_accessor(token)):
+        return ""
+    try:
+        [response] = deployment.apis[host.datacenter].send(call("GET", "acl/token/{}", record.agent_token))
+    except ApiError:
+        return ""
+    return "its old token was deleted" if response.status in (403, 404) else ""
 
 
 def is_required_for_quorum(deployment: Deployment, server: Host) -> bool:

@@ -6,8 +6,8 @@ from typing import Any
 
 from ..consul.api import call
 from ..hosts.machines import NoPython
-from ..model.contract import Host, group_by_datacenter
-from ..model.errors import DeployError, TimedOut, list_names
+from ..model.contract import Host, group_by_datacenter, name_hosts
+from ..model.errors import DeployError, TimedOut
 from ..model.options import NO_MAINTENANCE, OUTAGE
 from ..run.deployment import Deployment
 from .health import MAINTENANCE_CHECK, note_health
@@ -37,7 +37,7 @@ def await_other_instances(deployment: Deployment, datacenter: str, agents: list[
 
     try:
         if OUTAGE not in deployment.options.accept:
-            deployment.wait_until(f"other hosts to take over from {list_names(h.name for h in agents)}", find_obstacles)
+            deployment.wait_until(f"other hosts to take over from {name_hosts(agents)}", find_obstacles)
     except TimedOut as error:
         raise DeployError(f"{error} To go on anyway, add {deployment.options.spell_accept(OUTAGE)}.") from None
 

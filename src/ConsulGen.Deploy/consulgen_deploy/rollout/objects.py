@@ -1,6 +1,7 @@
 """Writes and deletes the objects that live in Consul, for each kind of objects/table.py in the same way."""
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from functools import partial
 
 from ..model.errors import DeployError, list_names
 from ..objects.changes import Change, Verb, WriteResult
@@ -61,75 +62,74 @@ def needs_write(deployment: Deployment, kind: ObjectKind, datacenter: str) -> bo
     scope, status = create_scope(deployment, datacenter), deployment.statuses.get(datacenter)
     if status is None:  # in a preview
         return kind.is_wanted(scope)
-    return bool(select_changes(deployment, status.list_changes(*kind.names), deletes=False)) or kind.expects_changes(
-        scope
-    )
+    changes = select_changes(deployment, status.list_changes(*kind.names), deletes=False)
+    return bool(changes) or kind.expects_changes(scope)
 
 
-def choose_verb(deployment: Deployment, kind: ObjectKind, datacenter: str) -> str:
-    """For the title of a step that may write nothing."""
+def decide_write(deployment: Deployment, kind: ObjectKind, datacenter: str, is_final: bool) -> Step:
+    """If it isn't final, a later step repeats what Consul rejects."""
     status = deployment.statuses.get(datacenter)
     verbs = {change.verb for change in status.list_changes(*kind.names) if not change.is_removal} if status else set()
-    return verbs.pop().value.title() if verbs in ({Verb.ADOPT}, {Verb.RELEASE}) else "Write"
+    verb = verbs.pop().value.title() if verbs in ({Verb.ADOPT}, {Verb.RELEASE}) else "Write"
+    write = partial(write_objects, deployment, kind, datacenter, deletes=False, is_final=is_final)
+    return Step(write, f"{verb} {kind.plural} in {datacenter}")
 
 
-@dataclass
-class WriteObjects(Step):
-    kind: ObjectKind
-    datacenter: str
-    deletes: bool = False  # It also makes the removals that are confirmed.
-    is_final: bool = True  # If false, a later step repeats what Consul rejects.
-    verb: str = "Write"
+def decide_deletion(deployment: Deployment, kind: ObjectKind, datacenter: str) -> Step:
+    """Besides the other changes, it makes the removals that are confirmed."""
+    write = partial(write_objects, deployment, kind, datacenter, deletes=True, is_final=True)
+    return Step(write, f"Delete old {kind.plural} in {datacenter}")
 
-    @property
-    def title(self) -> str:
-        return f"{'Delete old' if self.deletes else self.verb} {self.kind.plural} in {self.datacenter}"
 
-    def execute(self, deployment: Deployment) -> None:
-        deployment.wait_until(f"{self.datacenter} to accept {self.kind.plural}", lambda: self._write(deployment))
+def write_objects(deployment: Deployment, kind: ObjectKind, datacenter: str, deletes: bool, is_final: bool) -> None:
+    attempt = partial(try_to_write, deployment, kind, datacenter, deletes, is_final)
+    deployment.wait_until(f"{datacenter} to accept {kind.plural}", attempt)
 
-    def _write(self, deployment: Deployment) -> list[str]:
-        """Compares again, because a request that has failed can still have had its effect."""
-        scope, status = create_scope(deployment, self.datacenter), deployment.statuses[self.datacenter]
-        changes = compare_kind(deployment, scope, self.kind)
-        status.replace_changes(self.kind.names, changes)
-        conflicts = list(describe_conflicts(deployment, self.datacenter, changes))
-        if conflicts:
-            raise DeployError(*conflicts)
-        selected = select_changes(deployment, changes, self.deletes)
-        deletions = [change for change in selected if change.verb is Verb.DELETE]
-        if deletions:
-            self.kind.record_deletions(scope, deletions)
-            # If the run is killed, the same command must still be valid.
-            scope.state.note_pruned(*(change.prune_name for change in deletions))
-            deployment.save_state()
-        result = self.kind.write(scope, selected)
-        self._record(deployment, scope, result)
-        if not self.is_final:
-            return []
-        if result.rejections and (not self.kind.retries_rejections or scope.api.login.lacks_right(result.rejections)):
-            raise DeployError(*result.rejections)
-        return result.rejections
 
-    def _record(self, deployment: Deployment, scope: Scope, result: WriteResult) -> None:
-        show_changes(deployment, self.datacenter, result.made)
-        status = deployment.statuses[self.datacenter]
-        done = {(change.verb, change.prune_name, change.agent) for change in result.made}
-        status.changes = [one for one in status.changes if (one.verb, one.prune_name, one.agent) not in done]
-        for name, task in result.pending.items():
-            deployment.progress.waiting_objects[self.datacenter, name] = task
-        for change in result.made:
-            if change.accessor:
-                deployment.progress.revoked_tokens.append(change.name)
-            if change.is_foreign:
-                self.kind.record_adoption(scope, change)
-            if change.verb in (Verb.DELETE, Verb.RELEASE):
-                self.kind.forget(scope, change)
-                scope.state.owners.pop(change.prune_name, None)
-            if change.verb is Verb.RELEASE:  # The same command must still be valid.
-                scope.state.note_pruned(change.prune_name)
-        self.kind.record_matches(scope, status.list_changes(*self.kind.names))
+def try_to_write(deployment: Deployment, kind: ObjectKind, datacenter: str, deletes: bool, is_final: bool) -> list[str]:
+    """Compares again, because a request that has failed can still have had its effect."""
+    scope, status = create_scope(deployment, datacenter), deployment.statuses[datacenter]
+    changes = compare_kind(deployment, scope, kind)
+    status.replace_changes(kind.names, changes)
+    conflicts = list(describe_conflicts(deployment, datacenter, changes))
+    if conflicts:
+        raise DeployError(*conflicts)
+    selected = select_changes(deployment, changes, deletes)
+    deletions = [change for change in selected if change.verb is Verb.DELETE]
+    if deletions:
+        kind.record_deletions(scope, deletions)
+        # If the run is killed, the same command must still be valid.
+        scope.state.note_pruned(*(change.prune_name for change in deletions))
         deployment.save_state()
+    result = kind.write(scope, selected)
+    record_writes(deployment, scope, kind, result)
+    if not is_final:
+        return []
+    if result.rejections and (not kind.retries_rejections or scope.api.login.lacks_right(result.rejections)):
+        raise DeployError(*result.rejections)
+    return result.rejections
+
+
+def record_writes(deployment: Deployment, scope: Scope, kind: ObjectKind, result: WriteResult) -> None:
+    datacenter = scope.datacenter
+    show_changes(deployment, datacenter, result.made)
+    status = deployment.statuses[datacenter]
+    done = {(change.verb, change.prune_name, change.agent) for change in result.made}
+    status.changes = [one for one in status.changes if (one.verb, one.prune_name, one.agent) not in done]
+    for name, task in result.pending.items():
+        deployment.progress.waiting_objects[datacenter, name] = task
+    for change in result.made:
+        if change.accessor:
+            deployment.progress.revoked_tokens.append(change.name)
+        if change.is_foreign:
+            kind.record_adoption(scope, change)
+        if change.verb in (Verb.DELETE, Verb.RELEASE):
+            kind.forget(scope, change)
+            scope.state.owners.pop(change.prune_name, None)
+        if change.verb is Verb.RELEASE:  # The same command must still be valid.
+            scope.state.note_pruned(change.prune_name)
+    kind.record_matches(scope, status.list_changes(*kind.names))
+    deployment.save_state()
 
 
 def show_changes(deployment: Deployment, datacenter: str, made: list[Change]) -> None:

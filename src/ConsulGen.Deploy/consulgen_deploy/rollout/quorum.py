@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ..consul.raft import Peer, compute_quorum, find_peer, is_peer, read_peers, write_probe
-from ..model.contract import Host
+from ..model.contract import Host, name_hosts
 from ..model.errors import DeployError, TimedOut, list_names
 from ..model.state import HostRecord
 from ..policy.voters import list_expected_voters, list_voting_servers
@@ -43,7 +43,7 @@ class ReplicationCheck:
 
 def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float = 0) -> None:
     """Returns once stopping these servers of one datacenter can't stop writes. Raises DeployError after the timeout."""
-    datacenter, names = servers[0].datacenter, list_names(server.name for server in servers)
+    datacenter, names = servers[0].datacenter, name_hosts(servers)
     check = ReplicationCheck(deployment, datacenter)
     expected = list_expected_voters(deployment, datacenter)
 

@@ -12,33 +12,30 @@ from ..policy.leaderless import has_lost_all_data
 from ..policy.pools import fingerprint_key
 from ..run.deployment import Deployment
 from .objects import create_scope
-from .step import Step
 
 
-class RecordIntent(Step):
+def record_intent(deployment: Deployment) -> None:
     """Comes before the changes, so that a later run can remove what a killed one has installed."""
-
-    def execute(self, deployment: Deployment) -> None:
-        takeovers = [name for name in deployment.datacenters if is_takeover(deployment, name)]
-        for host in list_present_hosts(deployment):
-            record_host(deployment, host).admits_others |= bool(list_admitted(deployment, host, deployment.old_hosts))
-        for datacenter in deployment.datacenters:
-            if not deployment.state[datacenter].sources or is_unused(deployment, datacenter) or datacenter in takeovers:
-                deployment.state[datacenter].sources = [deployment.bundle.read_source()]
-            deployment.state[datacenter].cluster_id = deployment.secrets_of(datacenter).cluster_id
-            if datacenter in deployment.statuses and has_lost_all_data(deployment, datacenter):
-                deployment.state[datacenter].origin = ""
-            record_peers(deployment, datacenter)
-            record_gossip_key(deployment, datacenter)
-            deployment.state[datacenter].primary = find_copied_datacenter(deployment, datacenter)
-            if not deployment.is_restoring(datacenter):
-                deployment.state[datacenter].unfinished = ""  # The operator has given it up.
-        for datacenter in deployment.apis:
-            for kind in OBJECT_KINDS:
-                kind.record_intent(create_scope(deployment, datacenter))
-        for cluster in deployment.clusters:
-            record_secrets(deployment, cluster.primary_datacenter)
-        deployment.save_state(repairs_copies=True)
+    takeovers = [name for name in deployment.datacenters if is_takeover(deployment, name)]
+    for host in list_present_hosts(deployment):
+        record_host(deployment, host).admits_others |= bool(list_admitted(deployment, host, deployment.old_hosts))
+    for datacenter in deployment.datacenters:
+        if not deployment.state[datacenter].sources or is_unused(deployment, datacenter) or datacenter in takeovers:
+            deployment.state[datacenter].sources = [deployment.bundle.read_source()]
+        deployment.state[datacenter].cluster_id = deployment.secrets_of(datacenter).cluster_id
+        if datacenter in deployment.statuses and has_lost_all_data(deployment, datacenter):
+            deployment.state[datacenter].origin = ""
+        record_peers(deployment, datacenter)
+        record_gossip_key(deployment, datacenter)
+        deployment.state[datacenter].primary = find_copied_datacenter(deployment, datacenter)
+        if not deployment.is_restoring(datacenter):
+            deployment.state[datacenter].unfinished = ""  # The operator has given it up.
+    for datacenter in deployment.apis:
+        for kind in OBJECT_KINDS:
+            kind.record_intent(create_scope(deployment, datacenter))
+    for cluster in deployment.clusters:
+        record_secrets(deployment, cluster.primary_datacenter)
+    deployment.save_state(repairs_copies=True)
 
 
 def record_gossip_key(deployment: Deployment, datacenter: str) -> None:

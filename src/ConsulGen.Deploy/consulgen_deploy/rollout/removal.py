@@ -1,11 +1,13 @@
 """Takes old hosts out of the cluster, and removes their files."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from functools import partial
 
 from ..consul.api import Api, call
 from ..consul.members import can_force_leave_wan, deregister_nodes, force_leave
 from ..consul.raft import find_peer
+from ..model.contract import name_hosts
 from ..model.errors import ApiError, Unreachable, list_names
 from ..model.state import DatacenterState, HostRecord
 from ..objects.table import OBJECT_KINDS
@@ -22,37 +24,25 @@ from .step import Step
 
 def decide_removal(deployment: Deployment, records: list[HostRecord]) -> Iterator[Step]:
     if records:
-        yield RemoveHosts(records)
+        yield Step(partial(remove_hosts, deployment, records), f"Remove {name_hosts(records)}")
 
 
-@dataclass
-class RemoveHosts(Step):
+def remove_hosts(deployment: Deployment, records: list[HostRecord]) -> None:
     """Has at most one server of a datacenter that stays."""
-
-    records: list[HostRecord]
-
-    @property
-    def title(self) -> str:
-        return f"Remove {list_names(record.name for record in self.records)}"
-
-    def execute(self, deployment: Deployment) -> None:
-        for record in self.records:
-            if record.is_server and record.datacenter in deployment.statuses:
-                prepare_quorum(deployment, strip_reused(deployment, record))
-            if deployment.agents.pop(record.id, None):
-                deployment.apis[record.datacenter].remove(deployment.relays[record.id])
-        uninstalls = [Uninstall(record, leaves_first=record.is_server) for record in self.records]
-        deployment.environment.machines.in_parallel(lambda step: step.execute(deployment), uninstalls)
-        # After a failed move, two old hosts have the same name. The last one takes it out of the cluster.
-        later = {record.key for record in deployment.old_hosts if record not in self.records}
-        agents = [
-            strip_reused(deployment, record) for record in self.records if record.is_agent and record.key not in later
-        ]
-        for datacenter in deployment.statuses:
-            forget_agents(deployment, datacenter, agents)
-        for record in self.records:
-            forget_record(deployment, record)
-        deployment.save_state()
+    for record in records:
+        if record.is_server and record.datacenter in deployment.statuses:
+            prepare_quorum(deployment, strip_reused(deployment, record))
+        if deployment.agents.pop(record.id, None):
+            deployment.apis[record.datacenter].remove(deployment.relays[record.id])
+    deployment.in_parallel(lambda record: leave_and_uninstall(deployment, record, record.is_server), records)
+    # After a failed move, two old hosts have the same name. The last one takes it out of the cluster.
+    later = {record.key for record in deployment.old_hosts if record not in records}
+    agents = [strip_reused(deployment, record) for record in records if record.is_agent and record.key not in later]
+    for datacenter in deployment.statuses:
+        forget_agents(deployment, datacenter, agents)
+    for record in records:
+        forget_record(deployment, record)
+    deployment.save_state()
 
 
 def strip_reused(deployment: Deployment, record: HostRecord) -> HostRecord:
@@ -85,28 +75,20 @@ def prepare_quorum(deployment: Deployment, record: HostRecord) -> None:
         api.send(call("DELETE", "operator/raft/peer?id={}", peer.id))
 
 
-@dataclass
-class Uninstall(Step):
-    """Stops the agent, removes its files and secrets, and moves its data aside. An unreachable machine keeps them."""
+def leave_and_uninstall(deployment: Deployment, record: HostRecord, leaves_first: bool) -> None:
+    """Stops the agent, removes its files and secrets, and moves its data aside. An unreachable machine keeps them.
 
-    record: HostRecord
-    leaves_first: bool  # A server that only stops still counts for the quorum.
-
-    @property
-    def title(self) -> str:
-        return f"Uninstall the old {self.record.name}"
-
-    def execute(self, deployment: Deployment) -> None:
-        record = self.record
-        store = deployment.stores.get(record.datacenter)
-        if isinstance(store, DiskStore):
-            store.old_servers.pop(record.id, None)
-        try:
-            if self.leaves_first and run_on_old_host(deployment, record, ["remove", "--dry-run"]):
-                leave(deployment, record)
-            uninstall(deployment, record)
-        except Unreachable as error:
-            deployment.result.notes.append(f"The files, secrets and data of {record.name} stay on its disk. {error}")
+    leaves_first: a server that only stops still counts for the quorum.
+    """
+    store = deployment.stores.get(record.datacenter)
+    if isinstance(store, DiskStore):
+        store.old_servers.pop(record.id, None)
+    try:
+        if leaves_first and run_on_old_host(deployment, record, ["remove", "--dry-run"]):
+            leave(deployment, record)
+        uninstall(deployment, record)
+    except Unreachable as error:
+        deployment.result.notes.append(f"The files, secrets and data of {record.name} stay on its disk. {error}")
 
 
 def uninstall(deployment: Deployment, record: HostRecord) -> bool:
@@ -123,10 +105,8 @@ def uninstall(deployment: Deployment, record: HostRecord) -> bool:
 def leave(deployment: Deployment, record: HostRecord) -> None:
     """Only a server of the same cluster gets the management token."""
     for datacenter, status in deployment.statuses.items():
-        is_connected = (
-            datacenter == record.datacenter or f"{record.node}.{record.datacenter}".lower() in status.wan_members
-        )
-        if is_connected and record.id in deployment.inspections:
+        is_in_wan = f"{record.node}.{record.datacenter}".lower() in status.wan_members
+        if (datacenter == record.datacenter or is_in_wan) and record.id in deployment.inspections:
             try:
                 Api([deployment.relays[record.id]], deployment.login_of(datacenter)).send(call("PUT", "agent/leave"))
             except ApiError as error:

@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Callable
-from dataclasses import dataclass
+from functools import partial
 
 from ..consul.api import Api, call
 from ..consul.raft import write_probe
@@ -14,40 +14,37 @@ from ..run.deployment import Deployment
 from .step import Step
 
 
-@dataclass
-class TakeSnapshot(Step):
-    datacenter: str
-    name: str = ""  # The servers keep the last three snapshots of each name. Empty for a change of the servers.
+def decide_snapshot(deployment: Deployment, datacenter: str, name: str = "") -> Step:
+    """The servers keep the last three snapshots of each name. It is empty for a change of the servers."""
+    return Step(partial(save_snapshot, deployment, datacenter, name), f"Take a snapshot of {datacenter}")
 
-    @property
-    def title(self) -> str:
-        return f"Take a snapshot of {self.datacenter}"
 
-    def execute(self, deployment: Deployment) -> None:
-        take_snapshot(deployment, self.datacenter, lambda: self._save(deployment))
-        if not self.name:
-            deployment.save_state()
+def save_snapshot(deployment: Deployment, datacenter: str, name: str) -> None:
+    take_snapshot(deployment, datacenter, lambda: save_on_server(deployment, datacenter, name))
+    if not name:
+        deployment.save_state()
 
-    def _save(self, deployment: Deployment) -> None:
-        api = deployment.apis[self.datacenter]
-        # With TLS, a follower sometimes loses the end of the leader's answer.
-        for host in deployment.list_reachable_servers(self.datacenter):
-            if is_leader(deployment, host) and deployment.agents[host.key].leader:
-                api.prefer(deployment.relays[host.key])
-        # After a server has joined or left, Raft takes no snapshot until the next write.
-        write_probe(api, deployment.contract.name)
-        name = api.transport.name
-        state = deployment.state[self.datacenter]
-        # The snapshot from before the first attempt can be the only way back, so retries must not replace it.
-        file = self.name or (f"{self.datacenter}-retry" if state.first_snapshot else self.datacenter)
-        [response] = api.send_with_any_token(call("GET", "snapshot", snapshot_name=file))
-        if not response.ok:
-            raise ApiError(f"{name} can't save a snapshot: {response}")
-        place = "this machine" if isinstance(api.transport, DirectTransport) else name
-        deployment.progress.snapshots[self.datacenter] = f"{response.body} on {place}"
-        if not self.name and not state.first_snapshot:
-            state.first_snapshot = deployment.progress.snapshots[self.datacenter]
-        deployment.show(f"{self.datacenter}: saved a snapshot on {place} as {response.body}")
+
+def save_on_server(deployment: Deployment, datacenter: str, name: str) -> None:
+    api = deployment.apis[datacenter]
+    # With TLS, a follower sometimes loses the end of the leader's answer.
+    for host in deployment.list_reachable_servers(datacenter):
+        if is_leader(deployment, host) and deployment.agents[host.key].leader:
+            api.prefer(deployment.relays[host.key])
+    # After a server has joined or left, Raft takes no snapshot until the next write.
+    write_probe(api, deployment.contract.name)
+    server = api.transport.name
+    state = deployment.state[datacenter]
+    # The snapshot from before the first attempt can be the only way back, so retries must not replace it.
+    file = name or (f"{datacenter}-retry" if state.first_snapshot else datacenter)
+    [response] = api.send_with_any_token(call("GET", "snapshot", snapshot_name=file))
+    if not response.ok:
+        raise ApiError(f"{server} can't save a snapshot: {response}")
+    place = "this machine" if isinstance(api.transport, DirectTransport) else server
+    deployment.progress.snapshots[datacenter] = f"{response.body} on {place}"
+    if not name and not state.first_snapshot:
+        state.first_snapshot = deployment.progress.snapshots[datacenter]
+    deployment.show(f"{datacenter}: saved a snapshot on {place} as {response.body}")
 
 
 def download_snapshot(api: Api, endpoint: str, path: str) -> None:
@@ -75,12 +72,7 @@ def go_on_without_snapshot(deployment: Deployment, datacenter: str, cause: str) 
     deployment.result.notes.append(f"{datacenter} was changed without a snapshot. {cause}")
 
 
-@dataclass
-class ReleaseFirstSnapshot(Step):
+def release_first_snapshot(deployment: Deployment, datacenter: str) -> None:
     """The change of the servers has succeeded, so the next snapshot is the first one of another change."""
-
-    datacenter: str
-
-    def execute(self, deployment: Deployment) -> None:
-        if not deployment.is_limited or servers_have_bundle(deployment, self.datacenter):
-            deployment.state[self.datacenter].first_snapshot = ""
+    if not deployment.is_limited or servers_have_bundle(deployment, datacenter):
+        deployment.state[datacenter].first_snapshot = ""

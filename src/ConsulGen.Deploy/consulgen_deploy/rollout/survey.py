@@ -1,7 +1,6 @@
 """Asks the agents and the datacenters how they are doing."""
 
 import contextlib
-from dataclasses import dataclass
 
 from ..consul import settings
 from ..consul.api import ANONYMOUS, Api, call
@@ -19,29 +18,22 @@ from ..policy.observations import AgentStatus, DatacenterStatus, TokenStatus
 from ..run.deployment import Deployment
 from ..run.stores import ON_DISKS, KvStore
 from .objects import compare_objects
-from .step import Step
 
 ELECTION_SECONDS = 15
 TOKEN_STATUSES = {200: TokenStatus.ACCEPTED, 401: TokenStatus.ACLS_OFF, 403: TokenStatus.REJECTED}
 SIGNING_KEY = "state.key"
 
 
-@dataclass
-class Survey(Step):
-    datacenter: str
-
-    def execute(self, deployment: Deployment) -> None:
-        agents = ask_agents(deployment, self.datacenter, waits_for_election=True)
-        if not any(agent.leader for agent in agents):
-            agents = ask_old_servers(deployment, self.datacenter)
-        if any(agent.leader and not agent.is_denied for agent in agents):
-            # An agent can still name a leader that is gone.
-            with contextlib.suppress(TimedOut):
-                deployment.retry(
-                    f"{self.datacenter} to answer",
-                    lambda: ask_datacenter(deployment, self.datacenter),
-                    ELECTION_SECONDS,
-                )
+def survey_datacenter(deployment: Deployment, datacenter: str) -> None:
+    agents = ask_agents(deployment, datacenter, waits_for_election=True)
+    if not any(agent.leader for agent in agents):
+        agents = ask_old_servers(deployment, datacenter)
+    if any(agent.leader and not agent.is_denied for agent in agents):
+        # An agent can still name a leader that is gone.
+        with contextlib.suppress(TimedOut):
+            deployment.retry(
+                f"{datacenter} to answer", lambda: ask_datacenter(deployment, datacenter), ELECTION_SECONDS
+            )
 
 
 def ask_agents(deployment: Deployment, datacenter: str, waits_for_election: bool = False) -> list[AgentStatus]:
@@ -62,7 +54,7 @@ def ask_agents(deployment: Deployment, datacenter: str, waits_for_election: bool
         except ApiError as error:
             return AgentStatus(error=str(error))
 
-    statuses = deployment.environment.machines.in_parallel(ask, apis)
+    statuses = deployment.in_parallel(ask, apis)
     deployment.agents.update(zip(host_keys, statuses))
     for api, status in sorted(zip(apis, statuses), key=lambda pair: bool(pair[1].error)):  # Silent ones come last.
         if not status.leader or status.is_denied:
@@ -75,11 +67,8 @@ def ask_old_servers(deployment: Deployment, datacenter: str) -> list[AgentStatus
     statuses = []
     deadline = deployment.clock.seconds() + ELECTION_SECONDS
     for record in deployment.old_hosts:
-        if (
-            record.datacenter == datacenter
-            and record.id in deployment.inspections
-            and not deployment.state.is_lost(record)
-        ):
+        is_reachable = record.datacenter == datacenter and record.id in deployment.inspections
+        if is_reachable and not deployment.state.is_lost(record):
             relay = deployment.relays[record.id]
             with contextlib.suppress(ApiError):
                 api = Api([relay], deployment.login_of(datacenter))
@@ -192,13 +181,9 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
     deployment.old_hosts = find_old_hosts(deployment)
 
 
-@dataclass
-class SurveyKeyring(Step):
-    datacenter: str
-
-    def execute(self, deployment: Deployment) -> None:
-        keyring = deployment.retry(f"{self.datacenter} to answer", lambda: survey_keyring(deployment, self.datacenter))
-        deployment.statuses[self.datacenter].keyring = keyring
+def update_keyring(deployment: Deployment, datacenter: str) -> None:
+    keyring = deployment.retry(f"{datacenter} to answer", lambda: survey_keyring(deployment, datacenter))
+    deployment.statuses[datacenter].keyring = keyring
 
 
 def survey_keyring(deployment: Deployment, datacenter: str) -> Keyring:
@@ -254,14 +239,9 @@ def read_kv_state(deployment: Deployment, datacenter: str, server_node: str) -> 
         deployment.note_state_as_saved()
 
 
-@dataclass
-class SurveyAgain(Step):
+def survey_again(deployment: Deployment, datacenter: str) -> None:
     """After servers have changed. With ACLs, it waits until the management token works."""
-
-    datacenter: str
-
-    def execute(self, deployment: Deployment) -> None:
-        deployment.wait_until(f"{self.datacenter} to answer", lambda: survey_with_token(deployment, self.datacenter))
+    deployment.wait_until(f"{datacenter} to answer", lambda: survey_with_token(deployment, datacenter))
 
 
 def survey_with_token(deployment: Deployment, datacenter: str) -> list[str]:

@@ -51,6 +51,7 @@ class Deployment(Facts):
         super().__init__(bundle, options, secrets, environment.inventory, environment.limit)
         self.environment = environment
         self.clock = environment.clock
+        self.in_parallel = environment.machines.in_parallel
         self.lock = Lock({} if options.is_check else create_lock_holder())
         self.relays: dict[str, Relay] = {}  # by the keys of `inspections`
         self.apis: dict[str, Api] = {}  # by datacenter
@@ -104,7 +105,7 @@ class Deployment(Facts):
         machines: dict[str, list[Host]] = {}
         for host in hosts:
             machines.setdefault(host.machine, []).append(host)
-        results = self.environment.machines.in_parallel(run_on_machine, list(machines.values()))
+        results = self.in_parallel(run_on_machine, list(machines.values()))
         return {host: outcome for outcomes in results for host, outcome in outcomes.items()}
 
     # --- The deployment state ---
