@@ -48,11 +48,12 @@ internal static class CommandRunner
             settings.AutoHelp = false;
             settings.AutoVersion = false;
         });
+        var candidates = AllCommands.FindOptions(args.FirstOrDefault());
         // A command that starts Ansible passes on what follows --.
-        var launchers = AllCommands.Options.Where(type => type.IsAssignableTo(typeof(IStartsAnsible)));
+        var launchers = candidates.Where(type => type.IsAssignableTo(typeof(IStartsAnsible)));
         var hasRest = args.Contains("--") && launchers.Any(type => ProgramUsage.Verb(type).Name == args[0]);
         var end = hasRest ? Array.IndexOf(args, "--") : args.Length;
-        var result = parser.ParseArguments(args[..end], [.. AllCommands.Options]);
+        var result = parser.ParseArguments(args[..end], candidates);
         if (result.Value is IStartsAnsible launcher)
             launcher.Rest = [.. args.Skip(end + 1)];
         return result.Value is CommandOptions options
