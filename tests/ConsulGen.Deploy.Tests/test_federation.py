@@ -73,6 +73,13 @@ class CutLink(Federation):
         self.succeeds(self.story.deploy(BASE))
         self.assertFalse(self.has_token("dc2", "dc1.web3"))
 
+    def test_a_follower_that_cannot_forward_requests_is_a_problem(self) -> None:
+        primary, secondary = (self.story.world.datacenters[name] for name in ("dc1", "dc2"))
+        follower = next(server for server in primary.servers if server is not primary.leader)
+        self.story.world.cut_links.update((follower.host.address, other.host.address) for other in secondary.servers)
+        self.fails(self.status(), f"{follower.name} can't reach dc2")
+        self.fails(self.story.deploy(ONE_MORE_CLIENT), f"{follower.name} can't reach dc2")
+
     def test_the_leader_of_a_secondary_restarts_only_if_that_is_accepted(self) -> None:
         self.story.cut_off(DC2)
         self.fails(self.story.deploy(RESTART, prune_all=True), "primary-unreachable", "Nothing was changed")

@@ -165,3 +165,12 @@ class Promises(Case):
         with mock.patch.object(removal, "remove_hosts", side_effect=DeployError("The run has failed.")):
             self.fails(self.story.deploy(commits.TWO_REPLACED_SERVERS, prune_all=True))
         self.assertEqual(self.story.find_machine("server1").state, self.story.find_machine("server5").state)
+
+    def test_old_firewalls_keep_admitting_a_host_that_returns_to_the_inventory(self) -> None:
+        returning = next(one for one in commits.VARIANTS if "web3" in one.clients and not one.has_firewall)
+        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
+        with mock.patch.object(removal, "remove_hosts", side_effect=DeployError("The run has failed.")):
+            self.fails(self.story.deploy(commits.RESTART, prune_all=True))
+        self.story.break_snapshots()
+        self.fails(self.story.deploy(returning, prune_all=True), "Let new hosts through", "no-snapshot")
+        self.assertTrue(self.story.find_machine("server1").admits("10.0.1.3"))

@@ -128,6 +128,12 @@ class Deployments(Case):
         self.fails(self.story.deploy(generation=0), "gossip.key", "consulgen_accept=older-secrets")
         self.succeeds(self.story.deploy(generation=0, accept={"older-secrets"}))
 
+    def test_a_management_token_that_was_dropped_before_any_run_had_it_is_an_older_secret(self) -> None:
+        self.story.save_backup()
+        self.succeeds(self.story.deploy(generation=4))
+        self.story.restore_backup()
+        self.fails(self.story.deploy(generation=2), "management.token", "consulgen_accept=older-secrets")
+
     def test_autopilot_is_written_and_reset(self) -> None:
         self.succeeds(self.story.deploy(commits.AUTOPILOT), "updated setting autopilot")
         self.succeeds(self.story.deploy(), "updated setting autopilot")

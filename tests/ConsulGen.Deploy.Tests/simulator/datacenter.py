@@ -164,6 +164,8 @@ class Datacenter:
 
     def _gossip(self) -> None:
         now, servers = self.world.now, self.servers
+        if not self.agents:  # Only running agents know the members.
+            self.members.clear()
         # The pool is what the leader sees, or else what any server sees.
         hubs = [self.leader] if self.leader in servers else [one for one in servers if not one.has_abandoned_data]
         for agent in self.agents:
@@ -244,6 +246,11 @@ class Datacenter:
                 node["Meta"] = agent.loaded.meta
                 node["Maintenance"] = agent.data.maintenance
                 node["Checks"] = {service: check.status for service, check in agent.checks.items()}
+
+    def serves(self, agent: Agent) -> bool:
+        """False while the catalog has a failing check of it, as if the agent couldn't report since its start."""
+        node = self.log.store.nodes.get(agent.name, {}) if self.log else {}
+        return "critical" not in node.get("Checks", {}).values()
 
     def may_register(self, agent: Agent) -> bool:
         token = agent.loaded.agent_token

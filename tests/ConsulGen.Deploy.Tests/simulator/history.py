@@ -298,8 +298,8 @@ class Story:
             raise BrokenPromise("restart has installed something")
         if outcomes.is_green and not options.keys() & {"limit", "only_if", "is_check", "fault_at_step"}:
             for host, machine in machines.items():
-                unit = machine.units.get(self.load(variant).settings_of(host).unit)
-                agent = unit.agent if unit else None
+                units = [unit for unit in machine.units.values() if unit.installed.host.key == host.key]
+                agent = units[0].agent if units else None
                 if agent is None or agent in self.before_restart or agent.data.maintenance == "consulgen restart":
                     if f"{host.name} is off or unreachable" not in outcomes.text:
                         raise BrokenPromise(f"restart was green, but {host.name} is down, old or in maintenance")
@@ -342,7 +342,8 @@ class Story:
         for _ in range(8):
             outcomes = self.deploy(variant, generation, take_lock=True, **options)
             needs_other_inventory = re.search(
-                "keep one old server|leave out the new hosts|remove it from the inventory for the promotion",
+                "keep one old server|first add another server|leave out the new hosts|"
+                "remove it from the inventory for the promotion",
                 outcomes.text,
                 re.IGNORECASE,
             )
@@ -355,7 +356,7 @@ class Story:
                 outcomes = self.rebuild(variant, generation, prune_all=True)
                 if outcomes.is_green:
                     continue
-            elif re.search("consulgen_command=recover(?! with)", outcomes.text):
+            elif re.search("consulgen_command=recover(?! and)", outcomes.text):
                 outcomes = self.recover(variant, generation)
                 if outcomes.is_green:
                     continue

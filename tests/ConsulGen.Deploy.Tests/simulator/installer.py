@@ -263,7 +263,8 @@ class SimulatedMachine(Machine):
     def _install(self, unit: Unit, wanted: Installation, action: str, request: Request) -> None:
         old = unit.installed
         self.world.note_installation(self, wanted)
-        was_working = unit.agent and unit.agent.works and self.world.datacenter_of(old.host).has_quorum()
+        datacenter = self.world.datacenter_of(old.host)
+        was_working = unit.agent and unit.agent.works and datacenter.has_quorum() and datacenter.serves(unit.agent)
         if action == "restart":
             self.stop_for_engine(unit)
         if action in ("start", "restart") and old.get("data_dir") in self.data:

@@ -70,7 +70,7 @@ eventually() { # COMMAND...: within WITHIN seconds, by default 90
 
 write_key() { [[ $(api web1 "kv/$1" -X PUT -d x) == true ]]; } # KEY
 
-has_key() { api "$1" "kv/$2?stale" >/dev/null; } # HOST KEY: a server answers from its own data
+has_key() { [[ $(api "$1" "kv/$2?stale") ]]; } # HOST KEY: a server answers from its own data
 
 have_keys() { # KEYS SERVER...: each has exactly these top-level keys in its own data
     local server found

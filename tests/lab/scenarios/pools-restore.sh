@@ -9,6 +9,7 @@ api w1 kv/precious -X PUT -d x >/dev/null
 back_up s1 s2 s3
 cp "$store/backup" backup # The new servers upload their own under that name.
 api w1 kv/latest -X PUT -d x >/dev/null
+eventually has_key s1 latest # Two servers are enough for a write.
 
 title 'two servers are lost, and the third still has the data'
 delete s2 s3
@@ -29,6 +30,7 @@ WITHIN=180 eventually on w1 'journalctl -u consul-rejoin | grep "knows no server
 
 title 'restore'
 succeeds launch restore "$stale" --yes --accept data-lost
+says 'Replace the servers, one at a time'
 await_ready w1 s4 s5 s6
 has_key w1 precious
 has_key w1 latest
@@ -36,6 +38,8 @@ back_up s4 s5 s6
 boot_from workers w2 10.0.1.2
 await_ready w2
 succeeds launch apply --check
+# They have cached the mesh CA of the empty cluster. A restart ends that too, and is faster.
+for name in s4 s5 s6; do on "$name" 'systemctl restart consul' && await_ready "$name"; done
 eventually launch status
 
 title 'restore into the running cluster'

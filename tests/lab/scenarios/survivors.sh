@@ -37,4 +37,5 @@ prepare
 succeeds launch apply --yes --prune far2,far3
 check_promise
 have_keys far far1 far5 far6
-[[ $(api web1 'kv/far?raw&dc=dc2') == x ]]
+for host in web1 server{1..5}; do [[ $(api "$host" 'kv/far?raw&dc=dc2') == x ]]; done
+[[ $(api server1 'agent/members?wan=1') != *'"Status":4'* ]] # none has failed

@@ -130,15 +130,19 @@ class Secrets:
     def list_fingerprints(self) -> dict[str, str]:
         """16 hex digits for each value, by reference. They come from the index, so nothing is decrypted."""
         if not self._fingerprints:
-            for reference in self._index:
-                digest = hmac.digest(self.cluster_id.encode(), self._find_hash(reference).encode(), "sha256")
-                self._fingerprints[reference] = digest.hex()[:16]
+            self._fingerprints = {reference: self._fingerprint(self._find_hash(reference)) for reference in self._index}
         return self._fingerprints
+
+    def list_retired_fingerprints(self) -> list[str]:
+        return [self._fingerprint(hashlib.sha256(token.encode()).hexdigest()) for token in self.list_retired_tokens()]
 
     def compute_version(self, references: list[str]) -> str:
         """As in the document that `consulgen secrets --show` prints for a pool."""
         hashes = "\n".join(self._find_hash(reference) for reference in references)
         return hashlib.sha256(hashes.encode()).hexdigest()[:12]
+
+    def _fingerprint(self, value_hash: str) -> str:
+        return hmac.digest(self.cluster_id.encode(), value_hash.encode(), "sha256").hex()[:16]
 
     def _find_hash(self, reference: str) -> str:
         """From the index. Empty if that lacks the reference."""

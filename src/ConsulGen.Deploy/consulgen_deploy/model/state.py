@@ -41,6 +41,7 @@ class HostRecord(NamedHost):
     must_restart: bool = False  # It has run since before a restore.
     fenced: list[str] = field(default_factory=list)  # the addresses of lost servers that it can't talk to
     admits_others: bool = False  # Its firewall may let addresses through that its files don't have.
+    was_left_over: bool = False  # A bundle has lacked it, so the firewalls of others may admit it only for now.
     has_open_tasks: bool = False  # It needs a person, so no run may skip it.
     # What it had when it last passed its health gate:
     hash: str = ""  # of its files and secrets

@@ -59,8 +59,10 @@ def may_have_firewall(deployment: Deployment, record: HostRecord) -> bool:
 
 def is_joining(deployment: Deployment, host: Host) -> bool:
     """Also an agent that an earlier run has started, and that couldn't join or isn't a voter."""
-    status = deployment.statuses.get(host.datacenter)
+    status, record = deployment.statuses.get(host.datacenter), deployment.state.find_record(host)
     if status is None or is_new(deployment, host) or deployment.state.find_attempt(host):
+        return True
+    if record and record.was_left_over:
         return True
     return host.is_agent and host.listed and not is_alive(status.members, host.node)
 

@@ -67,7 +67,9 @@ def record_origin(deployment: Deployment, datacenter: str) -> None:
 def record_result(deployment: Deployment) -> None:
     for host in list_present_hosts(deployment):
         record_success(deployment, host)
-        record_host(deployment, host).admits_others = bool(list_admitted(deployment, host, deployment.old_hosts))
+        record = record_host(deployment, host)
+        record.admits_others = bool(list_admitted(deployment, host, deployment.old_hosts))
+        record.was_left_over &= deployment.is_limited
     is_complete = not deployment.is_limited and not deployment.result.errors and not list_leftovers(deployment)
     for datacenter in deployment.datacenters:
         if is_complete:

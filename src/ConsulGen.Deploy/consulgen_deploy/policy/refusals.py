@@ -122,7 +122,7 @@ def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
     status = facts.statuses.get(datacenter)
     replaced = [record for host in facts.contract.servers_in(datacenter) for record in list_replaced(facts, host)]
     if status and len(status.peers) == 1 and any(find_peer(status.peers, record) for record in replaced):
-        yield f"The only server of {datacenter} can't be replaced in one step. Add another server first."
+        yield f"The only server of {datacenter} can't be replaced in one step. First add another server beside it."
 
 
 def find_foreign_agent(facts: Facts, host: Host, report: Report) -> Iterator[str]:

@@ -18,7 +18,7 @@ def decide_repairs(deployment: Deployment, hosts: list[Host]) -> Iterator[Step]:
     status = deployment.statuses.get(hosts[0].datacenter) if hosts else None
     if status is None or deployment.has_only_clients(hosts[0].datacenter):
         return
-    agents = [host for host in hosts if host.is_agent and not list_replaced(deployment, host)]
+    agents = [host for host in hosts if host.is_agent and not has_predecessor(deployment, host)]
     known = [host for host in agents if host.node.lower() in status.members or find_peer(status.peers, host)]
     empty = [host for host in known if is_new(deployment, host)]
     if empty:
@@ -28,6 +28,14 @@ def decide_repairs(deployment: Deployment, hosts: list[Host]) -> Iterator[Step]:
     if mismatched:
         title = f"Remove the old node IDs of {name_hosts(mismatched)} from the catalog"
         yield Step(partial(forget_node_ids, deployment, mismatched), title)
+
+
+def has_predecessor(deployment: Deployment, host: Host) -> bool:
+    """Whether an old host has its node name or its Raft address. The cluster forgets both when that is removed."""
+    records = list_replaced(deployment, host)
+    return any(
+        record.node.lower() == host.node.lower() or (host.raft and record.raft == host.raft) for record in records
+    )
 
 
 def forget_lost_data(deployment: Deployment, hosts: list[Host]) -> None:

@@ -61,6 +61,9 @@ def ask_federated_datacenter(deployment: Deployment, datacenter: str, targets: l
     status = FederationStatus()
     try:
         status.unreachable = list_unreachable(api, targets)
+        status.errors += check_followers(
+            deployment, datacenter, [one for one in targets if one not in status.unreachable]
+        )
         if datacenter != primary and datacenter not in cluster.secondaries:
             return status
         is_comparable = cluster.secondaries and len(deployment.list_covered(cluster)) > 1 and primary in deployment.apis
@@ -74,6 +77,18 @@ def ask_federated_datacenter(deployment: Deployment, datacenter: str, targets: l
     except ApiError as error:
         status.errors.append(str(error))
     return status
+
+
+def check_followers(deployment: Deployment, datacenter: str, targets: list[str]) -> list[str]:
+    """Each server forwards its clients' requests to other datacenters itself (agent/consul/rpc.go, forwardDC)."""
+    agents = {host: deployment.agents.get(host.key) for host in deployment.list_reachable_servers(datacenter)}
+    followers = [host for host, agent in agents.items() if agent and agent.leader not in ("", host.raft)]
+    outcomes = deployment.for_each(followers, lambda host: list_unreachable(deployment.api_of(host), targets))
+    return [
+        describe_link(deployment, host.name, target)
+        for host, unreachable in outcomes.items()
+        for target in (targets if isinstance(unreachable, DeployError) else unreachable)
+    ]
 
 
 def read_foreign_objects(deployment: Deployment, datacenter: str) -> dict[str, str]:

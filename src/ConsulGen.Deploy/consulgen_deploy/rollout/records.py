@@ -19,6 +19,8 @@ def record_intent(deployment: Deployment) -> None:
     takeovers = [name for name in deployment.datacenters if is_takeover(deployment, name)]
     for host in list_present_hosts(deployment):
         record_host(deployment, host).admits_others |= bool(list_admitted(deployment, host, deployment.old_hosts))
+    for record in deployment.old_hosts:
+        record.was_left_over = True
     for datacenter in deployment.datacenters:
         if not deployment.state[datacenter].sources or is_unused(deployment, datacenter) or datacenter in takeovers:
             deployment.state[datacenter].sources = [deployment.bundle.read_source()]
@@ -52,6 +54,12 @@ def record_secrets(deployment: Deployment, primary: str) -> None:
         history = histories.setdefault(reference, SecretHistory([]))
         if fingerprint not in history.fingerprints:
             history.fingerprints.append(fingerprint)
+    # An old commit can have a management token that was dropped before any run had it.
+    management = histories.get((deployment.contract.cluster_of(primary).management_token or {}).get("secret", ""))
+    for fingerprint in deployment.secrets_of(primary).list_retired_fingerprints():
+        if management and fingerprint not in management.fingerprints:
+            management.fingerprints.insert(0, fingerprint)
+            management.settled += 1
 
 
 def list_present_hosts(deployment: Deployment) -> list[Host]:

@@ -20,6 +20,7 @@ from .federation import await_primary
 from .installing import run_on_old_host
 from .quorum import await_successors
 from .step import Step
+from .survey import ask_agents
 
 
 def decide_removal(deployment: Deployment, records: list[HostRecord]) -> Iterator[Step]:
@@ -34,11 +35,12 @@ def remove_hosts(deployment: Deployment, records: list[HostRecord]) -> None:
             prepare_quorum(deployment, strip_reused(deployment, record))
         if deployment.agents.pop(record.id, None):
             deployment.apis[record.datacenter].remove(deployment.relays[record.id])
+            ask_agents(deployment, record.datacenter)  # Only old servers had answered the survey.
     deployment.in_parallel(lambda record: leave_and_uninstall(deployment, record, record.is_server), records)
     # After a failed move, two old hosts have the same name. The last one takes it out of the cluster.
     later = {record.key for record in deployment.old_hosts if record not in records}
     agents = [strip_reused(deployment, record) for record in records if record.is_agent and record.key not in later]
-    for datacenter in deployment.statuses:
+    for datacenter in sorted(deployment.statuses, key=lambda name: name != records[0].datacenter):
         forget_agents(deployment, datacenter, agents)
     for record in records:
         forget_record(deployment, record)
@@ -118,11 +120,9 @@ def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRec
     """Removes them from the datacenter's gossip pools, Raft and catalog."""
     api = deployment.apis[datacenter]
     own = [record for record in records if record.datacenter == datacenter]
-    # One datacenter tells the WAN pool about the servers of a removed one.
-    is_primary = deployment.contract.is_primary(datacenter) and deployment.contract.servers_in(datacenter)
-    remote = [
-        record for record in records if is_primary and record.is_server and record.datacenter not in deployment.statuses
-    ]
+    # A server that has restarted doesn't know the dead ones, so its datacenter can't tell the WAN pool about them.
+    wan_members = deployment.statuses[datacenter].wan_members
+    remote = [one for one in records if one not in own and f"{one.node}.{one.datacenter}".lower() in wan_members]
     if remote and not can_force_leave_wan(deployment.statuses[datacenter].members):
         names = list_names(f"{record.node}.{record.datacenter}" for record in remote)
         deployment.result.notes.append(f"If {names} didn't leave, the WAN pool lists them as failed for three days.")
