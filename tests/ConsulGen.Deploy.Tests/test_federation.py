@@ -233,6 +233,12 @@ class LostPrimary(Federation):
         super().setUp()
         self.trust_domain = self.story.world.datacenters["dc1"].log.store.mesh_root
 
+    def test_status_and_the_preview_first_name_the_ways_to_get_the_data_back(self) -> None:
+        self.lose_primary()
+        self.fails(self.status(), "All servers of dc1 have lost their data", "consulgen_command=restore, or rebuild")
+        text = self.story.deploy(ONE_MORE_CLIENT, is_check=True).text
+        self.assertLess(text.index("consulgen_command=restore"), text.index("consulgen_accept=data-lost"))
+
     def test_it_is_rebuilt_on_other_servers(self) -> None:
         self.story.lose_primary(DC1, "disk_lost")
         self.fails(self.story.deploy(ONE_MORE_CLIENT), "consulgen_command=recover and -e consulgen_datacenter=dc1")

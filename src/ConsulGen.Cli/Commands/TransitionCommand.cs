@@ -66,7 +66,10 @@ internal static class TransitionCommand
         }
 
         var phases = new TransitionFiles(options.Output, next.Topology.Name).Write(transition, outcome.Phases);
-        return Report(old, phases, context);
+        var code = Report(old, phases, context);
+        if (code == ExitCode.Ok)
+            context.Note($"In this order, copy each phase over {options.Old}, and deploy it.");
+        return code;
     }
 
     /// <summary>Prints the verdict of each phase, and what blocks it.</summary>

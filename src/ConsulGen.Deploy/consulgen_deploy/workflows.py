@@ -72,8 +72,9 @@ DEPLOY = Workflow(
     change=[
         as_phase(record_intent),  # Remember what the run is about to install.
         secondaries.decide,  # Save the secondary datacenters that are about to copy other data.
+        prepare.decide_binaries,  # A download that fails must come before the first change.
         fences.decide,  # Move the data of lost servers aside, or keep all agents away from them.
-        prepare.decide,  # Copy Consul, and let new hosts through the firewalls.
+        prepare.decide_firewalls,  # Let new hosts through the firewalls.
         rebuild.decide,  # Only for the command recover: an empty primary datacenter copies a secondary.
         promotion.decide,  # Make a secondary datacenter the primary one.
         credentials.decide_before_servers,  # Install the gossip key, and create tokens.

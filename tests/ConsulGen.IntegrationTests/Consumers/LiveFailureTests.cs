@@ -164,11 +164,11 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             lose_host() { unplug s2 && ! deploy && plug s2; }
             during 'Ansible cannot reach a server' lose_host
             restart_proxies() {
-                deploy & local deployment=$!
+                playbook & local deployment=$!
                 while [[ -d /proc/$deployment ]]; do
                     for host in lb1 lb2; do on $host 'systemctl restart haproxy'; sleep 3; done
                 done
-                wait $deployment
+                wait $deployment && check_promise
             }
             during 'load balancers restart during a deployment' restart_proxies
             count_lost

@@ -20,7 +20,7 @@ from ..objects.changes import Verb
 from ..objects.peerings import Peerings
 from ..policy.federation import describe_federation, describe_unexpected_datacenters
 from ..policy.host_actions import compute_hash, describe_interrupted
-from ..policy.leaderless import list_expired_servers
+from ..policy.leaderless import has_lost_all_data, list_expired_servers, spell_restore
 from ..policy.observations import AgentStatus
 from ..policy.refusals import describe_unfinished
 from ..policy.voters import describe_full_disks, describe_missing_voters, find_free_bytes, list_voting_servers
@@ -157,9 +157,16 @@ def report_servers(deployment: Deployment, datacenter: str) -> None:
 def report_missing_leader(deployment: Deployment, datacenter: str, agents: list[AgentStatus]) -> Answer:
     """Returns whether the datacenter has a leader. Only an agent that answers can say that it has none."""
     answering = [agent for agent in agents if not agent.error]
+    if not answering and has_lost_all_data(deployment, datacenter):
+        deployment.result.add_error(
+            f"All servers of {datacenter} have lost their data. If it is on volumes, mount them. Otherwise run "
+            f"{spell_restore(deployment, datacenter)}."
+        )
+        return Answer.UNKNOWN
     if not answering or any(agent.leader for agent in answering):
         deployment.result.add_error(
-            f"Can't tell whether {datacenter} has a leader, because its agents don't answer, or return errors."
+            f"Can't tell whether {datacenter} has a leader, because its agents don't answer, or return errors. If its "
+            "servers are gone for good, see ConsulGen's docs/recover.md."
         )
         return Answer.UNKNOWN
     recover = deployment.options.spell_command("recover")

@@ -18,10 +18,13 @@ from ..rollout.step import Step
 from ..run.deployment import Deployment
 
 
-def decide(deployment: Deployment) -> Iterator[Step]:
-    without_binary = [host for host in deployment.hosts if deployment.reports[host.key].needed_binary]
-    if without_binary:
-        yield Step(partial(copy_binaries, deployment, without_binary), f"Copy Consul to {name_hosts(without_binary)}")
+def decide_binaries(deployment: Deployment) -> Iterator[Step]:
+    hosts = [host for host in deployment.hosts if deployment.reports[host.key].needed_binary]
+    if hosts:
+        yield Step(partial(copy_binaries, deployment, hosts), f"Copy Consul to {name_hosts(hosts)}")
+
+
+def decide_firewalls(deployment: Deployment) -> Iterator[Step]:
     joining = [host for host in deployment.hosts if is_joining(deployment, host)]
     has_old_servers = any(record.is_server for record in deployment.old_hosts)
     running = [one for one in deployment.old_hosts if one.id in deployment.inspections and not deployment.is_limited]

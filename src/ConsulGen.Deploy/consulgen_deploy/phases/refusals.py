@@ -32,7 +32,7 @@ def refuse(deployment: Deployment) -> None:
         unconfirmed += find_unconfirmed_losses(deployment, cluster.primary_datacenter)
     if not deployment.options.launcher:  # A launcher approves when it has seen the preview.
         unconfirmed += find_missing_approvals(deployment)
-    if deployment.options.is_check:
+    if deployment.options.is_check and not problems:
         deployment.result.notes += unconfirmed
     else:
         problems += unconfirmed
