@@ -80,6 +80,16 @@ class CutLink(Federation):
         self.fails(self.status(), f"{follower.name} can't reach dc2")
         self.fails(self.story.deploy(ONE_MORE_CLIENT), f"{follower.name} can't reach dc2")
 
+    def test_the_leader_of_a_secondary_stays_while_a_follower_cannot_reach_the_primary(self) -> None:
+        primary, secondary = (self.story.world.datacenters[name] for name in ("dc1", "dc2"))
+        leader = secondary.leader
+        follower = next(server for server in secondary.servers if server is not leader)
+        self.story.world.cut_links.update((follower.host.address, other.host.address) for other in primary.servers)
+        self.fails(
+            self.story.deploy(RESTART, prune_all=True), f"{follower.name} can't reach dc1", "primary-unreachable"
+        )
+        self.assertIs(secondary.leader, leader)
+
     def test_the_leader_of_a_secondary_restarts_only_if_that_is_accepted(self) -> None:
         self.story.cut_off(DC2)
         self.fails(self.story.deploy(RESTART, prune_all=True), "primary-unreachable", "Nothing was changed")

@@ -159,7 +159,7 @@ def prepare_stop(deployment: Deployment, servers: list[Host], needs_quorum: bool
     """Returns once these servers of one datacenter may stop together. Raises DeployError."""
     datacenter = servers[0].datacenter
     if needs_primary_for_election(deployment, datacenter) and find_successors(deployment, servers) is not None:
-        await_primary(deployment, datacenter)
+        await_primary(deployment, datacenter, servers)
     if needs_quorum:
         await_quorum_without(deployment, *servers)
     successors = find_successors(deployment, servers)

@@ -4,11 +4,12 @@ from dataclasses import replace
 
 from ..consul.api import Api, call
 from ..consul.federation import list_unreachable, read_mesh_root, require_signing
-from ..model.contract import Cluster
+from ..model.contract import Cluster, Host
 from ..model.errors import ApiError, DeployError, TimedOut
 from ..model.state import abbreviate_accessor
 from ..objects.acl import derive_accessor
 from ..objects.table import OBJECT_KINDS
+from ..policy.facts import Facts
 from ..policy.federation import describe_link, describe_unsafe_election, list_cut_off, list_stale_objects
 from ..policy.host_actions import accepts_token, list_agents
 from ..policy.observations import FederationStatus
@@ -61,9 +62,9 @@ def ask_federated_datacenter(deployment: Deployment, datacenter: str, targets: l
     status = FederationStatus()
     try:
         status.unreachable = list_unreachable(api, targets)
-        status.errors += check_followers(
-            deployment, datacenter, [one for one in targets if one not in status.unreachable]
-        )
+        servers = list_working_servers(deployment, datacenter)
+        followers = [host for host in servers if deployment.agents[host.key].leader != host.raft]
+        status.errors += check_links(deployment, followers, [one for one in targets if one not in status.unreachable])
         if datacenter != primary and datacenter not in cluster.secondaries:
             return status
         is_comparable = cluster.secondaries and len(deployment.list_covered(cluster)) > 1 and primary in deployment.apis
@@ -79,11 +80,15 @@ def ask_federated_datacenter(deployment: Deployment, datacenter: str, targets: l
     return status
 
 
-def check_followers(deployment: Deployment, datacenter: str, targets: list[str]) -> list[str]:
+def list_working_servers(facts: Facts, datacenter: str) -> list[Host]:
+    """Those that knew a leader when they were last asked."""
+    servers = facts.list_reachable_servers(datacenter)
+    return [host for host in servers if host.key in facts.agents and facts.agents[host.key].leader]
+
+
+def check_links(deployment: Deployment, servers: list[Host], targets: list[str]) -> list[str]:
     """Each server forwards its clients' requests to other datacenters itself (agent/consul/rpc.go, forwardDC)."""
-    agents = {host: deployment.agents.get(host.key) for host in deployment.list_reachable_servers(datacenter)}
-    followers = [host for host, agent in agents.items() if agent and agent.leader not in ("", host.raft)]
-    outcomes = deployment.for_each(followers, lambda host: list_unreachable(deployment.api_of(host), targets))
+    outcomes = deployment.for_each(servers, lambda host: list_unreachable(deployment.api_of(host), targets))
     return [
         describe_link(deployment, host.name, target)
         for host, unreachable in outcomes.items()
@@ -125,13 +130,15 @@ def await_links(deployment: Deployment, cluster: Cluster) -> None:
     deployment.wait_until("all datacenters to be connected", find_obstacles)
 
 
-def await_primary(deployment: Deployment, secondary: str) -> None:
-    """Before it gets a new leader. Raises DeployError."""
+def await_primary(deployment: Deployment, secondary: str, stopping: list[Host]) -> None:
+    """Before it gets a new leader, which can be any of the other servers. Raises DeployError."""
     primary = deployment.contract.primary_of(secondary)
 
     def find_obstacles() -> list[str]:
-        names = list_unreachable(deployment.apis[secondary], [primary])
-        return [describe_link(deployment, secondary, name) for name in names]
+        if list_unreachable(deployment.apis[secondary], [primary]):
+            return [describe_link(deployment, secondary, primary)]
+        candidates = [host for host in list_working_servers(deployment, secondary) if host not in stopping]
+        return check_links(deployment, candidates, [primary])
 
     try:
         deployment.wait_until(f"{secondary} to reach {primary}", find_obstacles)

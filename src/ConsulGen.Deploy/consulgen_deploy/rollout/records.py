@@ -49,17 +49,15 @@ def record_gossip_key(deployment: Deployment, datacenter: str) -> None:
 
 
 def record_secrets(deployment: Deployment, primary: str) -> None:
-    histories = deployment.state[primary].secrets
-    for reference, fingerprint in deployment.secrets_of(primary).list_fingerprints().items():
+    histories, secrets = deployment.state[primary].secrets, deployment.secrets_of(primary)
+    management = (deployment.contract.cluster_of(primary).management_token or {}).get("secret")
+    for reference, fingerprint in secrets.list_fingerprints().items():
         history = histories.setdefault(reference, SecretHistory([]))
+        # An old commit can have a management token that was dropped before any run had it.
+        older = secrets.list_retired_fingerprints() if reference == management else []
         if fingerprint not in history.fingerprints:
+            history.fingerprints += [one for one in older if one not in (*history.fingerprints, fingerprint)]
             history.fingerprints.append(fingerprint)
-    # An old commit can have a management token that was dropped before any run had it.
-    management = histories.get((deployment.contract.cluster_of(primary).management_token or {}).get("secret", ""))
-    for fingerprint in deployment.secrets_of(primary).list_retired_fingerprints():
-        if management and fingerprint not in management.fingerprints:
-            management.fingerprints.insert(0, fingerprint)
-            management.settled += 1
 
 
 def list_present_hosts(deployment: Deployment) -> list[Host]:

@@ -1,5 +1,6 @@
 """Takes old hosts out of the cluster, and removes their files."""
 
+import contextlib
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
@@ -8,7 +9,7 @@ from ..consul.api import Api, call
 from ..consul.members import can_force_leave_wan, deregister_nodes, force_leave
 from ..consul.raft import find_peer
 from ..model.contract import name_hosts
-from ..model.errors import ApiError, Unreachable, list_names
+from ..model.errors import ApiError, TimedOut, Unreachable, list_names
 from ..model.state import DatacenterState, HostRecord
 from ..objects.table import OBJECT_KINDS
 from ..policy.federation import needs_primary_for_election
@@ -21,6 +22,8 @@ from .installing import run_on_old_host
 from .quorum import await_successors
 from .step import Step
 from .survey import ask_agents
+
+WAN_SECONDS = 10
 
 
 def decide_removal(deployment: Deployment, records: list[HostRecord]) -> Iterator[Step]:
@@ -40,8 +43,10 @@ def remove_hosts(deployment: Deployment, records: list[HostRecord]) -> None:
     # After a failed move, two old hosts have the same name. The last one takes it out of the cluster.
     later = {record.key for record in deployment.old_hosts if record not in records}
     agents = [strip_reused(deployment, record) for record in records if record.is_agent and record.key not in later]
-    for datacenter in sorted(deployment.statuses, key=lambda name: name != records[0].datacenter):
+    for datacenter in deployment.statuses:
         forget_agents(deployment, datacenter, agents)
+    for datacenter in deployment.statuses:
+        forget_remote_servers(deployment, datacenter, agents)
     for record in records:
         forget_record(deployment, record)
     deployment.save_state()
@@ -64,7 +69,7 @@ def strip_reused(deployment: Deployment, record: HostRecord) -> HostRecord:
 def prepare_quorum(deployment: Deployment, record: HostRecord) -> None:
     api = deployment.apis[record.datacenter]
     if is_leader(deployment, record) and needs_primary_for_election(deployment, record.datacenter):
-        await_primary(deployment, record.datacenter)
+        await_primary(deployment, record.datacenter, stopping=[])
     servers = deployment.contract.servers_in(record.datacenter)
     for host in servers:
         if record in list_replaced(deployment, host):
@@ -120,9 +125,11 @@ def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRec
     """Removes them from the datacenter's gossip pools, Raft and catalog."""
     api = deployment.apis[datacenter]
     own = [record for record in records if record.datacenter == datacenter]
-    # A server that has restarted doesn't know the dead ones, so its datacenter can't tell the WAN pool about them.
-    wan_members = deployment.statuses[datacenter].wan_members
-    remote = [one for one in records if one not in own and f"{one.node}.{one.datacenter}".lower() in wan_members]
+    # One datacenter tells the WAN pool about the servers of a removed one.
+    is_primary = deployment.contract.is_primary(datacenter) and deployment.contract.servers_in(datacenter)
+    remote = [
+        record for record in records if is_primary and record.is_server and record.datacenter not in deployment.statuses
+    ]
     if remote and not can_force_leave_wan(deployment.statuses[datacenter].members):
         names = list_names(f"{record.node}.{record.datacenter}" for record in remote)
         deployment.result.notes.append(f"If {names} didn't leave, the WAN pool lists them as failed for three days.")
@@ -139,6 +146,16 @@ def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRec
         deployment.retry("the old nodes to be deregistered", lambda: deregister_nodes(api, nodes))
     for record in own:
         deployment.statuses[datacenter].members.pop(record.node.lower(), None)
+
+
+def forget_remote_servers(deployment: Deployment, datacenter: str, records: list[HostRecord]) -> None:
+    """A server that has restarted doesn't know the dead ones, so it can't tell the other datacenters about them."""
+    status, api = deployment.statuses[datacenter], deployment.apis[datacenter]
+    remote = [one for one in records if one.datacenter != datacenter]
+    remote = [one for one in remote if f"{one.node}.{one.datacenter}".lower() in status.wan_members]
+    if remote and can_force_leave_wan(status.members):
+        with contextlib.suppress(TimedOut):  # If it is cut off, the phase `verify` says so.
+            deployment.wait_until("the old servers to leave", lambda: force_leave(api, datacenter, remote), WAN_SECONDS)
 
 
 def forget_record(deployment: Deployment, record: HostRecord) -> None:
