@@ -108,6 +108,13 @@ class Unknown(Case):
         self.story.fail("unreachable", "web1")
         self.fails(self.story.deploy(generation=3), "is unreachable", "deleted token")
 
+    def test_an_unreachable_host_is_removed_only_after_its_agent_has_stopped(self) -> None:
+        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
+        self.story.fail("unreachable", "web3")
+        self.fails(self.story.deploy(prune={"web3"}), "web3 still has the status alive")
+        self.story.fail("off", "web3")
+        self.succeeds(self.story.deploy(prune={"web3"}), "web3: removed")
+
     def test_the_last_server_that_an_unreachable_firewall_admits_stays(self) -> None:
         self.succeeds(self.story.deploy(commits.MOVED_SERVER, prune_all=True))
         self.story.fail("unreachable", "web1")

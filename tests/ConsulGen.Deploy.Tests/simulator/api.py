@@ -213,8 +213,9 @@ class Call:
         if "wan" in self.query:
             name, _, other = name.rpartition(".")
             datacenter = next(one for one in self.world.datacenters.values() if one.name.lower() == other)
-        if name in datacenter.members and datacenter.members[name].status != 1:
-            del datacenter.members[name]
+        member = datacenter.members.pop(name, None)
+        if member and member.status == 1:
+            raise BrokenPromise(f"{name} was pruned while it was alive, so Consul would hide it even if it runs")
 
     # --- The operator's endpoints ---
 

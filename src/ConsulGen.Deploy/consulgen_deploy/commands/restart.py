@@ -273,16 +273,17 @@ def stop_and_start(deployment: Deployment, hosts: list[Host]) -> None:
     record_progress(deployment, hosts, boots=options.reboot)
     deployment.verify_lock()
     await_quorum(deployment, hosts)  # The first proof is old by now.
-    deployment.environment.operator.show_wait("rebooting" if options.reboot else "restarting")
     if options.reboot:
         reboot(deployment, hosts)
     else:
+        deployment.environment.operator.show_wait("restarting")
         require_all(run_subcommand(deployment, hosts, "restart"))
     await_agents(deployment, hosts)
 
 
 def reboot(deployment: Deployment, hosts: list[Host]) -> None:
-    machines = list_machines(hosts)
+    machines, seconds = list_machines(hosts), BOOT_TIMEOUTS * deployment.options.timeout
+    deployment.environment.operator.show_wait(f"rebooting, which may take up to {seconds} s")
     require_all(run_subcommand(deployment, [host for host in hosts if host not in machines], "halt"))
     # An error is no failure here, because the shutdown can end the command.
     for host, report in run_subcommand(deployment, machines, "reboot").items():
@@ -292,7 +293,6 @@ def reboot(deployment: Deployment, hosts: list[Host]) -> None:
     def ask(host: Host) -> str:
         return "" if has_rebooted(deployment, host) else f"{host.name} hasn't rebooted"
 
-    seconds = BOOT_TIMEOUTS * deployment.options.timeout
     failures = deployment.poll_hosts(machines, ask, seconds)
     if failures:
         raise DeployError(f"{name_hosts(failures)} didn't come back within {seconds} s.", *failures.values())

@@ -13,7 +13,8 @@ from .raft import find_peer, parse_peers
 
 ALIVE = "alive"
 LEFT = "left"
-STATUSES = {1: ALIVE, 2: "leaving", 3: LEFT, 4: "failed"}  # serf's MemberStatus
+FAILED = "failed"
+STATUSES = {1: ALIVE, 2: "leaving", 3: LEFT, 4: FAILED}  # serf's MemberStatus
 
 
 @dataclass(frozen=True)
@@ -82,7 +83,11 @@ def can_force_leave_wan(members: Members) -> bool:
 
 
 def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) -> list[str]:
-    """Makes the API's datacenter forget agents that have stopped. Returns what was still there."""
+    """Makes the API's datacenter forget agents that have stopped. Returns what was still there.
+
+    It leaves a member alone until gossip reports it as failed. If it was pruned earlier, and still ran or came back
+    soon, Consul would never list it again: see findings/consul-pruned-member-stays-hidden.sh.
+    """
     lan_body, wan_body, raft = api.read(
         call_members(), call_members(wan=True), call("GET", "operator/raft/configuration")
     )
@@ -96,8 +101,9 @@ def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) 
             pools.append((lan, agent.node, "agent/force-leave/{}?prune=1"))
         for members, name, path in pools:
             member = members.get(name.lower())
-            if member and member.status != LEFT:
+            if member and member.status == FAILED:
                 requests.append(call("PUT", path, name))
+            if member and member.status != LEFT:
                 obstacles.append(
                     f"{name} still has the status {member.status}. If Consul still runs at {member.address}, stop it"
                 )

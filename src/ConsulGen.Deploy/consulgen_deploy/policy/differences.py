@@ -72,7 +72,7 @@ def list_server_problems(facts: Facts, host: Host, status: DatacenterStatus) -> 
     primary = facts.statuses.get(cluster.primary_datacenter)
     sees_wan = cluster.federated and facts.contract.servers_in(cluster.primary_datacenter)
     if primary and sees_wan and not is_alive(primary.wan_members, f"{host.node}.{host.datacenter}"):
-        yield f"{host.name} isn't connected to {cluster.primary_datacenter}"
+        yield f"`consul members -wan` in {cluster.primary_datacenter} doesn't list {host.name} as alive"
 
 
 def describe_keyring(facts: Facts, datacenter: str) -> str:

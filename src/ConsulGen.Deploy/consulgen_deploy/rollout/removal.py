@@ -23,8 +23,6 @@ from .quorum import await_successors
 from .step import Step
 from .survey import ask_agents
 
-WAN_SECONDS = 10
-
 
 def decide_removal(deployment: Deployment, records: list[HostRecord]) -> Iterator[Step]:
     if records:
@@ -155,7 +153,7 @@ def forget_remote_servers(deployment: Deployment, datacenter: str, records: list
     remote = [one for one in remote if f"{one.node}.{one.datacenter}".lower() in status.wan_members]
     if remote and can_force_leave_wan(status.members):
         with contextlib.suppress(TimedOut):  # If it is cut off, the phase `verify` says so.
-            deployment.wait_until("the old servers to leave", lambda: force_leave(api, datacenter, remote), WAN_SECONDS)
+            deployment.wait_until("the old servers to leave", lambda: force_leave(api, datacenter, remote))
 
 
 def forget_record(deployment: Deployment, record: HostRecord) -> None:
