@@ -259,6 +259,14 @@ class LostPrimary(Federation):
         self.succeeds(self.story.deploy(REPLACED_SERVER), "nothing to do")
         self.fails(self.story.rebuild(REPLACED_SERVER), "nothing to recover")
 
+    def test_a_rebuild_waits_until_gossip_has_missed_the_old_servers(self) -> None:
+        self.story.lose_primary(["server2", "server3"], "disk_lost")
+        self.story.fail("unreachable", "server1")
+        outcomes = self.story.rebuild(REPLACED_SERVER, prune_all=True)
+        self.fails(outcomes, "still lists server1 as alive", "Nothing was changed")
+        self.story.fail("off", "server1")
+        self.succeeds(self.story.rebuild(REPLACED_SERVER, prune_all=True))
+
     def test_a_rebuild_names_a_backup(self) -> None:
         self.story.run_backup()
         self.story.lose_primary(DC1, "unmounted")

@@ -111,7 +111,7 @@ class Unknown(Case):
     def test_an_unreachable_host_is_removed_only_after_its_agent_has_stopped(self) -> None:
         self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
         self.story.fail("unreachable", "web3")
-        self.fails(self.story.deploy(prune={"web3"}), "web3 still has the status alive")
+        self.fails(self.story.deploy(prune={"web3"}), "If Consul still runs at 10.0.1.3, stop it")
         self.story.fail("off", "web3")
         self.succeeds(self.story.deploy(prune={"web3"}), "web3: removed")
 

@@ -31,8 +31,14 @@ internal static class DisasterRun
             }
 
             if (gate.Approvals is null)
-                context.Out.WriteLine($"Undo that change for `{command}`, or accept its risk with --accept NAME.");
-            if (gate.Approvals is null || !launcher.ConfirmLoss(preview, options.Yes))
+            {
+                var risks = gate.Plan!.Risks.Where(risk => risk.Severity == Severity.Error).Select(risk => risk.Rule);
+                var names = string.Join(',', risks.Distinct());
+                context.Out.WriteLine($"Undo that change for `{command}`, or accept its risks with --accept {names}.");
+                return null;
+            }
+
+            if (!launcher.ConfirmLoss(preview, options.Yes))
                 return null;
             if (preview.Deploys)
                 workspace.Save();

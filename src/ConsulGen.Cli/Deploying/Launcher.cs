@@ -68,8 +68,13 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         Ask(question + " [y/N]", help)?.ToLowerInvariant() is "y" or "yes";
 
     /// <summary>Prints what may be lost, and asks unless options have accepted that.</summary>
-    public bool ConfirmLoss(EngineMessage question, bool isAccepted) =>
-        ConfirmText(question, isAccepted, "--yes --accept data-lost");
+    public bool ConfirmLoss(EngineMessage question, bool isAccepted)
+    {
+        string[] prune = question.Prune.Count == 0 ? [] : ["--prune", string.Join(',', question.Prune)];
+        if (question.Prune.Count > 0)
+            question.Text += $"\nThis also removes {HostNames.Short(question.Prune)}.";
+        return ConfirmText(question, isAccepted, Shell.Line(["--yes", "--accept", "data-lost", .. prune]));
+    }
 
     /// <param name="confirmingOptions">What to add without a terminal.</param>
     public bool ConfirmText(EngineMessage question, bool isAccepted, string confirmingOptions)

@@ -1,5 +1,5 @@
 # Two datacenters joined over the WAN, with one gossip key, one CA, and ACLs from dc1.
-# Check it with: consulgen lint --profile production. To explain a key, run: consulgen explain KEY
+# Check it with: consulgen lint FILE --profile production. To explain a key, run: consulgen explain KEY
 consulgen: 1
 name: consul
 

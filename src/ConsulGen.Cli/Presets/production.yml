@@ -1,5 +1,5 @@
 # A production cluster: three servers in three zones, encrypted gossip, TLS, and ACLs that deny by default.
-# Check it with: consulgen lint --profile production. To explain a key, run: consulgen explain KEY
+# Check it with: consulgen lint FILE --profile production. To explain a key, run: consulgen explain KEY
 consulgen: 1
 name: production
 

@@ -94,7 +94,7 @@ public sealed class LauncherTests : IDisposable
         Edit("log_level: INFO", "domain: corp");
 
         Fails(Apply("--yes"), "error dns-domain-changed");
-        Fails(Run("restore", "--yes", "--accept", "data-lost"), "Blocked: ", "error dns-domain-changed");
+        Fails(Run("restore", "--yes", "--accept", "data-lost"), "Blocked: ", "--accept dns-domain-changed.");
         Assert.DoesNotContain("corp", Read("output/prod/deploy/source.json"));
         Succeeds(Run("prepare"));
         Assert.Contains("consulgen_approval", Playbook().Out);
@@ -144,7 +144,7 @@ public sealed class LauncherTests : IDisposable
 
         Fails(Apply("--yes", "--accept", "state-lost"), "--accept unknown-inventory");
         Assert.Empty(ListHostsWith("corp"));
-        Succeeds(Apply("--yes", "--accept", "state-lost,unknown-inventory"));
+        Succeeds(Apply("--yes", "--accept=state-lost", "--accept", "unknown-inventory"));
     }
 
     [ConsumerFact("python3")]

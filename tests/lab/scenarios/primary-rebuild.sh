@@ -27,3 +27,14 @@ cat "$output"
 check_federation a1 b1 c1
 if has_key a1 only-in-dc1; then false; fi
 check_promise
+
+title 'all machines of dc1 are gone, and gossip has not noticed yet'
+edit 's/^        "a\[1:2\]": .*/        "a[5:7]": { address: "10.1.0.[5:7]" }/' '/^        a4:/d'
+prepare
+for host in a1 a2 a4; do crash $host; done
+fails 'To confirm this, add --yes --accept data-lost --prune a1,a2,a4' launch recover --datacenter dc1
+says 'still lists' 'This also removes'
+succeeds launch recover --datacenter dc1 --yes --accept data-lost --prune a1 --prune a2,a4
+cat "$output"
+check_federation a5 b1 c1
+check_promise

@@ -10,15 +10,14 @@ from functools import partial
 
 from ..consul.api import call
 from ..consul.federation import read_mesh_root
-from ..consul.members import ALIVE
+from ..consul.members import ALIVE, WAN_FAILURE_SECONDS, call_members, parse_members
 from ..model.contract import Host
-from ..model.errors import DeployError, list_names
+from ..model.errors import DeployError, TimedOut, list_names
 from ..model.state import REBUILD
 from ..objects.acl import list_global_objects
 from ..output.preview import confirm_loss, describe_for_planner
 from ..phases import leaders
 from ..phases.connect import omit_unreachable, require_servers
-from ..policy.facts import Facts
 from ..policy.federation import describe_losses, reports_leader
 from ..policy.host_actions import accepts_token, list_addresses
 from ..policy.leaderless import is_new_datacenter
@@ -94,7 +93,7 @@ def refuse(deployment: Deployment) -> None:
     if not source:
         return
     survey_mesh_root(deployment, source)
-    obstacles = [*list_obstacles(deployment, datacenter, source), *describe_running_servers(deployment, source)]
+    obstacles = list(list_obstacles(deployment, datacenter, source))
     for name in deployment.contract.cluster_of(datacenter).secondaries:
         for server in deployment.contract.servers_in(name) if reports_leader(deployment, name) else []:
             agent = deployment.agents[server.key]
@@ -105,18 +104,31 @@ def refuse(deployment: Deployment) -> None:
                     f"{server.name} must have `enable_token_persistence`, and a replication token that ConsulGen "
                     "manages."
                 )
+    if not obstacles:
+        try:
+            find_running = partial(describe_running_servers, deployment, source)
+            deployment.wait_until("the old servers to fail", find_running, WAN_FAILURE_SECONDS)
+        except TimedOut as error:
+            obstacles.append(str(error))
     if obstacles:
         alternative = f"To use a backup, run {deployment.options.spell_command('restore')}."
         raise DeployError(" ".join([f"{datacenter} can't be rebuilt from {source}.", *obstacles, alternative]))
 
 
-def describe_running_servers(facts: Facts, source: str) -> Iterator[str]:
-    members = facts.statuses[source].wan_members
-    for record in facts.old_hosts:
-        member = members.get(f"{record.node}.{facts.rebuilt}".lower())
-        is_running = member and member.status == ALIVE and member.address in list_addresses([record])
-        if is_running and record.id not in facts.inspections:
-            yield f"{record.name} still runs, and may have the data. Make it reachable, or switch it off."
+def describe_running_servers(deployment: Deployment, source: str) -> list[str]:
+    """The unreachable old servers of the primary that can still have its data. Raises ApiError."""
+    [body] = deployment.apis[source].read(call_members(wan=True))
+    members, names = parse_members(body), []
+    for record in deployment.old_hosts:
+        member = members.get(f"{record.node}.{deployment.rebuilt}".lower())
+        is_alive = member and member.status == ALIVE and member.address in list_addresses([record])
+        if is_alive and record.id not in deployment.inspections:
+            names.append(record.name)
+    text = (
+        f"{source} still lists {list_names(names)} as alive. Gossip takes up to four minutes to miss a server. If one "
+        "still runs, it may have the data: make it reachable, or switch it off"
+    )
+    return [text] if names else []
 
 
 def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
@@ -132,9 +144,11 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     if is_new_datacenter(deployment, datacenter):
         mark_old_servers_lost(deployment, datacenter, [])
         backups = list_backups(deployment, datacenter)
-        found = f"{backups[-1].server.name} has a backup from {backups[-1].written_at} UTC." if backups else ""
+        found = "There is no backup on the servers that the inventory has now."
+        if backups:
+            found = f"{backups[-1].server.name} has a backup from {backups[-1].written_at} UTC."
         command = deployment.options.spell_for_datacenter("restore", datacenter)
-        lines.append(f"{found or 'Its servers have no backup.'} To use a backup instead, run {command}.")
+        lines.append(f"{found} If you want to use a backup instead, run {command}.")
     harmless = {name for name, status in deployment.federation.items() if not status.foreign_objects}
     lines += [f"{text}." for text in describe_losses(deployment, datacenter, harmless)]
     return confirm_loss(deployment, lines, phases, **describe_for_planner(deployment))

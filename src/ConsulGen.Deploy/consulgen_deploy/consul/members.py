@@ -15,6 +15,9 @@ ALIVE = "alive"
 LEFT = "left"
 FAILED = "failed"
 STATUSES = {1: ALIVE, 2: "leaving", 3: LEFT, 4: FAILED}  # serf's MemberStatus
+# The WAN pool suspects a server for up to 180 s if few others can confirm it (memberlist's DefaultWANConfig), and
+# probing it takes time too. When three of six servers were lost, it took 210 s.
+WAN_FAILURE_SECONDS = 300
 
 
 @dataclass(frozen=True)
@@ -103,9 +106,10 @@ def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) 
             member = members.get(name.lower())
             if member and member.status == FAILED:
                 requests.append(call("PUT", path, name))
-            if member and member.status != LEFT:
+                obstacles.append(f"{name} is still a member")
+            elif member and member.status != LEFT:
                 obstacles.append(
-                    f"{name} still has the status {member.status}. If Consul still runs at {member.address}, stop it"
+                    f"Gossip hasn't reported {name} as failed yet. If Consul still runs at {member.address}, stop it"
                 )
         peer = find_peer(peers, agent) if agent.datacenter == datacenter else None
         if peer:

@@ -61,8 +61,10 @@ def ask_operator(deployment: Deployment, preview: dict[str, Any]) -> bool:
 def describe_for_planner(facts: Facts) -> dict[str, Any]:
     """What a launcher needs to plan and approve the change of the inventory."""
     sources, own_sources = list_deployed_sources(facts), list_sources_by_datacenter(facts)
+    leftovers = [] if facts.is_limited else list_leftovers(facts)
     return {
         "deploys": True,
+        "prune": list(dict.fromkeys(leftover.name for leftover in leftovers if leftover.needs_confirmation)),
         "sources": sources,
         "source_indexes": {name: [sources.index(source) for source in own] for name, own in own_sources.items()},
         "harmless_risks": list_harmless_risks(facts),
@@ -75,7 +77,7 @@ def list_harmless_risks(facts: Facts) -> list[str]:
     if not old_servers or not all(record.machine and not record.node_id for record in old_servers):
         return []
     if all(facts.is_restoring(record.datacenter) for record in old_servers):
-        return ["too-many-servers-removed", "all-servers-replaced", "retry-join-servers-removed"]
+        return ["too-many-servers-removed", "all-servers-replaced", "retry-join-servers-removed", "no-safe-order"]
     return ["too-many-servers-removed"]
 
 
@@ -91,7 +93,6 @@ def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any
         "hosts": [describe_host(deployment, host) for host in hosts],
         "differences": [asdict(difference) for difference in differences],
         "steps": list_titles(deployment, phases),
-        "prune": list(dict.fromkeys(leftover.name for leftover in leftovers if leftover.needs_confirmation)),
         "adopt": list_adoptions(deployment),
         "losses": [loss._asdict() for loss in list_all_losses(deployment)],
         "takeovers": [name for name in deployment.datacenters if is_takeover(deployment, name)],

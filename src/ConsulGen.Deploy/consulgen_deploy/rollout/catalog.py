@@ -1,11 +1,14 @@
-"""Makes the cluster forget an old node ID. Consul reserves the node's name for it, and rejects a new ID."""
+"""Makes the cluster forget old agents. Consul reserves a node's name for its old ID, and rejects a new one."""
 
-from collections.abc import Iterator
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
 from functools import partial
 
-from ..consul.members import deregister_nodes, force_leave
+from ..consul.members import WAN_FAILURE_SECONDS, deregister_nodes, force_leave
 from ..consul.raft import find_peer
 from ..model.contract import Host, name_hosts
+from ..model.state import HostRecord
 from ..policy.host_actions import is_new
 from ..policy.leftovers import list_replaced
 from ..run.deployment import Deployment
@@ -41,12 +44,19 @@ def has_predecessor(deployment: Deployment, host: Host) -> bool:
 def forget_lost_data(deployment: Deployment, hosts: list[Host]) -> None:
     """For agents that have lost their data, before they start empty."""
     datacenter = hosts[0].datacenter
-    api = deployment.apis[datacenter]
     for host in hosts:
         if host.is_server:
             await_quorum_without(deployment, host)
-    deployment.wait_until("the old agents to leave", lambda: force_leave(api, datacenter, hosts))
+    forget_members(deployment, datacenter, hosts)
     forget_node_ids(deployment, hosts)
+
+
+def forget_members(deployment: Deployment, datacenter: str, agents: Sequence[Host | HostRecord]) -> None:
+    """Waits until the datacenter has missed them, and removes them from its gossip pools and Raft. Raises TimedOut."""
+    has_servers = any(agent.is_server for agent in agents)
+    seconds = max(deployment.options.timeout, WAN_FAILURE_SECONDS if has_servers else 0)
+    leave = partial(force_leave, deployment.apis[datacenter], datacenter, agents)
+    deployment.wait_until("the old agents to leave", leave, seconds)
 
 
 def forget_node_ids(deployment: Deployment, hosts: list[Host]) -> None:

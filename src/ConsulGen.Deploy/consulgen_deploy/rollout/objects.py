@@ -136,7 +136,8 @@ def show_changes(deployment: Deployment, datacenter: str, made: list[Change]) ->
     groups: dict[str, list[str]] = {}
     for change in made:
         verb = "delete" if change.is_removal else change.verb.value
-        groups.setdefault(f"{verb.removesuffix('e')}ed {change.kind}", []).append(change.name)
+        name = f"{change.name} (an old value)" if change.verb is Verb.EXPIRE else change.name
+        groups.setdefault(f"{verb.removesuffix('e')}ed {change.kind}", []).append(name)
     for text, names in groups.items():
         unique = list(dict.fromkeys(names))
         deployment.show_consul_change(datacenter, f"{text} {list_names(unique)}", len(unique))

@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import partial
 
 from ..consul.api import Api, call
-from ..consul.members import can_force_leave_wan, deregister_nodes, force_leave
+from ..consul.members import can_force_leave_wan, deregister_nodes
 from ..consul.raft import find_peer
 from ..model.contract import name_hosts
 from ..model.errors import ApiError, TimedOut, Unreachable, list_names
@@ -17,6 +17,7 @@ from ..policy.host_actions import is_leader
 from ..policy.leftovers import list_names_for, list_replaced
 from ..run.deployment import Deployment
 from ..run.stores import DiskStore
+from .catalog import forget_members
 from .federation import await_primary
 from .installing import run_on_old_host
 from .quorum import await_successors
@@ -139,7 +140,7 @@ def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRec
         )
         deployment.result.notes.append(text)
     elif own or remote:
-        deployment.wait_until("the old agents to leave", lambda: force_leave(api, datacenter, own + remote))
+        forget_members(deployment, datacenter, own + remote)
         nodes = [record.node for record in own if record.node]
         deployment.retry("the old nodes to be deregistered", lambda: deregister_nodes(api, nodes))
     for record in own:
@@ -148,12 +149,12 @@ def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRec
 
 def forget_remote_servers(deployment: Deployment, datacenter: str, records: list[HostRecord]) -> None:
     """A server that has restarted doesn't know the dead ones, so it can't tell the other datacenters about them."""
-    status, api = deployment.statuses[datacenter], deployment.apis[datacenter]
+    status = deployment.statuses[datacenter]
     remote = [one for one in records if one.datacenter != datacenter]
     remote = [one for one in remote if f"{one.node}.{one.datacenter}".lower() in status.wan_members]
     if remote and can_force_leave_wan(status.members):
         with contextlib.suppress(TimedOut):  # If it is cut off, the phase `verify` says so.
-            deployment.wait_until("the old servers to leave", lambda: force_leave(api, datacenter, remote))
+            forget_members(deployment, datacenter, remote)
 
 
 def forget_record(deployment: Deployment, record: HostRecord) -> None:
