@@ -24,13 +24,12 @@ public static class Planner
             .. next.Inventory?.Risks ?? [],
             .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, SourceSpan.None, [], "--accept", null)),
         ];
-        var found = FindRisks((rule, report) => rule.Check(change, report));
-        found.RemoveAll(risk => settings.HarmlessRisks.Contains(risk.Rule));
+        var found = FindRisks(settings, (rule, report) => rule.Check(change, report));
         var (risks, accepted) = AcceptedRisks.Split(found, acceptances, settings.Today);
         // The order of a blocked change would only repeat its errors.
         if (!next.HasErrors && !risks.Any(r => r.Severity == Severity.Error))
         {
-            found.AddRange(FindRisks((rule, report) => rule.Check(change, stages, report)));
+            found.AddRange(FindRisks(settings, (rule, report) => rule.Check(change, stages, report)));
             (risks, accepted) = AcceptedRisks.Split(found, acceptances, settings.Today);
         }
 
@@ -69,10 +68,10 @@ public static class Planner
                 After = ["Stop its agents, and delete their files and secrets. Nothing deploys or removes them now."],
             };
 
-    private static List<Risk> FindRisks(Action<RiskRule, RiskRule.Report> check)
+    private static List<Risk> FindRisks(PlanSettings settings, Action<RiskRule, RiskRule.Report> check)
     {
         var risks = new List<Risk>();
-        foreach (var rule in RiskCatalog.Rules)
+        foreach (var rule in RiskCatalog.Rules.Where(rule => !settings.HarmlessRisks.Contains(rule.Name)))
             check(rule, (level, span, message, help, hosts) =>
                 risks.Add(new Risk(rule.Name, level, span, message, help, [.. hosts.Distinct()]))
             );

@@ -149,6 +149,9 @@ class CutLink(Federation):
 
 
 class OneDatacenterIsOff(Federation):
+    def test_a_session_is_not_for_several_datacenters(self) -> None:
+        self.fails(self.story.deploy(ONE_MORE_CLIENT, command="exec", datacenter={"dc1", "dc2"}), "not dc1, dc2")
+
     def test_a_host_and_its_token_are_removed_without_a_secondary(self) -> None:
         self.switch_off(DC2)
         self.fails(self.story.deploy(BASE, prune={"web3"}), "consulgen_datacenter=dc1,dc3")

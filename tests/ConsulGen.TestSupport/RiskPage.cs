@@ -54,6 +54,6 @@ internal sealed class RiskPage(string path) : ExamplePage(path)
 
     public static string Word(Severity level) => level.ToString().ToLowerInvariant();
 
-    private static Compilation Compile(string path, string yaml) =>
+    public static Compilation Compile(string path, string yaml) =>
         Compilation.Run([new SourceText(path, yaml)], "inventory");
 }

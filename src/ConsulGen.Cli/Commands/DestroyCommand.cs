@@ -19,7 +19,7 @@ internal static class DestroyCommand
     public static int Run(DestroyOptions options, CliContext context)
     {
         using var workspace = Workspace.Open(options, context);
-        var launcher = new Launcher(workspace, options, context) { StartsQuietly = false };
+        var launcher = new Launcher(workspace, options, context);
         var (name, hosts) = (workspace.Topology.Name, workspace.Topology.DeployedHosts.Select(h => h.Name));
         if (workspace.Topology.Pools.Any() && !hosts.Any())
             throw new InputException($"{name} has only pools. Delete their machines with the tool that started them.");

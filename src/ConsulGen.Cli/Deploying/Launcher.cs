@@ -28,9 +28,6 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     /// <summary>For the engine's command <c>read</c>. It can send requests until it returns.</summary>
     public Action<ApiReader> Read { get; set; } = _ => { };
 
-    /// <summary>Whether the first steps only read, and aren't shown. That ends with a preview.</summary>
-    public bool StartsQuietly { get; init; } = true;
-
     /// <param name="command">The engine's <c>consulgen_command</c>.</param>
     /// <param name="arguments">For <c>ansible-playbook</c>.</param>
     /// <returns>The engine's result.</returns>
@@ -42,7 +39,6 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, NoteHangUp);
         using var engine = new EngineProcess();
         engine.Start(workspace, options, [("command", command), .. options.ListVariables()], arguments);
-        _steps.IsComparing = StartsQuietly;
         return context.Progress.Pause(() => Converse(engine));
     }
 
@@ -153,7 +149,6 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
                     break;
                 case "preview":
                     _steps.Finish(hasFailed: false);
-                    _steps.IsComparing = false;
                     var approvals = _interrupts == 0 ? Confirm(message) : null;
                     engine.Send(
                         new JsonObject

@@ -18,9 +18,6 @@ internal sealed class StepDisplay(CliContext context)
     private long _started;
     private long _logged;
 
-    /// <summary>Whether steps only read so far. They leave no line, and SSH can ask about a host's key.</summary>
-    public bool IsComparing { get; set; }
-
     private bool IsTerminal => context.TerminalWidth is not null && !context.IsQuiet;
 
     private int Seconds => (int)context.Clock.GetElapsedTime(_started).TotalSeconds;
@@ -31,7 +28,7 @@ internal sealed class StepDisplay(CliContext context)
         (_step, _wait, _started) = (step, null, context.Clock.GetTimestamp());
         if (IsTerminal)
             Draw();
-        else if (!IsComparing)
+        else
             Log(step);
     }
 
@@ -49,7 +46,7 @@ internal sealed class StepDisplay(CliContext context)
     /// <summary>Call it a few times in a second.</summary>
     public void Refresh()
     {
-        if (_step is null || IsComparing)
+        if (_step is null)
             return;
         if (IsTerminal)
             Draw();
@@ -60,7 +57,7 @@ internal sealed class StepDisplay(CliContext context)
     /// <summary>Ends the current step, if there is one. What a failed step has done stays visible.</summary>
     public void Finish(bool hasFailed)
     {
-        if (IsTerminal && _step is not null && !IsComparing)
+        if (IsTerminal && _step is not null)
         {
             context.Note($"  {(hasFailed ? '✗' : '✓')} {_step,-StepColumn} {Seconds,3} s");
             foreach (var line in hasFailed ? _lines : [])
@@ -79,7 +76,7 @@ internal sealed class StepDisplay(CliContext context)
 
     private void Draw()
     {
-        var time = IsComparing ? "" : $" ({Seconds} s)";
+        var time = $" ({Seconds} s)";
         var text = SafeText.Sanitize($"  … {_step}{(_wait is null ? "" : $": {_wait}")}");
         // A line that wraps can't be erased.
         var room = (context.TerminalWidth!() is > 20 and var width ? width : DefaultWidth) - time.Length - 1;

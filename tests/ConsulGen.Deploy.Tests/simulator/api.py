@@ -199,7 +199,8 @@ class Call:
                     role = "consul" if host.is_server else "node"
                     tags = {"build": f"{host.version}:abc", "id": member.node_id, "role": role, "port": "8300"}
                     name = f"{host.node}.{datacenter.name}" if is_wan else host.node
-                    members.append({"Name": name, "Addr": host.address, "Status": member.status, "Tags": tags})
+                    status = member.find_wan_status(self.world.now) if is_wan else member.status
+                    members.append({"Name": name, "Addr": host.address, "Status": status, "Tags": tags})
         return members
 
     def leave(self) -> None:
@@ -214,7 +215,7 @@ class Call:
             name, _, other = name.rpartition(".")
             datacenter = next(one for one in self.world.datacenters.values() if one.name.lower() == other)
         member = datacenter.members.pop(name, None)
-        if member and member.status == 1:
+        if member and (member.find_wan_status(self.world.now) if member.host.is_server else member.status) == 1:
             raise BrokenPromise(f"{name} was pruned while it was alive, so Consul would hide it even if it runs")
 
     # --- The operator's endpoints ---

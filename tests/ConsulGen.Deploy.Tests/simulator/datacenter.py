@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from .world import World
 
 FAILED_AFTER = 6  # seconds until gossip notices that an agent is gone
+WAN_FAILED_AFTER = 60
 DROPPED_AFTER = 10  # seconds until autopilot removes a failed server
 STABLE_AFTER = 10  # seconds until autopilot promotes a new server
 ELECTION_SECONDS = 3
@@ -27,6 +28,9 @@ class GossipMember:
     node_id: str
     status: int  # 1 alive, 3 left, 4 failed
     seen_at: float
+
+    def find_wan_status(self, now: float) -> int:
+        return 1 if self.status == 4 and now - self.seen_at < WAN_FAILED_AFTER else self.status
 
 
 class Datacenter:

@@ -104,9 +104,10 @@ def refuse(deployment: Deployment) -> None:
                     f"{server.name} must have `enable_token_persistence`, and a replication token that ConsulGen "
                     "manages."
                 )
-    if not obstacles:
+    find_running = partial(describe_running_servers, deployment, source)
+    if not obstacles and deployment.retry(f"{source} to answer", find_running):
+        deployment.environment.operator.start_step(f"Wait until {source} misses the old servers of {datacenter}")
         try:
-            find_running = partial(describe_running_servers, deployment, source)
             deployment.wait_until("the old servers to fail", find_running, WAN_FAILURE_SECONDS)
         except TimedOut as error:
             obstacles.append(str(error))

@@ -180,7 +180,7 @@ def finish_recovery(deployment: Deployment) -> None:
         datacenter, survivor = recovery.datacenter, recovery.survivors[0]
         state = deployment.state[datacenter]
         others = [record for record in state.hosts.values() if record.is_server and record.key != survivor.key]
-        deployment.retry(
+        deployment.retry(  # The next deployment waits for those that gossip hasn't missed yet.
             f"{datacenter} to answer", partial(force_leave, deployment.api_of(survivor), datacenter, others)
         )
         state.unfinished = ""

@@ -111,6 +111,7 @@ def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) 
                 obstacles.append(
                     f"Gossip hasn't reported {name} as failed yet. If Consul still runs at {member.address}, stop it"
                 )
+                break  # The request for the LAN pool prunes both pools (agent/consul/server.go, RemoveFailedNode).
         peer = find_peer(peers, agent) if agent.datacenter == datacenter else None
         if peer:
             requests.append(call("DELETE", "operator/raft/peer?id={}", peer.id))

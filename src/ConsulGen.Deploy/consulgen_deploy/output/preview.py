@@ -72,7 +72,7 @@ def describe_for_planner(facts: Facts) -> dict[str, Any]:
 
 
 def list_harmless_risks(facts: Facts) -> list[str]:
-    """The plan knows only the inventories, so it takes lost servers for voters."""
+    """The plan knows only the inventories, so it takes lost servers for voters that the new ones must join."""
     old_servers = [record for record in facts.old_hosts if record.is_server]
     if not old_servers or not all(record.machine and not record.node_id for record in old_servers):
         return []

@@ -61,6 +61,8 @@ def list_omitted(contract: Contract, options: Options) -> list[str]:
             f"{contract.name} has no datacenter {list_names(unknown)}, only {list_names(contract.datacenters)}."
         )
     if options.command == "exec":
+        if len(options.datacenter) > 1:
+            raise DeployError(f"A session reaches one datacenter, not {list_names(sorted(options.datacenter))}.")
         chosen = min(options.datacenter, default=contract.datacenters[0])
         return [name for name in contract.datacenters if name != chosen]
     if not options.datacenter or options.command in ("restore", "recover"):
