@@ -47,8 +47,8 @@ def decide(deployment: Deployment) -> Iterator[Step]:
     yield Step(
         partial(await_copy, deployment, datacenter, source),
         f"Wait for {datacenter} to replicate from {source}",
-        f"Restart {datacenter} twice, as the primary, and delete its temporary token. A service mesh gets a new root "
-        "CA, and keeps trusting the old one",
+        f"Restart {datacenter} twice, as the primary, and delete a temporary management token. A service mesh gets a "
+        "new root CA, and keeps trusting the old one",
     )
 
 
