@@ -1,5 +1,6 @@
 # shellcheck shell=bash source=primary-common.sh
 # With primary.yml: dc1 loses all disks and backups, and `recover` rebuilds it, although it is killed three times.
+# Then it loses all its machines.
 . "${BASH_SOURCE[0]%/*}/primary-common.sh"
 start_cluster
 
@@ -31,6 +32,7 @@ check_promise
 title 'all machines of dc1 are gone, and gossip has not noticed yet'
 edit 's/^        "a\[1:2\]": .*/        "a[5:7]": { address: "10.1.0.[5:7]" }/' '/^        a4:/d'
 prepare
+rm "$HOME"/certificates/old-* # dc1 copies only the active root. Agents have replaced those of the first one by now.
 for host in a1 a2 a4; do crash $host; done
 fails 'To confirm this, add --yes --accept data-lost --prune a1,a2,a4' launch recover --datacenter dc1
 says 'still lists' 'This also removes'
