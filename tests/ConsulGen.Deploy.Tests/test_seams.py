@@ -115,6 +115,11 @@ class Unknown(Case):
         self.story.fail("off", "web3")
         self.succeeds(self.story.deploy(prune={"web3"}), "web3: removed")
 
+    def test_a_new_agent_that_is_listed_as_leaving_is_made_to_join_again(self) -> None:
+        self.story.world.datacenters["dc1"].stuck_leaving.add("web3")
+        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
+        self.assertEqual(self.story.world.datacenters["dc1"].stuck_leaving, set())
+
     def test_the_last_server_that_an_unreachable_firewall_admits_stays(self) -> None:
         self.succeeds(self.story.deploy(commits.MOVED_SERVER, prune_all=True))
         self.story.fail("unreachable", "web1")

@@ -200,6 +200,8 @@ class Call:
                     tags = {"build": f"{host.version}:abc", "id": member.node_id, "role": role, "port": "8300"}
                     name = f"{host.node}.{datacenter.name}" if is_wan else host.node
                     status = member.find_wan_status(self.world.now) if is_wan else member.status
+                    if host.node in datacenter.stuck_leaving:
+                        status = 2
                     members.append({"Name": name, "Addr": host.address, "Status": status, "Tags": tags})
         return members
 
@@ -211,6 +213,9 @@ class Call:
 
     def force_leave(self, name: str) -> None:
         datacenter = self.datacenter
+        if "prune" not in self.query:
+            datacenter.stuck_leaving.discard(name)
+            return
         if "wan" in self.query:
             name, _, other = name.rpartition(".")
             datacenter = next(one for one in self.world.datacenters.values() if one.name.lower() == other)

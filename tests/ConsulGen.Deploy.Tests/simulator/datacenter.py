@@ -39,6 +39,7 @@ class Datacenter:
         self.name = name
         self.agents: list[Agent] = []
         self.members: dict[str, GossipMember] = {}
+        self.stuck_leaving: set[str] = set()  # running members that are listed as leaving, until they refute a leave
         self.leader: Agent | None = None
         self.log: Log | None = None  # of the last leader
         self.verdicts: dict[str, tuple[bool, int]] = {}  # autopilot's: healthy, and the last index, by address

@@ -12,9 +12,10 @@ from .api import Api, Request, call
 from .raft import find_peer, parse_peers
 
 ALIVE = "alive"
+LEAVING = "leaving"
 LEFT = "left"
 FAILED = "failed"
-STATUSES = {1: ALIVE, 2: "leaving", 3: LEFT, 4: FAILED}  # serf's MemberStatus
+STATUSES = {1: ALIVE, 2: LEAVING, 3: LEFT, 4: FAILED}  # serf's MemberStatus
 # The WAN pool suspects a server for up to 180 s if few others can confirm it (memberlist's DefaultWANConfig), and
 # probing it takes time too. When three of six servers were lost, it took 210 s.
 WAN_FAILURE_SECONDS = 300
@@ -118,6 +119,16 @@ def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) 
             obstacles.append(f"{agent.node} is still a Raft peer")
     api.send(*requests)
     return obstacles
+
+
+def ask_to_refute_leave(api: Api, members: Members, nodes: Iterable[str]) -> None:
+    """A running agent that comes back can stay listed as leaving, and then gets no serfHealth.
+
+    Others spread its old leave with a later time than its join, and don't tell it (Serf's MergeRemoteState). It does
+    hear of a forced leave, and answers with a new join.
+    """
+    leaving = [node for node in nodes if node.lower() in members and members[node.lower()].status == LEAVING]
+    api.send(*(call("PUT", "agent/force-leave/{}", node) for node in leaving))
 
 
 def deregister_nodes(api: Api, nodes: Iterable[str]) -> None:

@@ -6,7 +6,7 @@ import contextlib
 from typing import Any
 
 from ..consul.api import Json, call
-from ..consul.members import Members, call_members, describe_membership, is_alive, parse_members
+from ..consul.members import Members, ask_to_refute_leave, call_members, describe_membership, is_alive, parse_members
 from ..consul.raft import find_peer, has_applied, read_peers, write_probe
 from ..hosts.installer import Action, Report
 from ..hosts.machines import NoPython
@@ -23,6 +23,7 @@ Check = dict[str, Any]  # of /v1/health/node
 
 CHECK_FIELDS = ("CheckID", "Name", "Status", "ServiceName", "Output", "Type", "CreateIndex")
 MAINTENANCE_CHECK = "_node_maintenance"  # It is critical, and says nothing about health.
+GOSSIP_SECONDS = 10  # After this time, a join has reached all members.
 
 
 def note_health(deployment: Deployment, datacenter: str, hosts: list[Host]) -> dict[Host, Attempt]:
@@ -75,7 +76,7 @@ class HealthGate:
         self._deployment = deployment
         self._api = deployment.apis[datacenter]
         self._reports = reports
-        self._start = deployment.clock.seconds()
+        self._start = self._asked_to_refute_at = deployment.clock.seconds()
         self._probe_index = 0
         self._has_probed_client = False
         self._pinged: set[str] = set()  # services for which one client can report a bad change
@@ -97,7 +98,10 @@ class HealthGate:
         requests += [call("GET", "health/node/{}", host.node, fields=CHECK_FIELDS) for host in hosts]
         try:
             members_body, *bodies = self._api.read(call_members(), *requests)
-            members = parse_members(members_body)
+            members, now = parse_members(members_body), self._deployment.clock.seconds()
+            if now - self._asked_to_refute_at >= GOSSIP_SECONDS:
+                self._asked_to_refute_at = now
+                ask_to_refute_leave(self._api, members, (host.node for host in hosts))
             for host, node, checks in zip(hosts, bodies, bodies[len(hosts) :]):
                 obstacle = self._find_obstacle(host, members, node or {}, checks or [])
                 if obstacle:
