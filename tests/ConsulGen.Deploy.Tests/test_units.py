@@ -22,7 +22,7 @@ from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import fingerprint
 from consulgen_deploy.model.options import Options, parse_options
 from consulgen_deploy.model.state import DatacenterState, DeploymentState, HostRecord, SecretHistory
-from consulgen_deploy.objects import acl, auth_methods
+from consulgen_deploy.objects import acl, auth_methods, peerings
 from consulgen_deploy.policy.observations import Snapshot
 from consulgen_deploy.run.deployment import Deployment
 from consulgen_deploy.run.stores import CHUNK_LENGTH, KvStore
@@ -259,6 +259,29 @@ class Members(unittest.TestCase):
     def test_their_order_does_not_depend_on_the_answer(self) -> None:
         body = [{"Name": name, "Addr": "", "Status": 1, "Tags": {}} for name in ("old2", "old3", "old1")]
         self.assertEqual(list(members.parse_members(body)), ["old1", "old2", "old3"])
+
+
+class WrongImports(unittest.TestCase):
+    def repair(self, record: dict[str, str]) -> tuple[errors.DeployError, mock.MagicMock]:
+        """The link works, but the imports never get right. Returns the error, and the importer's API."""
+        scope = mock.MagicMock(datacenter="dc2")
+        scope.wait_until.side_effect = errors.TimedOut("Timed out.")
+        answers = {"read_record": record, "list_link_problems": [], "list_import_problems": ["web differs"]}
+        fakes = {name: mock.Mock(return_value=answer) for name, answer in answers.items()}
+        with mock.patch.multiple(peerings.peering, **fakes), self.assertRaises(errors.DeployError) as caught:
+            peerings.repair(scope, "dc1")
+        return caught.exception, scope.api
+
+    def test_an_old_peering_is_deleted_for_another_attempt(self) -> None:
+        error, api = self.repair({"State": "ACTIVE"})
+        self.assertIsInstance(error, errors.ApiError)
+        api.require.assert_called_once_with(call("DELETE", "peering/dc1"))
+
+    def test_a_new_peering_stays_and_the_run_ends_with_advice(self) -> None:
+        error, api = self.repair({})
+        self.assertNotIsInstance(error, errors.ApiError)
+        self.assertIn("consulgen restart", str(error))
+        api.require.assert_not_called()
 
 
 class TlsPorts(unittest.TestCase):

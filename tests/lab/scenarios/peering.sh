@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=common.sh
-# With peering.yml: dc2 dials dc1. After each fault, one deployment makes both sides right.
+# With peering.yml: dc2 dials dc1. After each fault, one deployment makes both sides right, or says what will.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 exec </dev/null
 acceptor=a1 # a server of dc1
@@ -106,7 +106,14 @@ eventually are_connected
 restore a1 first
 # Both sides stay active, and the dialer keeps the instance that the snapshot lacks.
 fails 'web' launch status
-succeeds launch apply --yes
+if ! succeeds launch apply --yes; then # Whether the leader still sends that instance depends on a race in Consul.
+    # shellcheck disable=SC2016 # The backticks are text.
+    says 'The instances of web in dc2 differ' 'Restart them with `consulgen restart`'
+    if are_connected; then false; fi
+    succeeds launch restart --yes --drain 0 --limit a1,a2,a3
+    succeeds launch apply --yes
+    echo 'It has needed a restart.'
+fi
 are_connected
 repair
 

@@ -5,13 +5,14 @@ from __future__ import annotations
 from ..consul import peering
 from ..consul.api import Json, call
 from ..consul.peering import Side
-from ..model.errors import ApiError, TimedOut
+from ..model.errors import ApiError, DeployError, TimedOut
 from .changes import Change, Verb, WriteResult, send_changes
 from .kind import ObjectKind, Scope, Stage, record_ownership
 
 KIND = "peering"
 MARK_KEY = "consulgen"  # of its Meta, with the bundle's name
 SETTLING_SECONDS = 15  # A link connects within 5, and a change of an instance arrives within 1.
+FIRST_IMPORT_SECONDS = 60  # Each imported instance is a write of its own.
 
 
 class Peerings(ObjectKind):
@@ -85,16 +86,34 @@ def list_problems(scope: Scope, name: str) -> list[str]:
 
 
 def repair(scope: Scope, name: str) -> None:
-    """Raises ApiError if it must be tried again."""
+    """Raises ApiError if it must be tried again, and DeployError if not even a new peering has the right imports."""
     own, peer = Side(scope.datacenter, scope.api), Side(name, scope.apis[name])
+    is_new = not peering.read_record(own, peer)
     if peering.list_link_problems(own, peer):
         acceptor, dialer = (peer, own) if read_roles(scope)[name] == "dial" else (own, peer)
         peering.establish(acceptor, dialer, {MARK_KEY: scope.bundle.contract.name})
-    try:
-        scope.wait_until(
-            f"{own.name} to import the services of {name}", lambda: list_problems(scope, name), SETTLING_SECONDS
+    if await_imports(scope, name, SETTLING_SECONDS):
+        return
+    link_problems = peering.list_link_problems(own, peer)
+    if link_problems:
+        raise ApiError(link_problems[0])
+    if not is_new:  # Only a new stream corrects the imports.
+        own.api.require(peering.call_deletion(name))
+        raise ApiError(f"{own.name} has wrong imports from {name}, so it gets a new peering")
+    if not await_imports(scope, name, FIRST_IMPORT_SECONDS):
+        # A restore can leave the last event of a service in the buffer that new subscribers get (agent/consul/stream).
+        raise DeployError(
+            *(f"{problem}." for problem in list_problems(scope, name)),
+            f"A new peering hasn't corrected the imports of {own.name}. If {name} was restored without ConsulGen, its "
+            "servers can still send instances from before. Restart them with `consulgen restart`, and deploy again.",
         )
-    except TimedOut as error:
-        if not peering.list_link_problems(own, peer):  # Only a new stream corrects the imports.
-            own.api.require(peering.call_deletion(name))
-        raise ApiError(str(error)) from None
+
+
+def await_imports(scope: Scope, name: str, seconds: int) -> bool:
+    """Whether the link works, and the imports are right, within that time."""
+    goal = f"{scope.datacenter} to import the services of {name}"
+    try:
+        scope.wait_until(goal, lambda: list_problems(scope, name), seconds)
+    except TimedOut:
+        return False
+    return True
