@@ -32,7 +32,7 @@ check_promise
 title 'all machines of dc1 are gone, and gossip has not noticed yet'
 edit 's/^        "a\[1:2\]": .*/        "a[5:7]": { address: "10.1.0.[5:7]" }/' '/^        a4:/d'
 prepare
-rm "$HOME"/certificates/old-* # dc1 copies only the active root. Agents have replaced those of the first one by now.
+rm "$HOME"/certificates/old-* # The guide promises only that those of the last root stay valid.
 for host in a1 a2 a4; do crash $host; done
 fails 'To confirm this, add --yes --accept data-lost --prune a1,a2,a4' launch recover --datacenter dc1
 says 'still lists' 'This also removes'
