@@ -148,6 +148,20 @@ class Tokens(Case):
         )
         self.assertEqual(requests, [call("DELETE", "acl/binding-rule/2")])
 
+    def test_only_a_token_name_format_that_someone_chose_is_a_difference(self):
+        stored = {"Name": "ci", "Type": "jwt", "Description": "!", "Config": {"JWKSURL": "https://ci.example/keys"}}
+
+        def compare(name_format):
+            api = mock.Mock(
+                send=lambda _: [Response(200, [stored])],
+                require=lambda *_: [{**stored, "TokenNameFormat": name_format}, []],
+            )
+            return auth_methods.compare_auth_methods(api, {"ci": {"config": stored["Config"]}}, self.OURS)
+
+        self.assertEqual(compare("${auth_method_type}-${auth_method_name}"), [])
+        [change] = compare("job-${value.job}")
+        self.assertIn("TokenNameFormat", change.losses[0].text)
+
 
 class Variables(unittest.TestCase):
     def test_text_from_the_command_line_has_the_right_type(self):

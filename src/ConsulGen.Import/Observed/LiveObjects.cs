@@ -355,7 +355,10 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         return MapValue.InOrder(entries);
 
         static bool IsDefault(string key, string text) =>
-            (key, text) is ("Namespace" or "Partition", "default") or ("Type", "consul");
+            (key, text)
+                is ("Namespace" or "Partition", "default")
+                    or ("Type", "consul")
+                    or ("TokenNameFormat", "${auth_method_type}-${auth_method_name}");
 
         bool IsEmpty(Value value) =>
             value

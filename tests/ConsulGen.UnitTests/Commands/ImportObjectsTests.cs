@@ -60,6 +60,27 @@ public sealed class ImportObjectsTests
         Assert.Equal([("dc2", value)], compilation.Topology!.KvPairs.Select(pair => (pair.Datacenter, pair.Value)));
     }
 
+    [Theory]
+    [InlineData("${auth_method_type}-${auth_method_name}", 1)]
+    [InlineData("job-${value.job}", 0)]
+    public void an_auth_method_is_imported_if_it_names_tokens_as_consul_does_by_default(string format, int objects)
+    {
+        const string Listed = """[{"Name": "ci"}]""";
+        var method = $$"""
+            { "Name": "ci", "Type": "jwt", "TokenNameFormat": "{{format}}",
+              "Config": { "JWKSURL": "https://ci.example/keys" } }
+            """;
+
+        var inventory = Import(
+            ("acl/auth-methods?dc=dc1", Listed),
+            ("acl/auth-methods?dc=dc2", Listed),
+            ("acl/auth-method/ci?dc=dc1", method),
+            ("acl/auth-method/ci?dc=dc2", method)
+        );
+
+        Assert.Equal(objects, inventory.Objects);
+    }
+
     [Fact]
     public void an_object_that_needs_one_that_is_left_out_is_left_out_too()
     {

@@ -14,6 +14,8 @@ from .kind import ObjectKind, Scope
 KIND = "auth-method"
 SECONDS = {"h": 3600, "m": 60, "s": 1}
 KNOWN_FIELDS = ("Name", "Type", "Description", "Config", "MaxTokenTTL", "TokenLocality")
+# Consul 1.22.7 and later store this TokenNameFormat if a method has none (agent/consul/acl_endpoint.go).
+DEFAULT_NAME_FORMAT = "${auth_method_type}-${auth_method_name}"
 
 
 class AuthMethods(ObjectKind):
@@ -105,6 +107,8 @@ def normalize(current: Json, body: Json) -> Json:
         result["MaxTokenTTL"] = body["MaxTokenTTL"]
     if (current.get("TokenLocality") or "local") == body.get("TokenLocality", "local"):
         result["TokenLocality"] = body.get("TokenLocality")
+    if current.get("TokenNameFormat") == DEFAULT_NAME_FORMAT:
+        del result["TokenNameFormat"]
     return result
 
 
