@@ -52,6 +52,13 @@ class Restarts(Case):
             outcomes = self.story.restart(commits.FIVE_SERVERS, limit={"web1"})
             self.fails(outcomes, "server2", "while a server is down", "Nothing was changed")
 
+    def test_an_unreachable_server_gets_no_advice_that_only_a_deployment_can_follow(self) -> None:
+        self.story.fail("off", "server2")
+        outcomes = self.story.restart()
+        self.fails(outcomes, "Bring server2 back", "deploy with -e consulgen_prune=NAME.")
+        self.assertNotIn("--limit", outcomes.text)
+        self.fails(self.story.deploy(), "add -e consulgen_prune=NAME. To change other hosts, use --limit.")
+
     def test_it_refuses_files_that_no_run_has_tested(self) -> None:
         self.fails(self.story.restart(commits.RESTART), "differ from the inventory", "Nothing was changed")
         unit = self.story.find_machine("web1").units["consul"]

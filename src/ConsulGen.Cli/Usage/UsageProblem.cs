@@ -51,11 +51,7 @@ internal static class UsageProblem
         {
             BadVerbSelectedError bad => DescribeUnknownCommand(bad.Token, usage),
             UnknownOptionError unknown => $"{command?.Name} has no option {Dashed(unknown.Token)}."
-                + (
-                    unknown.Token.Length == 1
-                        ? ""
-                        : DidYouMean(Dashed(unknown.Token), command?.Options.Select(o => "--" + o.Long) ?? [])
-                ),
+                + (unknown.Token.Length == 1 ? "" : SuggestOption(unknown.Token, command, usage)),
             MissingRequiredOptionError missing when missing.NameInfo.LongName.Length > 0 =>
                 $"{command?.Name} needs {Dashed(missing.NameInfo.LongName)} {Find(missing, command)?.Argument?.Name}.",
             MissingRequiredOptionError => $"{command?.Name} needs "
@@ -79,6 +75,15 @@ internal static class UsageProblem
             _ when Synonyms.TryGetValue(name, out var synonym) => $" Did you mean {synonym}?",
             _ => DidYouMean(name, usage.Commands.Select(v => v.Name).Except(Destructive)),
         };
+
+    /// <summary>Names a similar option of this command, or else the only other command that has this one.</summary>
+    private static string SuggestOption(string name, CommandUsage? command, ProgramUsage usage)
+    {
+        if (DidYouMean(Dashed(name), command?.Options.Select(o => "--" + o.Long) ?? []) is [_, ..] similar)
+            return similar;
+        var others = usage.Commands.Where(c => c.Options.Any(o => o.Long == name)).Select(c => c.Name);
+        return others.Except(Destructive).ToList() is [var other] ? $" It is an option of {other}." : "";
+    }
 
     private static string DidYouMean(string word, IEnumerable<string> known) =>
         Suggestion.ForArgument(word, [.. known]) is { } close ? $" Did you mean {close}?" : "";

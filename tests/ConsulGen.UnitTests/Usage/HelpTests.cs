@@ -20,6 +20,8 @@ public sealed class HelpTests : IDisposable
     [InlineData("diff x.yml y.yml", "Unknown command \"diff\". Did you mean plan?", "")]
     [InlineData("generate", "Unknown command \"generate\". Did you mean build?", "")]
     [InlineData("build --chekc x.yml", "build has no option --chekc. Did you mean --check?", "build")]
+    [InlineData("restart x.yml --prune a", "restart has no option --prune. It is an option of apply.", "restart")]
+    [InlineData("restore x.yml --adopt a", "restore has no option --adopt. It is an option of apply.", "restore")]
     [InlineData("build x.yml -z", "build has no option -z.", "build")]
     [InlineData("lint x.yml --fail-on eror", "Unknown value \"eror\" for --fail-on. Did you mean error?", "lint")]
     [InlineData(

@@ -92,6 +92,11 @@ class Options:
     def spell_accept(self, risk: str) -> str:
         return self.spell("accept", [risk])
 
+    def spell_removal(self, names: Iterable[str]) -> str:
+        """What the operator must do to remove these hosts, as a clause. Not all commands have the option for it."""
+        option = self.spell("prune", names)
+        return f"deploy with {option}" if self.command in ("restart", "destroy") else f"add {option}"
+
     def spell_command(self, command: str) -> str:
         """To follow the word "run"."""
         return f"`consulgen {command}`" if self.launcher else f"the playbook with -e consulgen_command={command}"

@@ -117,11 +117,11 @@ def require_servers(deployment: Deployment, datacenter: str) -> None:
             *others,
         )
     if any(host in deployment.scope for host in missing):
+        limit = " To change other hosts, use --limit." if deployment.options.command == "deploy" else ""
         raise DeployError(
             *causes,
             f"Bring {name_hosts(missing)} back. If a server is gone for good, replace it "
-            f"in the inventory, and add {deployment.options.spell('prune', ['NAME'])}. To change other hosts, "
-            "use --limit.",
+            f"in the inventory, and {deployment.options.spell_removal(['NAME'])}.{limit}",
             *others,
         )
 

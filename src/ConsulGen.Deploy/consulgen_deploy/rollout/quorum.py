@@ -74,7 +74,7 @@ def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float 
         ]
         raise DeployError(
             f"{names} can't be stopped safely: {error} Bring the other servers back first. If one is gone for good, "
-            f"replace it in the inventory, and add {deployment.options.spell('prune', old or ['NAME'])}."
+            f"replace it in the inventory, and {deployment.options.spell_removal(old or ['NAME'])}."
         ) from None
 
 
