@@ -331,6 +331,7 @@ make_system() { # ROOT FILE SYSTEM
         ssh/ssh_host_* unbound/unbound.conf.d/root-auto-trust-anchor-file.conf
     mkdir -p systemd/system/multi-user.target.wants supervisord.d
     touch machine-id fstab
+    [[ -e hosts ]] || echo '127.0.0.1 localhost' >hosts # as a distribution's installer does
     printf 'nameserver %s\n' 127.0.0.1 127.0.0.53 >resolv.conf # where the resolvers of dns_forward listen
     sed -i '/^consul:/d; /^prometheus:/d' passwd group shadow gshadow
     sed -i 's/^root:[^:]*:/root:*:/' shadow

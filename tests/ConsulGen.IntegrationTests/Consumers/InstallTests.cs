@@ -394,7 +394,7 @@ public class InstallTests
                 echo 'hosts: dns' >/etc/nsswitch.conf
                 echo 'nameserver 192.0.2.1' >/etc/resolv.conf
                 install dnsmasq >/dev/null
-                until consul catalog services 2>/dev/null | grep -q consul; do sleep 0.2; done
+                until consul catalog services -http-addr 127.0.0.1:8500 2>/dev/null | grep -q consul; do sleep 0.2; done
                 run check dnsmasq --porcelain | grep -e ^broken -e ^action | cut -d' ' -f1-9
                 echo 'nameserver 127.0.0.1' >/etc/resolv.conf
                 run check dnsmasq

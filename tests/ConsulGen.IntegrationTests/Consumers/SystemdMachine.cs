@@ -60,6 +60,7 @@ internal static class SystemdMachine
         cp -r /etc/{pam.d,nsswitch.conf,ld.so.cache,login.defs} etc
         echo root:x:0:0::/root:/bin/bash >etc/passwd
         echo root:x:0: >etc/group
+        echo 127.0.0.1 localhost >etc/hosts # The command of Consul 2.1 connects to this name.
         touch etc/{shadow,gshadow,machine-id,fstab} usr/local/bin/consul out/said
         mount --bind "$2" usr/local/bin/consul
         mount --bind "$work/said" out/said

@@ -23,17 +23,18 @@ db_allows() { [[ $(read_log db1 db | grep public_listener | tail -n 1) == *"allo
 
 title 'Envoy is missing or too old'
 prepare
+envoy=1.$(grep -oP '^envoy=\K\d+' hosts/dc1/web1/install.conf).1 # the oldest that this Consul supports
 for host in server1 web1 db1; do
     on $host 'mkdir /opt/envoy && cd /opt/envoy && tar -x' < <(tar -C "$XDS_CLIENT" -c .)
     on $host "ln -s $(realpath "$(command -v node)") /opt/envoy/node"
 done
 on server1 'systemctl stop services' # The lab's stand-in has the gateway's port.
-install_envoy server1 1.34.1
+install_envoy server1 "$envoy"
 install_envoy web1 1.29.0
 fails 'db1 lacks envoy' playbook
 says 'web1 lacks Envoy 1.3' 'Nothing was changed'
-install_envoy web1 1.34.1
-install_envoy db1 1.34.1
+install_envoy web1 "$envoy"
+install_envoy db1 "$envoy"
 install_programs server1 10.0.0.1 traefik 2>/dev/null
 
 change 'first start'
@@ -78,7 +79,7 @@ says "consul-envoy-web.service"
 has_received web1 web '^listener db 9191'
 
 title 'a deployment fails if a proxy gets no configuration'
-install_envoy web1 1.34.1 && on web1 "sed -i 's/VERSION=1.34/VERSION=1.20/' /usr/local/bin/envoy"
+install_envoy web1 "$envoy" && on web1 "sed -i 's/VERSION=$envoy/VERSION=1.20.1/' /usr/local/bin/envoy"
 on web1 systemctl stop consul-envoy-web
 fails "consul-envoy-web.service doesn't listen" playbook -e consulgen_timeout=15
 grep -a '^Error' "$output"
