@@ -165,8 +165,7 @@ def report_missing_leader(deployment: Deployment, datacenter: str, agents: list[
         return Answer.UNKNOWN
     if not answering or any(agent.leader for agent in answering):
         deployment.result.add_error(
-            f"Can't tell whether {datacenter} has a leader, because its agents don't answer, or return errors. If its "
-            "servers are gone for good, see ConsulGen's docs/recover.md."
+            f"Can't tell whether {datacenter} has a leader, because its agents don't answer, or return errors."
         )
         return Answer.UNKNOWN
     recover = deployment.options.spell_command("recover")
