@@ -172,6 +172,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         if (plan is not null || others.Length > 0 || preview.Steps.Count > 0)
         {
             context.Out.WriteLine();
+            if (plan is not null)
+                format.WriteJudgment(plan);
             format.WritePreview(plan, others, preview.IsCheck || !options.Yes ? preview.Steps : []);
         }
 

@@ -26,6 +26,9 @@ internal static class DisasterRun
             if (gate.Plan is { } plan)
             {
                 context.Out.Write($"`{command}` also deploys the inventory, which differs from the deployed one:\n\n");
+                // The plan knows nothing of the lost data, so it mustn't call this run safe.
+                if (plan.Verdict == Verdict.Blocked)
+                    format.WriteJudgment(plan);
                 format.WritePreview(plan, [], []);
                 context.Out.WriteLine();
             }

@@ -105,6 +105,18 @@ public sealed class LauncherTests : IDisposable
     }
 
     [ConsumerFact("python3")]
+    public void only_apply_calls_a_change_safe_because_a_restore_also_loses_data()
+    {
+        Start();
+        Edit("INFO", "WARN");
+
+        Assert.Contains("Safe.\n", Apply("--check").Out);
+        var restore = Run("restore").Out;
+        Assert.Contains("log_level", restore);
+        Assert.DoesNotContain("Safe.", restore);
+    }
+
+    [ConsumerFact("python3")]
     public void the_playbook_needs_the_approval_that_plan_prints_for_exactly_this_change()
     {
         Start();

@@ -50,14 +50,16 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
             output.Write($"\n{SafeText.Sanitize(closing)}\n");
     }
 
-    /// <summary>What <c>apply</c> shows before it asks.</summary>
+    /// <summary>The line above a preview, such as "Safe."</summary>
+    public void WriteJudgment(ChangePlan plan) =>
+        WriteVerdict(plan, plan.Verdict == Verdict.Blocked ? PlanText.Sentence(plan) : PlanText.Judgment(plan));
+
+    /// <summary>What a command that deploys shows before it asks.</summary>
     /// <param name="plan">Null if the inventory is the deployed one, or if that isn't known.</param>
     /// <param name="others">What differs in the cluster besides the plan.</param>
     /// <param name="steps">Empty to leave them out.</param>
     public void WritePreview(ChangePlan? plan, IEnumerable<Change> others, IEnumerable<string> steps)
     {
-        if (plan is not null)
-            WriteVerdict(plan, plan.Verdict == Verdict.Blocked ? PlanText.Sentence(plan) : PlanText.Judgment(plan));
         WriteLines(Describe([.. plan?.Changes ?? [], .. others]));
         if (plan is not null)
             WriteFindings(plan);
