@@ -143,26 +143,3 @@ jobs:
           subject-name: ${{ steps.image.outputs.name }}
           subject-digest: ${{ steps.push.outputs.digest }}
           push-to-registry: true
-
-  site:
-    needs: release
-    runs-on: ubuntu-24.04
-    permissions: { contents: read, pages: write, id-token: write }
-    environment:
-      name: github-pages
-      url: ${{ steps.deployment.outputs.page_url }}
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
-        with: { global-json-file: global.json }
-      - uses: actions/setup-node@v4
-        with: { node-version: 22 }
-      - uses: actions/configure-pages@v5
-        id: pages
-      - run: site/build
-        env:
-          BASE_PATH: ${{ steps.pages.outputs.base_path }}/
-      - uses: actions/upload-pages-artifact@v3
-        with: { path: artifacts/site }
-      - uses: actions/deploy-pages@v4
-        id: deployment

@@ -1,4 +1,4 @@
-using static ConsulGen.Presentation.JsonText;
+using static ConsulGen.Cli.JsonText;
 
 namespace ConsulGen.Cli;
 

@@ -1,11 +1,18 @@
 /** Logs in to Consul's web UI with the token on standard input, and waits for nodes: ui.mjs URL SCREENSHOT NODE... */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { openBrowser } from '../../../src/ConsulGen.Playground/browser.js';
+import { createRequire } from 'node:module';
+
+// .ci/install puts the packages there.
+const { chromium } = createRequire(new URL('../../../artifacts/node/', import.meta.url))('playwright-core');
 
 const [url, screenshot, ...nodes] = process.argv.slice(2);
 const token = readFileSync(0, 'utf8').trim();
-const browser = await openBrowser();
+const browser = await chromium.launch({
+  executablePath: execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim(),
+  args: ['--disable-gpu', '--disable-quic', '--disable-background-networking', '--disable-component-update'],
+});
 const page = await browser.newPage();
 const findNode = (name) => page.getByRole('link', { name }).first();
 try {

@@ -1,6 +1,6 @@
 # shellcheck shell=bash source=common.sh
 # A colleague opens the web UI in Chromium, and logs in with a read-only token. It starts with ui.yml, and needs
-# chromium, libnss3-tools, and the packages that src/ConsulGen.Playground/build installs.
+# chromium, libnss3-tools, and the packages of Node.js that .ci/install adds.
 # To keep the screenshot, set SCREENSHOT to the path of a PNG file.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 

@@ -1,7 +1,7 @@
-namespace ConsulGen.Presentation;
+namespace ConsulGen.Cli;
 
 /// <summary>The page that <c>explain</c> prints for a key of the agent's configuration.</summary>
-public static class KeyPage
+internal static class KeyPage
 {
     /// <param name="heading">Replaces the key's path.</param>
     public static void Write(AgentKey key, TextWriter output, string? heading = null)

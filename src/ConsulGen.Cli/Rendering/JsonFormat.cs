@@ -1,7 +1,7 @@
-namespace ConsulGen.Presentation;
+namespace ConsulGen.Cli;
 
 /// <summary>JSON, in the order of the text format. <c>schemas/findings.schema.json</c> describes it.</summary>
-public sealed class JsonFormat : IFindingsFormat
+internal sealed class JsonFormat : IFindingsFormat
 {
     public void Write(IReadOnlyList<Compilation> compilations, TextWriter output) => JsonText.Write(output, json =>
         {

@@ -1,12 +1,12 @@
-namespace ConsulGen.Presentation;
+namespace ConsulGen.Cli;
 
 /// <summary>A format of findings on standard output.</summary>
-public interface IFindingsFormat
+internal interface IFindingsFormat
 {
     void Write(IReadOnlyList<Compilation> compilations, TextWriter output);
 }
 
-public static class FindingText
+internal static class FindingText
 {
     public static string Describe(Severity severity) => severity.ToString().ToLowerInvariant();
 

@@ -1,7 +1,7 @@
-namespace ConsulGen.Presentation;
+namespace ConsulGen.Cli;
 
 /// <summary>Writes an indented JSON document, with line feeds on every system.</summary>
-public static class JsonText
+internal static class JsonText
 {
     /// <summary>In bytes. Larger documents are written in pieces.</summary>
     private const int Piece = 1 << 16;

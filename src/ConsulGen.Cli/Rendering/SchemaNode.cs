@@ -1,7 +1,7 @@
-namespace ConsulGen.Presentation;
+namespace ConsulGen.Cli;
 
 /// <summary>The schema's description and allowed values for a path in an inventory.</summary>
-public sealed class SchemaNode
+internal sealed class SchemaNode
 {
     private readonly JsonElement _own;
     private readonly JsonElement _schema;
@@ -15,9 +15,6 @@ public sealed class SchemaNode
     }
 
     public string? Description => Text(_own, "description") ?? Text(_schema, "description");
-
-    /// <summary>Whether the value is usually a mapping or a list.</summary>
-    public bool IsBlock => Types.FirstOrDefault() is "object" or "array";
 
     /// <summary>The keys that the schema names, in its order.</summary>
     public IEnumerable<(string Name, SchemaNode Schema)> Keys =>
@@ -61,8 +58,6 @@ public sealed class SchemaNode
 
     private SchemaNode? FindChild(string key)
     {
-        if (key == CursorPosition.Item)
-            return _schema.TryGetProperty("items", out var items) ? new SchemaNode(items) : null;
         if (_schema.TryGetProperty("properties", out var properties) && properties.TryGetProperty(key, out var named))
             return new SchemaNode(named);
         if (_schema.TryGetProperty("patternProperties", out var patterns))

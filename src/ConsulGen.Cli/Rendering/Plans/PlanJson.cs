@@ -1,12 +1,12 @@
-using static ConsulGen.Presentation.JsonText;
+using static ConsulGen.Cli.JsonText;
 
-namespace ConsulGen.Presentation;
+namespace ConsulGen.Cli;
 
 /// <summary>
 /// A plan as <c>schemas/plan.schema.json</c> describes it. Later versions only add properties, unless <c>format</c>
 /// changes.
 /// </summary>
-public static class PlanJson
+internal static class PlanJson
 {
     private const int FormatVersion = 1;
 
