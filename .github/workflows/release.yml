@@ -68,7 +68,7 @@ jobs:
       - name: Try the program
         run: |
           binary/consulgen --version
-          for inventory in inventories/*.yml; do binary/consulgen build --check "$inventory"; done
+          for bundle in output/*; do binary/consulgen build --check "inventories/${bundle#output/}.yml"; done
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.system }}

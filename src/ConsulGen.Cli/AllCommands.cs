@@ -26,8 +26,6 @@ internal static class AllCommands
         Command<RestoreOptions>(RestoreCommand.Run),
         Command<DestroyOptions>(DestroyCommand.Run),
         Command<InspectOptions>(InspectCommand.Run),
-        Command<GraphOptions>(GraphCommand.Run),
-        Command<SimulateOptions>(SimulateCommand.Run),
         Command<TransitionOptions>(TransitionCommand.Run),
         Command<ExplainOptions>(ExplainCommand.Run),
         Command<TemplateOptions>(TemplateCommand.Run),

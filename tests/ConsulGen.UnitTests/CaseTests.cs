@@ -3,7 +3,7 @@ using System.IO.Enumeration;
 namespace ConsulGen.Tests;
 
 /// <summary>
-/// Each file in <c>Cases/lint</c>, <c>emit</c>, <c>graph</c> and <c>plan</c> is a test. The
+/// Each file in <c>Cases/lint</c>, <c>emit</c>, <c>diagram</c> and <c>plan</c> is a test. The
 /// <c>.verified.txt</c> next to it contains the expected result.
 /// </summary>
 public class CaseTests
@@ -14,7 +14,7 @@ public class CaseTests
 
     public static TheoryData<string> EmitCases => Cases.Names("emit");
 
-    public static TheoryData<string> GraphCases => Cases.Names("graph");
+    public static TheoryData<string> DiagramCases => Cases.Names("diagram");
 
     /// <summary>
     /// Compares only positions and rules. The rules' pages and <c>messages.verified.txt</c> contain the texts.
@@ -91,11 +91,10 @@ public class CaseTests
     }
 
     [Theory]
-    [MemberData(nameof(GraphCases))]
-    public async Task graph_draws_this(string name)
+    [MemberData(nameof(DiagramCases))]
+    public Task the_diagram_shows_this(string name)
     {
-        var result = Tool.RunWith(Cases.Inventory("graph", name), "graph", "-");
-        Assert.True(result.ExitCode == 0, result.Error);
-        await Snapshot.Check(result.Out, "graph/" + name, "svg");
+        var topology = Inputs.Compile(Cases.Inventory("diagram", name)).Topology!;
+        return Snapshot.Check(SvgDiagram.Write(TopologyDiagram.FromTopology(topology)), "diagram/" + name, "svg");
     }
 }

@@ -10,32 +10,6 @@ internal static class FindingReport
         bool lint = true
     ) => InventoryInput.From(path, context).Compile(profile, lint);
 
-    /// <summary>
-    /// The topology, for commands that don't check the inventory. If it has errors, a note says so. Null if it can't be
-    /// read. The findings are printed then, and the exit code is <see cref="ExitCode.Usage"/>.
-    /// </summary>
-    /// <param name="output">For these findings. Null for standard output.</param>
-    /// <param name="lint">False for commands whose output stays right whatever the rules report. For 10,000 hosts, the
-    /// rules take half of the time.</param>
-    public static (Compilation Compilation, Topology Topology)? LoadTopology(
-        string path,
-        CliContext context,
-        TextWriter? output = null,
-        bool lint = true
-    )
-    {
-        var compilation = Compile(path, context, lint: lint);
-        if (compilation.Topology is not { } topology)
-        {
-            new TextFormat(color: false).Write([compilation], output ?? context.Out);
-            return null;
-        }
-
-        if (compilation.HasErrors)
-            context.Note("The inventory has errors. To see them, run: consulgen lint " + path);
-        return (compilation, topology);
-    }
-
     /// <summary>Prints the findings to standard output and a summary to standard error.</summary>
     /// <returns>The exit code.</returns>
     public static int Write(

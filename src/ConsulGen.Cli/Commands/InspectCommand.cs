@@ -24,8 +24,16 @@ internal static class InspectCommand
     {
         if (options.Format is not ("text" or "json"))
             return context.RefuseFormat(options.Format, "text", "json");
-        if (FindingReport.LoadTopology(options.Inventory, context, lint: false) is not var (compilation, topology))
+        // The output is right whatever the rules report, and for 10,000 hosts they take half of the time.
+        var compilation = FindingReport.Compile(options.Inventory, context, lint: false);
+        if (compilation.Topology is not { } topology)
+        {
+            new TextFormat(color: false).Write([compilation], context.Out);
             return ExitCode.Usage;
+        }
+
+        if (compilation.HasErrors)
+            context.Note("The inventory has errors. To see them, run: consulgen lint " + options.Inventory);
         var hosts = topology.Datacenters.SelectMany(d => d.Agents.Concat<Host>(d.LoadBalancers)).ToList();
         if (options.Host is { } asked)
         {

@@ -35,8 +35,6 @@ internal static class UsageProblem
         ["renew"] = "secrets",
         ["rotate"] = "secrets",
         ["tls"] = "secrets",
-        ["diagram"] = "graph",
-        ["draw"] = "graph",
         ["convert"] = "import",
         ["docs"] = "explain",
         ["rules"] = "explain",

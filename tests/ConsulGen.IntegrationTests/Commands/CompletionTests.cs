@@ -22,7 +22,7 @@ public sealed class CompletionTests : IDisposable
     [ConsumerTheory("bash")]
     [InlineData("co", "completion")]
     [InlineData("--v", "--version")]
-    [InlineData("help|gr", "graph")]
+    [InlineData("help|tra", "transition")]
     [InlineData("build|--ch", "--check")]
     [InlineData("lint|--format|g", "github", "gitlab")]
     [InlineData("lint|--format|=|sa", "sarif")]

@@ -49,12 +49,11 @@ public sealed class TerminalOutputTests : IDisposable
                     ["plan", name, name],
                     ["plan", name, name, "--format", "markdown"],
                     ["build", name],
-                    ["simulate", name],
                     ["init", name],
                     [order],
                     ["lint", "--" + order],
                     ["explain", order],
-                    ["simulate", name, "--fail", "node=" + order],
+                    ["inspect", name, "--host", order],
                     ["lint", name, "--fix"],
                     new[] { "build", "--fail-on", "error", name },
                 }
@@ -84,13 +83,12 @@ public sealed class TerminalOutputTests : IDisposable
                 {
                     ["lint", path],
                     ["inspect", path],
-                    ["simulate", path],
                     ["plan", other, path],
                     ["plan", path, other],
                     ["plan", other, path, "--format", "markdown"],
                     ["plan", path, other, "--format", "markdown"],
                     ["build", path],
-                    new[] { "simulate", path, "--fail", "zone=" + order },
+                    new[] { "inspect", path, "--host", order },
                 }
             )
                 Check(args, Tool.Run(args));

@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Consistency;
 
 /// <summary>
-/// Lint, generated files, README, plan and simulate agree about voters, quorum and the primary
+/// Lint, generated files, README and plan agree about voters, quorum and the primary
 /// datacenter. Covers editions, read replicas, redundancy zones, federation, and different spellings.
 /// </summary>
 public class AgreementTests
@@ -52,7 +52,6 @@ public class AgreementTests
         {
             CheckLint(old, datacenter, inventory);
             CheckFiles(datacenter, inventory);
-            CheckFailures(topology, datacenter, inventory);
         }
 
         CheckReadme(topology, inventory);
@@ -78,13 +77,10 @@ public class AgreementTests
         Assert.Equal(votes, PlanText.Order(plan).Any(line => line.Contains("it votes", StringComparison.Ordinal)));
     }
 
-    /// <summary>Lint and simulate give the same numbers.</summary>
     private static void CheckLint(Compilation compilation, Datacenter datacenter, Inventory inventory)
     {
         Assert.Equal(inventory.Voters % 2 == 0, Says(EvenCount, $"has {inventory.Voters} {inventory.Noun}"));
         Assert.Equal(inventory.Voters == 1, Says("single-server", $"has only 1 {inventory.Noun}."));
-        var zones = SmallestFailures.Find(compilation.Topology!).Single(f => f.Datacenter == datacenter.Name).Zones;
-        Assert.Equal(inventory.ZoneTakesQuorum, zones.Length == 1);
         Assert.Equal(
             inventory is { ZoneTakesQuorum: true, Voters: >= 3 },
             Says("no-zone-spread", $"All {inventory.Voters} {inventory.Noun}s")
@@ -105,25 +101,6 @@ public class AgreementTests
             datacenter.Servers.Select((_, i) => i < inventory.Unmarked ? inventory.Unmarked : (int?)null),
             datacenter.Servers.Select(s => s.Config.Number("bootstrap_expect"))
         );
-
-    private static void CheckFailures(Topology topology, Datacenter datacenter, Inventory inventory)
-    {
-        Assert.Equal(
-            inventory.Tolerance + 1,
-            SmallestFailures.Find(topology).Single(f => f.Datacenter == datacenter.Name).Servers
-        );
-        var voters = datacenter.Servers.Select(s => s.Name).Take(inventory.Voters).ToList();
-        foreach (var lost in (int[])[inventory.Tolerance, inventory.Tolerance + 1])
-        {
-            var outcome = FailureOutcome
-                .Simulate(topology, [new Failure("node", [.. voters.Take(lost)])])
-                .Single(o => o.Datacenter == datacenter.Name);
-            Assert.Equal(
-                (inventory.Voters, inventory.Quorum, lost <= inventory.Tolerance),
-                (outcome.Servers.Voters, outcome.Servers.Quorum, outcome.Servers.HasQuorum)
-            );
-        }
-    }
 
     private static void CheckReadme(Topology topology, Inventory inventory)
     {

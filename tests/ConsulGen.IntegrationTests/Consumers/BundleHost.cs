@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 
 namespace ConsulGen.Tests.Consumers;
 
-/// <summary>A host of a committed bundle: <c>output/BUNDLE/hosts/DATACENTER/NAME</c>.</summary>
+/// <summary>A host of an example's bundle: <c>BUNDLE/hosts/DATACENTER/NAME</c>.</summary>
 internal sealed partial record BundleHost(string Bundle, string Datacenter, string Name)
 {
     private static readonly Lazy<FrozenDictionary<string, Agent>> AgentsByKey = new(() =>
@@ -37,12 +37,12 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
     /// <summary>The path of <c>install.sh</c>. It is the same for all bundles, and the examples leave it out.</summary>
     public static string Script => VendoredScript.Value;
 
-    public static IReadOnlyList<string> Bundles { get; } = [.. Children(Repository.PathOf("output"))];
+    public static IReadOnlyList<string> Bundles { get; } = [.. Repository.Inventories];
 
     public static IReadOnlyList<BundleHost> All { get; } =
     [
         .. from bundle in Bundles
-        let hosts = Repository.PathOf($"output/{bundle}/hosts")
+        let hosts = ExampleBundles.PathOf($"{bundle}/hosts")
         from datacenter in Children(hosts)
         from name in Children(Path.Join(hosts, datacenter))
         select new BundleHost(bundle, datacenter, name),
@@ -69,7 +69,7 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
     /// <summary>The paths without names and numbers.</summary>
     private string Shape => Numbers().Replace(string.Join('\n', Files).Replace(Name, "", StringComparison.Ordinal), "");
 
-    private string DirectoryPath => Repository.PathOf($"output/{Bundle}/hosts/{Datacenter}/{Name}");
+    private string DirectoryPath => ExampleBundles.PathOf($"{Bundle}/hosts/{Datacenter}/{Name}");
 
     private string RootFs => Path.Join(DirectoryPath, "rootfs");
 

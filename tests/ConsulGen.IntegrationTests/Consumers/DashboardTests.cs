@@ -103,14 +103,14 @@ public class DashboardTests
     {
         foreach (
             var bundle in BundleHost.Bundles.Where(b =>
-                File.Exists(Repository.PathOf($"output/{b}/prometheus/prometheus.yml"))
+                File.Exists(ExampleBundles.PathOf($"{b}/prometheus/prometheus.yml"))
             )
         )
         {
-            var alone = File.ReadAllText(Repository.PathOf($"output/{bundle}/prometheus/consul.scrape.yml"));
+            var alone = File.ReadAllText(ExampleBundles.PathOf($"{bundle}/prometheus/consul.scrape.yml"));
             Assert.EndsWith(
                 alone[alone.IndexOf("scrape_configs:", StringComparison.Ordinal)..],
-                File.ReadAllText(Repository.PathOf($"output/{bundle}/prometheus/prometheus.yml")),
+                File.ReadAllText(ExampleBundles.PathOf($"{bundle}/prometheus/prometheus.yml")),
                 StringComparison.Ordinal
             );
         }
@@ -132,5 +132,5 @@ public class DashboardTests
 
     private static int Number(JsonElement element, string name) => element.GetProperty(name).GetInt32();
 
-    private static string PathOf(string bundle) => Repository.PathOf($"output/{bundle}/grafana/consul.json");
+    private static string PathOf(string bundle) => ExampleBundles.PathOf($"{bundle}/grafana/consul.json");
 }

@@ -8,7 +8,7 @@ public class InstallConsumerTests
     /// <summary>Each different script once.</summary>
     private static IEnumerable<string> Scripts =>
         Directory
-            .GetFiles(Repository.PathOf("output"), "*", SearchOption.AllDirectories)
+            .GetFiles(ExampleBundles.PathOf(), "*", SearchOption.AllDirectories)
             .Prepend(BundleHost.Script)
             .Where(f => File.ReadLines(f).FirstOrDefault("") is ['#', '!', .., 's', 'h'])
             .DistinctBy(File.ReadAllText);

@@ -276,5 +276,5 @@ public class PrometheusConsumerTests
     private static IEnumerable<string> Texts(YamlMappingNode map, string key) =>
         map.Children.TryGetValue(key, out var list) ? ((YamlSequenceNode)list).Select(Text) : [];
 
-    private static string PathOf(string bundle, string file) => Repository.PathOf($"output/{bundle}/prometheus/{file}");
+    private static string PathOf(string bundle, string file) => ExampleBundles.PathOf($"{bundle}/prometheus/{file}");
 }

@@ -9,7 +9,7 @@ public class ImportedBundleTests
     [MemberData(nameof(Examples))]
     public void a_bundle_becomes_an_inventory_that_means_the_same(string name)
     {
-        var bundle = Repository.PathOf("output/" + name);
+        var bundle = ExampleBundles.PathOf(name);
         Assert.Equal(0, Tool.Run("import", bundle, "--quiet").ExitCode);
         Assert.Equal(new ProgramResult(0, "", ""), Tool.Run("import", bundle, "--verify", "--quiet"));
     }
@@ -45,7 +45,7 @@ public class ImportedBundleTests
     {
         using var scratch = new ScratchDirectory();
         scratch.Write("all/more.yml", $"name: {name}\n{Unknown.GetValueOrDefault(name)}");
-        var import = Tool.Run("import", Repository.PathOf("output/" + name), "-o", scratch["all/imported.yml"]);
+        var import = Tool.Run("import", ExampleBundles.PathOf(name), "-o", scratch["all/imported.yml"]);
         Assert.Equal((0, ""), (import.ExitCode, import.Out));
         if (name == "peering")
         {
@@ -58,7 +58,7 @@ public class ImportedBundleTests
         var build = Tool.Run("build", scratch["all"], "-o", scratch["output"], "--quiet");
         Assert.True(build.ExitCode == 0, build.Out + build.Error);
 
-        var first = AgentFiles(Repository.PathOf("output/" + name));
+        var first = AgentFiles(ExampleBundles.PathOf(name));
         Assert.NotEmpty(first);
         Assert.Equal(first, AgentFiles(scratch["output/" + name]));
     }

@@ -39,8 +39,6 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Theory]
-    [InlineData("simulate", "--fail", "node=server1", 0)]
-    [InlineData("simulate", "--fail", "node=server1,server2", 1)]
     [InlineData("inspect", "--host", "server1", 0)]
     [InlineData("inspect", "--host", "-q", 2)]
     [InlineData("lint", "--format", "json", 0)]

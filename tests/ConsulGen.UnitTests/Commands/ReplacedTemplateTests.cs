@@ -48,7 +48,7 @@ public sealed class ReplacedTemplateTests : IDisposable
             // Replaced alerts have no tests, and the source has the templates.
             if (Path.GetFileName(file) is not ("manifest.json" or "source.json"))
                 Assert.Equal(
-                    File.ReadAllText(Repository.PathOf("output" + file[_scratch["out"].Length..])),
+                    File.ReadAllText(ExampleBundles.PathOf(file[_scratch["out"].Length..])),
                     File.ReadAllText(file)
                 );
         });

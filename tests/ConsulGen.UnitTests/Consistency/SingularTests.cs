@@ -44,16 +44,13 @@ public partial class SingularTests
     }
 
     [Fact]
-    public void plans_and_simulations_count_in_the_singular()
+    public void plans_count_in_the_singular()
     {
         using var directory = new ScratchDirectory();
         var files = Inventories.Select((text, i) => directory.Write($"{i}.yml", text)).ToList();
         foreach (var old in files)
-        {
-            Assert.DoesNotMatch(Slip(), Tool.Run("simulate", old).Out);
             foreach (var next in files)
                 Assert.DoesNotMatch(Slip(), Tool.Run("plan", old, next).Out);
-        }
     }
 
     private static string Of(string datacenter) =>

@@ -77,8 +77,9 @@ public sealed partial class DocPageTests
     {
         using var scratch = new ScratchDirectory();
         scratch.Write("staging.yml", Block().Match(DocPage.Text("README.md")).Groups["text"].Value);
-        var ran = CurrentDirectory.Run(scratch.Path, "graph", "staging.yml");
-        Golden.CheckFile(Repository.PathOf("docs/staging.svg"), ran.Out);
+        Assert.Equal(0, CurrentDirectory.Run(scratch.Path, "build", "staging.yml").ExitCode);
+        var diagram = File.ReadAllText(scratch["output/staging/topology.svg"]);
+        Golden.CheckFile(Repository.PathOf("docs/staging.svg"), diagram);
     }
 
     /// <summary>The recording is from the lab. <c>LauncherTests</c> checks the output of <c>apply</c>.</summary>

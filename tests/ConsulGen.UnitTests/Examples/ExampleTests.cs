@@ -1,9 +1,11 @@
 namespace ConsulGen.Tests.Examples;
 
-/// <summary><c>output/</c> contains the bundle of each inventory in <c>inventories/</c>.</summary>
+/// <summary>The inventories in <c>inventories/</c>, and the bundles that <c>output/</c> has of them.</summary>
 public class ExampleTests
 {
     public static TheoryData<string> Names => [.. Repository.Inventories];
+
+    public static TheoryData<string> Committed => ["ha-lb", "one-host", "production", "supervisor", "two-agents"];
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -29,10 +31,10 @@ public class ExampleTests
     }
 
     [Theory]
-    [MemberData(nameof(Names))]
+    [MemberData(nameof(Committed))]
     public void builds_the_committed_bundle(string name)
     {
-        var bundle = Inputs.Built(Inputs.CompileFile(Repository.PathOf($"inventories/{name}.yml")));
+        var bundle = ExampleBundles.Build(name);
         // The writer also sets file modes.
         if (Repository.Accepts)
             new BundleWriter(Repository.PathOf("output")).Write(bundle, force: true);
@@ -50,10 +52,10 @@ public class ExampleTests
     }
 
     [Theory]
-    [MemberData(nameof(Names))]
+    [MemberData(nameof(Committed))]
     public void the_committed_bundle_passes_the_check(string name)
     {
-        var bundle = Inputs.Built(Inputs.CompileFile(Repository.PathOf($"inventories/{name}.yml")));
+        var bundle = ExampleBundles.Build(name);
         Assert.Empty(new BundleWriter(Repository.PathOf("output")).Compare(bundle).Changes);
     }
 
@@ -61,7 +63,7 @@ public class ExampleTests
     [MemberData(nameof(Names))]
     public void files_are_plain_text(string name)
     {
-        foreach (var file in Inputs.Built(Inputs.CompileFile(Repository.PathOf($"inventories/{name}.yml"))).Files)
+        foreach (var file in ExampleBundles.Build(name).Files)
         {
             Assert.DoesNotContain('\r', file.Text);
             Assert.False(file.Text.StartsWith('\ufeff'), file.Path);
@@ -77,7 +79,7 @@ public class ExampleTests
     [MemberData(nameof(Names))]
     public void the_manifest_lists_every_other_file(string name)
     {
-        var bundle = Inputs.Built(Inputs.CompileFile(Repository.PathOf($"inventories/{name}.yml")));
+        var bundle = ExampleBundles.Build(name);
         List<string> listed = [];
         Assert.True(Manifest.TryRead(Encoding.UTF8.GetBytes(bundle.Text(Manifest.FileName)), (p, _) => listed.Add(p)));
         Assert.Equal(bundle.Files.Select(f => f.Path).Where(p => p != Manifest.FileName), listed);
@@ -87,7 +89,7 @@ public class ExampleTests
     [Fact]
     public void no_example_has_a_copy_of_the_engine()
     {
-        var files = Directory.GetFiles(Repository.PathOf("output"), "*", SearchOption.AllDirectories);
+        var files = Directory.GetFiles(ExampleBundles.PathOf(), "*", SearchOption.AllDirectories);
         Assert.DoesNotContain(files, file => Path.GetFileName(file) is "install.sh" or "site.yml");
     }
 
@@ -126,11 +128,7 @@ public class ExampleTests
     [Fact]
     public void no_bundle_is_without_its_inventory() =>
         Assert.Equal(
-            Repository
-                .Inventories.Select(name =>
-                    Inputs.Built(Inputs.CompileFile(Repository.PathOf($"inventories/{name}.yml"))).Name
-                )
-                .Order(StringComparer.Ordinal),
+            Committed,
             Directory
                 .GetDirectories(Repository.PathOf("output"))
                 .Select(f => Path.GetFileName(f))

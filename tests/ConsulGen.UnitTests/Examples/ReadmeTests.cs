@@ -112,14 +112,6 @@ public class ReadmeTests
         Assert.Contains("ssh root@10.0.0.2 '\n  consul members", text, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void the_diagram_is_the_one_that_graph_draws()
-    {
-        var inventory = $"consul: {{ version: 1.21.4 }}\ndatacenters: {{ dc1: {{ {Servers} }} }}\n";
-        var drawn = Tool.RunWith(inventory, "graph", "-").Out;
-        Assert.Equal(drawn, Inputs.Build(inventory).Text("topology.svg"));
-    }
-
     private static string Readme(string datacenters, string others = "") =>
         Inputs.Build($"consul: {{ version: 1.21.4 }}\n{others}datacenters: {{ {datacenters} }}\n").Text("README.md");
 }

@@ -23,10 +23,10 @@ public sealed partial class InstallConfTests
             .SelectMany(name => Inputs.Build(Cases.Inventory("emit", name)).Files)
             .Where(file => file.Path.EndsWith("/install.conf", StringComparison.Ordinal))
             .Select(file => file.Content.Text);
-        var committed = Directory
-            .GetFiles(Repository.PathOf("output"), "install.conf", SearchOption.AllDirectories)
+        var examples = Directory
+            .GetFiles(ExampleBundles.PathOf(), "install.conf", SearchOption.AllDirectories)
             .Select(File.ReadAllText);
-        var settings = built.Concat(committed).SelectMany(Parse).ToList();
+        var settings = built.Concat(examples).SelectMany(Parse).ToList();
 
         // Only the engine writes is_reused. For each other key, one of these hosts must be an example.
         AssertSame(Keys.Keys, [.. settings.Select(values => values.Key), "is_reused"]);

@@ -91,9 +91,7 @@ public sealed class HelpTests : IDisposable
     [Theory]
     [InlineData("lint", "OK: 3 hosts, no problems.\n")]
     [InlineData("build --check", "output/prod is out of date")]
-    [InlineData("simulate", "")]
     [InlineData("inspect", "")]
-    [InlineData("graph", "")]
     [InlineData("plan old.yml", "")]
     public void commands_use_inventory_yml_of_the_current_directory(string line, string said)
     {
