@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../schemas/inventory.schema.json
-# Nomad, Vault and Traefik on top of Consul, and the rights of people and CI. docs/apps.md explains it.
+# Nomad, Vault and Traefik on top of Consul, and the rights of people and CI. See docs/apps.md and docs/acl.md.
 consulgen: 1
 name: apps
 deploy: { vendor: false }

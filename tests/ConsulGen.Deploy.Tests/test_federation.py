@@ -11,9 +11,8 @@ from simulator.model import BrokenPromise
 from simulator.world import Outcomes
 from test_stories import DIRECTORY, Case
 
-from consulgen_deploy.model.errors import DeployError
-from consulgen_deploy.rollout import survey
-from consulgen_deploy.rollout.survey import ask_agent
+from consulgen_deploy.phases import survey
+from consulgen_deploy.phases.survey import ask_agent
 
 BASE, RESTART, OTHER_ENTRIES, ONE_MORE_CLIENT, REPLACED_SERVER = commits.FEDERATED
 DC1, DC2 = ["server1", "server2", "server3"], ["far1", "far3", "far4"]
@@ -248,71 +247,27 @@ class LostPrimary(Federation):
 
     def test_status_and_the_preview_first_name_the_ways_to_get_the_data_back(self) -> None:
         self.lose_primary()
-        self.fails(self.status(), "All servers of dc1 have lost their data", "consulgen_command=restore, or rebuild")
+        self.fails(
+            self.status(), "All servers of dc1 have lost their data", "`consulgen restore`", "promote a secondary"
+        )
         text = self.story.deploy(ONE_MORE_CLIENT, is_check=True).text
-        self.assertLess(text.index("consulgen_command=restore"), text.index("consulgen_accept=data-lost"))
+        self.assertLess(text.index("promote a secondary"), text.index("consulgen_accept=data-lost"))
 
-    def test_it_is_rebuilt_on_other_servers(self) -> None:
+    def test_an_empty_primary_is_not_recovered_but_replaced_by_a_secondary(self) -> None:
         self.story.lose_primary(DC1, "disk_lost")
-        self.fails(self.story.deploy(ONE_MORE_CLIENT), "consulgen_command=recover and -e consulgen_datacenter=dc1")
-        outcomes = self.story.rebuild(REPLACED_SERVER, prune_all=True, accept=set())
-        self.fails(outcomes, "Data that only dc1 had is lost", "consulgen_command=restore", "Nothing was changed")
-        self.succeeds(self.story.rebuild(REPLACED_SERVER, prune_all=True))
+        outcomes = self.story.deploy(ONE_MORE_CLIENT, command="recover", datacenter={"dc1"}, accept={"data-lost"})
+        self.fails(outcomes, "`consulgen restore`", "promote a secondary", "Nothing was changed")
+        self.succeeds(self.story.deploy(commits.PROMOTED, **self.PROMOTE))
+        self.check_survivors("dc2", "dc3")
+        self.succeeds(self.story.deploy(commits.SWITCHED, new_cluster=True, prune_all=True))
         self.check_survivors("dc1", "dc2", "dc3")
-        self.succeeds(self.story.deploy(REPLACED_SERVER), "nothing to do")
-        self.fails(self.story.rebuild(REPLACED_SERVER), "nothing to recover")
-
-    def test_a_rebuild_waits_until_gossip_has_missed_the_old_servers(self) -> None:
-        self.story.lose_primary(["server2", "server3"], "disk_lost")
-        self.story.fail("unreachable", "server1")
-        outcomes = self.story.rebuild(REPLACED_SERVER, prune_all=True)
-        self.fails(outcomes, "still lists server1 as alive", "Nothing was changed")
-        self.story.fail("off", "server1")
-        self.succeeds(self.story.rebuild(REPLACED_SERVER, prune_all=True))
-
-    def test_a_rebuild_names_a_backup(self) -> None:
-        self.story.run_backup()
-        self.story.lose_primary(DC1, "unmounted")
-        self.fails(self.story.rebuild(ONE_MORE_CLIENT, accept=set()), "has a backup from")
-
-    def test_the_simulator_notices_secondaries_that_go_on_replicating(self) -> None:
-        self.story.lose_primary(DC1, "disk_lost")
-        with mock.patch("consulgen_deploy.commands.rebuild.stop_replication"):
-            self.assertRaisesRegex(BrokenPromise, "has lost", self.story.rebuild, ONE_MORE_CLIENT)
 
     def test_the_simulator_notices_an_open_bootstrap(self) -> None:
         self.story.lose_primary(DC1, "off")
-        with mock.patch("consulgen_deploy.commands.promotion.derive_bootstrap_token", return_value=""):
+        with mock.patch("consulgen_deploy.phases.promotion.derive_bootstrap_token", return_value=""):
             self.assertRaisesRegex(BrokenPromise, "bootstrap", self.story.deploy, commits.PROMOTED, **self.PROMOTE)
 
-    def test_no_deployment_interferes_with_an_unfinished_rebuild(self) -> None:
-        self.story.lose_primary(DC1, "disk_lost")
-        with mock.patch("consulgen_deploy.commands.rebuild.await_copy", side_effect=DeployError("Stopped.")):
-            self.fails(self.story.rebuild(ONE_MORE_CLIENT), "Stopped.")
-        for datacenter in (set(), {"dc2"}):
-            self.fails(self.story.deploy(ONE_MORE_CLIENT, datacenter=datacenter), "The rebuild of dc1")
-        self.fails(self.status(), "The rebuild of dc1")
-        self.succeeds(self.story.rebuild(ONE_MORE_CLIENT))
-
-    def test_a_rebuild_goes_on_after_its_servers_have_stopped_with_the_copy(self) -> None:
-        self.story.lose_primary(DC1, "disk_lost")
-        with mock.patch("consulgen_deploy.commands.promotion.decide_restarts", side_effect=DeployError("Stopped.")):
-            self.fails(self.story.rebuild(ONE_MORE_CLIENT), "Stopped.")
-        for host in DC1:
-            self.story.fail("stopped", host)
-        self.succeeds(self.story.rebuild(ONE_MORE_CLIENT))
-        self.check_survivors("dc1", "dc2", "dc3")
-
-    def test_a_secondary_that_is_off_stays_fenced_off_from_a_rebuilt_primary(self) -> None:
-        self.story.lose_primary(DC1, "disk_lost")
-        self.switch_off(["third1"])
-        self.succeeds(self.story.rebuild(ONE_MORE_CLIENT), "skipped dc3", "fenced off")
-        self.story.heal()
-        self.story.wait(30)
-        self.succeeds(self.story.deploy(ONE_MORE_CLIENT), "dc3-before-replication")
-        self.check_survivors("dc1", "dc2", "dc3")
-
-    def test_neither_way_works_without_token_replication_or_with_another_ca(self) -> None:
+    def test_no_promotion_works_without_token_replication_or_with_another_ca(self) -> None:
         self.story.lose_primary(DC1, "disk_lost")
         for key, value, text in (
             ("ACLTokenReplication", False, "enable_token_replication"),
@@ -320,7 +275,6 @@ class LostPrimary(Federation):
         ):
             flatten = lambda agent, change={key: value}: {**agent["DebugConfig"], **change}  # noqa: E731
             with mock.patch("consulgen_deploy.consul.settings.flatten_config", flatten):
-                self.fails(self.story.rebuild(ONE_MORE_CLIENT), text, "Nothing was changed")
                 self.fails(self.story.deploy(commits.PROMOTED, **self.PROMOTE), text, "Nothing was changed")
 
     def test_a_secondary_is_promoted_and_the_old_primary_is_fenced_off(self) -> None:

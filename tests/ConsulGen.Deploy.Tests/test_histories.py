@@ -13,7 +13,7 @@ from simulator.store_api import StoreCall
 from test_stories import Case
 
 from consulgen_deploy.model.errors import DeployError
-from consulgen_deploy.rollout import removal
+from consulgen_deploy.phases import removal
 
 
 class Gates(Case):

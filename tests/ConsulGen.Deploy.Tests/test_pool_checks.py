@@ -14,8 +14,8 @@ from pathlib import Path
 import consulgen_deploy
 
 ROOT = Path(consulgen_deploy.__file__).parent
-CHECKS = ["policy/*", "commands/*", "phases/survey", "phases/refusals", "phases/verify"]
-CHECKS += ["rollout/quorum", "rollout/health"]
+CHECKS = ["policy/*", "commands/*"]
+CHECKS += [f"phases/{name}" for name in ("refusals", "verify", "quorum", "health", "promotion", "restore")]
 # The attributes of Contract and Facts that list hosts.
 HOSTS = {"hosts", "all_hosts", "scope", "unmanaged"}
 HOSTS |= {"servers_in", "clients_in", "unmanaged_servers_in", "all_servers_in", "list_reachable_servers"}
@@ -52,9 +52,8 @@ REASONS = {
         recover.decide finish_recovery has_leader list_datacenters_of_lost examine_datacenter find_obstacle""",
     "It is about servers of several datacenters, and a pool of servers has only one.": """
         describe_link describe_unexpected_datacenters find_unsafe_election may_have_data
-        list_unsaved_servers report_gossip can_fence_servers find_old_primary list_obstacles is_lost_primary
-        inspect_promotion inherit_state use_temporary_settings
-        stop_replication rebuild.refuse find_promotion_refusals""",
+        list_unsaved_servers report_gossip can_fence_servers find_old_primary list_obstacles
+        inspect_promotion inherit_state use_temporary_settings find_promotion_refusals""",
     "It asks Consul about all members, so that includes the machines of pools.": """
         find_registrations await_catalog find_catalog_errors report_servers""",
     "It can't know this without SSH, and docs/pools.md says so.": """

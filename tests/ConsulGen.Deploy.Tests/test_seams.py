@@ -141,7 +141,7 @@ class Unknown(Case):
         for options in ({}, {"command": "status"}, {"command": "restore", "list": True}):
             outcomes = self.story.deploy(**options)
             self.fails(outcomes, "unknown")
-            self.assertNotIn("consulgen_command", outcomes.text)
+            self.assertNotRegex(outcomes.text, "consulgen (recover|restore)")
 
 
 class Failures(Case):

@@ -14,15 +14,15 @@
 #
 # Besides the usual commands there are:
 #
-#   deploy [OPTIONS]        prepare, playbook, and check_promise if the run was complete
+#   deploy [OPTIONS]        prepare, apply, and check_promise if the run was complete
 #   prepare                 builds the bundle and its secrets, and starts the machines of new hosts
-#   playbook [OPTIONS]      runs the playbook with $HOSTS or ~/hosts.ini. The first run may start a new cluster.
-#                           It approves each change of the inventory, unless APPROVES is no.
-#   launch COMMAND [OPTIONS]  runs consulgen apply, status, and so on, with these directories and ~/hosts.ini
+#   launch COMMAND [OPTIONS]  runs consulgen apply, status, and so on, with these directories and $HOSTS or ~/hosts.ini
+#   apply [OPTIONS]         launch apply --yes. The first run may start a new cluster.
+#   playbook [OPTIONS]      the same with the playbook. It approves each change of the inventory, unless APPROVES is no.
 #   check_promise           asks the hosts and the cluster whether they are what the bundle says: see promise.py
 #   edit EXPRESSION...      changes the inventory with sed
 #   api HOST PATH [OPTIONS] curl for /v1/PATH on a host, with the management token
-#   serve_downloads         from now on, the playbook must download Consul, from a mirror on this machine
+#   serve_downloads         from now on, a deployment must download Consul, from a mirror on this machine
 #   on HOST COMMAND         runs a command on a host, even if its network is cut
 #   stop HOST, start HOST   shuts a host down, and starts it again from its disk
 #   crash HOST              cuts the power
@@ -40,8 +40,15 @@ repository=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/../.." && pwd)
 # --- commands for scenarios ---
 
 deploy() {
-    prepare && playbook "$@" || return
-    [[ " $* " == *' --'@(check|limit|tags)[\ =]* ]] || check_promise
+    prepare && apply "$@" || return
+    [[ " $* " == *' --'@(check|limit)[\ =]* ]] || check_promise
+}
+
+apply() {
+    local consent=()
+    [[ -e $LAB/run/deployed ]] || consent=(--new-cluster)
+    launch apply --yes "${consent[@]}" "$@" </dev/null || return
+    [[ " $* " == *' --check '* ]] || touch "$LAB/run/deployed"
 }
 
 prepare() {
@@ -76,7 +83,7 @@ list_approvals() { # as `consulgen plan` prints them, from each earlier inventor
 
 launch() ( # not in the bundle's directory, which a build replaces
     cd "$HOME" && consulgen "$1" "$INVENTORY" -o bundles --secrets secrets "${@:2}" \
-        -- -i hosts.ini -e consulgen_mirror=http://127.0.0.1:8099
+        -- -i "${HOSTS:-hosts.ini}" -e consulgen_mirror=http://127.0.0.1:8099
 )
 
 check_promise() { python3 "$LAB/run/promise.py" "$PWD" "$HOME/secrets"; }
@@ -426,7 +433,7 @@ ip link add lab type bridge
 ip link set lab up
 ip address add 10.255.255.254/32 dev lab
 ip route add default dev lab
-export -f deploy start_hosts add_host add_machine on unplug plug crash stop power_off start boot wait_for
+export -f deploy apply start_hosts add_host add_machine on unplug plug crash stop power_off start boot wait_for
 export -f leader ask keep_closed list_open_ports during prepare playbook check_promise edit api copy_programs
 export -f note_inventory list_approvals serve_downloads root_of make_system launch list_service_ports
 add_machine bastion 10.255.255.253 && start_hosts && wait_for bastion || exit

@@ -4,29 +4,30 @@ namespace ConsulGen.Cli;
 
 [Example("consulgen recover prod.yml")]
 [Example("consulgen recover prod.yml --lost server2,server3")]
-[Example("consulgen recover prod.yml --datacenter dc1")]
 [CommandGroup("Run a cluster")]
-[Verb("recover", HelpText = "Regain a lost quorum, or rebuild a lost primary datacenter.")]
-internal sealed class RecoverOptions : DisasterOptions
+[Verb("recover", HelpText = "Regain a lost quorum with the data of a surviving server.")]
+internal sealed class RecoverOptions : ChangeOptions
 {
     [Option("lost", MetaValue = "NAMES", HelpText = "The servers that are gone for good, separated by commas.")]
     public string? Lost { get; set; }
 
-    [Option("datacenter", MetaValue = "NAMES", HelpText = "Only these. An empty primary gets a secondary's data.")]
+    [Option("datacenter", MetaValue = "NAMES", HelpText = "Examine only these datacenters.")]
     public string? Datacenter { get; set; }
 
+    [Option("yes", HelpText = "Don't ask. This also needs --accept data-lost.")]
+    public bool Yes { get; set; }
+
     public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
-        [.. base.ListVariables(), ("lost", Lost), ("datacenter", Datacenter)];
+        [.. base.ListVariables(), ("asks", !Yes), ("lost", Lost), ("datacenter", Datacenter)];
 }
 
 internal static class RecoverCommand
 {
     public static int Run(RecoverOptions options, CliContext context)
     {
-        // The new servers of a primary datacenter need their certificates and tokens.
-        using var workspace = options.Datacenter is null
-            ? Workspace.Open(options, context)
-            : Workspace.Prepare(options, mayCreateSecrets: _ => false, context);
-        return DisasterRun.Run("recover", [], workspace, options, context);
+        using var workspace = Workspace.Open(options, context);
+        var launcher = new Launcher(workspace, options, context);
+        launcher.Confirm = question => launcher.ConfirmLoss(question, options.Yes) ? [] : null;
+        return launcher.RunAndReport("recover");
     }
 }

@@ -75,19 +75,3 @@ internal abstract class InstallOptions : ChangeOptions
     public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
         [.. base.ListVariables(), ("binaries", Binaries), ("mirror", Mirror)];
 }
-
-/// <summary>Options of the commands that can lose data.</summary>
-internal abstract class DisasterOptions : InstallOptions
-{
-    [Option("yes", HelpText = "Don't ask. This also needs --accept data-lost.")]
-    public bool Yes { get; set; }
-
-    [Option("prune", MetaValue = "NAMES", HelpText = "Confirm the removal of these hosts and objects.")]
-    public string? Prune { get; set; }
-
-    [Option("prune-all", HelpText = "Confirm all removals, whatever they are.")]
-    public bool PruneAll { get; set; }
-
-    public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
-        [.. base.ListVariables(), ("asks", !Yes), ("prune", Prune), ("prune_all", PruneAll)];
-}

@@ -1,1 +1,1 @@
-"""The deployment engine. Start reading at phases/__init__.py, which lists what a deployment does."""
+"""The deployment engine. Start reading at workflows.py, which lists what each command does."""

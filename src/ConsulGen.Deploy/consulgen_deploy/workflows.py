@@ -10,15 +10,13 @@ from .commands import (
     history,
     pool_recover,
     pool_restore,
-    promotion,
     read,
-    rebuild,
     recover,
     restart,
-    restore,
     session,
     status,
 )
+from .commands import restore as restore_command
 from .model.bundle import Bundle
 from .model.errors import DeployError
 from .model.options import Options
@@ -34,17 +32,18 @@ from .phases import (
     objects,
     pools,
     prepare,
+    promotion,
     prune,
-    record,
+    records,
     refusals,
     removal,
+    restore,
     secondaries,
     servers,
     survey,
     verify,
 )
-from .rollout.records import record_intent
-from .rollout.step import Phase, as_phase
+from .phases.step import Phase, as_phase
 from .run.deployment import Deployment
 
 
@@ -70,12 +69,11 @@ DEPLOY = Workflow(
         refusals.refuse,  # Stop if the change isn't safe, or isn't confirmed.
     ],
     change=[
-        as_phase(record_intent),  # Remember what the run is about to install.
+        as_phase(records.record_intent),  # Remember what the run is about to install.
         secondaries.decide,  # Save the secondary datacenters that are about to copy other data.
         prepare.decide_binaries,  # A download that fails must come before the first change.
         fences.decide,  # Move the data of lost servers aside, or keep all agents away from them.
         prepare.decide_firewalls,  # Let new hosts through the firewalls.
-        rebuild.decide,  # Only for the command recover: an empty primary datacenter copies a secondary.
         promotion.decide,  # Make a secondary datacenter the primary one.
         credentials.decide_before_servers,  # Install the gossip key, and create tokens.
         leaders.decide_primaries,  # Start datacenters that have no leader.
@@ -93,15 +91,15 @@ DEPLOY = Workflow(
         clients.decide,  # Reload agents, and change clients and load balancers, in batches.
         objects.decide_after_clients,  # Register external services.
         removal.decide,  # Remove old clients, load balancers and datacenters.
-        as_phase(record.settle_secrets),  # From here on, the old secrets count as replaced.
+        as_phase(records.settle_secrets),  # From here on, the old secrets count as replaced.
         prune.decide,  # Delete old entries, keys, tokens, policies and gossip keys.
-        record.decide_origin,  # Mark the data as this cluster's, for its backups.
+        records.decide_origin,  # Mark the data as this cluster's, for its backups.
         restore.decide_end,  # The restored data has the inventory's objects now.
         finish.decide,  # Load the final firewall rules, and try a backup.
         verify.decide,  # Ask the hosts and the cluster again.
         restore.decide_result,
         pools.decide_result,
-        as_phase(record.record_result),
+        as_phase(records.record_result),
     ],
     confirm=confirm_deployment,
     deploys=True,
@@ -112,7 +110,7 @@ RESTORE = Workflow(
     inspect=[
         connect.check_inputs,
         LOCK_ALL,
-        restore.select_snapshot,  # Choose the snapshot, and check it.
+        restore_command.select_snapshot,  # Choose the snapshot, and check it.
         survey.survey_datacenters,
         compare.compare_hosts,
         promotion.inspect_promotion,
@@ -120,7 +118,7 @@ RESTORE = Workflow(
         refusals.refuse,
     ],
     change=DEPLOY.change,
-    confirm=restore.confirm,
+    confirm=restore_command.confirm,
     deploys=True,
 )
 
@@ -136,23 +134,6 @@ LIST_BACKUPS = Workflow(inspect=[LOCK_REACHABLE, backups.show_backups], change=[
 CHECK_SNAPSHOT = Workflow(inspect=[LOCK_REACHABLE, backups.try_snapshot], change=[])
 
 RECOVER = Workflow(inspect=[LOCK_REACHABLE, recover.find_survivors], change=[recover.decide], confirm=recover.confirm)
-
-# `recover` goes on with this if the primary datacenter has no data left.
-REBUILD_PRIMARY = Workflow(
-    inspect=[
-        connect.check_inputs,
-        rebuild.select_datacenters,
-        survey.survey_datacenters,
-        compare.compare_hosts,
-        rebuild.choose_source,
-        secondaries.inspect_federation,
-        rebuild.refuse,
-        refusals.refuse,
-    ],
-    change=DEPLOY.change,
-    confirm=rebuild.confirm,
-    deploys=True,
-)
 
 RECOVER_POOL = Workflow(inspect=[LOCK_REACHABLE, pool_recover.find_survivor], change=[pool_recover.decide])
 

@@ -150,8 +150,6 @@ class Call:
             if not self.agent.host.is_server and self.token != self.agent.loaded.agent_token:
                 raise BrokenPromise(f"{self.agent.name} got another token than its own")
             self.agent.set_maintenance(self.query["reason"] if self.query["enable"] == "true" else "")
-        elif what == "token":
-            self.agent.data.replication_token = self.body["Token"]
         elif what == "leave":
             with self.world.keeping_quorum(self.datacenter, f"{self.agent.name} left"):
                 self.leave()
@@ -175,7 +173,6 @@ class Call:
             "ConnectEnabled": self.has_mesh(),
             "ACLsEnabled": acl > 0,
             "ACLTokenReplication": agent.started_with.find_setting("enable_token_replication") == "true",
-            "ACLTokens": {"EnablePersistence": True},
             "ACLDefaultPolicy": "deny" if acl == 2 else "allow",
             **{f"Autopilot{key}": value for key, value in describe_autopilot(agent.started_with).items()},
         }

@@ -109,8 +109,7 @@ class Story:
         outcomes = self.world.run(bundle, options, limit, killed_after, during_question=during_question)
         self.log.append(outcomes.text)
         self._note_abandoned(installed, outcomes)
-        is_rebuilt = options.command == "recover" and "accepts writes again" not in outcomes.text
-        if options.is_check or not (options.command in ("deploy", "restore") or is_rebuilt):
+        if options.is_check or options.command not in ("deploy", "restore"):
             return outcomes
         if failed:  # The fault can have come after the last check.
             self.settled_generation = generation if outcomes.is_green and limit is None else self.settled_generation
@@ -307,17 +306,12 @@ class Story:
         return outcomes
 
     def lose_primary(self, servers: list[str], fault: str) -> None:
-        """What all secondaries have must survive a rebuild and a promotion."""
+        """What all secondaries have must survive a promotion."""
         for name in servers:
             self.fail(fault, name)
         stores = [one.log.store for name, one in self.world.datacenters.items() if name != "dc1" and one.log]
         common = set.intersection(*(set(store.objects) for store in stores))
         self.world.kept_objects = {key for key in common if key.startswith(HAND_MADE)}
-
-    def rebuild(self, variant: Variant, generation: int = 0, **options: Any) -> Outcomes:
-        self.allow_loss()
-        defaults = {"command": "recover", "datacenter": {"dc1"}, "accept": {"data-lost"}, "take_lock": True}
-        return self.deploy(variant, generation, **{**defaults, **options})
 
     def allow_loss(self) -> None:
         for datacenter in self.world.datacenters.values():
@@ -349,14 +343,7 @@ class Story:
             )
             if outcomes.is_green or needs_other_inventory:
                 return
-            # After two rotations without the primary, no secret opens the secondaries.
-            is_lost = self.world.kept_objects or "The rebuild of dc1 hasn't finished" in outcomes.text
-            may_rebuild = is_lost and "can't be read: ACL not found" not in outcomes.text
-            if "consulgen_command=recover and" in outcomes.text and may_rebuild:
-                outcomes = self.rebuild(variant, generation, prune_all=True)
-                if outcomes.is_green:
-                    continue
-            elif re.search("consulgen_command=recover(?! and)", outcomes.text):
+            if "run `consulgen recover`" in outcomes.text:
                 outcomes = self.recover(variant, generation)
                 if outcomes.is_green:
                     continue
@@ -527,13 +514,13 @@ def invent_federation_events(generator: random.Random) -> Iterator[Event]:
 
 
 def invent_loss_of_primary(generator: random.Random, variant: Variant) -> Iterator[Event]:
-    """It is rebuilt, or dc2 is promoted. Each attempt can be killed, or meet a fault."""
-    is_rebuilt, servers = generator.random() < 0.5, [*variant.servers, "far1", "far3", "far4", "third1"]
+    """dc2 is promoted. Each attempt can be killed, or meet a fault."""
+    servers = [*variant.servers, "far1", "far3", "far4", "third1"]
     yield Event("make_policy", {})
     yield Event("wait", {"seconds": generator.choice([1, 4, 4])})
-    faults = ["disk_lost", "unmounted"] if is_rebuilt else ["off", "off", "none"]
-    yield Event("lose_primary", {"servers": list(variant.servers), "fault": generator.choice(faults)})
-    variant = generator.choice([variant, FEDERATED[-1]] if is_rebuilt else [PROMOTED, PROMOTED, SWITCHED])
+    fault = generator.choice(["off", "off", "none", "disk_lost", "unmounted"])
+    yield Event("lose_primary", {"servers": list(variant.servers), "fault": fault})
+    variant = generator.choice([PROMOTED, PROMOTED, SWITCHED]) if fault in ("off", "none") else PROMOTED
     for _ in range(generator.randint(1, 3)):
         arguments: dict[str, Any] = {"variant": variant, "generation": len(ROTATIONS), "prune_all": True}
         if generator.random() < 0.2:
@@ -543,10 +530,7 @@ def invent_loss_of_primary(generator: random.Random, variant: Variant) -> Iterat
         elif generator.random() < 0.4:
             fault = generator.choice(["off", "stopped", "start_fails", "slow"])
             arguments.update(fault_at_step=(generator.randint(1, 16), fault, generator.choice(servers)))
-        if is_rebuilt:
-            yield Event("rebuild", arguments)
-        else:
-            yield Event("deploy", {**arguments, "accept": {"primary-datacenter-changed"}, "take_lock": True})
+        yield Event("deploy", {**arguments, "accept": {"primary-datacenter-changed"}, "take_lock": True})
         yield Event("wait", {"seconds": generator.choice([1, 30])})
     yield Event("find_way_out", {"variant": variant})
 

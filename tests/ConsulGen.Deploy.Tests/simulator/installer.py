@@ -184,8 +184,6 @@ class SimulatedMachine(Machine):
             lines.append(f"running {unit.agent.host.version}")
         elif wanted.host.is_agent:
             lines += [f"{key} {wanted.get('unit')} is stopped" for key in ("problem", "drift")]
-        if self._has_saved_token(installed):
-            lines += [f"{key} a saved replication token overrides the configured one" for key in ("problem", "drift")]
         if installed.initial_token:
             lines.append("initial_token yes")
         if wanted.get("backup"):
@@ -205,7 +203,7 @@ class SimulatedMachine(Machine):
         effects = {
             wanted.effects.get(path) or installed.effects[path] for path in paths if path != wanted.get("unit_file")
         }
-        effects |= {request.options.get("repair", ""), "reload" if self._has_saved_token(installed) else ""}
+        effects.add(request.options.get("repair", ""))
         settings = ("restart_hash", "unit_hash", "version", "binary", "unit", "data_dir", "service_manager")
         if any(installed.get(name) != wanted.get(name) for name in settings):
             return "restart"
@@ -214,10 +212,6 @@ class SimulatedMachine(Machine):
         if self._resets_keyring(request, installed) or "restart" in effects:
             return "restart"
         return "reload" if "reload" in effects else ""
-
-    def _has_saved_token(self, installed: Installation) -> bool:
-        data = self.data.get(installed.get("data_dir"))
-        return bool(data and data.replication_token)
 
     def _resets_keyring(self, request: Request, installed: Installation) -> bool:
         data = self.data.get(installed.get("data_dir"))
@@ -271,8 +265,6 @@ class SimulatedMachine(Machine):
             if self._resets_keyring(request, old):
                 self.data[old.get("data_dir")].keyring = []
             self.data[wanted.get("data_dir")] = self.data.pop(old.get("data_dir"))
-        if self._has_saved_token(wanted):
-            self.data[wanted.get("data_dir")].replication_token = ""
         self.firewalls.pop(old.get("unit"), None)
         self.units[wanted.get("unit")] = self.units.pop(old.get("unit"))
         unit.installed = wanted

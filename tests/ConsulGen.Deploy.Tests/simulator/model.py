@@ -129,7 +129,6 @@ class Data:
     external_services: dict[str, dict[str, Any]] = field(default_factory=dict)
     maintenance: str = ""  # its reason
     peers_file: dict[str, RaftPeer] = field(default_factory=dict)  # raft/peers.json
-    replication_token: str = ""  # that the API has set
     last_seen: float | None = None  # server_metadata.json: when it was stopped
 
 

@@ -338,10 +338,10 @@ class PoolStory(Story):
                 while len(self.cloud.list_machines(pool.name)) < max(1, pool.size):
                     self.launch(pool.name)
             text = self.apply(settles=SETTLE_SECONDS, **options).text
-            if "consulgen_command=recover" in text:
+            if "`consulgen recover`" in text:
                 self.recover_pool()
                 self.replace_servers()
-            elif "consulgen_command=restore" in text and "would get only the new gossip key" not in text:
+            elif "`consulgen restore`" in text and "would get only the new gossip key" not in text:
                 self.restore_pool(prune_all=True)
             elif STAGES[self.stage].store < STAGES[self.stage].secrets:
                 self.is_stage_done |= "Give both keys to the machines" in text

@@ -26,7 +26,7 @@ class Replication:
         source = find_source(leader)
         if source is None or int(leader.world.now) % LAG_SECONDS:
             return
-        token = leader.data.replication_token or leader.loaded.find_setting("replication")
+        token = leader.loaded.find_setting("replication")
         if token and source.find_token(token) is None:
             return
         self.epoch = self.epoch or source.epoch

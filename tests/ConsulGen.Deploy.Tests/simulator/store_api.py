@@ -145,8 +145,6 @@ class StoreCall(Call):
 
     def answer_acl(self, kind: str, name: str = "") -> Answer:
         store = self.open_global_store()
-        if kind == "replication":
-            return 200, {f"Replicated{name}Index": len(store.objects) for name in ("", "Role", "Token")}
         if kind == "bootstrap":
             if store.is_bootstrapped:
                 return 403, "ACL bootstrap no longer allowed"

@@ -35,7 +35,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.8.4", "chain")]
     [ConsulSince("1.21.4", "faults")]
     [ConsulSince("1.21.4", "traps")]
-    public void the_playbook_keeps_its_promise(string version, string scenario) => Run(scenario, version);
+    public void a_deployment_keeps_its_promise(string version, string scenario) => Run(scenario, version);
 
     [LabTheory("script", "dig")]
     [ConsulSince("1.7.3")]
@@ -53,7 +53,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
         Run("datacenters", version, inventoryName: "datacenters");
 
     [LabTheory("jq", "openssl")]
-    [ConsulSince("1.21.4", "primary-rebuild")]
+    [ConsulSince("1.21.4", "primary-empty")]
     [ConsulSince("1.21.4", "primary-promotion")]
     public void a_lost_primary_is_replaced(string version, string scenario) =>
         Run(scenario, version, inventoryName: "primary");

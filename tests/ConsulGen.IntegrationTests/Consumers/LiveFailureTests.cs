@@ -40,7 +40,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
         """;
 
     private const string Users = """
-        { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
+        { prepare && apply; } &>~/log || { tail -n 40 ~/log; exit 1; }
         url=http://10.0.2.100:8500/v1/kv header=@$HOME/header
         echo "X-Consul-Token: $(<~/secrets/management.token)" >~/header
         write() {
@@ -164,7 +164,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             lose_host() { unplug s2 && ! deploy && plug s2; }
             during 'Ansible cannot reach a server' lose_host
             restart_proxies() {
-                playbook & local deployment=$!
+                apply & local deployment=$!
                 while [[ -d /proc/$deployment ]]; do
                     for host in lb1 lb2; do on $host 'systemctl restart haproxy'; sleep 3; done
                 done
@@ -398,7 +398,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
                   hosts: { lb1: { address: 10.0.2.1 } }
             """,
             """
-            { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
+            { prepare && apply; } &>~/log || { tail -n 40 ~/log; exit 1; }
             url=http://10.0.2.1:8500/v1/kv/watched
             curl -sf -m 5 --retry 30 --retry-delay 1 --retry-all-errors -X PUT "$url" -d x >/dev/null
             index=$(curl -s "$url" | grep -o '"ModifyIndex":[0-9]*')
@@ -450,7 +450,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
                   hosts: { lb1: { address: 10.0.2.1 } }
             """,
             """
-            { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
+            { prepare && apply; } &>~/log || { tail -n 40 ~/log; exit 1; }
             url=http://10.0.2.1:8500/v1/kv/watched
             curl -sf -m 5 --retry 30 --retry-delay 1 --retry-all-errors -X PUT "$url" -d x >/dev/null
             { sleep 2; unplug s1; } &

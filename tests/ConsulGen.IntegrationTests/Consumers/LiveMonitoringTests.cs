@@ -20,7 +20,7 @@ public sealed class LiveMonitoringTests
             prometheus: { scrape_agents: true, alerts: true }
             """,
             """
-            { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
+            { prepare && apply; } &>~/log || { tail -n 40 ~/log; exit 1; }
             # The node exporter of a server reports the text files.
             for host in s1 s2 s3; do
                 on $host 'mkdir -p /var/lib/prometheus/node-exporter && cd /var/lib/prometheus/node-exporter
@@ -85,7 +85,7 @@ public sealed class LiveMonitoringTests
             prometheus: { scrape_agents: true, alerts: true }
             """,
             """
-            { prepare && playbook; } &>~/log || { tail -n 40 ~/log; exit 1; }
+            { prepare && apply; } &>~/log || { tail -n 40 ~/log; exit 1; }
             add_host prometheus 10.255.0.1
             on prometheus 'groupadd --system prometheus'
             send() { tar -c prometheus | on prometheus 'tar -x --no-same-owner -C /srv'; }

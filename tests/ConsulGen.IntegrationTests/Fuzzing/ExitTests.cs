@@ -44,9 +44,7 @@ public sealed class ExitTests
                 Format = Formats[seed / 20 % Formats.Length],
                 FailOn = Severity.Warning,
             },
-            17 => new InspectOptions { Inventory = "-", Format = seed % 40 < 20 ? "text" : "json" },
-            18 => new GraphOptions { Inventory = "-" },
-            _ => new SimulateOptions { Inventory = "-", Format = seed % 40 < 20 ? "text" : "json" },
+            _ => new InspectOptions { Inventory = "-", Format = seed % 40 < 20 ? "text" : "json" },
         };
 
     private static (int Code, string Output) Run(CommandOptions options, string input)

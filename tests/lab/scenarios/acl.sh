@@ -26,7 +26,7 @@ on server2 "runuser -u deploy -- sh -ac '. /etc/consul-apps/billing/consul.env; 
 on server2 'runuser -u consul -- cat /etc/consul-apps/billing/token' 2>/dev/null && false
 
 change 'second run'
-says 'prod: nothing to do'
+changed_nothing
 
 title 'changes by hand are repaired'
 api server1 "acl/policy/$(id_of policy billing)" -X DELETE >/dev/null
@@ -39,7 +39,7 @@ says 'created policy billing' 'updated policy find' 'updated role operators' 'up
 title 'a foreign role has our name'
 api server1 acl/role -X PUT -d '{"Name": "Readers"}' >/dev/null
 edit 's/^  roles:/&\n    readers: { policies: [find] }/' 's/billing\/: write/other\/: write/'
-fails 'consulgen_adopt=role:readers' deploy
+fails '--adopt role:readers' deploy
 says 'Nothing was changed'
 api server1 "acl/role/$(id_of role Readers)" -X DELETE >/dev/null
 
@@ -58,7 +58,7 @@ rotate --drop-previous app-billing
 cp "$INVENTORY" "$HOME/old.yml"
 edit '/operators\|anonymous\|billing\|api_tokens/d'
 prune=$(consulgen plan "$HOME/old.yml" "$INVENTORY" | grep -oP -- "--prune '?\K[^' ]+")
-succeeds deploy -e "consulgen_prune=$prune"
+succeeds deploy --prune "$prune"
 says 'deleted role operators' 'deleted policy billing'
 can_write server1 other/a "$old" && false
 on server2 '[[ ! -e /etc/consul-apps ]]'
@@ -66,11 +66,11 @@ on server2 '[[ ! -e /etc/consul-apps ]]'
 title '1,000 tokens'
 time_run() {
     local start=$EPOCHREALTIME
-    succeeds playbook && says 'nothing to do' && echo "$EPOCHREALTIME - $start"
+    succeeds apply && changed_nothing && echo "$EPOCHREALTIME - $start"
 }
 few=$(time_run)
 edit "s/^acl:/&\n  api_tokens:$(printf '\\n    t%s: { policies: [find] }' {1..1000})/"
 prepare
-succeeds playbook
+succeeds apply
 many=$(time_run)
 awk "BEGIN { print \"nothing to do: \" $few \" s, and with 1,000 tokens \" $many \" s\"; exit $many > 2 * ($few) }"

@@ -20,33 +20,33 @@ without_restart change 'add a client' "$(add_client web3 10.0.1.3)"
 
 title 'remove a client without consent'
 edit '/web2:/d'
-fails 'consulgen_prune=web2' deploy
+fails '--prune web2' deploy
 [[ $(api web1 agent/members) == *web2* ]]
 on web2 'consul version && systemctl is-active consul' >/dev/null
-without_restart change 'remove a client' -- -e consulgen_prune=web2
+without_restart change 'remove a client' -- --prune web2
 
-without_restart change 'remove a service' '/api: { port/d' -- -e consulgen_prune=policy:service-api
+without_restart change 'remove a service' '/api: { port/d' -- --prune policy:service-api
 without_restart change 'add two servers' "$(add_server server4 10.0.0.4)" "$(add_server server5 10.0.0.5)"
-without_restart change 'remove two servers' '/server[12]:/d' -- -e consulgen_prune=server1,server2
+without_restart change 'remove two servers' '/server[12]:/d' -- --prune server1,server2
 without_restart change 'replace a server' 's/server4: { address: 10.0.0.4/server6: { address: 10.0.0.6/' \
-    -- -e consulgen_prune=server4
+    -- --prune server4
 
 title 'replace a server that is lost'
 crash server5
 edit 's/server5: { address: 10.0.0.5/server7: { address: 10.0.0.7/'
-succeeds deploy -e consulgen_prune=server5
+succeeds deploy --prune server5
 says 'of server5 stay on its disk'
 
 title 'move a server to a new machine'
 edit 's/10.0.0.6/10.0.0.16/'
 prepare && sed -i '/^server6 /d; s/^server6-[0-9]* /server6 /' "$HOME/hosts.ini"
-fails 'consulgen_prune=server6' playbook
-succeeds deploy -e consulgen_prune=server6
+fails '--prune server6' apply
+succeeds deploy --prune server6
 
-change 'rename a client' 's/web3:/app3:/' 's/10.0.1.3 }/10.0.1.3, ansible_name: web3 }/' -- -e consulgen_prune=web3
+change 'rename a client' 's/web3:/app3:/' 's/10.0.1.3 }/10.0.1.3, ansible_name: web3 }/' -- --prune web3
 change 'a client becomes a server' '/app3:/d' "$(add_server app3 '10.0.1.3, ansible_name: web3')" \
-    "$(add_server server8 10.0.0.8)" -- -e consulgen_prune=app3,policy:service-api
-change 'remove them again' '/app3:/d' '/server8:/d' "$(add_client web4 10.0.1.4)" -- -e consulgen_prune_all=true
+    "$(add_server server8 10.0.0.8)" -- --prune app3,policy:service-api
+change 'remove them again' '/app3:/d' '/server8:/d' "$(add_client web4 10.0.1.4)" -- --prune-all
 
 title 'rotate the gossip key while a client is off'
 stop web4
@@ -68,21 +68,21 @@ says 'deleted token'
 
 without_restart change 'change and add entries' \
     's/protocol: http }/protocol: grpc }\n  - { kind: service-defaults, name: db, protocol: tcp }/'
-without_restart change 'remove an entry' '/name: db/d' -- -e consulgen_prune=entry:service-defaults/db
+without_restart change 'remove an entry' '/name: db/d' -- --prune entry:service-defaults/db
 nas='{ address: 10.0.9.1, registered_by: web1, services: { nfs: { port: 2049 } } }'
 without_restart change 'add an external service' \
     "s/^    clients:/    external_services: { nas: $nas }\n&/"
-without_restart change 'remove it' '/external_services/d' -- -e consulgen_prune=service:nas-nfs,policy:service-nfs
+without_restart change 'remove it' '/external_services/d' -- --prune service:nas-nfs,policy:service-nfs
 change 'another data_dir' 's|data_dir: /opt/consul|data_dir: /opt/consul/data|'
 change 'another unit and JSON' 's/^consul: { /&unit: consul-agent, config_format: json, /'
 change 'add a load balancer' \
     's/^    clients:/    load_balancers: { listeners: { clients: [dns] }, hosts: { lb1: { address: 10.0.2.1 } } }\n&/'
-change 'remove it' '/load_balancers/d' -- -e consulgen_prune=lb1
+change 'remove it' '/load_balancers/d' -- --prune lb1
 clients='{ hosts: { far2: { address: 10.2.1.1 } } }'
 change 'add a datacenter' 's/^agent:/&\n  primary_datacenter: dc1/' \
     "\$a\\  dc2: { servers: { hosts: { far1: { address: 10.2.0.1 } } }, clients: $clients }" \
-    -- -e consulgen_new_cluster=true
-change 'remove it' '/dc2:/d' -- -e consulgen_prune=datacenter:dc2,policy:replication
+    -- --new-cluster
+change 'remove it' '/dc2:/d' -- --prune datacenter:dc2,policy:replication
 change 'no firewall' '/^firewall/d'
 change 'a firewall again' 's/^acl:/firewall: nftables\n&/'
 check_writes web1

@@ -19,7 +19,9 @@ says() { for text; do grep -qF -- "$text" "$output" || { echo "expected: $text" 
 
 never_says() { ! grep -E -- "$1" "$output"; }
 
-change() { # TITLE [SED EXPRESSION...] [-- OPTION OF THE PLAYBOOK...]
+changed_nothing() { says 'is up to date' && ! grep -vE '^(Note|Pending): |compared|is up to date|web UI|^$' "$output"; }
+
+change() { # TITLE [SED EXPRESSION...] [-- OPTION OF apply...]
     title "$1"
     while shift && [[ $# != 0 && $1 != -- ]]; do edit "$1"; done
     succeeds deploy "${@:2}"
@@ -30,7 +32,7 @@ follow_plan() { # deploys the inventory with the options that its plan prints, a
     consulgen plan "$HOME/deployed.yml" "$INVENTORY" --format json >"$plan" || grep -q '"stages": \[$' "$plan"
     mapfile -t options < <(python3 "$order" "$plan")
     prepare
-    succeeds launch apply --yes "${options[@]}"
+    succeeds apply "${options[@]}"
     python3 "$order" "$plan" "$output"
     check_promise
     cp "$INVENTORY" "$HOME/deployed.yml"

@@ -13,7 +13,7 @@ is_dropped() { [[ $(api "$first" status/peers | grep -o :8300 | wc -l) == 2 ]]; 
 eventually is_dropped
 before=$(processes "${followers[1]}")
 edit "s/\(${followers[1]}: { address: [0-9.]*\)/\1, agent: { disable_coordinates: true }/"
-fails 'should have 3 voters' deploy --limit "${followers[1]}" -e consulgen_timeout=8
+fails 'should have 3 voters' deploy --limit "${followers[1]}" --timeout 8
 [[ $(processes "${followers[1]}") == "$before" ]]
 cp "$HOME/first.yml" "$INVENTORY"
 
@@ -26,7 +26,7 @@ for server in "$first" "${followers[1]}"; do
 done
 for server in server1 server2 server3; do start $server; done
 fails 'had data, but /opt/consul has none' deploy
-says consulgen_command=recover 'Nothing was changed'
+says 'consulgen recover' 'Nothing was changed'
 for server in "$first" "${followers[1]}"; do on "$server" 'rm -r /opt/consul && mv /opt/volume /opt/consul'; done
 change 'the volumes are back'
 [[ $(api web1 'kv/late?raw&consistent') == yes ]]
@@ -34,7 +34,7 @@ change 'the volumes are back'
 title 'a health check with the wrong port, and a retry'
 edit 's|/", interval: 1s|:81/", interval: 1s|'
 for _ in 1 2; do
-    fails 'web1 fails the health check' deploy -e consulgen_timeout=5
+    fails 'web1 fails the health check' deploy --timeout 5
     says 'The change was rolled back'
     never_says 'web2: '
 done
@@ -43,7 +43,7 @@ eventually are_both_passing
 
 title 'the same check, while the first client only gossips, and so keeps its last good status in the catalog'
 on web1 'ip rule add ipproto tcp dport 8300 prohibit'
-fails "web1 can't report its health checks" deploy -e consulgen_timeout=5
+fails "web1 can't report its health checks" deploy --timeout 5
 says 'The change was rolled back'
 never_says 'web2: '
 on web1 'ip rule delete ipproto tcp dport 8300 prohibit'
@@ -52,7 +52,7 @@ cp "$HOME/first.yml" "$INVENTORY"
 change 'an entry is deleted, and a restore by hand brings it back' \
     's/^config_entries:/&\n  - { kind: service-defaults, name: db, protocol: tcp }/'
 eventually api server1 snapshot -o /tmp/by-hand.snap
-change 'the deletion' '/name: db/d' -- -e consulgen_prune_all=true
+change 'the deletion' '/name: db/d' -- --prune-all
 api server1 snapshot -X PUT --data-binary @/tmp/by-hand.snap
 fails 'service-defaults/db is left over' deploy
-change 'the second deletion' -- -e consulgen_prune_all=true
+change 'the second deletion' -- --prune-all

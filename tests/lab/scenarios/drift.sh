@@ -3,9 +3,9 @@
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 repairs() { # TEXT...
-    fails 'from the bundle' playbook --check --diff -e consulgen_fail_on_drift=true
+    fails 'from the bundle' apply --check --diff
     says "$@"
-    succeeds playbook
+    succeeds apply
     check_promise
 }
 find_id() { grep -oE "\"$1\":\"[^\"]*\"[^}]*$2" | cut -d'"' -f4; } # KEY TEXT AFTER IT
@@ -21,7 +21,7 @@ on server2 'systemctl stop consul-backup.timer; echo "{}" >/etc/consul.d/foreign
 on server3 'nft insert rule inet consul input accept; systemctl stop consul'
 repairs '-  rack = "x"' 'the directory /opt/consul needs another owner or mode' 'consul.service is disabled' \
     'consul is stopped' '/etc/consul.d/secrets.json' '/etc/consul.d/tls/agent.pem' \
-    'server1: 0 files would be changed (the loaded firewall rules are out of date)' 'consul-backup.timer is stopped' \
+    'the loaded firewall rules are out of date' 'consul-backup.timer is stopped' \
     'On server2, Consul also reads /etc/consul.d/foreign.json'
 
 title 'ACL objects, entries and services'
@@ -48,6 +48,6 @@ crash server2 && rm -r "$LAB"/server2/{opt/consul,var/lib/consulgen} "$LAB"/serv
 start server2
 on web2 'cd /etc/consul.d && cp consul.hcl /tmp && echo "disable_coordinates = true" >>consul.hcl &&
     systemctl restart consul && sleep 3 && cp /tmp/consul.hcl .'
-repairs 'web1: 1 file would be changed' 'consul may have read an edited /etc/consul.d/consul.hcl' 'server2: '
+repairs web1 'consul may have read an edited /etc/consul.d/consul.hcl' server2
 change 'nothing is left'
-says 'nothing to do'
+changed_nothing

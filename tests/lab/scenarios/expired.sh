@@ -7,7 +7,7 @@ edit '/web2:/d' '/^backup/d'
 prepare && rm -r "$HOME/secrets"
 faketime -f "-$((365 * 86400 - 180))" consulgen secrets "$INVENTORY" -o "$HOME/secrets" --new-cluster &>"$output"
 expiry=$((SECONDS + 182))
-succeeds playbook
+succeeds playbook # consulgen apply would renew them first.
 api web1 kv/before -X PUT -d x >/dev/null
 
 title 'they expire, and agents restart'

@@ -57,7 +57,7 @@ for ((round = 1; round <= ${ROUNDS:-40}; round++)); do
     prepare
     "fault_$fault"
     is_green=''
-    if playbook -e consulgen_prune_all=true -e consulgen_timeout=25 &>"$output"; then is_green=1; fi
+    if apply --prune-all --timeout 25 &>"$output"; then is_green=1; fi
     never_says Traceback
     if [[ $fault == *_later || $fault == run_killed ]]; then
         wait $!
@@ -70,7 +70,7 @@ for ((round = 1; round <= ${ROUNDS:-40}; round++)); do
     done
     if [[ $is_green ]]; then check_promise; else grep -m 1 '^Error' "$output" | cut -c 1-150 || :; fi
     if [[ $heal && " ${gone[*]} " != *" $victim "* ]] || [[ $fault == client_off ]]; then $heal; fi
-    if [[ ! $is_green ]]; then succeeds deploy -e consulgen_prune_all=true; fi
+    if [[ ! $is_green ]]; then succeeds deploy --prune-all; fi
     for host in "${servers[@]}"; do
         if [[ -e $LAB/run/$host.pid ]] && ! grep -q "$host:" "$INVENTORY"; then crash "$host"; fi
     done

@@ -1,13 +1,13 @@
 # shellcheck shell=bash source=common.sh
-# Kills the playbook at random moments. The next run finishes the job, and the cluster keeps a leader.
+# Kills a deployment at random moments. The next run finishes the job, and the cluster keeps a leader.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-interrupt() { # LATEST SECOND [OPTION OF THE PLAYBOOK...]
+interrupt() { # LATEST SECOND [OPTION OF apply...]
     local seconds=$((RANDOM % $1)) pid
     prepare
-    playbook "${@:2}" &>"$output" &
+    apply "${@:2}" &>"$output" &
     pid=$!
-    until grep -q 'Compare the cluster' "$output"; do sleep 0.2; done
+    until grep -q compared "$output"; do sleep 0.2; done
     sleep "$seconds"
     pkill -KILL -f 'ansible-playbook -i' || true
     wait $pid || true
@@ -24,11 +24,11 @@ edit 's/^agent:/&\n  disable_coordinates: true/'
 interrupt 30
 title 'replace a server'
 edit 's/server1: { address: 10.0.0.1/server4: { address: 10.0.0.4/'
-interrupt 40 -e consulgen_prune=server1
+interrupt 40 --prune server1
 title 'new gossip key'
 rotate --rotate gossip.key
 interrupt 12
 title 'replace a client'
 edit 's/web2: { address: 10.0.1.2/web3: { address: 10.0.1.3/'
-interrupt 20 -e consulgen_prune=web2
+interrupt 20 --prune web2
 check_writes web1

@@ -9,7 +9,7 @@ put() { api "$1" "kv/$2" -X PUT -d "$3" >/dev/null; } # HOST KEY VALUE
 time_run() { # prints milliseconds
     local start
     start=$(date +%s%N)
-    succeeds playbook && says 'nothing to do' || return
+    succeeds apply && changed_nothing || return
     echo $((($(date +%s%N) - start) / 1000000))
 }
 

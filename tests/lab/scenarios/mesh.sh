@@ -31,7 +31,7 @@ done
 on server1 'systemctl stop services' # The lab's stand-in has the gateway's port.
 install_envoy server1 "$envoy"
 install_envoy web1 1.29.0
-fails 'db1 lacks envoy' playbook
+fails 'db1 lacks envoy' apply
 says 'web1 lacks Envoy 1.3' 'Nothing was changed'
 install_envoy web1 "$envoy"
 install_envoy db1 "$envoy"
@@ -81,7 +81,7 @@ has_received web1 web '^listener db 9191'
 title 'a deployment fails if a proxy gets no configuration'
 install_envoy web1 "$envoy" && on web1 "sed -i 's/VERSION=$envoy/VERSION=1.20.1/' /usr/local/bin/envoy"
 on web1 systemctl stop consul-envoy-web
-fails "consul-envoy-web.service doesn't listen" playbook -e consulgen_timeout=15
+fails "consul-envoy-web.service doesn't listen" apply --timeout 15
 grep -a '^Error' "$output"
 
 title 'real requests'

@@ -6,7 +6,7 @@ change 'first start' '/server[23]:/d' '/^\(firewall\|backup\|acl\|tls\)/d' '/^co
     '$a\  dc2: { servers: { hosts: { far1: { address: 10.2.0.1 } } } }'
 
 change 'a reload' 's/rack: a/rack: b/'
-says '4 hosts changed' '> Reload server1' '> Reload web1' '> Reload web2' '> Reload far1'
+says 'Reload server1' 'Reload web1' 'Reload web2' 'Reload far1'
 on web1 '! journalctl -u consul | grep -i "caught.*hangup"'
 
 title 'files that Consul validates, but does not load'
@@ -22,12 +22,12 @@ succeeds deploy
 title 'the datacenter with the records is removed'
 edit '/^  dc1:/,/web2:/d'
 fails 'The host dc1/web1 is left over' deploy
-fails 'The host dc1/server1 is left over' deploy -e consulgen_prune=web2
+fails 'The host dc1/server1 is left over' deploy --prune web2
 says 'Nothing was changed'
 never_says 'web2 is left over'
-fails consulgen_accept=primary-datacenter-changed deploy -e consulgen_prune=datacenter:dc1
-succeeds deploy -e consulgen_prune=datacenter:dc1 -e consulgen_accept=primary-datacenter-changed
+fails '--accept primary-datacenter-changed' deploy --prune datacenter:dc1
+succeeds deploy --prune datacenter:dc1 --accept primary-datacenter-changed
 says 'web1: removed' 'server1: removed'
 [[ ! $(processes server1 web1 web2 || true) ]]
 succeeds deploy
-says 'nothing to do'
+changed_nothing

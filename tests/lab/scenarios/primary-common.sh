@@ -72,7 +72,7 @@ kill_at() { # TEXT SECONDS OPTION OF launch...: kills the run that long after su
     done
     sleep "$2"
     title "killed after: $(tail -n 1 "$output")"
-    pkill -KILL -f 'ansible-playbook|consulgen(.dll)? (apply|recover)'
+    pkill -KILL -f 'ansible-playbook|consulgen(.dll)? apply'
     wait $pid || true
 }
 

@@ -18,6 +18,7 @@ before=$(processes server1 server2 server3 web1)
 
 refuses 'The Ansible inventory lacks server1' ansible-playbook -i other, deploy/site.yml
 refuses 'Permission denied' playbook -e ansible_user=nobody
+refuses 'The playbook only deploys' playbook -e consulgen_command=destroy -e consulgen_destroy=prod
 refuses 'consulgen_timeout must be a number' playbook -e consulgen_timeout=soon
 refuses "$PWD/nowhere, doesn't exist" playbook -e consulgen_secrets=nowhere
 
@@ -54,6 +55,7 @@ for server in server1 server2 server3; do
     rm -r "$LAB/$server"/{opt/consul,etc/consul.d,var/lib/consulgen} "$LAB/$server"/etc/systemd/system/*/consul.service
     start $server
 done
-fails consulgen_command=restore deploy
+prepare
+fails 'consulgen restore' playbook
 never_says 'changed=[1-9]'
-succeeds deploy -e consulgen_new_cluster=true
+succeeds deploy --new-cluster

@@ -4,8 +4,8 @@
 
 serve_downloads
 title 'preview of the first start'
-succeeds deploy --check --diff
-says 'files would be changed, consul would be started' 'Nothing was changed'
+fails 'Nothing was changed' deploy --check --diff
+says 'Start server1, server2, server3'
 [[ ! $(on server1 'ls /etc/consul.d /var/lib/consulgen 2>/dev/null || true') ]]
 
 change 'first start'
@@ -13,11 +13,10 @@ change 'first start'
 start_writer web1
 
 change 'second run'
-says 'prod: nothing to do'
-never_says 'changed=[1-9]'
+changed_nothing
 
 change 'rolling restart' 's/^agent:/&\n  disable_coordinates: true/'
-says '5 hosts changed' 'saved a snapshot'
+says 'Restart server1' 'Restart web2' 'saved a snapshot'
 never_says 'reloaded'
 
 title 'a client gets a service, and no other client is contacted'
@@ -38,7 +37,7 @@ succeeds deploy
 title 'a server and a client are replaced'
 edit 's/server1: { address: 10.0.0.1/server4: { address: 10.0.0.4/'
 edit 's/web2: { address: 10.0.1.2/web3: { address: 10.0.1.3/'
-succeeds deploy -e consulgen_prune=server1,web2
+succeeds deploy --prune server1,web2
 says 'server1: removed' 'web2: removed' 'deleted token dc1.'
 
 check_writes web1

@@ -18,10 +18,10 @@ accepts_old_certificate
 title 'its agent still runs'
 on web2 'systemctl stop ssh && pkill sshd || :'
 edit '/web2:/d'
-fails 'If Consul still runs at 10.0.1.2, stop it' deploy -e consulgen_prune=web2 -e consulgen_timeout=20
+fails 'If Consul still runs at 10.0.1.2, stop it' deploy --prune web2 --timeout 20
 
 crash web2
-change 'remove the host' -- -e consulgen_prune=web2
+change 'remove the host' -- --prune web2
 
 for step in --rotate --drop-previous; do
     for name in gossip.key management.token tokens.json; do rotate $step $name; done

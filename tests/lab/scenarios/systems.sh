@@ -28,7 +28,7 @@ done
 curl -fsSk https://10.0.2.1:8501/v1/status/leader | grep -q 8300
 
 change 'a restart' 's/^agent:/&\n  disable_coordinates: true/'
-for host in server{1,2,3} web{1,2,3}; do grep -qE "^$host +: .* changed=1 " "$output"; done
+for host in server{1,2,3} web{1,2,3}; do says "$host: "; done
 
 title 'a start that fails is rolled back'
 cp "$INVENTORY" "$HOME/good.yml"
@@ -42,11 +42,11 @@ for host in web{1,2,3}; do
     succeeds deploy
 done
 
-change 'two hosts are removed' '/web[23]:/d' -- -e consulgen_prune=web2,web3
+change 'two hosts are removed' '/web[23]:/d' -- --prune web2,web3
 for host in web{2,3}; do
     # shellcheck disable=SC2016 # the host expands it
     on "$host" '! pgrep -x consul && [[ ! -e /etc/consul-apps && ! $(nft list tables) ]]'
 done
 
 change 'a second run'
-says 'nothing to do'
+changed_nothing

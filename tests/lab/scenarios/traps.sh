@@ -30,7 +30,7 @@ openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=c
     -addext 'nameConstraints=critical,permitted;DNS:example.org' 2>/dev/null
 fails 'name constraints' consulgen secrets "$INVENTORY" -o "$HOME/secrets" --rotate ca --from "$HOME/company"
 change 'the secrets are as before'
-says 'nothing to do'
+changed_nothing
 
 title "ca_file names another program's file, and the commit is reverted"
 # Not the system's trust store, because some sandboxes keep adding their own CA to that.
@@ -56,14 +56,16 @@ on "$(leader web1)" systemctl start consul-backup
 title 'snapshots fail, and a restart without one must be accepted'
 for host in server1 server2 server3; do on $host 'chmod 0 /srv/consul-tmp'; done
 edit '/TMPDIR/d'
-fails consulgen_accept=no-snapshot deploy -e consulgen_timeout=3
-succeeds deploy -e consulgen_accept=no-snapshot
+fails '--accept no-snapshot' deploy --timeout 3
+succeeds deploy --accept no-snapshot
 
 title 'an old commit, after the gossip key and the management token were replaced'
 cp -a "$HOME/secrets" "$HOME/old-secrets"
 rotate --rotate gossip.key
 rotate --rotate management.token
 succeeds deploy
-fails consulgen_accept=older-secrets playbook -e consulgen_secrets="$HOME/old-secrets" -e consulgen_prune_all=true
+mv "$HOME"/{,new-}secrets && mv "$HOME"/{old-,}secrets
+fails '--accept older-secrets' apply --prune-all
 says gossip.key management.token 'Nothing was changed'
+rm -r "$HOME/secrets" && mv "$HOME"/{new-,}secrets
 check_promise

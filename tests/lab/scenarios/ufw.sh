@@ -15,7 +15,7 @@ is_open web2 && ! is_open bastion || false
 title 'a client is replaced'
 edit 's/web2: { address: 10.0.1.2/web3: { address: 10.0.1.3/'
 prepare && on web3 'ufw allow 22/tcp && ufw --force enable' >/dev/null
-succeeds deploy -e consulgen_prune=web2
+succeeds deploy --prune web2
 is_open web3 && ! is_open web2 || false
 [[ ! $(on web2 'ufw status | grep consul || true') ]]
 
@@ -24,4 +24,4 @@ on server1 'ufw --force delete 2' >/dev/null
 succeeds deploy
 says 'server1: '
 succeeds deploy
-says 'nothing to do'
+changed_nothing

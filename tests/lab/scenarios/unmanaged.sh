@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=common.sh
-# Another team runs the servers. The playbook reaches Consul through a client, and leaves the servers alone.
+# Another team runs the servers. A deployment reaches Consul through a client, and leaves the servers alone.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 change 'the other team starts its server' '/server[23]:/d' '/^\(firewall\|backup\)/d' '/^    clients:/,$d'
@@ -12,18 +12,18 @@ title 'our clients join'
 edit 's/^name: prod/name: shop/' 's/^    servers:/&\n      managed: false/' '$a\    clients:' \
     '$a\      services: { web: { port: 80 } }' '$a\      hosts: { "web[1:2]": { address: "10.0.1.[1:2]" } }'
 succeeds consulgen secrets "$INVENTORY" -o "$HOME/secrets" --from "$HOME/theirs"
-deploy_clients() { prepare && succeeds playbook "$@"; }
+deploy_clients() { prepare && succeeds apply "$@"; }
 instances() { api server1 catalog/service/web | grep -oP '"Node":"\K\w+' | paste -sd ' '; }
 deploy_clients
 [[ $(instances) == 'web1 web2' ]]
 
 title 'they restart, and one is removed'
 edit 's/^agent:/&\n  disable_coordinates: true/' 's/\[1:2\]/[1:1]/g'
-deploy_clients -e consulgen_prune=web2
+deploy_clients --prune web2
 says 'consul restarted' 'web2: removed'
 [[ $(instances) == web1 ]] && ! api server1 acl/tokens | grep -q web2 || false
 deploy_clients
-says 'nothing to do'
+changed_nothing
 [[ $(processes server1 && on server1 'journalctl -t sudo | wc -l') == "$before" ]]
 
 title 'only with tokens that the other team hands over, and that see only their own node'
@@ -49,8 +49,8 @@ edit 's/^agent:/&\n  leave_on_terminate: true\n  alt_domain: test/'
 deploy_clients
 says 'consul restarted'
 edit 's/\[3:4\]/[4:4]/g'
-deploy_clients -e consulgen_prune=web3
+deploy_clients --prune web3
 eventually has_instances 'web1 web4'
 deploy_clients
-says 'nothing to do'
+changed_nothing
 title 'done'

@@ -9,8 +9,8 @@ done
 serve_downloads
 change 'first start'
 start_writer web1
-change 'upgrade' "s/version: $old/version: $NEXT/" -- -e consulgen_prune_all=true
+change 'upgrade' "s/version: $old/version: $NEXT/" -- --prune-all
 title 'downgrade'
 edit "s/version: $NEXT/version: $old/"
-fails 'consulgen_accept=version-downgraded' deploy
+fails '--accept version-downgraded' deploy
 check_writes web1

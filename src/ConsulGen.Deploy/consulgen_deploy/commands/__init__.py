@@ -1,1 +1,1 @@
-"""What status, recover, restore and destroy do besides the phases of a deployment."""
+"""What status, restart, exec, recover, restore and destroy do besides the phases of a deployment."""

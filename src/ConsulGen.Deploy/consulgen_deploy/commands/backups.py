@@ -2,28 +2,24 @@
 
 from __future__ import annotations
 
-import contextlib
 import glob
 import os
 import re
 import uuid
-from collections.abc import Iterator
-from pathlib import Path
 from typing import Any, NamedTuple
 
 from ..consul.origin import PATTERN, Origin
 from ..hosts import relay_data
-from ..hosts.relay import DIRECTORY
 from ..hosts.relay_client import Relay
 from ..model.contract import Host, parse_version
 from ..model.errors import DeployError, count, list_names
 from ..model.options import FOREIGN_SNAPSHOT
+from ..phases.host_changes import require_all
+from ..phases.snapshots import COPIES, provide_on_server
 from ..policy.host_actions import list_management_tokens
 from ..policy.observations import Snapshot
-from ..rollout.host_changes import require_all
 from ..run.deployment import Deployment
 
-COPIES = f"{DIRECTORY}/snapshots"  # what runs have saved before their changes
 CONTENTS = {"node": "catalog/nodes", "service": "catalog/services", "key": "kv/?keys", "token": "acl/tokens"}
 
 
@@ -164,21 +160,6 @@ def describe_mismatch(deployment: Deployment, datacenter: str, origin: Origin | 
     if parse_version(origin.version)[:2] > parse_version(oldest)[:2]:
         return f"is from Consul {origin.version}, and Consul {oldest} may not be able to restore it"
     return ""
-
-
-@contextlib.contextmanager
-def provide_on_server(deployment: Deployment, snapshot: Snapshot) -> Iterator[str]:
-    """Provides its path on its server."""
-    if not snapshot.is_local:
-        yield snapshot.path
-        return
-    path = f"{COPIES}/uploaded"
-    deployment.machine_of(snapshot.server).copy_snapshot(Path(snapshot.path), path)
-    try:
-        yield path
-    finally:
-        with contextlib.suppress(DeployError):
-            deployment.relay_of(snapshot.server).remove_file(path)
 
 
 def try_snapshot(deployment: Deployment) -> None:

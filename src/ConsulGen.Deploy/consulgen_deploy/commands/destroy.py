@@ -6,13 +6,13 @@ from functools import partial
 from ..model.contract import name_hosts
 from ..model.errors import DeployError, Unreachable, count
 from ..model.state import HostRecord
+from ..phases.installing import run_on_old_host
+from ..phases.records import record_host
+from ..phases.removal import uninstall
+from ..phases.snapshots import decide_snapshot
+from ..phases.step import Step
+from ..phases.survey import ask_agents
 from ..policy.federation import reports_leader
-from ..rollout.installing import run_on_old_host
-from ..rollout.records import record_host
-from ..rollout.removal import uninstall
-from ..rollout.snapshots import decide_snapshot
-from ..rollout.step import Step
-from ..rollout.survey import ask_agents
 from ..run.deployment import Deployment
 
 

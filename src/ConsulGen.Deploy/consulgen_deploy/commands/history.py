@@ -7,7 +7,7 @@ from dataclasses import asdict, replace
 from ..model.clock import format_unix_time
 from ..model.errors import DeployError, list_names
 from ..model.state import RunRecord
-from ..rollout.survey import ask_agents, read_kv_state
+from ..phases.survey import ask_agents, read_kv_state
 from ..run.deployment import Deployment
 
 RUNS_KEPT = 100

@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from functools import partial
 
 from ..model.errors import ApiError, DeployError
-from ..rollout.snapshots import download_snapshot
-from ..rollout.step import Step
-from ..rollout.survey import ask_agents
+from ..phases.snapshots import download_snapshot
+from ..phases.step import Step
+from ..phases.survey import ask_agents
 from ..run.deployment import Deployment
 
 
@@ -22,12 +22,12 @@ def find_survivor(deployment: Deployment) -> None:
         raise DeployError(
             f"{options.api} doesn't answer: {agent.error}. If a server is left, don't restart it: make "
             "`deploy.api` reach it, and run this command again. If all are gone, start new ones, and run "
-            f"{options.spell_command('restore')} with a backup."
+            "`consulgen restore` with a backup."
         )
     if agent.leader:
         raise DeployError(
             f"{datacenter} has a leader, so there is nothing to recover. To bring old data back, run "
-            f"{options.spell_command('restore')}."
+            f"`consulgen restore`."
         )
     if options.is_check:
         raise DeployError(f"{datacenter} has no leader. Without --check, this saves a snapshot of a survivor.")
@@ -35,7 +35,7 @@ def find_survivor(deployment: Deployment) -> None:
 
 def save_stale_snapshot(deployment: Deployment) -> None:
     """It ends with an error, because the datacenter still has no leader."""
-    datacenter, restore = deployment.datacenters[0], deployment.options.spell_command("restore")
+    datacenter = deployment.datacenters[0]
     path = os.path.abspath(f"{deployment.contract.name}-{datacenter}-stale-{deployment.lock.run_id}.snap")
     text = f"{datacenter} has no leader. If the lost servers still have their disks, start them, and no data is lost."
     try:
@@ -46,11 +46,11 @@ def save_stale_snapshot(deployment: Deployment) -> None:
         raise DeployError(
             f"{text} The server that answers can't save a snapshot: {error}. If another one is left, make "
             "`deploy.api` reach that one. Otherwise copy its `data_dir`, replace all servers, and run "
-            f"{restore} with a backup. All writes since that backup are then lost."
+            "`consulgen restore` with a backup. All writes since that backup are then lost."
         ) from None
     deployment.result.summary = f"saved {path}, but {datacenter} still has no leader."
     raise DeployError(
-        f"{text} Otherwise replace all servers, and run {restore} with {path}. Writes that this server hadn't "
-        "received are then lost. If it has restarted without a leader, your last backup may be newer. Keep the "
-        "file safe, because it contains all tokens."
+        f"{text} Otherwise replace all servers, and run `consulgen restore` with {path}. Writes that this server "
+        "hadn't received are then lost. If it has restarted without a leader, your last backup may be newer. Keep "
+        "the file safe, because it contains all tokens."
     )

@@ -7,13 +7,13 @@ from functools import partial
 from ..consul.raft import write_probe
 from ..model.errors import DeployError
 from ..output.preview import confirm_loss, describe_for_planner
+from ..phases.restore import adopt_restored_data, list_removals, upload_snapshot
+from ..phases.snapshots import download_snapshot, go_on_without_snapshot, take_snapshot
+from ..phases.step import Phase, Step
+from ..phases.survey import survey_again
 from ..policy.pools import is_new_pool_cluster
-from ..rollout.snapshots import download_snapshot, go_on_without_snapshot, take_snapshot
-from ..rollout.step import Phase, Step
-from ..rollout.survey import survey_again
 from ..run.deployment import Deployment
 from .backups import check_content
-from .restore import adopt_restored_data, list_removals, upload_snapshot
 
 
 def confirm(deployment: Deployment, phases: list[Phase]) -> bool:

@@ -26,7 +26,7 @@ def describe_pools(deployment: Deployment, datacenter: str) -> Json:
     elif is_unknown:
         deployment.result.add_error(
             f"{datacenter} was never deployed, or its data is lost. If its earlier servers had data, run "
-            f"{deployment.options.spell_command('restore')} with a backup. Otherwise run `consulgen apply`."
+            f"`consulgen restore` with a backup. Otherwise run `consulgen apply`."
         )
     members, nodes = deployment.apis[datacenter].read(
         call_members(), call("GET", "catalog/nodes", fields=("Node", "Meta"))

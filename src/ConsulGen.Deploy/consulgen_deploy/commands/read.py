@@ -2,7 +2,7 @@
 
 from ..consul.api import Json, Request, Response
 from ..model.errors import DeployError
-from ..rollout.survey import ask_agents
+from ..phases.survey import ask_agents
 from ..run.deployment import Deployment
 
 

@@ -16,15 +16,15 @@ from ..model.options import NO_FENCE
 from ..model.state import HostRecord, identify
 from ..output.preview import confirm_loss
 from ..phases import fences
+from ..phases.installing import run_on_old_host, run_without_files
+from ..phases.records import record_host
+from ..phases.step import Phase, Step
+from ..phases.survey import ask_agents
 from ..policy.facts import Facts
 from ..policy.host_actions import list_addresses
+from ..policy.leaderless import has_lost_all_data, spell_restore
 from ..policy.lost import can_fence, find_host, find_inspection, is_exposed, list_lost_servers
 from ..policy.observations import Recovery
-from ..policy.promotion import is_lost_primary
-from ..rollout.installing import run_on_old_host, run_without_files
-from ..rollout.records import record_host
-from ..rollout.step import Phase, Step
-from ..rollout.survey import ask_agents
 from ..run.deployment import Deployment
 from .survivors import (
     ask_raft,
@@ -74,17 +74,19 @@ def needs_fence(facts: Facts, host: Host) -> bool:
 def find_survivors(deployment: Deployment) -> None:
     if deployment.is_limited:
         raise DeployError(f"{deployment.contract.name} can't be recovered with --limit.")
-    named = [name for name in deployment.datacenters if name in deployment.options.datacenter]
-    deployment.rebuilt = next((name for name in named if is_lost_primary(deployment, name)), "")
-    if deployment.rebuilt:
-        return
     for datacenter in list_datacenters_of_lost(deployment):
+        # Its empty servers can have elected a leader by themselves.
+        if has_lost_all_data(deployment, datacenter) and has_leader(deployment, datacenter):
+            raise DeployError(
+                f"All servers of {datacenter} have lost their data, so none can recover it. If the data is on volumes, "
+                f"stop Consul, and mount them. Otherwise run {spell_restore(deployment, datacenter)}."
+            )
         if deployment.state[datacenter].unfinished == "recover" or not has_leader(deployment, datacenter):
             deployment.recoveries.append(examine_datacenter(deployment, datacenter))
     if not deployment.recoveries:
         raise DeployError(
             f"{list_names(list_datacenters_of_lost(deployment))} has a leader, so there is nothing to recover. To "
-            f"replace a lost server, deploy. To bring old data back, run {deployment.options.spell_command('restore')}."
+            f"replace a lost server, deploy. To bring old data back, run `consulgen restore`."
         )
 
 
@@ -186,9 +188,8 @@ def finish_recovery(deployment: Deployment) -> None:
         state.unfinished = ""
     deployment.save_state()
     names = list_names(recovery.datacenter for recovery in deployment.recoveries)
-    command = "`consulgen apply`" if deployment.options.launcher else "the playbook"
     deployment.result.summary = (
-        f"{names} accepts writes again, but has only one server. To add the others, run {command}."
+        f"{names} accepts writes again, but has only one server. To add the others, run `consulgen apply`."
     )
 
 

@@ -19,17 +19,17 @@ from ..model.state import Restart, identify
 from ..output.preview import ask_operator
 from ..phases.clients import create_batches
 from ..phases.compare import report_unreachable
+from ..phases.federation import ask_federation
+from ..phases.host_changes import GATE_RISKS, await_gates, record_attempts, record_success, require_all
+from ..phases.installing import check_host, describe_log, run_without_files
+from ..phases.maintenance import await_other_instances, end_maintenance, start_maintenance
 from ..phases.servers import find_rank, prepare_stop
+from ..phases.snapshots import decide_snapshot
+from ..phases.step import Phase, Step, list_titles
 from ..policy.facts import Facts
 from ..policy.federation import find_unsafe_election
 from ..policy.host_actions import compute_hash, describe_interrupted, list_interrupted
 from ..policy.voters import describe_missing_voters, list_voting_servers
-from ..rollout.federation import ask_federation
-from ..rollout.host_changes import GATE_RISKS, await_gates, record_attempts, record_success, require_all
-from ..rollout.installing import check_host, describe_log, run_without_files
-from ..rollout.maintenance import await_other_instances, end_maintenance, start_maintenance
-from ..rollout.snapshots import decide_snapshot
-from ..rollout.step import Phase, Step, list_titles
 from ..run.deployment import Deployment
 
 RESUME_SECONDS = 24 * 3600  # An older restart doesn't count, because there can be a newer kernel since.

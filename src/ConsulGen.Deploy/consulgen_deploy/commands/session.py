@@ -14,10 +14,10 @@ from ..consul.api import call
 from ..hosts.relay_client import Relay
 from ..model.errors import DeployError, list_names
 from ..objects.acl import MANAGEMENT
+from ..phases.federation import connect_to_leader
+from ..phases.survey import ask_agents
 from ..policy.host_actions import list_agents
 from ..policy.observations import TokenStatus
-from ..rollout.federation import connect_to_leader
-from ..rollout.survey import ask_agents
 from ..run.deployment import Deployment
 
 TOKEN_SECONDS = 12 * 3600  # Consul allows 24 hours by default.

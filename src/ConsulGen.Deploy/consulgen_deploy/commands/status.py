@@ -18,16 +18,16 @@ from ..model.secrets import parse_certificates
 from ..objects.acl import AclObjects
 from ..objects.changes import Verb
 from ..objects.peerings import Peerings
+from ..phases.contacts import list_contacts
+from ..phases.federation import survey_federation
+from ..phases.objects import create_scope
+from ..phases.survey import ask_agents, read_kv_state
 from ..policy.federation import describe_federation, describe_unexpected_datacenters
 from ..policy.host_actions import compute_hash, describe_interrupted
 from ..policy.leaderless import has_lost_all_data, list_expired_servers, spell_restore
 from ..policy.observations import AgentStatus
 from ..policy.refusals import describe_unfinished
 from ..policy.voters import describe_full_disks, describe_missing_voters, find_free_bytes, list_voting_servers
-from ..rollout.contacts import list_contacts
-from ..rollout.federation import survey_federation
-from ..rollout.objects import create_scope
-from ..rollout.survey import ask_agents, read_kv_state
 from ..run.deployment import Deployment
 from .backups import list_backups
 from .pool_status import describe_pools, find_pool_backup
@@ -168,9 +168,8 @@ def report_missing_leader(deployment: Deployment, datacenter: str, agents: list[
             f"Can't tell whether {datacenter} has a leader, because its agents don't answer, or return errors."
         )
         return Answer.UNKNOWN
-    recover = deployment.options.spell_command("recover")
     deployment.result.add_error(
-        f"{datacenter} has no leader. Start its servers. If most are gone for good, run {recover}."
+        f"{datacenter} has no leader. Start its servers. If most are gone for good, run `consulgen recover`."
     )
     return Answer.NO
 

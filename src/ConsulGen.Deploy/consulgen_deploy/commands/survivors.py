@@ -12,13 +12,13 @@ from ..model.contract import Host, name_hosts
 from ..model.errors import DeployError, list_names
 from ..model.options import NEWER_DATA_LOST, NO_FENCE, Options
 from ..model.state import HostRecord
+from ..phases.records import record_host
+from ..phases.survey import ask_old_servers
 from ..policy.facts import Facts
 from ..policy.leaderless import spell_restore
 from ..policy.lost import describe_missing_fences, find_host, find_inspection
 from ..policy.observations import Recovery
 from ..policy.voters import had_data, has_data
-from ..rollout.records import record_host
-from ..rollout.survey import ask_old_servers
 from ..run.deployment import Deployment
 
 Server = Union[Host, HostRecord]

@@ -9,12 +9,12 @@ from ..model.bundle import Bundle
 from ..model.errors import DeployError
 from ..model.options import Options
 from ..output.summary import finish_result
+from ..phases.contacts import unlock
+from ..phases.step import Phase, as_phase, list_titles
 from ..policy.approvals import require_approvals
-from ..rollout.contacts import unlock
-from ..rollout.step import Phase, as_phase, list_titles
 from ..run.deployment import Deployment, Environment
 from ..run.operator import Result
-from ..workflows import REBUILD_PRIMARY, Workflow, choose_workflow
+from ..workflows import Workflow, choose_workflow
 
 
 def run_command(bundle: Bundle, options: Options, environment: Environment) -> Result:
@@ -34,9 +34,6 @@ def run_workflow(deployment: Deployment, workflow: Workflow) -> Result:
     try:
         try:
             run_phases(deployment, map(as_phase, workflow.inspect))
-            if deployment.rebuilt:  # Only the servers show which kind of recovery it is.
-                workflow = REBUILD_PRIMARY
-                run_phases(deployment, map(as_phase, workflow.inspect))
             if workflow.confirm(deployment, workflow.change) and not deployment.options.is_check:
                 if workflow.deploys:
                     require_approvals(deployment)  # the one gate of all commands, with or without a launcher

@@ -35,7 +35,6 @@ class HostSettings:
     agent_token: str  # its reference
     recovery_token: str  # its reference
     takes_initial_token: bool
-    has_replication_token: bool
     backup_dir: str  # empty without backups
     backup_max_age: int  # in seconds
     firewall: str  # its tool
@@ -71,7 +70,6 @@ class HostSettings:
             agent_token=get("agent_token"),
             recovery_token=get("recovery_token"),
             takes_initial_token=bool(get("initial_token_key")),
-            has_replication_token="replication" in lists.get("configured_token", []),
             backup_dir=get("backup_dir") if get("backup") else "",
             backup_max_age=int(get("backup_max_age") or 0),
             firewall=get("firewall"),

@@ -97,14 +97,6 @@ class Options:
         option = self.spell("prune", names)
         return f"deploy with {option}" if self.command in ("restart", "destroy") else f"add {option}"
 
-    def spell_command(self, command: str) -> str:
-        """To follow the word "run"."""
-        return f"`consulgen {command}`" if self.launcher else f"the playbook with -e consulgen_command={command}"
-
-    def spell_for_datacenter(self, command: str, datacenter: str) -> str:
-        conjunction = "with" if self.launcher else "and"
-        return f"{self.spell_command(command)} {conjunction} {self.spell('datacenter', [datacenter])}"
-
 
 def parse_options(get_variable: Callable[[str], object]) -> Options:
     """get_variable returns the value of a variable such as consulgen_prune, or None. Raises DeployError."""
@@ -115,7 +107,10 @@ def parse_options(get_variable: Callable[[str], object]) -> Options:
         if value is not None:
             parse = PARSERS_BY_NAME.get(option.name) or PARSERS_BY_TYPE[option.type]
             values[option.name] = parse(variable, value)
-    return Options(**values)
+    options = Options(**values)
+    if options.command != "deploy" and not options.launcher:
+        raise DeployError(f"The playbook only deploys. Run `consulgen {options.command}` instead.")
+    return options
 
 
 def parse_flag(name: str, value: object) -> bool:

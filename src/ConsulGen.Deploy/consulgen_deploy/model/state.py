@@ -22,7 +22,6 @@ from .errors import DeployError
 # A copy of the state: "serial", "run" and "data" for each datacenter.
 Parts = dict[str, dict[str, Any]]
 
-REBUILD = "rebuild"  # as the unfinished command: `recover`, when it copies a secondary datacenter
 MIXED_FILES = "mixed"  # in place of the hash of a host that has files of two bundles
 
 
@@ -132,8 +131,7 @@ class DatacenterState:
     objects: dict[str, dict[str, Any]] = field(default_factory=dict)  # what each kind in objects/ records, by name
     pruned: list[str] = field(default_factory=list)  # names of what earlier runs have removed
     lost: dict[str, HostRecord] = field(default_factory=dict)  # servers whose data must never come back, by ID
-    unfinished: str = ""  # recover, restore or rebuild, while a deployment must not take its place
-    source: str = ""  # During a rebuild: the secondary whose objects it doesn't all have yet.
+    unfinished: str = ""  # recover or restore, while a deployment must not take its place
     primary: str = ""  # the datacenter that it was seen to copy, in lower case, until a promotion has finished
     old_primary_servers: list[str] = field(default_factory=list)  # the addresses of those that would lead beside it
     # Of a primary: the secondaries that would copy its empty or older data, until a run has saved their snapshots.

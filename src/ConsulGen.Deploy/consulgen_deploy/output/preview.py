@@ -7,6 +7,8 @@ from ..hosts.installer import Action
 from ..model.contract import Host
 from ..model.errors import DeployError, count
 from ..model.options import DATA_LOST
+from ..phases.step import Phase, list_titles
+from ..phases.survey import survey_datacenter
 from ..policy.approvals import is_takeover, list_deployed_sources, list_sources_by_datacenter
 from ..policy.differences import lacks_backup, list_differences
 from ..policy.facts import Facts
@@ -17,8 +19,6 @@ from ..policy.leftovers import list_leftovers
 from ..policy.lost import list_hosts_with_wrong_fences
 from ..policy.observations import Difference, DifferenceKind
 from ..policy.ownership import list_adoptions, list_all_losses
-from ..rollout.step import Phase, list_titles
-from ..rollout.survey import survey_datacenter
 from ..run.deployment import Deployment
 
 

@@ -1,1 +1,1 @@
-"""The phases that workflows.py lists for a deployment. No phase imports another one."""
+"""The phases that workflows.py lists for a deployment, their gates, and the steps that commands share with them."""

@@ -15,12 +15,12 @@ from ..policy.host_actions import (
     stays_up,
 )
 from ..policy.leftovers import list_replaced
-from ..rollout.catalog import decide_repairs
-from ..rollout.health import list_tested_checks, note_health
-from ..rollout.host_changes import change_hosts, create_options
-from ..rollout.removal import decide_removal
-from ..rollout.step import Step
 from ..run.deployment import Deployment
+from .catalog import decide_repairs
+from .health import list_tested_checks, note_health
+from .host_changes import change_hosts, create_options
+from .removal import decide_removal
+from .step import Step
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:

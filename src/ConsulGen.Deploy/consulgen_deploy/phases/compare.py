@@ -5,8 +5,8 @@ from ..model.contract import Host
 from ..model.errors import DeployError, Problem, Unreachable, count, list_names
 from ..policy.host_actions import compute_hash
 from ..policy.lost import list_fenced
-from ..rollout.installing import check_host
 from ..run.deployment import Deployment
+from .installing import check_host
 
 
 def compare_hosts(deployment: Deployment) -> None:

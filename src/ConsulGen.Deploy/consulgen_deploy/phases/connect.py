@@ -13,9 +13,9 @@ from ..model.contract import Host, name_hosts
 from ..model.errors import DeployError, Problem, ProblemKind, Unreachable, list_names
 from ..model.state import HostRecord
 from ..policy.leftovers import find_old_hosts, list_machine_names
-from ..rollout.contacts import ignore_lost_servers, list_contacts
 from ..run.deployment import Deployment
 from ..run.stores import DiskStore
+from .contacts import ignore_lost_servers, list_contacts
 
 
 def check_inputs(deployment: Deployment) -> None:
@@ -113,7 +113,7 @@ def require_servers(deployment: Deployment, datacenter: str) -> None:
         raise DeployError(
             *causes,
             f"Most servers of {datacenter} are unreachable. Bring them back. If they are gone for good, "
-            f"run {deployment.options.spell_command('recover')}.",
+            f"run `consulgen recover`.",
             *others,
         )
     if any(host in deployment.scope for host in missing):

@@ -12,9 +12,9 @@ from ..objects.table import OBJECT_KINDS
 from ..policy.federation import find_old_primary, may_change_keyring
 from ..policy.host_actions import lacks_gossip_key, list_management_tokens, list_pool_tokens
 from ..policy.pools import KeyStep, find_last_key_step, fingerprint_key
-from ..rollout.objects import compare_objects, decide_deletion, decide_write, needs_write
-from ..rollout.step import Step
 from ..run.deployment import Deployment
+from .objects import compare_objects, decide_deletion, decide_write, needs_write
+from .step import Step
 
 
 def decide_before_servers(deployment: Deployment) -> Iterator[Step]:

@@ -16,9 +16,9 @@ from ..policy.lost import (
     list_kept_fences,
     list_lost_servers,
 )
-from ..rollout.installing import run_on_old_host, run_without_files
-from ..rollout.step import Step
 from ..run.deployment import Deployment
+from .installing import run_on_old_host, run_without_files
+from .step import Step
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:

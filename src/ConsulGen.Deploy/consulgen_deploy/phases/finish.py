@@ -19,10 +19,10 @@ from ..policy.host_actions import (
     needs_only_firewall,
 )
 from ..policy.leftovers import may_remove
-from ..rollout.host_changes import require_all
-from ..rollout.installing import load_firewall, run_on_host
-from ..rollout.step import Step
 from ..run.deployment import Deployment
+from .host_changes import require_all
+from .installing import load_firewall, run_on_host
+from .step import Step
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:

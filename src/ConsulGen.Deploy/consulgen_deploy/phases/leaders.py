@@ -16,13 +16,13 @@ from ..policy.leaderless import is_leaderless, is_new_datacenter, list_expired_s
 from ..policy.leftovers import list_replaced
 from ..policy.pools import fingerprint_key
 from ..policy.voters import has_data
-from ..rollout.host_changes import change_hosts, create_options, require_all
-from ..rollout.installing import describe_log
-from ..rollout.records import record_intent
-from ..rollout.removal import leave_and_uninstall
-from ..rollout.step import Step
-from ..rollout.survey import ask_agents, ask_datacenter, survey_again, survey_datacenter
 from ..run.deployment import Deployment
+from .host_changes import change_hosts, create_options, require_all
+from .installing import describe_log
+from .records import record_intent
+from .removal import leave_and_uninstall
+from .step import Step
+from .survey import ask_agents, ask_datacenter, survey_again, survey_datacenter
 
 
 def decide_primaries(deployment: Deployment) -> Iterator[Step]:
@@ -145,8 +145,7 @@ def explain_timeout(deployment: Deployment, datacenter: str) -> list[str]:
     silent = [host for host in started if deployment.agents[host.key].error]
     if silent:
         return [f"{host.name} doesn't answer. {describe_log(deployment, host)}" for host in silent]
-    recover = deployment.options.spell_command("recover")
-    return [f"Check that the servers reach each other. If most of them are lost, run {recover}."]
+    return ["Check that the servers reach each other. If most of them are lost, run `consulgen recover`."]
 
 
 def ask_agents_and_datacenter(deployment: Deployment, datacenter: str) -> None:

@@ -14,8 +14,8 @@ from ..policy.pools import (
     list_pools,
     list_surveyed_meta,
 )
-from ..rollout.step import Step
 from ..run.deployment import Deployment
+from .step import Step
 
 
 def decide_result(deployment: Deployment) -> Iterator[Step]:

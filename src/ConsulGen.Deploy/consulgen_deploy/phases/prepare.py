@@ -12,10 +12,10 @@ from ..model.contract import Host, name_hosts
 from ..model.errors import Unreachable, count
 from ..model.state import MIXED_FILES, HostRecord
 from ..policy.host_actions import compute_hash, is_new, list_addresses
-from ..rollout.host_changes import require_all
-from ..rollout.installing import load_firewall, run_on_old_host
-from ..rollout.step import Step
 from ..run.deployment import Deployment
+from .host_changes import require_all
+from .installing import load_firewall, run_on_old_host
+from .step import Step
 
 
 def decide_binaries(deployment: Deployment) -> Iterator[Step]:

@@ -9,11 +9,11 @@ from ..policy.differences import describe_keyring
 from ..policy.host_actions import covers_keyring
 from ..policy.leftovers import may_delete_any
 from ..policy.pools import KeyStep, find_last_key_step
-from ..rollout.federation import await_links
-from ..rollout.objects import decide_deletion
-from ..rollout.step import Step
-from ..rollout.survey import update_keyring
 from ..run.deployment import Deployment
+from .federation import await_links
+from .objects import decide_deletion
+from .step import Step
+from .survey import update_keyring
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:

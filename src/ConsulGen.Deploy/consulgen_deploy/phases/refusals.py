@@ -10,8 +10,8 @@ from ..policy.federation import find_unconfirmed_losses, find_unsafe_election
 from ..policy.leftovers import list_leftovers
 from ..policy.ownership import describe_locks, list_adoptions, list_all_losses
 from ..policy.refusals import find_missing_confirmations, find_refusals, find_unconfirmed_removals
-from ..rollout.installing import check_host
 from ..run.deployment import Deployment
+from .installing import check_host
 
 
 def refuse(deployment: Deployment) -> None:

@@ -11,12 +11,12 @@ from ..consul.api import Login
 from ..model.contract import name_hosts
 from ..policy.federation import describe_federation, list_unsaved_secondaries, reports_leader
 from ..policy.host_actions import accepts_token
-from ..rollout.federation import list_missing_tokens, read_foreign_objects, survey_federation
-from ..rollout.records import record_host
-from ..rollout.snapshots import save_snapshot
-from ..rollout.step import Step
-from ..rollout.survey import find_older_token, update_keyring
 from ..run.deployment import Deployment
+from .federation import list_missing_tokens, read_foreign_objects, survey_federation
+from .records import record_host
+from .snapshots import save_snapshot
+from .step import Step
+from .survey import find_older_token, update_keyring
 
 
 def inspect_federation(deployment: Deployment) -> None:
@@ -80,7 +80,6 @@ def save_secondary(deployment: Deployment, name: str) -> None:
 
 def list_losses(deployment: Deployment, secondary: str, primary: str) -> list[str]:
     """The prune names of the objects of others that it would lose, or get with other content. Raises ApiError."""
-    source = (deployment.rebuilt == primary and deployment.state[primary].source) or primary
-    is_known = source in deployment.statuses and not (deployment.snapshot and deployment.is_restoring(source))
-    kept = read_foreign_objects(deployment, source) if is_known else {}
+    is_known = primary in deployment.statuses and not (deployment.snapshot and deployment.is_restoring(primary))
+    kept = read_foreign_objects(deployment, primary) if is_known else {}
     return [name for name, content in read_foreign_objects(deployment, secondary).items() if kept.get(name) != content]

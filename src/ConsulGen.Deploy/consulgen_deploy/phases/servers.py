@@ -35,17 +35,17 @@ from ..policy.host_actions import (
     stays_up,
 )
 from ..policy.leftovers import list_replaced, may_remove
-from ..rollout.catalog import decide_repairs
-from ..rollout.federation import await_primary
-from ..rollout.host_changes import change_hosts, create_options
-from ..rollout.installing import run_on_host
-from ..rollout.quorum import await_quorum_without
-from ..rollout.records import record_node_id
-from ..rollout.removal import decide_removal
-from ..rollout.snapshots import decide_snapshot, release_first_snapshot
-from ..rollout.step import Step
-from ..rollout.survey import survey_again
 from ..run.deployment import Deployment
+from .catalog import decide_repairs
+from .federation import await_primary
+from .host_changes import change_hosts, create_options
+from .installing import run_on_host
+from .quorum import await_quorum_without
+from .records import record_node_id
+from .removal import decide_removal
+from .snapshots import decide_snapshot, release_first_snapshot
+from .step import Step
+from .survey import survey_again
 
 
 class Rank(enum.IntEnum):

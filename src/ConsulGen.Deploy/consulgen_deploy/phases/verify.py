@@ -10,13 +10,13 @@ from ..model.errors import DeployError, Problem, TimedOut
 from ..policy.differences import list_differences
 from ..policy.federation import describe_federation
 from ..policy.host_actions import list_token_obstacles
-from ..rollout.federation import replicate_again, survey_federation
-from ..rollout.host_changes import await_proxies, record_open_tasks
-from ..rollout.installing import check_host
-from ..rollout.quorum import ReplicationCheck
-from ..rollout.step import Step
-from ..rollout.survey import ask_agents, ask_datacenter, survey_with_token
 from ..run.deployment import Deployment
+from .federation import replicate_again, survey_federation
+from .host_changes import await_proxies, record_open_tasks
+from .installing import check_host
+from .quorum import ReplicationCheck
+from .step import Step
+from .survey import ask_agents, ask_datacenter, survey_with_token
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:

@@ -117,7 +117,6 @@ class Facts:
         self.lost_states: set[str] = set()  # primary datacenters that had a deployment state, and have none
         self.unmarked_states: set[str] = set()  # primary datacenters whose KV store doesn't say that there is one
         self.recoveries: list[Recovery] = []  # for the command recover
-        self.rebuilt = ""  # the primary datacenter that the command recover gives the data of a secondary
         self.snapshot: Snapshot | None = None  # for the command restore
 
         self.progress = Progress()
@@ -174,14 +173,14 @@ class Facts:
         return self.secrets_of(datacenter).resolve(self.contract.cluster_of(datacenter).gossip_key)
 
     def is_restoring(self, datacenter: str) -> bool:
-        """Whether the run replaces its data, with a snapshot or with that of a secondary."""
+        """Whether the run replaces the datacenter's data with a snapshot."""
         if self.contract.server_pool:
             return self.options.command == "restore"
-        return datacenter == (self.snapshot.datacenter if self.snapshot else self.rebuilt)
+        return self.snapshot is not None and self.snapshot.datacenter == datacenter
 
     def accepts_loss(self, datacenter: str) -> bool:
         """For a restore, the option means the restored datacenter. Others also need the option for a new cluster."""
-        is_meant = not (self.snapshot or self.rebuilt) or self.confirmed.new_cluster
+        is_meant = not self.snapshot or self.confirmed.new_cluster
         return self.is_restoring(datacenter) or (is_meant and DATA_LOST in self.options.accept)
 
     def hide_secrets(self, text: str) -> str:

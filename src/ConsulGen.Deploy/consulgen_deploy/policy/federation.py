@@ -1,6 +1,6 @@
 """What datacenters that share their data must prove, and what a run must not do to them."""
 
-from collections.abc import Container, Iterator
+from collections.abc import Iterator
 
 from ..consul.members import ALIVE, Members
 from ..hosts.installer import Action
@@ -188,11 +188,9 @@ def may_have_data(facts: Facts, secondary: str) -> bool:
     return (is_recorded or has_servers or reports_leader(facts, secondary)) and not is_new_datacenter(facts, secondary)
 
 
-def describe_losses(facts: Facts, primary: str, left_out: Container[str] = ()) -> Iterator[str]:
+def describe_losses(facts: Facts, primary: str) -> Iterator[str]:
     """A sentence without a period for each secondary datacenter."""
     for name in facts.state[primary].unsaved_secondaries:
-        if name in left_out:
-            continue
         if not reports_leader(facts, name):
             yield describe_unreached(facts, primary, name)
             continue
@@ -214,8 +212,8 @@ def describe_unreached(facts: Facts, primary: str, secondary: str) -> str:
 
 
 def find_unconfirmed_losses(facts: Facts, datacenter: str) -> Iterator[str]:
-    """A restore and a rebuild have their own question. What an earlier run has recorded was confirmed then."""
-    if facts.snapshot or facts.rebuilt or DATA_LOST in facts.options.accept:
+    """A restore has its own question. What an earlier run has recorded was confirmed then."""
+    if facts.snapshot or DATA_LOST in facts.options.accept:
         return
     names = set(facts.state[datacenter].unsaved_secondaries) - facts.confirmed.secondaries
     harmless = {name for name, one in facts.federation.items() if name in facts.statuses and not one.foreign_objects}

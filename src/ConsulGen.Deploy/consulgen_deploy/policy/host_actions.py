@@ -233,8 +233,7 @@ def list_interrupted(facts: Facts) -> list[Host]:
 
 
 def describe_interrupted(facts: Facts) -> list[str]:
-    command = facts.options.spell_command("restart")
     return [
-        f"{host.name} may still be in maintenance mode. To finish its restart, run {command} again."
+        f"{host.name} may still be in maintenance mode. To finish its restart, run `consulgen restart` again."
         for host in list_interrupted(facts)
     ]

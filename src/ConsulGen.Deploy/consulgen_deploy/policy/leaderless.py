@@ -83,12 +83,14 @@ def find_empty_cluster(facts: Facts, datacenter: str) -> Iterator[str]:
 
 
 def spell_restore(facts: Facts, datacenter: str) -> str:
-    """The ways to get data back, to follow the word "run"."""
-    cluster, text = facts.contract.cluster_of(datacenter), facts.options.spell_command("restore")
+    """Returns the ways to get the datacenter's data back. They follow the word "run", and end a sentence."""
+    cluster = facts.contract.cluster_of(datacenter)
     if datacenter == cluster.primary_datacenter and cluster.secondaries:
-        rebuild = facts.options.spell_for_datacenter("recover", datacenter)
-        return f"{text}, or rebuild it from a secondary datacenter: run {rebuild}"
-    return text
+        return (
+            f"`consulgen restore` with `--datacenter {datacenter}`. If you have no backup, promote a secondary "
+            "datacenter, as ConsulGen's docs/datacenters.md describes"
+        )
+    return "`consulgen restore`"
 
 
 def spell_empty_start(facts: Facts) -> str:
@@ -131,7 +133,7 @@ def describe_lost_quorum(facts: Facts, datacenter: str, lost: list[Host], intact
         "If the data is on volumes, mount them. Otherwise run "
     )
     if intact:
-        return f"{text}{facts.options.spell_command('recover')}."
+        return f"{text}`consulgen recover`."
     return f"{text}{spell_restore(facts, datacenter)}. To start an empty datacenter, add {spell_empty_start(facts)}."
 
 

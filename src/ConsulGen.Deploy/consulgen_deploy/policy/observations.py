@@ -1,4 +1,4 @@
-"""What a run has seen of the running cluster. rollout/survey.py fills it in."""
+"""What a run has seen of the running cluster. phases/survey.py fills it in."""
 
 from __future__ import annotations
 
@@ -40,7 +40,6 @@ class AgentStatus:
     primary: str = ""  # the datacenter that a running server copies, in lower case. Empty in a primary one.
     mesh_ca: str = ""  # the provider in its files. Empty without a service mesh.
     replicates_tokens: bool = False
-    saves_tokens: bool = False  # Those that it gets through its API survive a restart.
     log_position: tuple[int, int] = (0, 0)  # the term and index of its last Raft entry
 
 
@@ -58,7 +57,7 @@ class DatacenterStatus:
     ignored_ca_keys: list[str]  # of `connect`, which Consul reads only at its first start
     origin: Origin | None  # None if the KV store lacks it
     node_meta: dict[str, dict[str, str]]  # by node name in lower case
-    mesh_root: MeshRoot | None = None  # only read before a promotion or a rebuild
+    mesh_root: MeshRoot | None = None  # only read before a promotion
 
     def list_missing_services(self, host: Host) -> list[str]:
         return [name for name in host.services if (host.node.lower(), name) not in self.services]

@@ -26,7 +26,7 @@ def find_missing_pool_confirmation(facts: Facts, datacenter: str) -> Iterator[st
     if is_new_pool_cluster(facts, datacenter) and not is_confirmed:
         yield (
             f"{datacenter} runs, but was never deployed. If it is new, add {facts.options.spell('new_cluster')}. "
-            f"If its earlier servers had data, run {facts.options.spell_command('restore')} with a backup."
+            f"If its earlier servers had data, run `consulgen restore` with a backup."
         )
 
 
@@ -38,7 +38,7 @@ def find_pool_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
         cause = facts.agents[f"{datacenter}/"].error or "it has no leader, or rejects the tokens"
         yield (
             f"{facts.options.api} doesn't work: {cause}. Start the servers, and wait for `consul-ready`. "
-            f"If most of them are lost, leave the others running, and run {facts.options.spell_command('recover')}."
+            f"If most of them are lost, leave the others running, and run `consulgen recover`."
         )
     for pool in pools if OLD_MACHINES not in facts.options.accept else []:
         yield from find_old_machines(facts, pool)

@@ -1,6 +1,6 @@
-"""When a secondary datacenter may become the primary one, or give its data to a primary that has lost its own.
+"""When a secondary datacenter may become the primary one.
 
-HashiCorp documents neither. So both are refused wherever the lab hasn't shown that they work.
+HashiCorp doesn't document a promotion. So it is refused wherever the lab hasn't shown that it works.
 """
 
 from collections.abc import Iterator
@@ -9,21 +9,18 @@ from ..consul.federation import BUILT_IN_CA
 from ..model.contract import Host, parse_version
 from ..model.errors import list_names
 from ..model.options import NO_FENCE
-from ..model.state import REBUILD
 from .facts import Facts
 from .federation import can_fence_servers, find_old_primary, reports_leader
 from .host_actions import list_agents
-from .leaderless import list_old_servers_with_data
-from .voters import has_data
 
 OLDEST_VERSION = "1.21.0"  # Consul 1.7.3 needs two new roots, and signs invalid certificates in between.
 
 
 def find_promotion_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
     old = find_old_primary(facts, datacenter)
-    if not old or datacenter == facts.rebuilt:
+    if not old:
         return
-    obstacles = list(list_obstacles(facts, datacenter, datacenter))
+    obstacles = list(list_obstacles(facts, datacenter))
     if facts.is_limited:
         obstacles.append("A promotion affects all hosts. Deploy without --limit.")
     if datacenter not in facts.statuses:
@@ -44,19 +41,19 @@ def find_promotion_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
         yield " ".join([f"{datacenter} can't become the primary datacenter in place of {old}.", *obstacles])
 
 
-def list_obstacles(facts: Facts, primary: str, source: str) -> Iterator[str]:
-    """Sentences. source: the datacenter whose objects the primary keeps or gets."""
-    cluster, agents = facts.contract.cluster_of(primary), list_agents(facts, source)
+def list_obstacles(facts: Facts, primary: str) -> Iterator[str]:
+    """Yields a sentence for each property of the cluster that keeps this datacenter from becoming its primary."""
+    cluster, agents = facts.contract.cluster_of(primary), list_agents(facts, primary)
     unmanaged = [host.name for name in cluster.datacenters for host in facts.contract.unmanaged_servers_in(name)]
     if unmanaged:
         yield f"ConsulGen doesn't manage the servers {list_names(unmanaged)}."
     if cluster.management_token and any(agent.primary and not agent.replicates_tokens for agent in agents):
-        yield f"{source} has no copy of the global tokens, because it runs without `enable_token_replication`."
+        yield f"{primary} has no copy of the global tokens, because it runs without `enable_token_replication`."
     providers = {agent.mesh_ca for agent in agents if agent.mesh_ca}
-    root = facts.statuses[source].mesh_root if source in facts.statuses else None
+    root = facts.statuses[primary].mesh_root if primary in facts.statuses else None
     if providers - {BUILT_IN_CA} or cluster.mesh_ca_secrets or (root and not root.is_built_in):
         yield "The service mesh has an external CA, which ConsulGen can't move."
-    servers = [*facts.contract.servers_in(primary), *facts.contract.servers_in(source)]
+    servers = facts.contract.servers_in(primary)
     if (providers or cluster.management_token) and any(runs_old_consul(facts, host) for host in servers):
         yield f"The servers must run Consul {OLDEST_VERSION} or later."
     silent = [name for name in facts.state[primary].unsaved_secondaries if not reports_leader(facts, name)]
@@ -67,13 +64,3 @@ def list_obstacles(facts: Facts, primary: str, source: str) -> Iterator[str]:
 def runs_old_consul(facts: Facts, server: Host) -> bool:
     running = facts.reports[server.key].running_version if server.key in facts.reports else ""
     return min(parse_version(server.version), parse_version(running or server.version)) < parse_version(OLDEST_VERSION)
-
-
-def is_lost_primary(facts: Facts, datacenter: str) -> bool:
-    """Whether `recover` can only rebuild it from a secondary, or has begun to."""
-    cluster, servers = facts.contract.cluster_of(datacenter), facts.contract.servers_in(datacenter)
-    if datacenter != cluster.primary_datacenter or not cluster.secondaries or not servers:
-        return False
-    are_empty = all(host.key in facts.inspections and not has_data(facts, host) for host in servers)
-    is_lost = are_empty and not list_old_servers_with_data(facts, datacenter)
-    return is_lost or facts.state[datacenter].unfinished == REBUILD

@@ -19,7 +19,7 @@ from ..model.options import (
     UNKNOWN_HEALTH,
 )
 from ..model.secrets import list_public_keys
-from ..model.state import REBUILD, abbreviate_accessor
+from ..model.state import abbreviate_accessor
 from . import federation, leaderless
 from .facts import Facts
 from .host_actions import lacks_gossip_key, list_agents, list_changed_checks, list_server_addresses
@@ -78,11 +78,6 @@ def find_unfinished_command(facts: Facts, datacenter: str) -> Iterator[str]:
         yield text
     elif command == "restore" and not facts.accepts_loss(datacenter):
         yield f"{text} To go on with the data that it has now, add {facts.options.spell_accept(DATA_LOST)}."
-    # A secondary must not get its replication token back while its primary has only a part of its objects.
-    primary = facts.contract.primary_of(datacenter)
-    is_abandoned = facts.covers(primary) and facts.accepts_loss(primary)
-    if facts.state[primary].unfinished == REBUILD and not is_abandoned:
-        yield describe_unfinished(facts, primary)
     lost = [host.name for host in facts.hosts if host.datacenter == datacenter and facts.state.is_lost(host)]
     if lost and facts.is_limited:
         yield (
@@ -92,11 +87,8 @@ def find_unfinished_command(facts: Facts, datacenter: str) -> Iterator[str]:
 
 
 def describe_unfinished(facts: Facts, datacenter: str) -> str:
-    command, options = facts.state[datacenter].unfinished, facts.options
-    if command == REBUILD:
-        rebuild = options.spell_for_datacenter("recover", datacenter)
-        return f"The rebuild of {datacenter} hasn't finished. To finish it, run {rebuild}."
-    return f"`{command}` hasn't finished in {datacenter}. To finish it, run {options.spell_command(command)}."
+    command = facts.state[datacenter].unfinished
+    return f"`{command}` hasn't finished in {datacenter}. To finish it, run `consulgen {command}`."
 
 
 def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
@@ -201,7 +193,7 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, list[Host],
     """Yields the name, the hosts and a text. One server that differs from the others only needs a repair."""
     servers = facts.contract.servers_in(datacenter)
     old_primary = federation.find_old_primary(facts, datacenter)
-    if old_primary and datacenter != facts.rebuilt:
+    if old_primary:
         text = f"{datacenter} would become the primary datacenter in place of {old_primary}. It lacks the keys, local "
         yield PRIMARY_CHANGED, servers, f"{text}tokens and auth methods that only {old_primary} has."
     running = [host for host in servers if host.key in facts.agents and facts.agents[host.key].security]

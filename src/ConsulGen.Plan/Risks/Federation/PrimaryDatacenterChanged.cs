@@ -38,7 +38,7 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
                         + "keeps its copies of policies, roles, global tokens, intentions and configuration entries, "
                         + $"but doesn't get the keys, local tokens and auth methods of {from}. A service mesh gets a "
                         + "new root, and keeps trusting the old one.",
-                    $"{keep} If it is lost, `consulgen recover --datacenter {from}` can rebuild it on empty servers."
+                    $"{keep} If it is lost, restore its backup. If you have none, accept this risk."
                 )
                 : (
                     $"For the servers in {datacenter.Name}, the primary datacenter will change from {from} to "

@@ -1,17 +1,23 @@
-"""Saves a snapshot before servers change."""
+"""Saves a snapshot before servers change, and copies one to a server."""
 
+import contextlib
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
+from pathlib import Path
 
 from ..consul.api import Api, call
 from ..consul.raft import write_probe
 from ..hosts.direct import DirectTransport
+from ..hosts.relay import DIRECTORY
 from ..model.errors import ApiError, DeployError, TimedOut
 from ..model.options import NO_SNAPSHOT
 from ..policy.host_actions import is_leader, servers_have_bundle
+from ..policy.observations import Snapshot
 from ..run.deployment import Deployment
 from .step import Step
+
+COPIES = f"{DIRECTORY}/snapshots"  # what runs have saved before their changes
 
 
 def decide_snapshot(deployment: Deployment, datacenter: str, name: str = "") -> Step:
@@ -76,3 +82,18 @@ def release_first_snapshot(deployment: Deployment, datacenter: str) -> None:
     """The change of the servers has succeeded, so the next snapshot is the first one of another change."""
     if not deployment.is_limited or servers_have_bundle(deployment, datacenter):
         deployment.state[datacenter].first_snapshot = ""
+
+
+@contextlib.contextmanager
+def provide_on_server(deployment: Deployment, snapshot: Snapshot) -> Iterator[str]:
+    """Provides its path on its server."""
+    if not snapshot.is_local:
+        yield snapshot.path
+        return
+    path = f"{COPIES}/uploaded"
+    deployment.machine_of(snapshot.server).copy_snapshot(Path(snapshot.path), path)
+    try:
+        yield path
+    finally:
+        with contextlib.suppress(DeployError):
+            deployment.relay_of(snapshot.server).remove_file(path)

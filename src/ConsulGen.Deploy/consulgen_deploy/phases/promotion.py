@@ -15,15 +15,15 @@ from ..consul.api import Json, call
 from ..consul.federation import create_ca_key, read_mesh_root, replace_ca_key, require_signing
 from ..model.errors import ApiError
 from ..objects import acl, entries
-from ..phases import leaders, servers
-from ..phases.credentials import decide_management_token
 from ..policy.facts import Facts
 from ..policy.federation import find_old_primary
 from ..policy.host_actions import list_addresses, list_agents, list_management_tokens
-from ..rollout.installing import compare_again
-from ..rollout.step import Step
-from ..rollout.survey import survey_again, survey_datacenter
 from ..run.deployment import Deployment
+from . import servers
+from .credentials import decide_management_token
+from .installing import compare_again
+from .step import Step
+from .survey import survey_again, survey_datacenter
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:
@@ -32,7 +32,6 @@ def decide(deployment: Deployment) -> Iterator[Step]:
         if token:
             settings = {"acl": {"tokens": {"initial_management": token}}}
             yield Step(partial(use_temporary_settings, deployment, datacenter, settings))
-        yield from leaders.decide(deployment, datacenter)  # An interrupted rebuild can have lost its leader.
         yield from decide_restarts(deployment, datacenter)
         if token:
             yield Step(partial(disable_bootstrap, deployment, datacenter), f"Disable ACL bootstrap in {datacenter}")

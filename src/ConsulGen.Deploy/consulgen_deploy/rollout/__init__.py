@@ -1,1 +1,0 @@
-"""The gates, and the steps that several phases or commands share."""
