@@ -62,7 +62,7 @@ def run(*command: str) -> str:
 
 
 def read_text(path: str | Path) -> str:
-    """Empty if there is no such file."""
+    """Returns the file's text, which is empty if there is no such file."""
     try:
         return Path(path).read_text("utf-8").strip()
     except FileNotFoundError:
@@ -70,7 +70,10 @@ def read_text(path: str | Path) -> str:
 
 
 def write_file(path: str | Path, content: bytes, access: str) -> None:
-    """access: the mode, the owner and the group. Root keeps the file of a user that doesn't exist."""
+    """Replaces the file.
+
+    `access` has the mode, the owner and the group. Root keeps the file of a user that doesn't exist.
+    """
     mode, user, group = access.split()
     Path(path).parent.mkdir(parents=True, exist_ok=True)
     descriptor, temporary = tempfile.mkstemp(dir=Path(path).parent)
@@ -87,12 +90,12 @@ def write_file(path: str | Path, content: bytes, access: str) -> None:
 
 
 def find_pid(pool: Json) -> int:
-    """0 if the agent doesn't run."""
+    """Returns the agent's process ID, or 0 if it doesn't run."""
     return int(run("systemctl", "show", "--property=MainPID", "--value", pool["unit"]))
 
 
 def retry(attempt: Callable[[], None], seconds: float) -> None:
-    """Raises the last Problem after these seconds."""
+    """Repeats the attempt until it raises no Problem. Raises the last Problem after these seconds."""
     deadline = time.monotonic() + seconds
     while True:
         try:
@@ -197,7 +200,10 @@ def find_address(pool: Json) -> tuple[str, str]:
 
 
 def identify(pool: Json, earlier: Json) -> Json:
-    """A machine keeps its name as long as its data. A random name is never used for another machine or address."""
+    """Returns the machine's name and addresses.
+
+    A machine keeps its name as long as its data. A random name is never used for another machine or address.
+    """
     address, interface = find_address(pool)
     values = fetch_values(pool)
     # A clone can have any one of these in common with its original.
@@ -224,14 +230,17 @@ def identify(pool: Json, earlier: Json) -> Json:
 
 
 def fill_in(pool: Json, machine: Json, text: str) -> str:
-    """In one pass, because a value can look like a stand-in."""
+    """Replaces the stand-ins in one pass, because a value can look like a stand-in."""
     values = {stand_in: machine["values"].get(name, "") for name, stand_in in pool["values"].items()}
     values.update({stand_in: machine[key] for key, stand_in in pool["stand_ins"].items()})
     return re.sub("|".join(map(re.escape, sorted(values, reverse=True))), lambda match: values[match[0]], text)
 
 
 def fetch_json(purpose: str, command: list[str], file: str = "") -> Json:
-    """The command's own messages aren't shown, because they can contain secrets."""
+    """Returns the JSON that the command prints, or that the file contains.
+
+    The command's own messages aren't shown, because they can contain secrets.
+    """
     source = f"Can't get the {purpose}: " + (f"`{command[0]}`" if command else file)
     try:
         if command:
@@ -317,7 +326,10 @@ def validate(pool: Json, secrets: list[str]) -> None:
 
 @contextlib.contextmanager
 def act_as_agent(pool: Json) -> Iterator[None]:
-    """Root must follow no link that the agent's user has put into its directories."""
+    """Makes this process act as the agent's user for a while.
+
+    Root must follow no link that the agent's user has put into its directories.
+    """
     os.setegid(grp.getgrnam(pool["group"]).gr_gid)
     os.seteuid(pwd.getpwnam(pool["user"]).pw_uid)
     try:
@@ -328,7 +340,10 @@ def act_as_agent(pool: Json) -> Iterator[None]:
 
 
 def write_keyrings(pool: Json, keys: list[str]) -> None:
-    """With both keys of a rotation, an agent joins whichever of them the cluster uses."""
+    """Writes the agent's gossip keyrings.
+
+    With both keys of a rotation, an agent joins whichever of them the cluster uses.
+    """
     with act_as_agent(pool):
         for name in ["local", "remote"] if pool["servers"] else ["local"]:
             path = Path(pool["data_dir"], "serf", f"{name}.keyring")
@@ -336,7 +351,10 @@ def write_keyrings(pool: Json, keys: list[str]) -> None:
 
 
 def write_node_id(pool: Json, machine: Json) -> None:
-    """The catalog reserves a name for its ID. So a successor with the same name and address needs the same one."""
+    """Writes the agent's node ID.
+
+    The catalog reserves a name for its ID. So a successor with the same name and address needs the same one.
+    """
     node_id = uuid.uuid5(uuid.NAMESPACE_URL, f"{pool['pool']}/{machine['name']}/{machine['address']}")
     with act_as_agent(pool):
         write_file(Path(pool["data_dir"], "node-id"), str(node_id).encode(), f"0600 {pool['user']} {pool['group']}")
@@ -356,7 +374,7 @@ class Agent:
         self.name: str = self._machine["name"]
 
     def send(self, method: str, path: str, body: object = None) -> Any:
-        """None for something that doesn't exist."""
+        """Sends a request, and returns its body. That is None for something that doesn't exist."""
         headers = {"X-Consul-Token": self._machine["token"]}
         try:
             with contextlib.closing(self._connect()) as connection:
@@ -474,7 +492,10 @@ class Retirement:
         agent.send("PUT", "agent/leave")
 
     def _check_quorum(self, index: int) -> None:
-        """Autopilot forgets dead voters, so the pool's size counts too."""
+        """Raises a Problem unless the other servers are a quorum.
+
+        Autopilot forgets dead voters, so the pool's size counts too.
+        """
         name = self._agent.name
         peers = self._agent.send("GET", "operator/raft/configuration?consistent")["Servers"]
         voters = {peer["ID"] for peer in peers if peer["Voter"] and peer["Node"] != name}

@@ -3,9 +3,11 @@ namespace ConsulGen.Tests.Examples;
 /// <summary>The inventories in <c>inventories/</c>, and the bundles that <c>output/</c> has of them.</summary>
 public class ExampleTests
 {
+    private static readonly string[] CommittedNames = ["ha-lb", "one-host", "production", "supervisor", "two-agents"];
+
     public static TheoryData<string> Names => [.. Repository.Inventories];
 
-    public static TheoryData<string> Committed => ["ha-lb", "one-host", "production", "supervisor", "two-agents"];
+    public static TheoryData<string> Committed => [.. CommittedNames];
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -128,7 +130,7 @@ public class ExampleTests
     [Fact]
     public void no_bundle_is_without_its_inventory() =>
         Assert.Equal(
-            Committed,
+            CommittedNames,
             Directory
                 .GetDirectories(Repository.PathOf("output"))
                 .Select(f => Path.GetFileName(f))

@@ -32,13 +32,16 @@ class Backup(NamedTuple):
 
     @property
     def origin(self) -> str:
-        """The ID in its name. Empty if it has none."""
+        """Returns the ID in its name. Empty if it has none."""
         match = re.search(r"\.([0-9a-f]{8})\.snap$", self.path)
         return match[1] if match else ""
 
 
 def list_backups(deployment: Deployment, datacenter: str, with_copies: bool = False) -> list[Backup]:
-    """Of the reachable servers, from the oldest to the newest. Raises DeployError if one of them doesn't answer."""
+    """Returns the backups on the reachable servers, from the oldest to the newest.
+
+    Raises DeployError if one of them doesn't answer.
+    """
 
     def ask(server: Host) -> list[Backup]:
         directory = deployment.settings_of(server).backup_dir
@@ -87,7 +90,7 @@ def choose_datacenter(deployment: Deployment) -> str:
 
 
 def choose_snapshot(deployment: Deployment) -> Snapshot:
-    """Raises DeployError unless the options mean exactly one."""
+    """Returns the snapshot that the options name. Raises DeployError unless they mean exactly one."""
     datacenter, name = choose_datacenter(deployment), deployment.options.snapshot
     servers = deployment.list_reachable_servers(datacenter)
     if not servers:
@@ -121,7 +124,10 @@ def check_snapshot(deployment: Deployment, snapshot: Snapshot) -> Origin | None:
 
 
 def check_content(deployment: Deployment, datacenter: str, name: str, path: str, relay: Relay | None) -> Origin | None:
-    """name: for messages. path: on the relay's machine, or else on this one."""
+    """Checks a snapshot file like `check_snapshot`, and returns its origin.
+
+    name: for messages. path: on the relay's machine, or else on this one.
+    """
     secrets = deployment.secrets_of(datacenter)
     # A snapshot has the secrets of all tokens in clear text.
     tokens = set(filter(None, [*list_management_tokens(deployment, datacenter), *secrets.list_retired_tokens()]))
@@ -147,7 +153,7 @@ def check_content(deployment: Deployment, datacenter: str, name: str, path: str,
 
 
 def describe_mismatch(deployment: Deployment, datacenter: str, origin: Origin | None) -> str:
-    """Empty if the snapshot fits. Consul itself checks none of this."""
+    """Returns why the snapshot doesn't fit the datacenter, or an empty text. Consul itself checks none of this."""
     if origin is None:
         return "doesn't say which cluster it is from"
     if (origin.cluster, origin.datacenter) != (deployment.contract.name, datacenter):
@@ -163,7 +169,10 @@ def describe_mismatch(deployment: Deployment, datacenter: str, origin: Origin | 
 
 
 def try_snapshot(deployment: Deployment) -> None:
-    """Only a restore proves a snapshot: `consul snapshot inspect` accepts some that Consul can't restore."""
+    """Restores the snapshot into a temporary agent, and reports what it contains.
+
+    Only a restore proves a snapshot: `consul snapshot inspect` accepts some that Consul can't restore.
+    """
     snapshot = choose_snapshot(deployment)
     origin, server = check_snapshot(deployment, snapshot), snapshot.server
     if not deployment.inspections[server.key].cluster:
@@ -189,7 +198,10 @@ def try_snapshot(deployment: Deployment) -> None:
 
 
 def configure_trial(server: Host, token: str) -> dict[str, Any]:
-    """The agent has the name of a real server, so that it adds no node to the catalog."""
+    """Returns the configuration of the temporary agent.
+
+    The agent has the name of a real server, so that it adds no node to the catalog.
+    """
     version = parse_version(server.version)
     config: dict[str, Any] = {
         "server": True,

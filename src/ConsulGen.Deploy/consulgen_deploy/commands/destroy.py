@@ -29,7 +29,10 @@ def decide(deployment: Deployment) -> Iterator[Step]:
 
 
 def find_installed_hosts(deployment: Deployment) -> None:
-    """From here on, all of them are old hosts. An unreachable one stops the run before anything has changed."""
+    """Finds the installed hosts, and makes all of them old hosts.
+
+    An unreachable one stops the run before anything has changed.
+    """
     if deployment.options.destroy != deployment.contract.name or deployment.is_limited or deployment.omitted:
         raise DeployError(f"To destroy {deployment.contract.name}, confirm its name, and use no --limit.")
     for datacenter in deployment.apis:

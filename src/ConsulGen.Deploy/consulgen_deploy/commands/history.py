@@ -15,7 +15,10 @@ LONGEST_TEXT = 200  # characters
 
 
 def record_start(deployment: Deployment, titles: list[str], deploys: bool) -> RunRecord | None:
-    """titles: of the steps that follow. They save the state before their first change. None if there are none."""
+    """Adds this run to the history, and returns it.
+
+    Returns None if `titles` has no step. The steps save the state before their first change.
+    """
     if not titles:
         return None
     options, holder = deployment.options, deployment.lock.holder
@@ -71,7 +74,7 @@ def show_history(deployment: Deployment) -> None:
 
 
 def read_state(deployment: Deployment, datacenter: str) -> None:
-    """Raises DeployError if nothing provides it."""
+    """Makes sure that the run has the datacenter's state. Raises DeployError if nothing provides it."""
     servers = deployment.contract.servers_in(datacenter)
     missing = [host.name for host in servers if host.key not in deployment.inspections]
     if missing and 2 * len(missing) >= len(servers):

@@ -34,7 +34,10 @@ def find_survivor(deployment: Deployment) -> None:
 
 
 def save_stale_snapshot(deployment: Deployment) -> None:
-    """It ends with an error, because the datacenter still has no leader."""
+    """Saves a survivor's data in the current directory.
+
+    It ends with an error, because the datacenter still has no leader.
+    """
     datacenter = deployment.datacenters[0]
     path = os.path.abspath(f"{deployment.contract.name}-{datacenter}-stale-{deployment.lock.run_id}.snap")
     text = f"{datacenter} has no leader. If the lost servers still have their disks, start them, and no data is lost."

@@ -44,7 +44,10 @@ def check_file(deployment: Deployment) -> None:
 
 
 def save_current_data(deployment: Deployment, datacenter: str) -> None:
-    """No server is within reach, so the copy is beside the file."""
+    """Saves a snapshot of the data that the restore replaces.
+
+    No server is within reach, so the copy is beside the file.
+    """
     api = deployment.apis[datacenter]
     path = os.path.abspath(f"{deployment.options.snapshot}.before-restore-{deployment.lock.run_id}")
 

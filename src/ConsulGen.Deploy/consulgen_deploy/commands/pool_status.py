@@ -17,7 +17,10 @@ BACKUP_KEY = "consulgen/last-backup"  # The backup script writes the Unix time, 
 
 
 def describe_pools(deployment: Deployment, datacenter: str) -> Json:
-    """For a datacenter with a leader, after the deployment state was read. Raises ApiError."""
+    """Returns the status of the pools of a datacenter with a leader.
+
+    The deployment state must have been read. Raises ApiError.
+    """
     if not list_pools(deployment, datacenter):
         return {}
     is_unknown = deployment.contract.server_pool and not deployment.state[datacenter].origin

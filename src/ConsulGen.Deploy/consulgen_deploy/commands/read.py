@@ -16,5 +16,5 @@ def answer_requests(deployment: Deployment) -> None:
 
 
 def describe(response: Response) -> Json:
-    """As Answer in ObservedCluster.cs."""
+    """Converts a response to an `Answer` of ObservedCluster.cs."""
     return {"value": response.body} if response.ok else {"problem": None if response.status == 404 else f"{response}."}

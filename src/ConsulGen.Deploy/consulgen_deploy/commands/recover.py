@@ -63,7 +63,7 @@ def decide(deployment: Deployment) -> Iterator[Step]:
 
 
 def needs_fence(facts: Facts, host: Host) -> bool:
-    """In a preview, the lost servers aren't marked yet."""
+    """Whether the host must be fenced off from a lost server. In a preview, the lost servers aren't marked yet."""
     lost = list_lost_servers(facts) + [record for recovery in facts.recoveries for record in recovery.lost]
     is_installed = facts.state.find_record(host) is not None
     if not is_installed or not can_fence(facts, host) or any(record.id == identify(host) for record in lost):
@@ -99,7 +99,10 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
 
 
 def save_stale_snapshots(deployment: Deployment, servers: list[Host]) -> None:
-    """After a restart without a leader, a server knows only its last local snapshot. So this is the last chance."""
+    """Saves a snapshot of each server's own data.
+
+    After a restart without a leader, a server knows only its last local snapshot. So this is the last chance.
+    """
 
     def save(server: Host) -> None:
         request = call("GET", "snapshot?stale", snapshot_name=name_copy(deployment, server))
@@ -117,7 +120,7 @@ def name_copy(deployment: Deployment, server: Host) -> str:
 
 
 def choose_survivor(deployment: Deployment, recovery: Recovery) -> None:
-    """The others count as lost from here on."""
+    """Keeps the survivor with the newest data, and counts the others as lost."""
     survivors = recovery.survivors
     positions = {host: find_position(deployment, host) for host in survivors}
     survivors.sort(key=lambda host: positions[host], reverse=True)
@@ -140,7 +143,10 @@ def find_position(deployment: Deployment, server: Host) -> tuple[int, int]:
 
 
 def stop_lost_servers(deployment: Deployment, records: list[HostRecord], reachable: list[HostRecord]) -> None:
-    """Those that are reachable. Their data stays where it is, in case the survivor fails."""
+    """Marks the servers as lost, and stops the reachable ones.
+
+    Their data stays where it is, in case the survivor fails.
+    """
     for record in records:
         deployment.state.mark_as_lost(record)
     for record in reachable:
@@ -149,7 +155,10 @@ def stop_lost_servers(deployment: Deployment, records: list[HostRecord], reachab
 
 
 def record_lost_servers(deployment: Deployment) -> None:
-    """Until now, a deployment could undo everything. From here on, no run trusts them, and this command must finish."""
+    """Saves which servers are lost.
+
+    Until now, a deployment could undo everything. From here on, no run trusts them, and this command must finish.
+    """
     for recovery in deployment.recoveries:
         deployment.state[recovery.datacenter].unfinished = "recover"
         deployment.state[recovery.datacenter].serial += SERIAL_LEAP

@@ -38,14 +38,14 @@ CANNOT_RUN = (126, 127)  # exit codes of a shell
 
 
 def find_progress(deployment: Deployment, host: Host) -> Restart | None:
-    """What a recent run of the same kind has done, if it hasn't finished."""
+    """Returns what a recent run of the same kind has done, if it hasn't finished."""
     restart = deployment.state[host.datacenter].restarts.get(identify(host))
     is_recent = restart and deployment.clock.read_unix_time() - restart.time < RESUME_SECONDS
     return restart if restart and is_recent and restart.reboots == deployment.options.reboot else None
 
 
 def list_machines(hosts: list[Host]) -> list[Host]:
-    """One host of each."""
+    """Returns one host of each machine."""
     return list({host.machine: host for host in hosts}.values())
 
 
@@ -69,7 +69,7 @@ def select_hosts(deployment: Deployment) -> None:
 
 
 def select_machines(deployment: Deployment, hosts: list[Host]) -> set[str]:
-    """Those on which the condition holds. Raises DeployError."""
+    """Returns the machines on which the condition holds. Raises DeployError."""
     condition, machines = deployment.options.only_if, set()
     if not condition:
         return {host.machine for host in hosts}
@@ -128,7 +128,10 @@ def refuse(deployment: Deployment) -> None:
 
 
 def find_down_servers(deployment: Deployment, datacenter: str, interrupted: list[Host]) -> Iterator[str]:
-    """The server at which the last run has stopped may be down, because this run starts it."""
+    """Yields why the datacenter is too damaged for a restart.
+
+    The server at which the last run has stopped may be down, because this run starts it.
+    """
     if datacenter not in deployment.statuses or deployment.state[datacenter].unfinished:
         yield f"{datacenter} has no leader, or its recovery hasn't finished. Run `consulgen status`."
         return
@@ -153,7 +156,7 @@ def differs(facts: Facts, host: Host, is_interrupted: bool) -> bool:
 
 
 def list_groups(deployment: Deployment) -> list[list[Host]]:
-    """The hosts that restart together, in order. A machine reboots at the turn of its first host."""
+    """Returns the hosts that restart together, in order. A machine reboots at the turn of its first host."""
     batches = []
     for datacenter in deployment.datacenters:
         servers = [host for host in deployment.hosts if host.is_server and host.datacenter == datacenter]
@@ -171,7 +174,10 @@ def list_groups(deployment: Deployment) -> list[list[Host]]:
 
 
 def group_servers(facts: Facts, hosts: list[Host]) -> dict[str, list[Host]]:
-    """The servers that stop with these hosts, by datacenter. A reboot also stops those that something else manages."""
+    """Returns the servers that stop with these hosts, by datacenter.
+
+    A reboot also stops those that something else manages.
+    """
     machines = {host.machine for host in hosts} if facts.options.reboot else set()
     stopping = [*hosts, *(host for host in facts.contract.unmanaged if host.machine in machines)]
     return group_by_datacenter(host for host in stopping if host.is_server and host.datacenter in facts.statuses)
@@ -243,7 +249,7 @@ def record_progress(deployment: Deployment, hosts: list[Host], is_done: bool = F
 
 
 def read_boot_id(deployment: Deployment, host: Host) -> str:
-    """Linux makes up a new one at each boot. Raises DeployError."""
+    """Returns the ID that Linux makes up at each boot. Raises DeployError."""
     result = deployment.machine_of(host).run_command("cat /proc/sys/kernel/random/boot_id")
     if result.exit_code != 0:
         raise DeployError(f"{host.name} can't read its boot ID: {result.describe_failure()}")
@@ -251,7 +257,7 @@ def read_boot_id(deployment: Deployment, host: Host) -> str:
 
 
 def has_rebooted(deployment: Deployment, host: Host) -> bool:
-    """Since a run was about to reboot it."""
+    """Whether the host's machine has booted since a run was about to reboot it."""
     restart = find_progress(deployment, host)
     return bool(restart and restart.boot_id and restart.boot_id != read_boot_id(deployment, host))
 
@@ -299,7 +305,10 @@ def reboot(deployment: Deployment, hosts: list[Host]) -> None:
 
 
 def await_agents(deployment: Deployment, hosts: list[Host]) -> None:
-    """Gossip and the catalog can still have what was true before the restart. Raises DeployError."""
+    """Waits until each agent itself confirms that it runs, and reaches the servers.
+
+    Gossip and the catalog can still have what was true before the restart. Raises DeployError.
+    """
 
     def ask(host: Host) -> str:
         if check_host(deployment, host, []).action is Action.START:
@@ -320,7 +329,7 @@ def run_subcommand(deployment: Deployment, hosts: list[Host], name: str) -> dict
 
 
 def run_hook(deployment: Deployment, hosts: list[Host], option: str, command: str) -> None:
-    """Once on each machine. Raises DeployError."""
+    """Runs the user's command once on each machine. Raises DeployError."""
 
     def run(host: Host) -> None:
         result = deployment.machine_of(host).run_command(command)
@@ -334,7 +343,7 @@ def run_hook(deployment: Deployment, hosts: list[Host], option: str, command: st
 
 
 def finish_restart(deployment: Deployment) -> None:
-    """The next run starts from the beginning, unless this one couldn't reach a host."""
+    """Forgets the progress, so that the next run starts from the beginning. It stays if a host was unreachable."""
     limit = deployment.environment.limit
     for host in [] if deployment.result.errors else deployment.contract.hosts.values():
         if limit is None or deployment.machine_names[host.key] in limit:

@@ -27,7 +27,7 @@ def select_snapshot(deployment: Deployment) -> None:
 
 
 def mark_empty_servers_lost(deployment: Deployment, datacenter: str) -> None:
-    """Some can run, with the data of a new and empty cluster."""
+    """Marks the servers as lost if all have lost their data. Some can run, with the data of a new and empty cluster."""
     if has_lost_all_data(deployment, datacenter):
         for host in list_lost(deployment, datacenter):
             deployment.state.mark_as_lost(record_host(deployment, host))
@@ -35,7 +35,10 @@ def mark_empty_servers_lost(deployment: Deployment, datacenter: str) -> None:
 
 
 def mark_old_servers_lost(deployment: Deployment, datacenter: str, unrecorded: list[HostRecord]) -> None:
-    """Before a datacenter starts empty. Raises DeployError if one of them could come back without a fence."""
+    """Marks the old servers as lost, before a datacenter starts empty.
+
+    Raises DeployError if one of them could come back without a fence.
+    """
     recorded = [record for record in deployment.old_hosts if record.datacenter == datacenter and record.node_id]
     for record in recorded + unrecorded:
         deployment.state.mark_as_lost(record)
@@ -61,7 +64,10 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
 
 
 def list_unrecorded_servers(deployment: Deployment, snapshot: Snapshot) -> list[HostRecord]:
-    """If all disks are gone, so is the deployment state. Then only the snapshot knows them."""
+    """Returns the servers that only the snapshot names.
+
+    If all disks are gone, so is the deployment state. Then only the snapshot knows them.
+    """
     datacenter = snapshot.datacenter
     known = {"", *list_addresses(deployment.contract.all_hosts), *list_addresses(deployment.old_hosts)}
     addresses = [one for one in (snapshot.origin.servers if snapshot.origin else "").split(",") if one not in known]

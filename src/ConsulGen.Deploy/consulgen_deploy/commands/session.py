@@ -53,7 +53,10 @@ def run_session(deployment: Deployment) -> None:
 
 
 def provide_token(deployment: Deployment, datacenter: str, stack: contextlib.ExitStack) -> str:
-    """Empty without ACLs. Closing the stack deletes what this has created. Raises DeployError."""
+    """Returns the token for the user's command, which is empty without ACLs.
+
+    Closing the stack deletes what this has created. Raises DeployError.
+    """
     name, login = deployment.options.token, deployment.login_of(datacenter)
     tokens = deployment.bundle.read_acl(deployment.contract.cluster_of(datacenter)).get("tokens", {})
     if name in tokens:
@@ -71,7 +74,10 @@ def provide_token(deployment: Deployment, datacenter: str, stack: contextlib.Exi
 
 
 def create_read_token(deployment: Deployment, datacenter: str, stack: contextlib.ExitStack) -> str:
-    """A policy can't expire. So its name has the end of its token, and a later session deletes it if this one can't."""
+    """Creates a temporary token that can only read, and returns its secret.
+
+    A policy can't expire. So its name has the end of its token, and a later session deletes it if this one can't.
+    """
     api, now = deployment.apis[datacenter], int(deployment.clock.read_unix_time())
     description = "For one run of consulgen exec"
 
@@ -102,7 +108,10 @@ def create_read_token(deployment: Deployment, datacenter: str, stack: contextlib
 
 @contextlib.contextmanager
 def open_tunnel(deployment: Deployment, relay: Relay, path: Path) -> Iterator[None]:
-    """The relay ends with the first connection, and so also if this process is killed. Raises DeployError."""
+    """Forwards the Unix socket at this path to a server's API.
+
+    The relay ends with the first connection, and so also if this process is killed. Raises DeployError.
+    """
     with ThreadPoolExecutor(1) as pool:
         serving = pool.submit(contextvars.copy_context().run, relay.serve_tunnel, path)
         while not serving.done():
@@ -119,7 +128,7 @@ def open_tunnel(deployment: Deployment, relay: Relay, path: Path) -> Iterator[No
 
 
 def is_greeted(connection: socket.socket, path: Path) -> bool:
-    """ssh accepts connections before the relay does, and closes them again."""
+    """Whether the relay greets a new connection. ssh accepts connections before the relay does, and closes them again."""
     try:
         connection.connect(str(path))
         return bool(connection.recv(1))

@@ -42,7 +42,7 @@ UNSEEN = [
 
 
 def show_status(deployment: Deployment) -> None:
-    """What needs attention becomes an error."""
+    """Reports the status of each datacenter. What needs attention becomes an error."""
     result = deployment.result
     result.data = {"datacenters": {name: describe_datacenter(deployment, name) for name in deployment.datacenters}}
     report_federation(deployment)
@@ -79,7 +79,10 @@ def report_federation(deployment: Deployment) -> None:
 
 
 def report_gossip(deployment: Deployment, datacenter: str) -> None:
-    """A run for some of the datacenters leaves a new gossip key for a full run. Raises ApiError."""
+    """Reports unexpected datacenters, and a missing gossip key.
+
+    A run for some of the datacenters leaves a new gossip key for a full run. Raises ApiError.
+    """
     api, key = deployment.apis[datacenter], deployment.gossip_key_of(datacenter)
     if deployment.contract.servers_in(datacenter):
         [members] = api.read(call_members(wan=True))
@@ -89,7 +92,10 @@ def report_gossip(deployment: Deployment, datacenter: str) -> None:
 
 
 def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
-    """What is unknown is None, and `has_leader` and `has_backup` are yes, no or unknown."""
+    """Returns the datacenter's status, as `--format json` prints it.
+
+    What is unknown is None, and `has_leader` and `has_backup` are yes, no or unknown.
+    """
     agents = ask_agents(deployment, datacenter) if datacenter in deployment.apis else []
     report_servers(deployment, datacenter)
     data: Json = dict.fromkeys(["leader", "voters", "failure_tolerance", "members", "failing_checks", "mesh_ca"])
@@ -175,7 +181,10 @@ def report_missing_leader(deployment: Deployment, datacenter: str, agents: list[
 
 
 def describe_raft(deployment: Deployment, datacenter: str) -> Json:
-    """A leader whose disk stalls keeps its role and answers plain reads, but no consistent one. Raises ApiError."""
+    """Returns the leader, the voters and the failure tolerance.
+
+    A leader whose disk stalls keeps its role and answers plain reads, but no consistent one. Raises ApiError.
+    """
     api, name = deployment.apis[datacenter], deployment.contract.name
     path = "catalog/nodes?consistent" if api.login.is_given else f"kv/consulgen/{name}/probe?consistent"
     if api.login.is_given and api.send(call("GET", "operator/raft/configuration"))[0].status == 403:
@@ -204,7 +213,10 @@ def describe_raft(deployment: Deployment, datacenter: str) -> Json:
 
 
 def report_tokens(deployment: Deployment, datacenter: str) -> None:
-    """An agent without its token stays alive, and the catalog keeps its last good checks. Raises DeployError."""
+    """Reports missing or changed policies and tokens.
+
+    An agent without its token stays alive, and the catalog keeps its last good checks. Raises DeployError.
+    """
     changes = AclObjects().compare(create_scope(deployment, datacenter))
     texts = [str(change) for change in changes if not change.is_removal and not change.is_foreign]
     if texts:
@@ -227,7 +239,7 @@ def describe_mesh_ca(deployment: Deployment, datacenter: str) -> str:
 
 
 def list_certificates(deployment: Deployment, datacenter: str) -> dict[str, str]:
-    """When each one expires that the servers present in a new handshake, or trust. A file can have a newer one."""
+    """Returns when each one expires that the servers present in a new handshake, or trust. A file can have a newer one."""
 
     def ask(host: Host) -> dict[str, str]:
         agent, settings = deployment.agents[host.key], deployment.settings_of(host)
@@ -260,7 +272,7 @@ def expires_soon(time: str) -> bool:
 
 
 def list_failing_checks(deployment: Deployment, datacenter: str) -> list[str]:
-    """Agents that have failed are reported as members."""
+    """Reports the critical health checks, and returns their names. Agents that have failed are reported as members."""
     [checks] = deployment.apis[datacenter].read(call("GET", "health/state/critical", fields=("Node", "CheckID")))
     failing = [f"{check['CheckID']} on {check['Node']}" for check in checks or [] if check["CheckID"] != "serfHealth"]
     if failing:
@@ -269,7 +281,7 @@ def list_failing_checks(deployment: Deployment, datacenter: str) -> list[str]:
 
 
 def count_members(deployment: Deployment, datacenter: str, members: Members) -> dict[str, int]:
-    """Those that are alive by version, and the others by status."""
+    """Counts the members that are alive by version, and the others by status."""
     clients = [host for host in deployment.contract.clients_in(datacenter) if not host.optional]
     problems = [text for text in (describe_membership(host, members) for host in clients) if text]
     if problems:
@@ -279,7 +291,7 @@ def count_members(deployment: Deployment, datacenter: str, members: Members) -> 
 
 
 def list_outdated(deployment: Deployment, datacenter: str) -> list[str]:
-    """The hosts whose last successful deployment had other files or secrets than the bundle."""
+    """Returns the hosts whose last successful deployment had other files or secrets than the bundle."""
     outdated = []
     for host in deployment.contract.hosts.values():
         record = deployment.state.find_record(host)

@@ -30,7 +30,10 @@ class RaftStatus(NamedTuple):
 
 
 def ask_raft(deployment: Deployment, server: Host) -> RaftStatus | None:
-    """None if the server is stopped, or accepts no token. Only the recovery token is sure to work without a leader."""
+    """Returns the server's Raft status, or None if it is stopped or accepts no token.
+
+    Only the recovery token is sure to work without a leader.
+    """
     reference, secrets = deployment.settings_of(server).recovery_token, deployment.secrets_of(server.datacenter)
     tokens: list[str | None] = [None]
     if secrets.has(reference):
@@ -55,7 +58,10 @@ def is_named(facts: Facts, server: Server) -> bool:
 
 
 def list_datacenters_of_lost(facts: Facts) -> list[str]:
-    """Those of the servers that the operator has named, or else all. Raises DeployError for an unknown name."""
+    """Returns the datacenters of the servers that the operator has named, or else all.
+
+    Raises DeployError for an unknown name.
+    """
     servers: list[Server] = [host for host in facts.scope if host.is_server]
     servers += [record for record in facts.old_hosts if record.is_server]
     unknown = facts.options.lost - {name for server in servers for name in (server.name, server.key)}
@@ -70,7 +76,10 @@ def list_datacenters_of_lost(facts: Facts) -> list[str]:
 
 
 def examine_datacenter(deployment: Deployment, datacenter: str) -> Recovery:
-    """Raises DeployError, with the state of each server, unless a recovery is both required and possible."""
+    """Returns the recovery that the datacenter needs.
+
+    Raises DeployError, with the state of each server, unless a recovery is both required and possible.
+    """
     state, in_bundle = deployment.state[datacenter], deployment.contract.servers_in(datacenter)
     is_repeated = bool(state.unfinished == "recover" or state.lost.keys() & state.hosts.keys())
     if not any(has_data(deployment, host) and not is_named(deployment, host) for host in in_bundle):
@@ -123,7 +132,7 @@ def describe_server(facts: Facts, server: Server, statuses: dict[Host, RaftStatu
 
 
 def describe_newer_data(deployment: Deployment, recovery: Recovery, statuses: dict[Host, RaftStatus | None]) -> str:
-    """Empty unless a server that an earlier recovery abandoned is back, and may have newer writes."""
+    """Returns a refusal if a server that an earlier recovery abandoned is back, and may have newer writes."""
     if not recovery.survivors or NEWER_DATA_LOST in deployment.options.accept:
         return ""
     positions = {host: status.position for host, status in statuses.items() if status}
@@ -145,7 +154,7 @@ def describe_newer_data(deployment: Deployment, recovery: Recovery, statuses: di
 
 
 def find_obstacle(facts: Facts, recovery: Recovery) -> str:
-    """Empty if there is none."""
+    """Returns why the recovery is impossible, or an empty text."""
     options, survivors = facts.options, recovery.survivors
     if not survivors:
         return (
@@ -177,12 +186,15 @@ def describe_unstoppable(options: Options, names: list[str]) -> str:
 
 
 def can_control(facts: Facts, server: Host) -> bool:
-    """install.sh stops and starts only what it has installed."""
+    """Whether the run can stop and start the server. install.sh stops and starts only what it has installed."""
     return bool(facts.inspections[server.key].cluster and server.raft)
 
 
 def describe_quorum(servers: list[Server], statuses: dict[Host, RaftStatus | None]) -> str:
-    """Empty unless the servers with data can elect a leader. One that autopilot has removed from Raft doesn't count."""
+    """Returns a refusal if the servers with data can elect a leader.
+
+    One that autopilot has removed from Raft doesn't count.
+    """
     voters = {server.raft for server in servers if server.votes}
     silent = [host.name for host, status in statuses.items() if status is None]
     if statuses and not silent:

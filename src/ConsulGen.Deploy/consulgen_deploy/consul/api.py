@@ -28,7 +28,7 @@ class Request:
 
 
 def call(method: str, path: str, *parts: str, **options: Any) -> Request:
-    """A request below /v1/. Each {} in the path stands for a part, which is escaped."""
+    """Returns a request below /v1/. Each {} in the path stands for a part, which is escaped."""
     return Request(method, "/v1/" + path.format(*(quote(part, safe="/:") for part in parts)), **options)
 
 
@@ -53,7 +53,7 @@ class Transport(Protocol):
     def send(self, requests: list[Request]) -> list[Response]: ...
 
     def read_file(self, path: str) -> str:
-        """A file on the agent's machine. Empty if it can't be read."""
+        """Returns a file on the agent's machine. Empty if it can't be read."""
 
 
 @dataclass
@@ -66,7 +66,7 @@ class Login:
     is_given: bool = False  # The secrets have no management token. This one may have only some rights.
 
     def lacks_right(self, errors: Sequence[str]) -> bool:
-        """Waiting doesn't help then."""
+        """Whether a given token lacks a permission. Waiting doesn't help then."""
         return self.is_given and any("Permission denied" in error for error in errors)
 
     def renew(self, token: str) -> None:
@@ -78,7 +78,7 @@ class Api:
     """The API of one of several agents. If an agent fails, the next request goes to another one."""
 
     def __init__(self, transports: Sequence[Transport], login: Login, timeout: int = 0) -> None:
-        """timeout: for requests that have none."""
+        """The timeout is in seconds, and applies to requests that have none."""
         self.login = login
         self._timeout = timeout
         self._transports = list(transports)
@@ -101,7 +101,7 @@ class Api:
         self._transports.sort(key=lambda other: other is transport)
 
     def send(self, *requests: Request) -> list[Response]:
-        """One round trip. Raises ApiError only if the agent's machine is unreachable."""
+        """Sends the requests in one round trip. Raises ApiError only if the agent's machine is unreachable."""
         if not requests:
             return []
         transport = self.transport
@@ -120,7 +120,10 @@ class Api:
         return responses
 
     def send_with_any_token(self, *requests: Request) -> list[Response]:
-        """While ACLs are being turned on, some servers reject the token, and all allow requests without one."""
+        """Sends the requests, and repeats rejected ones without a token.
+
+        While ACLs are being turned on, some servers reject the token, and all allow requests without one.
+        """
         responses = self.send(*requests)
         if not self.login.token or not any(is_token_rejected(response) for response in responses):
             return responses
@@ -133,7 +136,10 @@ class Api:
         return self._take_bodies(name, requests, self.send(*requests), lambda response: response.ok)
 
     def read(self, *requests: Request) -> list[Any]:
-        """Like require, but with any token that works. The body is None for something that doesn't exist."""
+        """Returns the bodies like `require`, but with any token that works.
+
+        The body is None for something that doesn't exist.
+        """
         name = self.transport.name
         return self._take_bodies(name, requests, self.send_with_any_token(*requests), is_answer)
 
@@ -150,7 +156,10 @@ class Api:
 
 
 def is_answer(response: Response) -> bool:
-    """Autopilot answers with 429 and its verdicts if a server is unhealthy. A rate limit has 429 and a text."""
+    """Whether the response has an answer, and not an error.
+
+    Autopilot answers with 429 and its verdicts if a server is unhealthy. A rate limit has 429 and a text.
+    """
     return response.status in (200, 404) or (response.status == 429 and isinstance(response.body, dict))
 
 

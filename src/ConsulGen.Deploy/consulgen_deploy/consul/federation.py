@@ -26,7 +26,7 @@ class MeshRoot(NamedTuple):
 
 
 def list_unreachable(api: Api, datacenters: list[str]) -> list[str]:
-    """The datacenters to which the API's server can't forward a request.
+    """Returns the datacenters to which the API's server can't forward a request.
 
     Gossip can work while the RPC port is closed, and /v1/acl/replication then still says that it runs.
     """
@@ -37,14 +37,14 @@ def list_unreachable(api: Api, datacenters: list[str]) -> list[str]:
 
 
 def call_remote(datacenter: str) -> Request:
-    """Any server there answers it, without a leader and without rights."""
+    """Returns a request that any server of that datacenter answers, without a leader and without permissions."""
     return call(
         "GET", "catalog/service/consul?stale&dc={}", datacenter, token=ANONYMOUS, fields=("Node",), timeout=LINK_SECONDS
     )
 
 
 def read_mesh_root(api: Api) -> MeshRoot | None:
-    """The active one. None without a service mesh. Raises ApiError if Consul doesn't say."""
+    """Returns the active root CA, or None without a service mesh. Raises ApiError if Consul doesn't say."""
     [response] = api.send_with_any_token(call("GET", "connect/ca/roots"))
     if response.status == 404 or "Connect must be enabled" in str(response.body):
         return None
@@ -56,7 +56,7 @@ def read_mesh_root(api: Api) -> MeshRoot | None:
 
 
 def require_signing(api: Api) -> None:
-    """Raises ApiError unless the CA signs a new certificate. The roots look right even if it can't."""
+    """Lets the mesh CA sign a new certificate, or raises ApiError. The roots look right even if it can't."""
     # An agent answers from its cache for a name that it has seen.
     [response] = api.send_with_any_token(call("GET", "agent/connect/ca/leaf/consulgen-{}", uuid.uuid4().hex[:12]))
     if not response.ok:
@@ -64,7 +64,7 @@ def require_signing(api: Api) -> None:
 
 
 def create_ca_key() -> str:
-    """In PEM. Consul derives the public key itself."""
+    """Returns a new private key in PEM format. Consul derives the public key itself."""
     number = 1 + secrets.randbelow(CURVE_ORDER - 1)
     text = base64.b64encode(KEY_PREFIX + number.to_bytes(32, "big") + KEY_SUFFIX).decode()
     return f"-----BEGIN EC PRIVATE KEY-----\n{text[:64]}\n{text[64:]}\n-----END EC PRIVATE KEY-----\n"

@@ -16,7 +16,10 @@ class Keyring:
         return bool(self.keys) and key not in self.keys
 
     def describe_difference(self, key: str) -> str:
-        """Empty if all members have only this key, or none at all."""
+        """Returns how the keyring differs from the bundle's.
+
+        It is empty if all members have only this key, or none at all.
+        """
         if self.lacks(key):
             return "The keyring lacks the bundle's gossip key"
         if len(self.keys) > 1 or not self.is_complete:
@@ -25,7 +28,7 @@ class Keyring:
 
 
 def read_keyring(api: Api, asks_members: bool) -> Keyring:
-    """Asking all members takes as long as the slowest of them."""
+    """Returns the gossip keys of all members, or of one agent. Asking all members takes as long as the slowest of them."""
     [agent] = api.read(call("GET", "agent/self"))
     if agent["Stats"]["serf_lan"]["encrypted"] != "true":
         return Keyring()
@@ -46,7 +49,7 @@ def install_key(api: Api, key: str) -> None:
 
 
 def use_key(api: Api, key: str) -> None:
-    """Members accept all keys of their keyring, so nobody is disconnected."""
+    """Makes all members encrypt with this key. Members accept all keys of their keyring, so nobody is disconnected."""
     # Two round trips: the key must not be used before every member has it.
     install_key(api, key)
     api.require(call("PUT", "operator/keyring", body={"Key": key}))

@@ -41,7 +41,9 @@ def call_members(wan: bool = False) -> Request:
 
 
 def parse_members(body: list[dict[str, Any]] | None) -> Members:
-    """Sorted, because Consul's order changes with each request, and a run compares its preview with a later one."""
+    """Returns the members sorted by name, because Consul's order changes with each request, and a run compares its
+    preview with a later one.
+    """
     members = {}
     for item in sorted(body or [], key=lambda item: str(item["Name"])):
         tags = item["Tags"]
@@ -58,7 +60,7 @@ def parse_members(body: list[dict[str, Any]] | None) -> Members:
 
 
 def parse_node_meta(nodes: list[dict[str, Any]]) -> dict[str, dict[str, str]]:
-    """nodes: the body of /v1/catalog/nodes."""
+    """Returns each node's metadata by its name in lower case, from the body of /v1/catalog/nodes."""
     return {node["Node"].lower(): node["Meta"] for node in nodes if node.get("Meta")}
 
 
@@ -68,7 +70,7 @@ def is_alive(members: Members, name: str) -> bool:
 
 
 def describe_membership(host: Host, members: Members) -> str:
-    """Why the agent isn't the member that the bundle says. Empty if it is."""
+    """Returns why the agent isn't the member that the bundle says. Empty if it is."""
     member = members.get(host.node.lower())
     if not host.listed:
         return ""
@@ -82,7 +84,7 @@ def describe_membership(host: Host, members: Members) -> str:
 
 
 def can_force_leave_wan(members: Members) -> bool:
-    """Only since Consul 1.11 can a server force out that of another datacenter (CHANGELOG 1.11.0)."""
+    """Whether a server can force out a server of another datacenter. That requires Consul 1.11 (CHANGELOG 1.11.0)."""
     return all(parse_version(member.version) >= (1, 11) for member in members.values() if member.is_server)
 
 
@@ -122,10 +124,11 @@ def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) 
 
 
 def ask_to_refute_leave(api: Api, members: Members, nodes: Iterable[str]) -> None:
-    """A running agent that comes back can stay listed as leaving, and then gets no serfHealth.
+    """Makes running agents that gossip lists as leaving join again.
 
-    Others spread its old leave with a later time than its join, and don't tell it (Serf's MergeRemoteState). It does
-    hear of a forced leave, and answers with a new join.
+    A running agent that comes back can stay listed as leaving, and then gets no serfHealth. Others spread its old leave
+    with a later time than its join, and don't tell it (Serf's MergeRemoteState). It does hear of a forced leave, and
+    answers with a new join.
     """
     leaving = [node for node in nodes if node.lower() in members and members[node.lower()].status == LEAVING]
     api.send(*(call("PUT", "agent/force-leave/{}", node) for node in leaving))

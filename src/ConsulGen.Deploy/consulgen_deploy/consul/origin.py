@@ -31,7 +31,7 @@ def call_origin(bundle_name: str, origin: Origin | None = None) -> Request:
 
 
 def parse_origin(items: list[dict[str, Any]] | None) -> Origin | None:
-    """items: the body of the answer."""
+    """Returns the origin in the body of a KV answer, or None."""
     text = base64.b64decode(items[0]["Value"] or "").decode(errors="replace") if items else ""
     match = re.search(PATTERN, text)
     return Origin(*match.groups()) if match else None

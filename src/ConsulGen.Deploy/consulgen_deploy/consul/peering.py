@@ -23,7 +23,10 @@ class Side(NamedTuple):
 
 
 def read_record(side: Side, peer: Side) -> Json:
-    """Empty if there is none. Raises ApiError, like all functions here."""
+    """Returns this side's record of the peering, which is empty if there is none.
+
+    Raises ApiError, like all functions here.
+    """
     return side.api.read(call("GET", "peering/{}", peer.name))[0] or {}
 
 
@@ -32,7 +35,7 @@ def call_deletion(name: str) -> Request:
 
 
 def list_link_problems(one: Side, other: Side) -> list[str]:
-    """Sentences without a period."""
+    """Returns why the link doesn't work, as sentences without a period."""
     own, theirs = read_record(one, other), read_record(other, one)
     for side, peer, record in ((one, other, own), (other, one, theirs)):
         if record.get("State") != ACTIVE:
@@ -43,7 +46,10 @@ def list_link_problems(one: Side, other: Side) -> list[str]:
 
 
 def list_import_problems(importer: Side, exporter: Side) -> list[str]:
-    """Sentences without a period. After the exporter was restored, both sides can be active with wrong imports."""
+    """Returns how the imports differ from the exports, as sentences without a period.
+
+    After the exporter was restored, both sides can be active with wrong imports.
+    """
     exported = list_exports(exporter, importer)
     stream = read_record(importer, exporter).get("StreamStatus") or {}
     imported = {name for name in stream.get("ImportedServices") or [] if not name.endswith(PROXY_SUFFIX)}
@@ -67,7 +73,10 @@ def list_exports(exporter: Side, importer: Side) -> set[str]:
 
 
 def read_instances(api: Api, services: list[str], peer: str) -> list[set[tuple[str, str, int, bool]]]:
-    """For each service: the node, ID and port of each instance, and whether it is healthy. No peer means local ones."""
+    """Returns, for each service, the node, ID and port of each instance, and whether it is healthy.
+
+    No peer means local ones.
+    """
     bodies = api.read(*(call("GET", "health/service/{}?peer={}", name, peer) for name in services))
     return [set(map(describe_instance, body or [])) for body in bodies]
 
@@ -78,7 +87,10 @@ def describe_instance(instance: Json) -> tuple[str, str, int, bool]:
 
 
 def establish(acceptor: Side, dialer: Side, meta: dict[str, str]) -> None:
-    """It disturbs no live link, and keeps the imports. The link works a few seconds later."""
+    """Connects the two sides with a new peering token.
+
+    It disturbs no live link, and keeps the imports. The link works a few seconds later.
+    """
     for side, peer in ((acceptor, dialer), (dialer, acceptor)):
         record = read_record(side, peer)
         has_dialed = bool(record.get("PeerServerAddresses"))

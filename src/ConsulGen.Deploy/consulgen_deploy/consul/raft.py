@@ -35,7 +35,7 @@ def compute_quorum(voters: int) -> int:
 
 
 def find_ip(raft_address: str) -> str:
-    """Of ADDRESS:PORT."""
+    """Returns the IP address of ADDRESS:PORT."""
     return raft_address.rpartition(":")[0].strip("[]")
 
 
@@ -59,13 +59,13 @@ def parse_peers(configuration: dict[str, Any], health: dict[str, Any] | None = N
 
 
 def find_leader(api: Api) -> str:
-    """Its ADDRESS:PORT, as far as the API's agent knows. Empty if it knows none, or doesn't answer."""
+    """Returns the leader's ADDRESS:PORT, as far as the API's agent knows. Empty if it knows none, or doesn't answer."""
     [response] = api.send(call("GET", "status/leader", token=ANONYMOUS))
     return str(response.body) if response.ok else ""
 
 
 def read_peers(api: Api) -> list[Peer]:
-    """With autopilot's verdicts. Raises ApiError without a leader."""
+    """Returns the Raft peers with autopilot's verdicts. Raises ApiError without a leader."""
     return parse_peers(*api.read(call("GET", "operator/raft/configuration"), call("GET", "operator/autopilot/health")))
 
 

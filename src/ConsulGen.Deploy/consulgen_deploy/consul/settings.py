@@ -7,7 +7,10 @@ HIDDEN = "hidden"  # in place of a secret in /v1/agent/self
 
 
 def flatten_config(agent: Json) -> Json:
-    """agent: the body of /v1/agent/self. Keys moved into nested objects in Consul 1.11 and 1.12."""
+    """Returns the settings in the body of /v1/agent/self as one flat map.
+
+    Keys moved into nested objects in Consul 1.11 and 1.12.
+    """
     config = agent["DebugConfig"]
     return {
         **config,
@@ -18,7 +21,7 @@ def flatten_config(agent: Json) -> Json:
 
 
 def describe_security(agent: Json) -> dict[str, int]:
-    """The phases that a running server is in, like Host.security."""
+    """Returns the phases that a running server is in, like Host.security."""
     config = flatten_config(agent)
     gossip = tls = acl = 0
     if agent["Stats"]["serf_lan"]["encrypted"] == "true":
@@ -35,7 +38,10 @@ def describe_security(agent: Json) -> dict[str, int]:
 
 
 def list_tls_ports(agent: Json) -> dict[str, str]:
-    """ADDRESS:PORT on a server's own machine, by "RPC", "HTTPS" or "gRPC". Each can have another certificate."""
+    """Returns the ADDRESS:PORT of each TLS port on a server's own machine, by "RPC", "HTTPS" or "gRPC".
+
+    Each can have another certificate.
+    """
     config = flatten_config(agent)
     lists = {
         "RPC": [config.get("RPCBindAddr", "")] if config.get("CertFile") else [],
@@ -52,14 +58,14 @@ def list_tls_ports(agent: Json) -> dict[str, str]:
 
 
 def find_primary(agent: Json) -> str:
-    """The datacenter that a running server copies, in lower case. Empty if it is in a primary one."""
+    """Returns the datacenter that a running server copies, in lower case. Empty if it is in a primary one."""
     config = flatten_config(agent)
     primary = str(config.get("PrimaryDatacenter") or config.get("ACLDatacenter") or "").lower()
     return "" if primary == agent["Config"]["Datacenter"].lower() else primary
 
 
 def compare_mesh_ca(api: Api, secrets: dict[str, str]) -> list[str]:
-    """The keys of `connect` in the configuration of the API's agent whose value isn't in effect.
+    """Returns the keys of `connect` in the configuration of the API's agent whose value isn't in effect.
 
     secrets: the values that the agent hides, by their key in `ca_config`. Raises ApiError if Consul doesn't say.
     """
@@ -81,11 +87,11 @@ def compare_mesh_ca(api: Api, secrets: dict[str, str]) -> list[str]:
 
 
 def normalize_key(key: str) -> str:
-    """Consul stores `private_key` as `PrivateKey`."""
+    """Returns the key in a spelling for comparisons. Consul stores `private_key` as `PrivateKey`."""
     return key.replace("_", "").lower()
 
 
 def find_log_position(agent: Json) -> tuple[int, int]:
-    """The term and index of a server's last Raft entry. After a recovery, only its snapshot has them."""
+    """Returns the term and index of a server's last Raft entry. After a recovery, only its snapshot has them."""
     raft = agent["Stats"]["raft"]
     return max((int(raft[f"last_{kind}_term"]), int(raft[f"last_{kind}_index"])) for kind in ("log", "snapshot"))

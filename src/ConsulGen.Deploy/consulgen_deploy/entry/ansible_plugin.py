@@ -25,7 +25,10 @@ Variables = dict[str, Any]
 
 
 def list_hosts(variables: Variables, kind: str) -> list[str]:
-    """For `hosts:` of a play. "machines" are those of the bundle, and "affected" those that the report concerns."""
+    """Returns the Ansible names for `hosts:` of a play.
+
+    "machines" are those of the bundle, and "affected" those that the report concerns.
+    """
     if context.CLIARGS.get("syntax"):
         return []
     if kind == "affected" and variables.get("consulgen_launcher"):  # It has the result already.
@@ -99,7 +102,10 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
 
 
 def create_report(result: Result, active: list[str]) -> dict[str, Any]:
-    """For the second play. Ansible counts an error on the first of its hosts, so that is the one that has failed."""
+    """Returns what the second play shows.
+
+    Ansible counts an error on the first of its hosts, so that is the one that has failed.
+    """
     failed = [name for name in result.failed_machines if name in active]
     changed = set(result.changed_machines)
     hosts = list(dict.fromkeys(failed[:1] + [name for name in active if name in changed])) or active[:1]
@@ -111,7 +117,10 @@ def create_report(result: Result, active: list[str]) -> dict[str, Any]:
 
 
 def print_line(text: str) -> None:
-    """A callback that prints JSON has the same text in the results of the tasks."""
+    """Prints the line, unless Ansible's callback prints JSON.
+
+    A callback that prints JSON has the same text in the results of the tasks.
+    """
     if "json" not in str(constants.DEFAULT_STDOUT_CALLBACK):
         Display().display(text)
 
@@ -122,11 +131,14 @@ def load_bundle(variables: Variables) -> Bundle:
 
 @functools.cache
 def read_bundle(directory: str) -> Bundle:
-    """Ansible forks a process for each task, which inherits what the first lookup has read."""
+    """Reads the bundle once. Ansible forks a process for each task, which inherits what the first lookup has read."""
     return Bundle(Path(directory))
 
 
 def find_result_path(variables: Variables) -> Path:
-    """Ansible deletes this directory at the end. The file has no secrets."""
+    """Returns the file in which the first play leaves its result.
+
+    Ansible deletes this directory at the end. The file has no secrets.
+    """
     name = hashlib.sha256(str(variables["playbook_dir"]).encode()).hexdigest()[:12]
     return Path(constants.DEFAULT_LOCAL_TMP, f"consulgen-{name}.json")

@@ -51,7 +51,7 @@ class AnsibleMachines:
             return self._machines[name]
 
     def in_parallel(self, function: Callable[[Item], Outcome], items: Sequence[Item]) -> list[Outcome]:
-        """As many at a time as Ansible's `forks` allow."""
+        """Calls the function for each item, for as many at a time as Ansible's `forks` allow."""
         if len(items) < 2:
             return [function(item) for item in items]
         with ThreadPoolExecutor(context.CLIARGS.get("forks") or constants.DEFAULT_FORKS) as pool:
@@ -59,7 +59,10 @@ class AnsibleMachines:
             return [future.result() for future in futures]
 
     def _create_shell(self, name: str) -> AnsibleShell:
-        """A name that isn't in the Ansible inventory is an address, with the variables of `all`."""
+        """Creates a shell with the Ansible variables of this host.
+
+        A name that isn't in the Ansible inventory is an address, with the variables of `all`.
+        """
         original = self._action
         task = original._task.copy(exclude_parent=True)
         task._parent = original._task._parent
@@ -86,7 +89,10 @@ class AnsibleMachines:
 
 
 def find_passwords(action: Any, variables: dict[str, Any]) -> dict[str, Any]:
-    """Those of -k and -K. The task runs on localhost, whose own passwords must not reach other machines."""
+    """Returns the passwords of -k and -K.
+
+    The task runs on localhost, whose own passwords must not reach other machines.
+    """
     local = variables.get("ansible_delegated_vars", {}).get("localhost", {})
     passwords = {}
     for key, attribute in (("conn_pass", "password"), ("become_pass", "become_pass")):
@@ -139,7 +145,7 @@ def create_connection(task: Any, play_context: Any, variables: dict[str, Any], t
 
 class AnsibleShell:
     def __init__(self, name: str, create_action: Callable[[], Any], python: str) -> None:
-        """create_action: each result has a connection of its own."""
+        """Each action that `create_action` returns has a connection of its own."""
         self.name = name
         self.python = python
         self._create_action = create_action
@@ -170,10 +176,11 @@ class AnsibleShell:
         return result._replace(error=result.output.rpartition(STARTED)[2].strip()) if result.exit_code else result
 
     def open_channel(self, command: str, line: bytes) -> Channel | None:
-        """Once it has become root, Ansible's connection ssh calls a method that writes the input, and closes it.
+        """Starts a command whose input stays open.
 
-        This replaces that method. Other plugins lack it, and with sudo's requiretty it is never called. The command
-        ends with the task, because Ansible runs each task in a process of its own.
+        Once it has become root, Ansible's connection ssh calls a method that writes the input, and closes it. This
+        replaces that method. Other plugins lack it, and with sudo's requiretty it is never called. The command ends
+        with the task, because Ansible runs each task in a process of its own.
         """
         if self._requires_tty or not hasattr(self._action._connection, "_send_initial_data"):
             return None
@@ -240,7 +247,7 @@ class AnsibleShell:
             connection.set_option("ssh_extra_args", before)
 
     def _execute(self, command: str, data: bytes) -> CommandResult:
-        """The module `raw` uses the same method."""
+        """Runs the command as Ansible's module `raw` does."""
         result = self._action._low_level_execute_command(command, in_data=data or None)
         return CommandResult(result["rc"], result["stdout"], result["stderr"])
 

@@ -27,7 +27,10 @@ def hash_file(path: Path) -> str:
 
 
 def find_binary(host: Host, settings: HostSettings, host_type: str, options: Options, scratch: Path) -> Path:
-    """A downloaded binary is in the scratch directory. Raises DeployError."""
+    """Returns the path of the Consul binary for this host.
+
+    A downloaded binary is in the scratch directory. Raises DeployError.
+    """
     family = "arm" if host_type.startswith("arm") else host_type
     if family not in ARCHITECTURES:
         raise DeployError(
@@ -87,7 +90,7 @@ def download(version: str, architecture: str, checksum: str, options: Options) -
 
 
 def download_checksum(url: str, name: str) -> str:
-    """Empty if the list lacks the file."""
+    """Returns the file's checksum from the list at this URL, or an empty text if the list lacks it."""
     with urllib.request.urlopen(url, timeout=TIMEOUT_SECONDS) as response:
         text: str = response.read().decode("utf-8", "replace")
     for line in text.splitlines():

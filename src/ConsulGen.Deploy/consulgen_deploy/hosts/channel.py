@@ -20,7 +20,7 @@ class Channel:
     """The command must print something at least every few seconds, so that a dead connection is noticed."""
 
     def __init__(self, process: subprocess.Popen[bytes], stdin: IO[bytes], timeout: float) -> None:
-        """process: ssh, with pipes for both outputs. timeout: the longest silence, in seconds."""
+        """The process is ssh, with pipes for both outputs. The timeout is the longest silence, in seconds."""
         assert process.stdout and process.stderr
         self.timeout = timeout
         self.error = ""  # the end of what ssh and the command have printed as errors
@@ -33,7 +33,7 @@ class Channel:
         os.set_blocking(stdin.fileno(), False)
 
     def is_alive(self) -> bool:
-        """False if the command has ended, so that a new one may work. Raises TimeoutError."""
+        """Whether the command still runs. If it has ended, a new one may work. Raises TimeoutError."""
         try:
             if not self.closed.is_set() and time.monotonic() - self._used_at > IDLE_SECONDS:
                 self.exchange(b"\n")
@@ -61,12 +61,15 @@ class Channel:
         return received.decode("ascii", "replace")
 
     def close(self) -> None:
-        """The command ends with its input."""
+        """Ends the command by closing its input."""
         self._stdin.close()
         self.closed.set()
 
     def _read(self, descriptor: int) -> bytes:
-        """Returns only standard output. Raises ConnectionError at its end."""
+        """Reads one of the two outputs, and returns the data only if that is standard output.
+
+        Raises ConnectionError at its end.
+        """
         data = os.read(descriptor, BLOCK_SIZE)
         if descriptor == self._stdout:
             if not data:
@@ -79,5 +82,5 @@ class Channel:
 
 
 def has_answer(output: bytearray) -> bool:
-    """A login can print other lines before it."""
+    """Whether the output ends with the relay's answer. A login can print other lines before it."""
     return output.endswith(b"\n") and ANSWER.encode() in output

@@ -12,7 +12,7 @@ class ClientTokens:
     """A transport that asks about a node with that node's token, and joins the lists that the tokens get."""
 
     def __init__(self, transport: Transport, tokens: dict[str, str]) -> None:
-        """tokens: by node name. It drops those of the nodes that a request's own token turns out to see."""
+        """The tokens are by node name. It drops those of the nodes that a request's own token turns out to see."""
         self.name = transport.name
         self._transport = transport
         self._tokens = tokens

@@ -18,7 +18,7 @@ CLIENT_HELP = "If it requires a client certificate, set CONSUL_CLIENT_CERT and C
 
 
 def read_operator_token() -> str:
-    """As Consul's CLI does. Empty if there is none. Raises DeployError."""
+    """Reads the token from the environment, as Consul's CLI does. Empty if there is none. Raises DeployError."""
     path = os.environ.get("CONSUL_HTTP_TOKEN_FILE")
     try:
         token = (Path(path).read_text().strip() if path else "") or os.environ.get("CONSUL_HTTP_TOKEN", "").strip()
@@ -50,7 +50,10 @@ class DirectTransport:
     """
 
     def __init__(self, url: str, ca: str, datacenter: str, allows_http: bool = False) -> None:
-        """ca: the cluster's, in PEM. datacenter: the agent at the URL forwards requests to it, unless it is its own."""
+        """`ca` is the cluster's CA in PEM format.
+
+        The agent at the URL forwards requests to `datacenter`, unless that is its own.
+        """
         self.name = url
         self._url = urlsplit(url)
         self._datacenter = datacenter
@@ -87,7 +90,7 @@ class DirectTransport:
         return ""
 
     def _check_proxy(self, response: Response) -> None:
-        """Consul's own errors are no web pages."""
+        """Raises DeployError if a proxy has rejected the request. Consul's own errors are no web pages."""
         if response.status in (400, 401, 403) and str(response.body).startswith("<"):
             fix = "If it requires a password, set CONSUL_HTTP_AUTH." if response.status == 401 else CLIENT_HELP
             raise DeployError(f"A proxy at {self.name} rejects the request with status {response.status}. {fix}")
@@ -107,7 +110,7 @@ class DirectTransport:
 
 
 def create_tls_context(ca: str) -> ssl.SSLContext:
-    """Raises DeployError."""
+    """Returns the TLS settings for `deploy.api`, which always verify the certificate. Raises DeployError."""
     variable = os.environ.get
     files = {
         "ca": variable("CONSUL_CACERT") or variable("CONSUL_CAPATH"),

@@ -114,7 +114,7 @@ class Report:
         self.moved_data = get("data_moved")
 
     def anticipate_reset(self) -> None:
-        """Makes it the report of the host after `install.sh reset`."""
+        """Changes this report to what the host will report after `install.sh reset`."""
         self.action = Action.START
         self.has_data = self.lost_data = self.is_takeover = False
         self.running_version = ""
@@ -123,7 +123,7 @@ class Report:
 
 
 def pack_host(bundle: Bundle, host: Host, secrets: Secrets, with_initial_token: bool) -> dict[str, bytes]:
-    """The files that install.sh needs for a host, with its secrets."""
+    """Returns the files that install.sh needs for a host, with its secrets."""
     settings = bundle.settings_of(host)
     files = {"install.sh": INSTALL_SCRIPT.read_bytes(), **bundle.read_host_files(host)}
     for target, reference in settings.sources.items():
@@ -139,12 +139,12 @@ def pack_host(bundle: Bundle, host: Host, secrets: Secrets, with_initial_token: 
 
 
 def pack_settings(bundle: Bundle, host: Host) -> dict[str, bytes]:
-    """For the subcommands that install nothing."""
+    """Returns the files for the subcommands that install nothing."""
     return {"install.sh": INSTALL_SCRIPT.read_bytes(), "install.conf": bundle.read_host_files(host)["install.conf"]}
 
 
 def pack_old_host(bundle_name: str, record: HostRecord, is_reused: bool) -> dict[str, bytes]:
-    """For a host that the bundle no longer has. is_reused: another host gets its machine."""
+    """Returns the files for a host that the bundle no longer has. is_reused: another host gets its machine."""
     settings = {
         "cluster": bundle_name,
         "datacenter": record.datacenter,
@@ -163,7 +163,10 @@ def format_settings(settings: dict[str, str]) -> bytes:
 
 
 def run_installer(machine: Machine, name: str, arguments: list[str], files: dict[str, bytes]) -> Report:
-    """The first argument is the subcommand. Raises DeployError, whose message begins with the host's name."""
+    """Runs install.sh with these files, and returns its report.
+
+    The first argument is the subcommand. Raises DeployError, whose message begins with the host's name.
+    """
     result = machine.run_installer([arguments[0], "--porcelain", *arguments[1:]], files)
     report = Report(result.output)
     if report.lacks and arguments[0] != "check":

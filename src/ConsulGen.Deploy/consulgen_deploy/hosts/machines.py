@@ -51,27 +51,27 @@ class Machine(Protocol):
         """Runs install.sh in a directory with these files."""
 
     def run_command(self, command: str) -> CommandResult:
-        """With sh, and without input."""
+        """Runs the command with sh, and without input."""
 
     def forwarding(self, local: Path, remote: str) -> AbstractContextManager[None]:
-        """Meanwhile, the local Unix socket leads to the remote one for as long as a command runs."""
+        """Forwards the local Unix socket to the remote one, while a command runs in this context."""
 
     def start_relay(self) -> None:
-        """From now on, one command answers all requests to the relay, if the kind of connection allows that."""
+        """Starts one command that answers all later requests to the relay, if the kind of connection allows that."""
 
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
         """Returns what `handle` of relay.py returns."""
 
     def copy_binary(self, source: Path, checksum: str, destination: str) -> None:
-        """Raises DeployError unless the copy has this SHA-256."""
+        """Copies Consul to the machine. Raises DeployError unless the copy has this SHA-256."""
 
     def copy_snapshot(self, source: Path, destination: str) -> None:
-        """Only root can read the copy. Raises DeployError."""
+        """Copies a snapshot to the machine, where only root can read it. Raises DeployError."""
 
 
 class Machines(Protocol):
     def connect(self, name: str) -> Machine:
-        """The name is from the Ansible inventory, or an address."""
+        """Returns the machine with this name in the Ansible inventory, or with this address."""
 
     def in_parallel(self, function: Callable[[Item], Outcome], items: Sequence[Item]) -> list[Outcome]:
         """Returns the results in the order of the items."""
@@ -184,7 +184,10 @@ class ShellMachine:
         return answer
 
     def _ask_running_relay(self, request: dict[str, Any]) -> str:
-        """Empty if there is none. A request whose connection breaks may have had its effect. It isn't repeated."""
+        """Returns the running relay's answer, or an empty text if no relay runs.
+
+        A request whose connection breaks may have had its effect. It isn't repeated.
+        """
         with self._channel_lock:
             if self._channel:
                 self.start_relay()
@@ -221,13 +224,13 @@ def needs_own_process(request: dict[str, Any]) -> bool:
 
 
 def format_start(modules: list[str], request: dict[str, Any] | None) -> bytes:
-    """The first line of input for START_RELAY. Without a request, the relay reads more lines."""
+    """Returns the first line of input for START_RELAY. Without a request, the relay reads more lines."""
     sources = [(name, Path(__file__).with_name(f"{name}.py").read_text("utf-8")) for name in modules]
     return json.dumps({"modules": sources, "request": request}).encode() + b"\n"
 
 
 def create_archive(files: dict[str, bytes]) -> bytes:
-    """A tar archive, which exists only in memory."""
+    """Returns a tar archive, which exists only in memory."""
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w", format=tarfile.GNU_FORMAT) as archive:
         for name, content in files.items():
@@ -286,7 +289,7 @@ class NameFinder:
             self._namesakes.setdefault(host.name, set()).add(host.machine)
 
     def find(self, hosts: list[Host]) -> list[str]:
-        """The best candidates for the machine of these hosts."""
+        """Returns the best candidates for the machine of these hosts."""
         for host in hosts:
             if host.ansible_name:
                 return [host.ansible_name] if host.ansible_name in self._known else []
@@ -299,7 +302,7 @@ class NameFinder:
 
 
 def describe_ssh_error(text: str) -> str:
-    """The cause in a few words, from the many lines that Ansible and ssh print."""
+    """Returns the cause in a few words, from the many lines that Ansible and ssh print."""
     for cause in SSH_CAUSES:
         match = re.search(cause, text)
         if match:

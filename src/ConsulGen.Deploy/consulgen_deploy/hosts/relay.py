@@ -56,7 +56,10 @@ def inspect(agent: Json) -> Json:
 
 
 def count_stopped_seconds(agent: Json) -> int:
-    """A running server writes this file each hour (agent/consul/server_metadata.go, since Consul 1.15.3)."""
+    """Returns how long ago the server last ran, or 0.
+
+    A running server writes this file each hour (agent/consul/server_metadata.go, since Consul 1.15.3).
+    """
     try:
         metadata = json.loads(read_file(agent, agent["data_dir"] + "/server_metadata.json"))
         return int(time.time() - metadata["last_seen_unix"])
@@ -65,7 +68,7 @@ def count_stopped_seconds(agent: Json) -> int:
 
 
 def read_file(_: Json, path: str) -> str:
-    """Empty if it can't be read."""
+    """Returns the file's text, which is empty if it can't be read."""
     try:
         with open(path, encoding="utf-8") as file:
             return file.read()
@@ -74,7 +77,7 @@ def read_file(_: Json, path: str) -> str:
 
 
 def list_files(_: Json, patterns: List[str]) -> List[List[Any]]:
-    """The path, the size in bytes, the time in UTC, and the age in seconds of each file."""
+    """Returns the path, the size in bytes, the time in UTC, and the age in seconds of each file."""
     files = []
     for path in (path for pattern in patterns for path in glob.glob(pattern)):
         status = os.stat(path)
@@ -84,7 +87,10 @@ def list_files(_: Json, patterns: List[str]) -> List[List[Any]]:
 
 
 def write_state(agent: Json, parts: Json, known: Json, run: str) -> List[str]:
-    """Replaces only these parts. Writes nothing if another run has changed a part, and returns the names of those."""
+    """Replaces these parts of the deployment state.
+
+    Writes nothing if another run has changed a part, and returns the names of those.
+    """
     path = "{}/{}.deployment".format(DIRECTORY, agent["bundle"])
     with open_lock(agent["bundle"]):
         stored = parse_parts(read_file(agent, path))
@@ -122,7 +128,7 @@ def probe_tls(_: Json, address: str, tls: Dict[str, str]) -> str:
 
 
 def read_certificate(_: Json, address: str, tls: Dict[str, str], is_rpc: bool) -> Json:
-    """What the port at ADDRESS:PORT serves, valid or not. Returns `pem` or `error`."""
+    """Returns what the port at ADDRESS:PORT serves, valid or not. Returns `pem` or `error`."""
     host, _separator, port = address.rpartition(":")
     try:
         context = create_tls_context(tls)
@@ -186,7 +192,10 @@ def create_tls_context(files: Json) -> ssl.SSLContext:
 
 
 def await_alert(connection: ssl.SSLSocket) -> str:
-    """With TLS 1.3, a server rejects the client's certificate only after the handshake."""
+    """Returns the TLS alert with which the server ends the connection, or an empty text.
+
+    With TLS 1.3, a server rejects the client's certificate only after the handshake.
+    """
     try:
         connection.unwrap()
     except OSError as error:
@@ -224,7 +233,7 @@ def send(connection: http.client.HTTPConnection, request: Json, headers: Dict[st
 
 
 def save_snapshot(response: http.client.HTTPResponse, name: str) -> str:
-    """An absolute name is the path itself."""
+    """Saves the downloaded snapshot, and returns its path. An absolute name is the path itself."""
     part = name if os.path.isabs(name) else prepare_copy()
     with open(part, "wb") as file:
         shutil.copyfileobj(response, file)
@@ -252,7 +261,7 @@ def keep_copy(part: str, name: str) -> str:
 
 
 def parse_parts(text: str) -> Json:
-    """Empty if the text is damaged."""
+    """Returns the parts in a copy of the state, or none if the text is damaged."""
     try:
         parts = json.loads(text)
         return {name: {key: part[key] for key in ("serial", "run", "data")} for name, part in parts.items()}
@@ -261,7 +270,10 @@ def parse_parts(text: str) -> Json:
 
 
 def list_conflicts(stored: Json, known: Json, run: str) -> List[str]:
-    """The parts that the run has neither read nor written. known: the serial number and the run of each one it read."""
+    """Returns the parts that the run has neither read nor written.
+
+    known: the serial number and the run of each one it read.
+    """
     others = {name: part for name, part in stored.items() if part["run"] != run}
     return sorted(name for name, part in others.items() if [part["serial"], part["run"]] != known.get(name))
 
@@ -281,7 +293,7 @@ def replace_file(path: str, text: str) -> None:
 
 
 def find_record(agent: Json) -> Json:
-    """What install.sh has recorded for this agent's unit, or for the agent under an earlier unit."""
+    """Returns what install.sh has recorded for this agent's unit, or for the agent under an earlier unit."""
     records = []
     for path in sorted(glob.glob(DIRECTORY + "/*.state")):
         lines = read_file(agent, path).split("\n")
@@ -296,7 +308,10 @@ def find_record(agent: Json) -> Json:
 
 
 def has_address(address: str) -> bool:
-    """The kernel sends to one of its own addresses from that same address. Connecting a UDP socket sends nothing."""
+    """Whether this machine has the address.
+
+    The kernel sends to one of its own addresses from that same address. Connecting a UDP socket sends nothing.
+    """
     try:
         candidates = socket.getaddrinfo(address, 9, type=socket.SOCK_DGRAM)
     except OSError:
@@ -309,7 +324,7 @@ def has_address(address: str) -> bool:
 
 
 def open_lock(bundle: str) -> IO[str]:
-    """No other process of the relay gets the file until it is closed."""
+    """Opens the lock file. No other process of the relay gets the file until it is closed."""
     os.makedirs(DIRECTORY, 0o700, exist_ok=True)
     descriptor = os.open("{}/{}.lock".format(DIRECTORY, bundle), os.O_RDWR | os.O_CREAT, 0o600)
     fcntl.flock(descriptor, fcntl.LOCK_EX)
@@ -317,7 +332,10 @@ def open_lock(bundle: str) -> IO[str]:
 
 
 def may_use_lock(current: Json, holder: Json, action: str, now: float) -> bool:
-    """Only `take` gets a lock that the run doesn't hold. Another run may have had it and released it since."""
+    """Whether the run may do this with the lock.
+
+    Only `take` gets a lock that the run doesn't hold. Another run may have had it and released it since.
+    """
     if current.get("run") == holder["run"]:
         return True
     is_free = not current or current["expires"] <= now or current["run"] == holder.get("replaces")
@@ -325,7 +343,10 @@ def may_use_lock(current: Json, holder: Json, action: str, now: float) -> bool:
 
 
 def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
-    """action: take, keep, shorten or release. If it can't, it returns the holder, which is empty if there is none."""
+    """Takes, keeps, shortens or releases the lock, as `action` says.
+
+    If it can't, it returns the holder, which is empty if there is none.
+    """
     if action != "take" and not os.path.exists("{}/{}.lock".format(DIRECTORY, bundle)):
         return {}
     with open_lock(bundle) as file:
@@ -344,7 +365,10 @@ def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
 
 
 def await_installer() -> None:
-    """That of a killed run goes on alone, and has a lock on the directory. What the run sees meanwhile is outdated."""
+    """Waits for an install.sh that a killed run has left running.
+
+    It has a lock on the directory. What the run sees meanwhile is outdated.
+    """
     descriptor, deadline = os.open(DIRECTORY, os.O_RDONLY), time.monotonic() + INSTALLER_SECONDS
     try:
         while time.monotonic() < deadline:
@@ -374,7 +398,10 @@ def handle(request: Json) -> Json:
 
 
 def mask(data: bytes, key: str) -> bytes:
-    """Ansible prints the output of commands with -vvv, and answers can contain secrets. Masking again unmasks."""
+    """Makes the data unreadable without the key.
+
+    Ansible prints the output of commands with -vvv, and answers can contain secrets. Masking again unmasks.
+    """
     stream = hashlib.shake_256(key.encode()).digest(len(data))
     return (int.from_bytes(data, "big") ^ int.from_bytes(stream, "big")).to_bytes(len(data), "big")
 

@@ -54,19 +54,19 @@ class Lock:
     """The lock of one run, on all servers together. Once it is lost on one, it stays lost."""
 
     def __init__(self, holder: dict[str, Any]) -> None:
-        """holder: empty for a run that changes nothing, and ignores locks."""
+        """The holder is empty for a run that changes nothing, and ignores locks."""
         self.holder = holder
         self.run_id: str = holder.get("run", "")[:8]
         self.replaces_others = False  # After a restore, the KV store has the lock of the time of its snapshot.
         self._loss = ""
 
     def require(self) -> None:
-        """Raises LockLost if it was lost. It asks no server."""
+        """Raises LockLost if the lock was lost. It asks no server."""
         if self._loss:
             raise LockLost(f"{self._loss}, so this run has stopped. Run the command again to get a new plan.")
 
     def lose(self, cause: str) -> None:
-        """Raises LockLost."""
+        """Notes that the lock is lost, and raises LockLost."""
         self._loss = self._loss or cause
         self.require()
 
@@ -82,7 +82,7 @@ class Relay:
     """
 
     def __init__(self, name: str, machine: Machine, agent: dict[str, str], lock: Lock, options: Options) -> None:
-        """agent: the settings that count until install.sh has recorded others."""
+        """`agent` has the settings that count until install.sh has recorded others."""
         self.name = name
         self._machine = machine
         self._agent = agent
@@ -92,7 +92,7 @@ class Relay:
         self._versions: dict[str, list[Any]] = {}  # the serial number and the run of each part of its state
 
     def lock_and_inspect(self) -> Inspection:
-        """Raises Locked."""
+        """Takes the lock unless the run only reads, and returns what is on the machine. Raises Locked."""
         holder = self._lock.holder
         answer = self._ask("inspect", "take" if holder else "", holder, {})
         if "locked_by" in answer and Locked(self.name, answer["locked_by"], self._options).may_take_over:
@@ -108,7 +108,7 @@ class Relay:
         return Inspection(**self._run("inspect"))
 
     def unlock(self) -> None:
-        """The lock of another run stays."""
+        """Releases the lock of this run. The lock of another run stays."""
         self._ask("read_file", "release", self._lock.holder, {"path": os.devnull})
 
     def send(self, requests: list[Request]) -> list[Response]:
@@ -116,7 +116,7 @@ class Relay:
         return [Response(*response) for response in responses]
 
     def read_file(self, path: str) -> str:
-        """Empty if it can't be read."""
+        """Returns the text of a file on the machine, which is empty if it can't be read."""
         return str(self._run("read_file", path=path))
 
     def write_state(self, parts: Parts) -> None:
@@ -130,18 +130,18 @@ class Relay:
             self._versions.update(versions)
 
     def verify_lock(self) -> None:
-        """Raises LockLost unless its lock and its state are still those of this run."""
+        """Raises LockLost unless the server's lock and state are still those of this run."""
         self.write_state({})
 
     def probe_tls(self, address: str, tls: dict[str, str]) -> str:
-        """Why a new connection to the server at ADDRESS:PORT fails. Empty if it works."""
+        """Returns why a new connection to the server at ADDRESS:PORT fails. Empty if it works."""
         return str(self._run("probe_tls", address=address, tls=tls))
 
     def read_certificate(self, address: str, tls: dict[str, str], is_rpc: bool) -> dict[str, str]:
         return dict(self._run("read_certificate", address=address, tls=tls, is_rpc=is_rpc))
 
     def serve_tunnel(self, local: Path) -> None:
-        """Until the first connection to this Unix socket ends, the other ones lead to the agent's API."""
+        """Opens a tunnel. Until the first connection to this Unix socket ends, the other ones lead to the agent's API."""
         remote = f"/run/consulgen-{uuid.uuid4().hex}.sock"
         with self._machine.forwarding(local, remote):
             self._run("serve_tunnel", path=remote)
@@ -212,7 +212,7 @@ def create_lock_holder() -> dict[str, Any]:
 
 
 def identify_controller() -> str:
-    """Equal for processes that can see each other by their process ID."""
+    """Returns a text that is equal for processes that can see each other by their process ID."""
     try:
         return Path("/proc/sys/kernel/random/boot_id").read_text("ascii").strip() + os.readlink("/proc/self/ns/pid")
     except OSError:
@@ -220,7 +220,7 @@ def identify_controller() -> str:
 
 
 def has_ended(holder: dict[str, Any]) -> bool:
-    """True if the holder of a lock ran on this machine, and is gone."""
+    """Whether the holder of a lock ran on this machine, and is gone."""
     if holder.get("processes") != identify_controller():
         return False
     try:

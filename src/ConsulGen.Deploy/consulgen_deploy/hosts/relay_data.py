@@ -43,14 +43,14 @@ def copy_data(agent: Json, name: str) -> str:
 
 
 def become_owner(path: str) -> None:
-    """Root must not follow a link that the agent's user has put there."""
+    """Makes this process act as the path's owner. Root must not follow a link that the agent's user has put there."""
     owner = os.stat(path)
     os.setegid(owner.st_gid)
     os.seteuid(owner.st_uid)
 
 
 def write_peers(agent: Json, node_id: str, address: str) -> None:
-    """At its next start, the server reads this file once, and is then the only voter."""
+    """Writes peers.json. At its next start, the server reads this file once, and is then the only voter."""
     become_owner(agent["data_dir"] + "/raft")
     with open(agent["data_dir"] + "/raft/peers.json.new", "w") as file:
         json.dump([{"id": node_id, "address": address, "non_voter": False}], file)
@@ -59,7 +59,7 @@ def write_peers(agent: Json, node_id: str, address: str) -> None:
 
 
 def allow_rejoin(agent: Json) -> None:
-    """Because of this file, a server that was off for seven days refuses to start."""
+    """Deletes server_metadata.json. Because of this file, a server that was off for seven days refuses to start."""
     with contextlib.suppress(FileNotFoundError):
         os.remove(agent["data_dir"] + "/server_metadata.json")
 
@@ -134,7 +134,7 @@ def try_snapshot(agent: Json, path: str, user: str, config: Json, token: str, pa
 
 
 def create_trial_directory(config: Json, account: pwd.struct_passwd) -> str:
-    """It is beside DIRECTORY, which only root can enter."""
+    """Creates the temporary agent's directory. It is beside DIRECTORY, which only root can enter."""
     for old in glob.glob(DIRECTORY + "-trial-*"):
         if not os.path.exists("/proc/" + old.rpartition("-")[2]):
             shutil.rmtree(old)
@@ -148,14 +148,17 @@ def create_trial_directory(config: Json, account: pwd.struct_passwd) -> str:
 
 
 def find_available_memory() -> int:
-    """In bytes."""
+    """Returns the machine's available memory in bytes."""
     with open("/proc/meminfo") as file:
         values = dict(line.split()[:2] for line in file)
     return int(values["MemAvailable:"]) * 1024
 
 
 def confine(account: pwd.struct_passwd, memory: int) -> None:
-    """A snapshot can come from anywhere, and the real server needs its memory. memory: the limit in bytes."""
+    """Makes this process unprivileged, and limits its memory.
+
+    A snapshot can come from anywhere, and the real server needs its memory. memory: the limit in bytes.
+    """
     with open("/proc/self/oom_score_adj", "w") as file:
         file.write("1000")  # If memory runs out anyway, the kernel ends this process first.
     resource.setrlimit(resource.RLIMIT_DATA, (memory, memory))
@@ -177,7 +180,10 @@ def restore_and_count(process: "subprocess.Popen[bytes]", path: str, token: str,
         return send_all({"api": "http://127.0.0.1:8500"}, [dict(request, body=None)])[0]
 
     def wait_until_ready() -> None:
-        """The leader creates the token after its election, and again after the restore."""
+        """Waits until the temporary agent accepts the token.
+
+        The leader creates the token after its election, and again after the restore.
+        """
         deadline = time.monotonic() + 60
         while process.poll() is None and time.monotonic() < deadline:
             if ask("GET", "operator/raft/configuration")[0] == 200:

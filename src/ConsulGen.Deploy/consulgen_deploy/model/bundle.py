@@ -81,7 +81,10 @@ class HostSettings:
 
 class Bundle:
     def __init__(self, root: Path) -> None:
-        """Raises DeployError if the manifest or the contract is missing or was changed."""
+        """Reads the manifest and the contract.
+
+        Raises DeployError if the manifest or the contract is missing or was changed.
+        """
         self.root = root
         try:
             files = json.loads((root / "manifest.json").read_bytes())["files"]
@@ -124,7 +127,7 @@ class Bundle:
         return self._settings[host.key]
 
     def read_host_files(self, host: Host) -> dict[str, bytes]:
-        """By their path below the host's directory."""
+        """Returns the host's files by their path below the host's directory."""
         start = len(f"hosts/{host.key}/")
         return {path[start:]: self._read(path) for path in self._host_paths[host.key]}
 
@@ -135,7 +138,7 @@ class Bundle:
         return self._read(SOURCE_PATH).decode()
 
     def read_acl(self, cluster: Cluster) -> dict[str, Any]:
-        """cluster/PRIMARY/acl.json, with the rules of each policy. Empty if the cluster gets no ACL objects."""
+        """Returns cluster/PRIMARY/acl.json, with the rules of each policy. Empty if the cluster gets no ACL objects."""
         directory = f"cluster/{cluster.name}"
         if cluster.name not in self._acls and f"{directory}/acl.json" in self._hashes:
             acl = json.loads(self._read(f"{directory}/acl.json"))
@@ -145,18 +148,18 @@ class Bundle:
         return self._acls.get(cluster.name, {})
 
     def list_token_references(self, cluster: Cluster) -> set[str]:
-        """Of the secrets that are tokens of acl.json."""
+        """Returns the references of the secrets that are tokens of acl.json."""
         if cluster.name not in self._token_references:
             tokens = self.read_acl(cluster).get("tokens", {}).values()
             self._token_references[cluster.name] = {token["secret"] for token in tokens if "secret" in token}
         return self._token_references[cluster.name]
 
     def read_json(self, path: str) -> dict[str, Any]:
-        """Empty if the bundle has no such file."""
+        """Returns the content of a JSON file, which is empty if the bundle has no such file."""
         return dict(json.loads(self._read(path))) if path in self._hashes else {}
 
     def read_directory(self, prefix: str) -> dict[str, Any]:
-        """JSON files by their path below the prefix, without the extension."""
+        """Returns JSON files by their path below the prefix, without the extension."""
         if prefix not in self._directories:
             paths = (path for path in self._shared_paths if path.startswith(prefix))
             self._directories[prefix] = {one[len(prefix) : -len(".json")]: json.loads(self._read(one)) for one in paths}

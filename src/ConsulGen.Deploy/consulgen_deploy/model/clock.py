@@ -5,7 +5,7 @@ import time
 
 class Clock:
     def seconds(self) -> float:
-        """Seconds since an arbitrary moment. They never go back."""
+        """Returns seconds since an arbitrary moment. They never go back."""
         return time.monotonic()
 
     def read_unix_time(self) -> float:
@@ -16,10 +16,10 @@ class Clock:
 
 
 def format_unix_time(seconds: float) -> str:
-    """In UTC, such as 2027-01-31T12:00:00Z."""
+    """Formats the time in UTC, such as 2027-01-31T12:00:00Z."""
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
 def format_utc_now() -> str:
-    """Such as 2027-01-31T12:00:00. Times in this form sort as text."""
+    """Returns the current time, such as 2027-01-31T12:00:00. Times in this form sort as text."""
     return format_unix_time(time.time()).removesuffix("Z")

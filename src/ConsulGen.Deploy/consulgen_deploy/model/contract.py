@@ -162,7 +162,7 @@ class Contract:
 
     @property
     def datacenters(self) -> list[str]:
-        """In the order of changes."""
+        """The names of all datacenters, in the order of changes."""
         return list(self._clusters)
 
     def cluster_of(self, datacenter: str) -> Cluster:
@@ -175,11 +175,11 @@ class Contract:
         return self.primary_of(datacenter) == datacenter
 
     def servers_in(self, datacenter: str) -> list[Host]:
-        """The managed ones."""
+        """Returns the datacenter's managed servers."""
         return self._hosts.get((datacenter, SERVER), [])
 
     def clients_in(self, datacenter: str) -> list[Host]:
-        """The managed ones."""
+        """Returns the datacenter's managed clients."""
         return self._hosts.get((datacenter, CLIENT), [])
 
     def unmanaged_servers_in(self, datacenter: str) -> list[Host]:
@@ -190,7 +190,7 @@ class Contract:
 
 
 def name_hosts(hosts: Iterable[NamedHost]) -> str:
-    """Such as "web1, web2 and 3 more"."""
+    """Lists the hosts' names, such as "web1, web2 and 3 more"."""
     return list_names(host.name for host in hosts)
 
 
@@ -202,7 +202,7 @@ def group_by_datacenter(hosts: Iterable[Host]) -> dict[str, list[Host]]:
 
 
 def parse_version(text: str) -> tuple[int, ...]:
-    """The three numbers at the start of a text such as 1.21.4+ent or 1.21.4:abc123."""
+    """Returns the three numbers at the start of a text such as 1.21.4+ent or 1.21.4:abc123."""
     match = re.match(r"v?(\d+)\.(\d+)\.(\d+)", text)
     if match is None:
         raise DeployError(f"`{text}` is not a version of Consul.")
@@ -210,5 +210,5 @@ def parse_version(text: str) -> tuple[int, ...]:
 
 
 def fingerprint(value: object) -> str:
-    """16 hex digits for a JSON value."""
+    """Returns 16 hex digits for a JSON value."""
     return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()[:16]

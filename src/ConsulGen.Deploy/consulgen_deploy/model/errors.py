@@ -48,12 +48,12 @@ class TimedOut(DeployError):
 
 
 def list_names(names: Iterable[str], limit: int = 8) -> str:
-    """Such as "a, b and 3 more"."""
+    """Joins the first names, such as "a, b and 3 more"."""
     items = list(names)
     more = f" and {len(items) - limit} more" if len(items) > limit else ""
     return ", ".join(items[:limit]) + more
 
 
 def count(number: int, noun: str) -> str:
-    """Such as "1 host" or "2 hosts"."""
+    """Returns the number with its noun, such as "1 host" or "2 hosts"."""
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"

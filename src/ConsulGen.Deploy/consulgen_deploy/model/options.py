@@ -83,7 +83,7 @@ class Options:
         return 4 if self.command == "status" else 0
 
     def spell(self, name: str, values: Iterable[str] = ()) -> str:
-        """An option as the operator must write it. Without values, it is a flag."""
+        """Returns an option as the operator must write it. Without values, it is a flag."""
         text = ",".join(values)
         if self.launcher:
             return f"--{name.replace('_', '-')} {text}".strip()
@@ -93,13 +93,19 @@ class Options:
         return self.spell("accept", [risk])
 
     def spell_removal(self, names: Iterable[str]) -> str:
-        """What the operator must do to remove these hosts, as a clause. Not all commands have the option for it."""
+        """Returns what the operator must do to remove these hosts, as a clause.
+
+        Not all commands have the option for it.
+        """
         option = self.spell("prune", names)
         return f"deploy with {option}" if self.command in ("restart", "destroy") else f"add {option}"
 
 
 def parse_options(get_variable: Callable[[str], object]) -> Options:
-    """get_variable returns the value of a variable such as consulgen_prune, or None. Raises DeployError."""
+    """Reads the options from the playbook's variables.
+
+    get_variable returns the value of a variable such as consulgen_prune, or None. Raises DeployError.
+    """
     values: dict[str, Any] = {}
     for option in fields(Options):
         variable = f"consulgen_{option.name}"

@@ -26,7 +26,7 @@ Unsaved = dict[str, Optional[str]]
 
 
 def decrypt_with_command(path: Path, _: bytes) -> bytes:
-    """For runs outside of Ansible. ansible-vault finds the password in Ansible's own settings."""
+    """Decrypts a file, for runs outside of Ansible. ansible-vault finds the password in Ansible's own settings."""
     try:
         command = ["ansible-vault", "decrypt", "--output", "-", str(path)]
         result = subprocess.run(command, input=b"", capture_output=True, check=False)
@@ -43,7 +43,10 @@ class Secrets:
     def __init__(
         self, bundle_name: str, cluster: Cluster, directory: str, decrypt: Decrypt, unsaved: Unsaved | None = None
     ) -> None:
-        """Raises DeployError if the directory is missing, or belongs to another inventory."""
+        """Reads the index of the cluster's secrets.
+
+        Raises DeployError if the directory is missing, or belongs to another inventory.
+        """
         prefix = f"{cluster.secrets}/" if cluster.secrets else ""
         self._unsaved = {path[len(prefix) :]: text for path, text in (unsaved or {}).items() if path.startswith(prefix)}
         self.cluster_id = ""
@@ -74,7 +77,10 @@ class Secrets:
         return reference in self._index
 
     def get(self, reference: str) -> str:
-        """Raises DeployError if the value is missing, isn't the one in the index, or isn't valid today."""
+        """Returns the secret's value.
+
+        Raises DeployError if the value is missing, isn't the one in the index, or isn't valid today.
+        """
         if reference in self._lasting:
             return self._lasting[reference]
         file, _, key = reference.partition("#")
@@ -97,13 +103,13 @@ class Secrets:
         return value
 
     def resolve(self, location: SecretLocation | None) -> str:
-        """Empty for None."""
+        """Returns the value at this location, or an empty text for None."""
         if location is None:
             return ""
         return location["value"] if "value" in location else self.get(location["secret"])
 
     def find_previous(self, location: SecretLocation | None) -> str:
-        """The value before `consulgen secrets --rotate`. Empty if there is none."""
+        """Returns the value before `consulgen secrets --rotate`. Empty if there is none."""
         if location is None or "secret" not in location:
             return ""
         value: str = self._read_optional_table("previous.json").get(location["secret"], "")
@@ -112,23 +118,23 @@ class Secrets:
         return value
 
     def list_retired_tokens(self) -> list[str]:
-        """Management tokens that `consulgen secrets --drop-previous` has dropped."""
+        """Returns management tokens that `consulgen secrets --drop-previous` has dropped."""
         tokens = list(self._read_optional_table("retired.json").values())
         self.values.update(tokens)
         return tokens
 
     def find_expiry(self, reference: str) -> str:
-        """In UTC, such as 2027-01-31T12:00:00Z. Empty if the secret doesn't expire."""
+        """Returns when the secret expires, in UTC, such as 2027-01-31T12:00:00Z. Empty if the secret doesn't expire."""
         return self._index.get(reference, {}).get("expires", "")
 
     def find_next_expiry(self) -> tuple[str, str] | None:
-        """The time, and the reference."""
+        """Returns the time and the reference of the secret that expires first, or None."""
         return min(
             ((entry["expires"], name) for name, entry in self._index.items() if "expires" in entry), default=None
         )
 
     def list_fingerprints(self) -> dict[str, str]:
-        """16 hex digits for each value, by reference. They come from the index, so nothing is decrypted."""
+        """Returns 16 hex digits for each value, by reference. They come from the index, so nothing is decrypted."""
         if not self._fingerprints:
             self._fingerprints = {reference: self._fingerprint(self._find_hash(reference)) for reference in self._index}
         return self._fingerprints
@@ -137,7 +143,7 @@ class Secrets:
         return [self._fingerprint(hashlib.sha256(token.encode()).hexdigest()) for token in self.list_retired_tokens()]
 
     def compute_version(self, references: list[str]) -> str:
-        """As in the document that `consulgen secrets --show` prints for a pool."""
+        """Returns the version of these secrets, as in the document that `consulgen secrets --show` prints for a pool."""
         hashes = "\n".join(self._find_hash(reference) for reference in references)
         return hashlib.sha256(hashes.encode()).hexdigest()[:12]
 
@@ -145,7 +151,7 @@ class Secrets:
         return hmac.digest(self.cluster_id.encode(), value_hash.encode(), "sha256").hex()[:16]
 
     def _find_hash(self, reference: str) -> str:
-        """From the index. Empty if that lacks the reference."""
+        """Returns the secret's hash from the index. Empty if that lacks the reference."""
         entry = self._index.get(reference, {})
         return entry.get("sha256") or entry.get("salted", "")
 
@@ -217,7 +223,7 @@ def list_public_keys(pem: str) -> set[str]:
 
 
 def split_der(sequence: bytes) -> list[bytes]:
-    """Its elements, each with its header."""
+    """Returns its elements, each with its header."""
     position, end = find_der_content(sequence, 0)
     elements = []
     while position < end:
@@ -227,7 +233,7 @@ def split_der(sequence: bytes) -> list[bytes]:
 
 
 def find_der_content(data: bytes, start: int) -> tuple[int, int]:
-    """Where the content of the DER element at this position starts and ends."""
+    """Returns where the content of the DER element at this position starts and ends."""
     size = data[start + 1]
     content = start + 2
     if size > 0x80:

@@ -56,12 +56,12 @@ class HostRecord(NamedHost):
 
     @property
     def id(self) -> str:
-        """An old and a new agent with one name have different records."""
+        """The host's key and identity. An old and a new agent with one name have different records."""
         return identify(self)
 
 
 def identify(host: NamedHost) -> str:
-    """As install.sh reports an occupant."""
+    """Returns the host's ID, as install.sh reports an occupant."""
     return f"{host.key} {host.identity}"
 
 
@@ -75,7 +75,7 @@ class Attempt:
     checks_index: int = 0  # the Raft index at which the catalog got the last of its health checks
 
     def select_healthy(self, services: Iterable[str]) -> set[str]:
-        """Those that were healthy before the change."""
+        """Returns the services that were healthy before the change."""
         return {name for name in services if f"service:{name}" in self.healthy}
 
 
@@ -144,13 +144,16 @@ class DatacenterState:
     history: list[RunRecord] = field(default_factory=list)  # oldest first
 
     def encode(self) -> dict[str, Any]:
-        """Its part. The data is JSON, compressed with zlib, in Base64."""
+        """Returns this datacenter's part of a copy. The data is JSON, compressed with zlib, in Base64."""
         data = base64.b64encode(zlib.compress(to_json(self).encode(), 1)).decode()
         return {"serial": self.serial, "run": self.run, "data": data}
 
     @classmethod
     def decode(cls, part: dict[str, Any]) -> DatacenterState | None:
-        """None if the part is damaged. Raises DeployError if it is intact, but has unknown fields."""
+        """Reads a part of a copy.
+
+        Returns None if the part is damaged. Raises DeployError if it is intact, but has unknown fields.
+        """
         try:
             data = json.loads(zlib.decompress(base64.b64decode(part["data"])))
         except (ValueError, zlib.error):
@@ -199,13 +202,13 @@ class DeploymentState:
         return identify(server) in self[server.datacenter].lost
 
     def mark_as_lost(self, record: HostRecord) -> None:
-        """From now on, it counts as a server that never had data."""
+        """Marks the server as lost. From now on, it counts as a server that never had data."""
         self[record.datacenter].lost.setdefault(record.id, replace(record))
         record.node_id = ""
         self[record.datacenter].attempts.pop(record.id, None)
 
     def unmark_lost(self, datacenter: str) -> None:
-        """For those that the datacenter still has."""
+        """Takes the mark from the lost servers that the datacenter still has."""
         state = self[datacenter]
         for name in state.lost.keys() & state.hosts.keys():
             state.hosts[name].node_id = state.lost.pop(name).node_id
@@ -218,13 +221,13 @@ class DeploymentState:
 
 
 def abbreviate_accessor(accessor: str) -> str:
-    """Enough to tell the tokens of one cluster apart. The state of 20,000 hosts stays small."""
+    """Returns enough of an accessor ID to tell the tokens of one cluster apart. The state of 20,000 hosts stays small."""
     return accessor[:13]
 
 
 @functools.lru_cache(maxsize=8)
 def abbreviate_source(source: str) -> str:
-    """The start of the hash of a file deploy/source.json, as `git log -S` finds it in manifest.json."""
+    """Returns the start of the hash of a file deploy/source.json, as `git log -S` finds it in manifest.json."""
     return hashlib.sha256(source.encode()).hexdigest()[:12]
 
 

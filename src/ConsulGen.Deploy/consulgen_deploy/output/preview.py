@@ -59,7 +59,7 @@ def ask_operator(deployment: Deployment, preview: dict[str, Any]) -> bool:
 
 
 def describe_for_planner(facts: Facts) -> dict[str, Any]:
-    """What a launcher needs to plan and approve the change of the inventory."""
+    """Returns what a launcher needs to plan and approve the change of the inventory."""
     sources, own_sources = list_deployed_sources(facts), list_sources_by_datacenter(facts)
     leftovers = [] if facts.is_limited else list_leftovers(facts)
     return {
@@ -72,7 +72,10 @@ def describe_for_planner(facts: Facts) -> dict[str, Any]:
 
 
 def list_harmless_risks(facts: Facts) -> list[str]:
-    """The plan knows only the inventories, so it takes lost servers for voters that the new ones must join."""
+    """Returns the risks of the plan that don't apply to this run.
+
+    The plan knows only the inventories, so it takes lost servers for voters that the new ones must join.
+    """
     old_servers = [record for record in facts.old_hosts if record.is_server]
     if not old_servers or not all(record.machine and not record.node_id for record in old_servers):
         return []
@@ -121,7 +124,7 @@ def describe_host(facts: Facts, host: Host) -> dict[str, Any]:
 
 
 def list_all_differences(facts: Facts) -> list[Difference]:
-    """Those that aren't in a host's files."""
+    """Returns the differences that aren't in a host's files."""
     differences = [one for datacenter in facts.connected for one in list_differences(facts, datacenter)]
     for cluster in facts.contract.clusters:
         primary = cluster.primary_datacenter
@@ -143,7 +146,7 @@ def list_all_differences(facts: Facts) -> list[Difference]:
 
 
 def report_differences(deployment: Deployment, preview: dict[str, Any]) -> None:
-    """For a run with --check."""
+    """Counts and shows the differences, for a run with --check."""
     hosts = [host for host in preview["hosts"] if deployment.reports[host["key"]].action is not Action.NONE]
     deployment.differences = len(hosts) + len(preview["differences"]) or len(preview["steps"][:1])
     if deployment.differences and deployment.options.fail_on_drift:

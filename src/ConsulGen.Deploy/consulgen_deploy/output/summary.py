@@ -16,7 +16,10 @@ from ..run.operator import Result
 
 
 def finish_result(deployment: Deployment, deploys: bool, is_complete: bool) -> Result:
-    """deploys: the command installs the bundle. is_complete: all of its phases have run."""
+    """Completes the run's result, and hides the secrets in it.
+
+    deploys: the command installs the bundle. is_complete: all of its phases have run.
+    """
     result = deployment.result
     if deploys:
         add_remaining_work(deployment, is_complete)
@@ -59,7 +62,7 @@ def add_remaining_work(deployment: Deployment, is_complete: bool) -> None:
 
 
 def summarize(deployment: Deployment) -> str:
-    """The last line of a command that deploys."""
+    """Returns the last line of a command that deploys."""
     name, result, progress = deployment.contract.name, deployment.result, deployment.progress
     if deployment.differences:
         return f"{name}: {count(deployment.differences, 'difference')} from the bundle. Nothing was changed."
@@ -138,7 +141,10 @@ def list_foreign_members(facts: Facts) -> Iterator[str]:
 
 
 def list_pending_on_hosts(facts: Facts) -> list[str]:
-    """ConsulGen never starts or stops an app. A restart also does what a reload would."""
+    """Returns what a person must still do on the hosts.
+
+    ConsulGen never starts or stops an app. A restart also does what a reload would.
+    """
     sentences = []
     for host in facts.hosts:
         report = facts.reports[host.key]

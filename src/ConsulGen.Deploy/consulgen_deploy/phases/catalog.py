@@ -17,7 +17,7 @@ from .step import Step
 
 
 def decide_repairs(deployment: Deployment, hosts: list[Host]) -> Iterator[Step]:
-    """hosts: of one datacenter."""
+    """Yields the steps that remove stale members and node IDs of these hosts, which are all in one datacenter."""
     status = deployment.statuses.get(hosts[0].datacenter) if hosts else None
     if status is None or deployment.has_only_clients(hosts[0].datacenter):
         return
@@ -42,7 +42,7 @@ def has_predecessor(deployment: Deployment, host: Host) -> bool:
 
 
 def forget_lost_data(deployment: Deployment, hosts: list[Host]) -> None:
-    """For agents that have lost their data, before they start empty."""
+    """Makes the cluster forget agents that have lost their data, before they start empty."""
     datacenter = hosts[0].datacenter
     for host in hosts:
         if host.is_server:
@@ -60,6 +60,6 @@ def forget_members(deployment: Deployment, datacenter: str, agents: Sequence[Hos
 
 
 def forget_node_ids(deployment: Deployment, hosts: list[Host]) -> None:
-    """For agents that run with another ID than the catalog has, as after a restore. They register again."""
+    """Deregisters agents that run with another ID than the catalog has, as after a restore. They register again."""
     api = deployment.apis[hosts[0].datacenter]
     deployment.retry("the old nodes to be deregistered", lambda: deregister_nodes(api, (h.node for h in hosts)))

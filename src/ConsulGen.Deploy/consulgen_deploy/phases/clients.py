@@ -44,14 +44,17 @@ def decide(deployment: Deployment) -> Iterator[Step]:
 
 
 def is_changed_elsewhere(facts: Facts, host: Host) -> bool:
-    """Only in a preview, where the earlier phases haven't run."""
+    """Whether an earlier phase will change this server. Only a preview has to ask."""
     if host.datacenter not in facts.statuses:
         return host.is_server
     return host.is_server and needs_own_step(facts, host)
 
 
 def create_batches(facts: Facts, hosts: list[Host]) -> list[list[Host]]:
-    """Hosts on which a change has failed before come first, and the first of them alone."""
+    """Returns the hosts in the batches in which they change.
+
+    Hosts on which a change has failed before come first, and the first of them alone.
+    """
     failed = [host for host in hosts if facts.state.find_attempt(host)]
     others = [host for host in hosts if not facts.state.find_attempt(host)]
     batches = [failed[:1], *order_batches(facts, failed[1:]), *order_batches(facts, others)]
@@ -80,8 +83,11 @@ def order_batches(facts: Facts, hosts: list[Host]) -> list[list[Host]]:
 
 
 def split_off_canaries(facts: Facts, hosts: list[Host]) -> list[list[Host]]:
-    """For one datacenter. One server tries the change, then one client, because their files differ. Then one host for
-    each service whose health checks change. Then all others follow at once."""
+    """Returns the batches of one datacenter's reloads.
+
+    One server tries the change, then one client, because their files differ. Then one host for each service whose
+    health checks change. Then all others follow at once.
+    """
     hosts = sorted(hosts, key=lambda host: (not host.is_server, find_action(facts, host) is not Action.RELOAD))
     first_of_role: dict[str, Host] = {}
     for host in hosts:
@@ -122,9 +128,10 @@ def change_batch(deployment: Deployment, hosts: list[Host]) -> None:
 
 
 def find_missing_canaries(deployment: Deployment, hosts: list[Host]) -> list[Host]:
-    """If a service was failing on the hosts before these, nothing has tested its new checks yet.
+    """Returns the hosts that must try a changed health check before the rest of their batch.
 
-    Each datacenter needs its own proof, because its services can have other checks.
+    If a service was failing on the hosts before these, nothing has tested its new checks yet. Each datacenter needs its
+    own proof, because its services can have other checks.
     """
     canaries = []
     for datacenter in deployment.statuses:

@@ -31,7 +31,10 @@ def compare_hosts(deployment: Deployment) -> None:
 
 
 def skip_unchanged_hosts(deployment: Deployment) -> None:
-    """Servers stay in the run, because it has contacted them anyway."""
+    """Takes the hosts whose files and secrets haven't changed out of the run.
+
+    Servers stay in the run, because it has contacted them anyway.
+    """
     old_nodes = {(record.datacenter, record.node) for record in deployment.old_hosts if record.is_agent}
 
     def may_skip(host: Host) -> bool:
@@ -55,7 +58,10 @@ def skip_unchanged_hosts(deployment: Deployment) -> None:
 
 
 def report_unreachable(deployment: Deployment, host: Host, error: DeployError) -> None:
-    """Some of many clients are always down. The others can change, but the run can't succeed."""
+    """Reports an unreachable client as an error, or as pending if it is optional.
+
+    Some of many clients are always down. The others can change, but the run can't succeed.
+    """
     if host.optional:
         deployment.result.pending.append(f"{host.name} is off or unreachable. Run this again when it is back.")
     else:
@@ -63,7 +69,10 @@ def report_unreachable(deployment: Deployment, host: Host, error: DeployError) -
 
 
 def list_hosts_to_compare(deployment: Deployment) -> list[Host]:
-    """The load balancers of a machine have the same files, so the first one stands for all."""
+    """Returns the hosts on which install.sh must compare.
+
+    The load balancers of a machine have the same files, so the first one stands for all.
+    """
     hosts = []
     machines_with_balancer = set()
     for host in deployment.scope:

@@ -31,7 +31,7 @@ def check_inputs(deployment: Deployment) -> None:
 
 
 def lock_servers(deployment: Deployment, requires_servers: bool) -> None:
-    """If it doesn't require them, the caller deals with unreachable ones."""
+    """Locks the servers, and reads the state. Without `requires_servers`, the caller deals with unreachable ones."""
     log_in_as_guest(deployment)
     contacts = [host for datacenter in deployment.datacenters for host in list_contacts(deployment, datacenter)]
     contacts = contact(deployment, contacts, lambda host: deployment.machine_of(host).start_relay())
@@ -80,7 +80,10 @@ def lock(deployment: Deployment, host: Host) -> None:
 
 
 def omit_unreachable(deployment: Deployment) -> None:
-    """A restore needs only the datacenter that it restores."""
+    """Leaves out the other datacenters that have an unreachable server.
+
+    A restore needs only the datacenter that it restores.
+    """
     chosen = deployment.options.datacenter or set(deployment.datacenters)
     for datacenter in set(deployment.datacenters) - chosen:
         if any(host.key in deployment.unreachable for host in deployment.contract.servers_in(datacenter)):
@@ -88,7 +91,7 @@ def omit_unreachable(deployment: Deployment) -> None:
 
 
 def describe_other_datacenters(deployment: Deployment) -> list[str]:
-    """The way to go on without those that have unreachable servers."""
+    """Returns the advice to go on without the datacenters that have unreachable servers."""
     damaged = {deployment.contract.hosts[key].datacenter for key in deployment.unreachable}
     others = [name for name in deployment.datacenters if name not in damaged]
     if not others or deployment.options.command != "deploy":
@@ -165,7 +168,7 @@ def log_in_as_guest(deployment: Deployment) -> None:
 
 
 def list_client_tokens(deployment: Deployment, datacenter: str) -> dict[str, str]:
-    """By node name."""
+    """Returns the agent token of each client, by its node name."""
     references = {
         host.node: deployment.settings_of(host).agent_token for host in deployment.contract.clients_in(datacenter)
     }
@@ -173,7 +176,10 @@ def list_client_tokens(deployment: Deployment, datacenter: str) -> dict[str, str
 
 
 def read_old_servers(deployment: Deployment) -> None:
-    """They can have a newer state than the servers that stay, and they count for the quorum until they are removed."""
+    """Locks and inspects the servers that the bundle no longer has.
+
+    They can have a newer state than the servers that stay, and they count for the quorum until they are removed.
+    """
 
     def inspect(record: HostRecord) -> tuple[Relay, Inspection] | None:
         for name in list_machine_names(deployment, record):

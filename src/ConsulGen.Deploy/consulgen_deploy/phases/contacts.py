@@ -9,7 +9,10 @@ CLIENTS_ASKED = 3  # in a datacenter whose servers something else manages
 
 
 def list_contacts(deployment: Deployment, datacenter: str) -> list[Host]:
-    """The servers. If something else manages them, some clients, unless the inventory has `deploy.api`."""
+    """Returns the servers.
+
+    If something else manages them, it returns some clients, unless the inventory has `deploy.api`.
+    """
     servers = deployment.contract.servers_in(datacenter)
     for host in servers:
         if not deployment.settings_of(host).api["api"]:
@@ -24,7 +27,7 @@ def list_contacts(deployment: Deployment, datacenter: str) -> list[Host]:
 
 
 def ignore_lost_servers(deployment: Deployment, datacenter: str) -> None:
-    """They can have elected a leader of their own, with other data."""
+    """Keeps the run's requests away from lost servers. They can have elected a leader of their own, with other data."""
     for host in deployment.contract.servers_in(datacenter):
         if deployment.state.is_lost(host) and host.key in deployment.relays:
             deployment.apis[datacenter].remove(deployment.relays[host.key])

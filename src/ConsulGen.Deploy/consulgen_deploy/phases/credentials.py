@@ -18,7 +18,10 @@ from .step import Step
 
 
 def decide_before_servers(deployment: Deployment) -> Iterator[Step]:
-    """Old servers can reject what is meant for a new version, so this may leave something for `decide`."""
+    """Yields the steps that create credentials before the servers change.
+
+    Old servers can reject what is meant for a new version, so this may leave something for `decide`.
+    """
     for cluster in deployment.clusters:
         if cluster.primary_datacenter in deployment.statuses:
             yield from decide_for(deployment, cluster, is_final=False)

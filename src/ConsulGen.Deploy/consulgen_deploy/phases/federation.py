@@ -21,7 +21,7 @@ REPLICATION_SECONDS = 3  # Consul replicates once per second.
 
 
 def survey_federation(deployment: Deployment, cluster: Cluster) -> None:
-    """Like ask_federation, but a write of the last moment doesn't count as a fault."""
+    """Updates `deployment.federation` like `ask_federation`, but a write of the last moment doesn't count as a fault."""
     ask_federation(deployment, cluster)
     statuses = {name: deployment.federation[name] for name in cluster.secondaries if name in deployment.federation}
     if any(list_stale_objects(deployment, name) and not status.unreachable for name, status in statuses.items()):
@@ -48,7 +48,10 @@ def ask_federation(deployment: Deployment, cluster: Cluster) -> None:
 
 
 def connect_to_leader(deployment: Deployment, datacenter: str) -> Api:
-    """It does the replication. If its machine is unreachable, another agent stands for it."""
+    """Returns the datacenter's API, which now prefers the leader, because that does the replication.
+
+    If its machine is unreachable, another agent stands for it.
+    """
     for host in deployment.list_reachable_servers(datacenter):
         agent = deployment.agents.get(host.key)
         if agent and agent.leader and agent.leader == host.raft:
@@ -81,13 +84,16 @@ def ask_federated_datacenter(deployment: Deployment, datacenter: str, targets: l
 
 
 def list_working_servers(facts: Facts, datacenter: str) -> list[Host]:
-    """Those that knew a leader when they were last asked."""
+    """Returns the servers that knew a leader when they were last asked."""
     servers = facts.list_reachable_servers(datacenter)
     return [host for host in servers if host.key in facts.agents and facts.agents[host.key].leader]
 
 
 def check_links(deployment: Deployment, servers: list[Host], targets: list[str]) -> list[str]:
-    """Each server forwards its clients' requests to other datacenters itself (agent/consul/rpc.go, forwardDC)."""
+    """Returns a sentence for each datacenter that one of these servers can't reach.
+
+    Each server forwards its clients' requests to other datacenters itself (agent/consul/rpc.go, forwardDC).
+    """
     outcomes = deployment.for_each(servers, lambda host: list_unreachable(deployment.api_of(host), targets))
     return [
         describe_link(deployment, host.name, target)
@@ -97,14 +103,16 @@ def check_links(deployment: Deployment, servers: list[Host], targets: list[str])
 
 
 def read_foreign_objects(deployment: Deployment, datacenter: str) -> dict[str, str]:
-    """Those that others have made, and that replication can delete: see ObjectKind.read_foreign_replicated."""
+    """Returns the objects that others have made, and that replication can delete: see
+    ObjectKind.read_foreign_replicated.
+    """
     primary, api = deployment.contract.primary_of(datacenter), deployment.apis[datacenter]
     scope = replace(create_scope(deployment, datacenter), datacenter=primary)
     return dict(item for kind in OBJECT_KINDS for item in kind.read_foreign_replicated(scope, api).items())
 
 
 def list_missing_tokens(deployment: Deployment, datacenter: str) -> list[str]:
-    """The references of the tokens that the datacenter's hosts would get, and that it doesn't know."""
+    """Returns the references of the tokens that the datacenter's hosts would get, and that it doesn't know."""
     secrets = deployment.secrets_of(datacenter)
     tokens = deployment.bundle.list_token_references(deployment.contract.cluster_of(datacenter))
     new = set()
@@ -131,7 +139,11 @@ def await_links(deployment: Deployment, cluster: Cluster) -> None:
 
 
 def await_primary(deployment: Deployment, secondary: str, stopping: list[Host]) -> None:
-    """Before it gets a new leader, which can be any of the other servers. Raises DeployError."""
+    """Waits until the secondary reaches its primary, before it gets a new leader, which can be any of the other
+    servers.
+
+    Raises DeployError.
+    """
     primary = deployment.contract.primary_of(secondary)
 
     def find_obstacles() -> list[str]:
@@ -147,14 +159,17 @@ def await_primary(deployment: Deployment, secondary: str, stopping: list[Host]) 
 
 
 def read_managed_objects(deployment: Deployment, datacenter: str) -> dict[str, str]:
-    """Those that replication copies: see ObjectKind.read_replicated."""
+    """Returns the managed objects that replication copies: see ObjectKind.read_replicated."""
     scope = create_scope(deployment, deployment.contract.primary_of(datacenter))
     api = deployment.apis[datacenter]
     return dict(item for kind in OBJECT_KINDS for item in kind.read_replicated(scope, api).items())
 
 
 def replicate_again(deployment: Deployment, cluster: Cluster) -> None:
-    """For what the last survey has missed in the secondaries that reach their primary. Raises ApiError."""
+    """Writes the objects again that the last survey has missed in the secondaries that reach their primary.
+
+    Raises ApiError.
+    """
     statuses = {name: deployment.federation[name] for name in cluster.secondaries if name in deployment.federation}
     connected = [name for name, status in statuses.items() if cluster.primary_datacenter not in status.unreachable]
     stale = {name for secondary in connected for name in list_stale_objects(deployment, secondary)}

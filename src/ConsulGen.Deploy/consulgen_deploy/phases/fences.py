@@ -67,7 +67,10 @@ def reset_server(deployment: Deployment, record: HostRecord) -> None:
 
 
 def lift_old_fences(deployment: Deployment, records: list[HostRecord]) -> None:
-    """A server that the bundle no longer has can still be the leader, and must reach the ones that come back."""
+    """Removes the fences that old servers no longer need.
+
+    A server that the bundle no longer has can still be the leader, and must reach the ones that come back.
+    """
     for record in records:
         staying = list_kept_fences(deployment, record)
         run_on_old_host(deployment, record, create_arguments(staying))

@@ -41,12 +41,15 @@ def decide(deployment: Deployment) -> Iterator[Step]:
 
 
 def list_unpruned(facts: Facts) -> list[HostRecord]:
-    """Old hosts whose removal isn't confirmed. Firewalls keep admitting them."""
+    """Returns old hosts whose removal isn't confirmed. Firewalls keep admitting them."""
     return [record for record in facts.old_hosts if not may_remove(facts, record)]
 
 
 def is_changed(facts: Facts, host: Host) -> bool:
-    """By this run. In a preview: by its earlier phases."""
+    """Whether this run has changed the host.
+
+    In a preview: whether its earlier phases will. In a preview: by its earlier phases.
+    """
     return host.key in facts.progress.applied or needs_change(facts, host)
 
 

@@ -27,7 +27,7 @@ GOSSIP_SECONDS = 10  # After this time, a join has reached all members.
 
 
 def note_health(deployment: Deployment, datacenter: str, hosts: list[Host]) -> dict[Host, Attempt]:
-    """What works before a change. A check that already fails must not block the change that may repair it."""
+    """Returns what works before a change. A check that already fails must not block the change that may repair it."""
     requests = [call("GET", "health/node/{}", host.node, fields=CHECK_FIELDS) for host in hosts]
     bodies = deployment.retry(f"{datacenter} to answer", lambda: deployment.apis[datacenter].read(*requests))
     status = deployment.statuses[datacenter]
@@ -47,7 +47,8 @@ def list_critical(checks: list[Check]) -> list[Check]:
 
 
 def list_healthy(checks: list[Check], services: set[str]) -> list[str]:
-    """ "check:ID" for each check that isn't critical, and "service:NAME" for each service without a critical one.
+    """Returns "check:ID" for each check that isn't critical, and "service:NAME" for each service without a critical
+    one.
 
     The node's own checks count as a service without a name.
     """
@@ -58,14 +59,17 @@ def list_healthy(checks: list[Check], services: set[str]) -> list[str]:
 
 
 def was_healthy(check: Check, attempt: Attempt) -> bool:
-    """A new check counts if its service was healthy, unless only the application can make it pass."""
+    """Whether the gate requires this check to pass.
+
+    A new check counts if its service was healthy, unless only the application can make it pass.
+    """
     if f"check:{check['CheckID']}" in attempt.healthy:
         return True
     return bool(attempt.select_healthy([check["ServiceName"]])) and check["Type"] != "ttl"
 
 
 def list_tested_checks(deployment: Deployment, host: Host, attempt: Attempt | None) -> set[str]:
-    """The services whose changed checks the host's gate tests. One that failed before can't show a bad change."""
+    """Returns the services whose changed checks the host's gate tests. One that failed before can't show a bad change."""
     return attempt.select_healthy(list_changed_checks(deployment, host)) if attempt else set()
 
 
@@ -122,7 +126,10 @@ class HealthGate:
         return self._find_check_obstacle(host, checks) or self._find_tls_obstacle(host, members)
 
     def _find_raft_obstacles(self, host: Host) -> list[str]:
-        """Autopilot can miss a short restart, so the server itself must show a write that is newer."""
+        """Returns why a server doesn't count as a working voter yet.
+
+        Autopilot can miss a short restart, so the server itself must show a write that is newer.
+        """
         stays_up = self._reports[host].action in (Action.RELOAD, Action.FILES)
         if not host.is_server or (stays_up and not self._count_seconds_to_run(host)):
             return []
@@ -156,7 +163,10 @@ class HealthGate:
         return None
 
     def _ping_servers(self, client: Host) -> Problem | None:
-        """A client that only gossips stays alive, and the catalog keeps its last good checks."""
+        """Asks the client itself whether it reaches the servers, and returns the problem if not.
+
+        A client that only gossips stays alive, and the catalog keeps its last good checks.
+        """
         deployment, attempt = self._deployment, self._deployment.state.find_attempt(client)
         services = attempt.select_healthy(client.checks) if attempt else set()
         if services <= self._pinged:
@@ -181,7 +191,10 @@ class HealthGate:
         return Problem(text, ProblemKind.UNKNOWN_HEALTH)
 
     def _count_seconds_to_run(self, host: Host, has_new_entries: bool = False) -> int:
-        """has_new_entries: the agent has left the catalog and come back, so it has nothing from before the change."""
+        """Returns how long the host needs until each gated check has run.
+
+        has_new_entries: the agent has left the catalog and come back, so it has nothing from before the change.
+        """
         attempt = self._deployment.state.find_attempt(host)
         if attempt is None or FAILING_CHECKS in self._deployment.options.accept:
             return 0
@@ -190,7 +203,10 @@ class HealthGate:
         return max((host.checks[name]["seconds"] for name in attempt.select_healthy(names)), default=0)
 
     def _find_tls_obstacle(self, host: Host, members: Members) -> Problem | None:
-        """Open connections outlive a bad certificate. Clients need no Python, so one of them stands for all."""
+        """Opens a new TLS connection with the host's certificate, and returns the problem if that fails.
+
+        Open connections outlive a bad certificate. Clients need no Python, so one of them stands for all.
+        """
         deployment, report = self._deployment, self._reports[host]
         settings = deployment.settings_of(host)
         has_new_files = report.action is Action.NONE or set(report.changed_files) & set(settings.rpc_tls.values())

@@ -40,7 +40,7 @@ def create_options(
 
 
 def change_hosts(deployment: Deployment, options: dict[Host, InstallOptions]) -> None:
-    """The hosts change at the same time. Raises DeployError if one fails, after rolling it back."""
+    """Changes the hosts at the same time. Raises DeployError if one fails, after rolling it back."""
     gated = [host for host in options if host.is_agent and host.datacenter in deployment.statuses]
     for datacenter, own in group_by_datacenter(gated).items():
         record_attempts(deployment, datacenter, own)
@@ -65,7 +65,7 @@ def change_hosts(deployment: Deployment, options: dict[Host, InstallOptions]) ->
 
 
 def await_gates(deployment: Deployment, reports: dict[Host, Report]) -> dict[Host, Problem]:
-    """For agents that have just changed. Returns why each one has failed after the timeout."""
+    """Waits for the health gates of agents that have just changed. Returns why each one has failed after the timeout."""
     failures: dict[Host, Problem] = {}
     for datacenter, own in group_by_datacenter(reports).items():
         failures.update(HealthGate(deployment, datacenter, {host: reports[host] for host in own}).find_failures())
@@ -73,7 +73,7 @@ def await_gates(deployment: Deployment, reports: dict[Host, Report]) -> dict[Hos
 
 
 def record_tokens(deployment: Deployment, options: dict[Host, InstallOptions]) -> None:
-    """Before the hosts get them, because the run can be killed."""
+    """Records the hosts' tokens before the hosts get them, because the run can be killed."""
     for host in options:
         record = deployment.state.find_record(host)
         if record:
@@ -92,7 +92,10 @@ def handle_failure(deployment: Deployment, host: Host, failure: Problem) -> str:
 
 
 def record_source(deployment: Deployment, datacenter: str) -> None:
-    """Later plans start from the last complete deployment, and from each newer inventory that a host has got."""
+    """Records that hosts of the datacenter have got the bundle's inventory.
+
+    Later plans start from the last complete deployment, and from each newer inventory that a host has got.
+    """
     state = deployment.state[datacenter]
     in_use = {record.source for record in state.hosts.values()}
     newer = [source for source in state.sources[1:] if abbreviate_source(source) in in_use]
@@ -100,7 +103,10 @@ def record_source(deployment: Deployment, datacenter: str) -> None:
 
 
 def await_proxies(deployment: Deployment, hosts: list[Host]) -> dict[Host, Problem]:
-    """Envoy opens its port once it has its configuration. Returns why each host has failed after the timeout."""
+    """Waits until the hosts' proxies listen.
+
+    Envoy opens its port once it has its configuration. Returns why each host has failed after the timeout.
+    """
 
     def ask(host: Host) -> str:
         report = check_host(deployment, host, deployment.old_hosts)
@@ -110,7 +116,10 @@ def await_proxies(deployment: Deployment, hosts: list[Host]) -> dict[Host, Probl
 
 
 def record_attempts(deployment: Deployment, datacenter: str, hosts: list[Host]) -> None:
-    """A retry must pass the gate of the first attempt. Otherwise it would take what that has broken as normal."""
+    """Records what is healthy on the hosts before they change.
+
+    A retry must pass the gate of the first attempt. Otherwise it would take what that has broken as normal.
+    """
     attempts = deployment.state[datacenter].attempts
     for host, attempt in note_health(deployment, datacenter, hosts).items():
         earlier = attempts.get(identify(host))
@@ -121,7 +130,10 @@ def record_attempts(deployment: Deployment, datacenter: str, hosts: list[Host]) 
 
 
 def record_ungated_attempts(deployment: Deployment, hosts: list[Host]) -> list[Host]:
-    """Without a leader, there is no gate. Returns the servers with data and new files. They stay unproven."""
+    """Records the changes of a datacenter without a leader, which has no gate.
+
+    Returns the servers with data and new files. They stay unproven.
+    """
     servers = [host for host in hosts if host.is_server]
     servers = [
         host for host in servers if deployment.reports[host.key].has_data and deployment.reports[host.key].changed_files
@@ -225,7 +237,7 @@ def roll_back(deployment: Deployment, host: Host) -> str:
 
 
 def describe_unusable_secrets(deployment: Deployment, host: Host, record: HostRecord | None) -> str:
-    """Why the host must not get its old secrets back. Empty if it may."""
+    """Returns why the host must not get its old secrets back. Empty if it may."""
     if record is None:
         return ""
     if record.expires and record.expires < format_utc_now():
@@ -242,7 +254,10 @@ def describe_unusable_secrets(deployment: Deployment, host: Host, record: HostRe
 
 
 def is_required_for_quorum(deployment: Deployment, server: Host) -> bool:
-    """False if the datacenter has no leader anyway. The rollback can then only help."""
+    """Whether writes would stop without this server.
+
+    It is false if the datacenter has no leader anyway. The rollback can then only help.
+    """
     try:
         await_quorum_without(deployment, server, seconds=ROLLBACK_GATE_SECONDS)
         return False
@@ -261,7 +276,7 @@ def describe_snapshot(deployment: Deployment, host: Host) -> str:
 
 
 def require_all(outcomes: Mapping[Host, object]) -> None:
-    """Raises DeployError with the errors among these results of Deployment.for_each."""
+    """Raises one DeployError with the errors among these results of Deployment.for_each."""
     errors = [outcome for outcome in outcomes.values() if isinstance(outcome, DeployError)]
     if errors:
         raise DeployError(*(problem for error in errors for problem in error.problems))

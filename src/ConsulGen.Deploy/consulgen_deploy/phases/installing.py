@@ -53,7 +53,7 @@ def is_in_use(facts: Facts, machine_name: str, record: HostRecord) -> bool:
 
 
 def describe_log(deployment: Deployment, host: Host) -> str:
-    """A sentence with the error in Consul's log, for an agent that doesn't work."""
+    """Returns a sentence with the error in Consul's log, for an agent that doesn't work."""
     try:
         return f"The log of {host.name} says: {run_without_files(deployment, host, ['log']).summary.rstrip('.')}."
     except DeployError:
@@ -61,7 +61,7 @@ def describe_log(deployment: Deployment, host: Host) -> str:
 
 
 def check_host(deployment: Deployment, host: Host, admitted: list[HostRecord]) -> Report:
-    """What a change would do if it may restart the host. Raises DeployError."""
+    """Returns what a change would do if it may restart the host. Raises DeployError."""
     if deployment.machine_names[host.key] in deployment.environment.dropped:
         raise Unreachable(f"{host.name} has failed in an earlier play")
     arguments = replace(create_install_options(deployment, host, admitted), restart=True).to_arguments()
@@ -77,7 +77,7 @@ def load_firewall(deployment: Deployment, host: Host, admitted: list[HostRecord]
 
 
 def compare_again(deployment: Deployment, server: Host) -> None:
-    """So that a later phase can change it a second time."""
+    """Compares the server again, so that a later phase can change it a second time."""
     deployment.progress.applied.discard(server.key)
     deployment.reports[server.key] = check_host(deployment, server, deployment.old_hosts)
     deployment.inspections[server.key] = deployment.relay_of(server).inspect()

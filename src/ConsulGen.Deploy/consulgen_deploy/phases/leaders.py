@@ -60,7 +60,10 @@ def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
 
 
 def decide_repair(deployment: Deployment, datacenter: str, servers: list[Host]) -> Iterator[Step]:
-    """Servers that run restart one at a time, and only until a leader is back. Then the phase `servers` goes on."""
+    """Yields the steps that start the servers of a datacenter without a leader.
+
+    Servers that run restart one at a time, and only until a leader is back. Then the phase `servers` goes on.
+    """
     running = [host for host in servers if find_action(deployment, host) not in (Action.START, Action.NONE)]
     yield from decide_start(deployment, [host for host in servers if find_action(deployment, host) is Action.START])
     for host in sorted(running, key=lambda host: not is_unproven(deployment, host)):
@@ -87,7 +90,10 @@ def decide_start(deployment: Deployment, hosts: list[Host], is_new: bool = False
 
 
 def back_up_data(deployment: Deployment, server: Host) -> None:
-    """A server that restarts without a leader knows only its last local snapshot, so this is the last chance."""
+    """Saves a snapshot and a copy of the server's own data.
+
+    A server that restarts without a leader knows only its last local snapshot, so this is the last chance.
+    """
     if not deployment.agents[server.key].error:
         request = call("GET", "snapshot?stale", snapshot_name=f"{server.datacenter}-stale")
         [response] = deployment.api_of(server).send_with_any_token(request)
@@ -119,7 +125,10 @@ def start_agents(deployment: Deployment, hosts: list[Host], is_new: bool) -> Non
 
 
 def await_leader(deployment: Deployment, datacenter: str, voters: list[Host]) -> None:
-    """voters: the servers of a new datacenter, which become voters together."""
+    """Waits for a leader, and examines the datacenter.
+
+    `voters` are the servers of a new datacenter, which become voters together.
+    """
     try:
         deployment.wait_until(f"a leader in {datacenter}", lambda: check_election(deployment, datacenter, voters))
     except TimedOut as error:

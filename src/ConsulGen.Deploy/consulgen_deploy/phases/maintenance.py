@@ -43,7 +43,7 @@ def await_other_instances(deployment: Deployment, datacenter: str, agents: list[
 
 
 def read_reasons(deployment: Deployment, agents: list[Host]) -> dict[Host, str]:
-    """Of those that the catalog has in maintenance. Raises ApiError."""
+    """Returns the reason of each agent that the catalog has in maintenance. Raises ApiError."""
     reasons: dict[Host, str] = {}
     for datacenter, own in group_by_datacenter(agents).items():
         requests = [call("GET", "health/node/{}", host.node, fields=("CheckID", "Notes")) for host in own]
@@ -68,7 +68,7 @@ def start_maintenance(deployment: Deployment, agents: list[Host]) -> list[Host]:
 
 
 def end_maintenance(deployment: Deployment, agents: list[Host]) -> None:
-    """Raises DeployError."""
+    """Takes the agents out of maintenance, and waits until the catalog shows that. Raises DeployError."""
 
     def find_obstacles() -> list[str]:
         return [f"{host.name} is still in maintenance" for host in read_reasons(deployment, agents)]

@@ -73,7 +73,7 @@ def changes_servers(facts: Facts) -> bool:
 
 
 def compare_objects(deployment: Deployment, datacenter: str) -> list[Change]:
-    """Raises ApiError unless Consul answers for all kinds."""
+    """Returns the changes that the datacenter's objects need. Raises ApiError unless Consul answers for all kinds."""
     scope = create_scope(deployment, datacenter)
     return [change for kind in OBJECT_KINDS for change in compare_kind(deployment, scope, kind)]
 
@@ -96,7 +96,10 @@ def needs_write(deployment: Deployment, kind: ObjectKind, datacenter: str) -> bo
 
 
 def decide_write(deployment: Deployment, kind: ObjectKind, datacenter: str, is_final: bool) -> Step:
-    """If it isn't final, a later step repeats what Consul rejects."""
+    """Returns the step that writes the objects of this kind.
+
+    If it isn't final, a later step repeats what Consul rejects.
+    """
     status = deployment.statuses.get(datacenter)
     verbs = {change.verb for change in status.list_changes(*kind.names) if not change.is_removal} if status else set()
     verb = verbs.pop().value.title() if verbs in ({Verb.ADOPT}, {Verb.RELEASE}) else "Write"

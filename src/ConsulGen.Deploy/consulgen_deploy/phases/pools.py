@@ -33,7 +33,10 @@ def decide_result(deployment: Deployment) -> Iterator[Step]:
 
 
 def install_previous_key(deployment: Deployment, datacenter: str, key: str) -> None:
-    """During a rotation, a machine of a pool boots with the old key first. A host that starts empty lacks that key."""
+    """Adds the old gossip key to all members again.
+
+    During a rotation, a machine of a pool boots with the old key first. A host that starts empty lacks that key.
+    """
     api = deployment.apis[datacenter]
     deployment.retry("all members to install the old gossip key", lambda: keyring.install_key(api, key))
 

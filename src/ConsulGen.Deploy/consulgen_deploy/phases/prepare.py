@@ -55,13 +55,19 @@ def decide_firewalls(deployment: Deployment) -> Iterator[Step]:
 
 
 def may_have_firewall(deployment: Deployment, record: HostRecord) -> bool:
-    """The record has a host's firewall only once it has passed its gate with it."""
+    """Whether the host may have loaded firewall rules.
+
+    The record has a host's firewall only once it has passed its gate with it.
+    """
     is_unproven = record.hash in ("", MIXED_FILES) or record.id in deployment.state[record.datacenter].attempts
     return bool(record.firewall) or is_unproven
 
 
 def is_joining(deployment: Deployment, host: Host) -> bool:
-    """Also an agent that an earlier run has started, and that couldn't join or isn't a voter."""
+    """Whether the host is about to join.
+
+    That includes an agent that an earlier run has started, and that couldn't join or isn't a voter.
+    """
     status, record = deployment.statuses.get(host.datacenter), deployment.state.find_record(host)
     if status is None or is_new(deployment, host) or deployment.state.find_attempt(host):
         return True
@@ -105,7 +111,10 @@ def open_firewalls(deployment: Deployment, hosts: list[Host]) -> None:
 
 
 def admit_in_old_firewalls(deployment: Deployment, records: list[HostRecord], addresses: tuple[str, ...]) -> None:
-    """The bundle has no rules for an old server, which may be the leader, or for a firewall that goes away."""
+    """Lets these addresses through the firewalls that the hosts have now.
+
+    The bundle has no rules for an old server, which may be the leader, or for a firewall that goes away.
+    """
 
     def admit(record: HostRecord) -> None:
         # It may not matter. If it does, the wait for the new host says so.

@@ -41,9 +41,10 @@ def decide(deployment: Deployment) -> Iterator[Step]:
 
 
 def decide_end(deployment: Deployment) -> Iterator[Step]:
-    """After the secondaries, which reject new mesh certificates until they follow the new primary.
+    """Yields the last steps of a promotion.
 
-    Until it restarts, a server creates the bootstrap token again whenever it becomes the leader.
+    They follow the secondaries, which reject new mesh certificates until they follow the new primary. Until it
+    restarts, a server creates the bootstrap token again whenever it becomes the leader.
     """
     for datacenter in list_promoted(deployment):
         has_acls = bool(derive_bootstrap_token(deployment, datacenter))
@@ -66,7 +67,10 @@ def list_promoted(facts: Facts) -> list[str]:
 
 
 def derive_bootstrap_token(facts: Facts, datacenter: str) -> str:
-    """Only a token that doesn't exist yet closes the bootstrap. A repeated run gets the same. Empty without ACLs."""
+    """Returns the token with which the new primary bootstraps its ACLs.
+
+    Only a token that doesn't exist yet closes the bootstrap. A repeated run gets the same. Empty without ACLs.
+    """
     management_token = list_management_tokens(facts, datacenter)[0]
     if not management_token:
         return ""
@@ -76,7 +80,10 @@ def derive_bootstrap_token(facts: Facts, datacenter: str) -> str:
 
 
 def inspect_promotion(deployment: Deployment) -> None:
-    """The new primary's part of the deployment state takes over what concerns all datacenters."""
+    """Examines each datacenter that the bundle promotes.
+
+    The new primary's part of the deployment state takes over what concerns all datacenters.
+    """
     for datacenter in (name for name in list_promoted(deployment) if name in deployment.statuses):
         inherit_state(deployment, datacenter, find_old_primary(deployment, datacenter))
         survey_datacenter(deployment, datacenter)
@@ -113,7 +120,10 @@ def survey_mesh_root(deployment: Deployment, datacenter: str) -> None:
 
 
 def use_temporary_settings(deployment: Deployment, datacenter: str, settings: Json) -> None:
-    """Later steps install them on the servers, with a restart. Empty ones remove them."""
+    """Gives the servers additional settings for this run.
+
+    Later steps install them on the servers, with a restart. Empty ones remove them.
+    """
     deployment.progress.temporary_settings[datacenter] = settings
     for server in deployment.contract.servers_in(datacenter):
         compare_again(deployment, server)
@@ -133,7 +143,10 @@ def try_to_disable_bootstrap(deployment: Deployment, datacenter: str) -> None:
 
 
 def replace_mesh_root(deployment: Deployment, datacenter: str) -> None:
-    """The key is only in Consul's data and its backups, as that of the first root was."""
+    """Gives the service mesh a new root CA, unless its CA can sign already.
+
+    The key is only in Consul's data and its backups, as that of the first root was.
+    """
     api, key = deployment.apis[datacenter], create_ca_key()
     deployment.secrets_of(datacenter).values.update(key.splitlines()[1:-1])
     with contextlib.suppress(ApiError):

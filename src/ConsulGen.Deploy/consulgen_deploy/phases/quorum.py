@@ -32,7 +32,7 @@ class ReplicationCheck:
         return self._index
 
     def update(self) -> None:
-        """Raises ApiError without a quorum."""
+        """Finds out which voters have replicated the write. Raises ApiError without a quorum."""
         index = self.write()
         self.voters = [peer for peer in read_peers(self._api) if peer.is_voter]
         self.in_sync = [peer for peer in self.voters if peer.has_replicated(index)]

@@ -31,7 +31,10 @@ def decide_origin(deployment: Deployment) -> Iterator[Step]:
 
 
 def settle_secrets(deployment: Deployment) -> None:
-    """All reachable hosts have their secrets. Until now, going back to the old ones needed no confirmation."""
+    """Records that the old secrets count as replaced.
+
+    All reachable hosts have their secrets. Until now, going back to the old ones needed no confirmation.
+    """
     for cluster in deployment.clusters:
         current = deployment.secrets_of(cluster.primary_datacenter).list_fingerprints()
         histories = deployment.state[cluster.primary_datacenter].secrets
@@ -55,7 +58,10 @@ def list_references(deployment: Deployment, hosts: list[Host]) -> set[str]:
 
 
 def record_origin(deployment: Deployment, datacenter: str) -> None:
-    """The key in the KV store wins, because it belongs to the data. The state has the ID if somebody deletes it."""
+    """Marks the datacenter's data with its origin.
+
+    The key in the KV store wins, because it belongs to the data. The state has the ID if somebody deletes it.
+    """
     status, state = deployment.statuses[datacenter], deployment.state[datacenter]
     state.origin = status.origin.id if status.origin else state.origin or uuid.uuid4().hex[:8]
     versions = [parse_version(member.version) for member in status.members.values() if member.is_server]
@@ -114,7 +120,10 @@ def record_intent(deployment: Deployment) -> None:
 
 
 def record_gossip_key(deployment: Deployment, datacenter: str) -> None:
-    """A cluster that was taken over has had neither a first start nor a rotation."""
+    """Records the gossip key, if it is the only one in the keyring.
+
+    A cluster that was taken over has had neither a first start nor a rotation.
+    """
     status = deployment.statuses.get(datacenter)
     if status and status.keyring.keys == {deployment.gossip_key_of(datacenter)}:
         state = deployment.state[datacenter]
@@ -134,7 +143,7 @@ def record_secrets(deployment: Deployment, primary: str) -> None:
 
 
 def list_present_hosts(deployment: Deployment) -> list[Host]:
-    """The compared hosts, and the load balancers that share their files."""
+    """Returns the compared hosts, and the load balancers that share their files."""
     machines = {host.machine for host in deployment.hosts if not host.is_agent}
     return [
         host
@@ -165,7 +174,7 @@ def record_peers(deployment: Deployment, datacenter: str) -> None:
 
 
 def record_node_id(deployment: Deployment, server: Host) -> None:
-    """For a server that has just become a peer."""
+    """Records the node ID of a server that has just become a peer."""
     record = deployment.state.find_record(server)
     if record:
         api = deployment.api_of(server)

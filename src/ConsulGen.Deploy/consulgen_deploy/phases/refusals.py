@@ -41,7 +41,10 @@ def refuse(deployment: Deployment) -> None:
 
 
 def find_closed_firewalls(deployment: Deployment) -> Iterator[str]:
-    """A limited run can't add an agent if the firewalls of servers outside of the limit must change for it."""
+    """Yields a refusal for agents that can't join in a limited run.
+
+    A limited run can't add an agent if the firewalls of servers outside of the limit must change for it.
+    """
     for datacenter, status in deployment.statuses.items() if deployment.is_limited else ():
         agents = [host for host in deployment.hosts if host.datacenter == datacenter and host.is_agent]
         joining = [host.name for host in agents if host.listed and host.node.lower() not in status.members]

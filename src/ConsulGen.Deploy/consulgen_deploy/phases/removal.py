@@ -43,7 +43,7 @@ def decide_removal(deployment: Deployment, records: list[HostRecord]) -> Iterato
 
 
 def remove_hosts(deployment: Deployment, records: list[HostRecord]) -> None:
-    """Has at most one server of a datacenter that stays."""
+    """Removes the hosts from the cluster and from their machines. At most one is a server of a datacenter that stays."""
     for record in records:
         if record.is_server and record.datacenter in deployment.statuses:
             prepare_quorum(deployment, strip_reused(deployment, record))
@@ -64,7 +64,9 @@ def remove_hosts(deployment: Deployment, records: list[HostRecord]) -> None:
 
 
 def strip_reused(deployment: Deployment, record: HostRecord) -> HostRecord:
-    """Without the name and Raft address that a running agent of the bundle has, as after a move that was reverted."""
+    """Returns the record without the name and Raft address that a running agent of the bundle has, as after a move that
+    was reverted.
+    """
     status = deployment.statuses.get(record.datacenter)
     member = status.members.get(record.node.lower()) if status else None
     if member is None:
@@ -121,7 +123,7 @@ def uninstall(deployment: Deployment, record: HostRecord) -> bool:
 
 
 def leave(deployment: Deployment, record: HostRecord) -> None:
-    """Only a server of the same cluster gets the management token."""
+    """Makes an old server leave the cluster. Only a server of the same cluster gets the management token."""
     for datacenter, status in deployment.statuses.items():
         is_in_wan = f"{record.node}.{record.datacenter}".lower() in status.wan_members
         if (datacenter == record.datacenter or is_in_wan) and record.id in deployment.inspections:
@@ -133,7 +135,7 @@ def leave(deployment: Deployment, record: HostRecord) -> None:
 
 
 def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRecord]) -> None:
-    """Removes them from the datacenter's gossip pools, Raft and catalog."""
+    """Removes the agents from the datacenter's gossip pools, Raft and catalog."""
     api = deployment.apis[datacenter]
     own = [record for record in records if record.datacenter == datacenter]
     # One datacenter tells the WAN pool about the servers of a removed one.
@@ -160,7 +162,10 @@ def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRec
 
 
 def forget_remote_servers(deployment: Deployment, datacenter: str, records: list[HostRecord]) -> None:
-    """A server that has restarted doesn't know the dead ones, so it can't tell the other datacenters about them."""
+    """Removes the old servers of other datacenters from this one's WAN pool.
+
+    A server that has restarted doesn't know the dead ones, so it can't tell the other datacenters about them.
+    """
     status = deployment.statuses[datacenter]
     remote = [one for one in records if one.datacenter != datacenter]
     remote = [one for one in remote if f"{one.node}.{one.datacenter}".lower() in status.wan_members]

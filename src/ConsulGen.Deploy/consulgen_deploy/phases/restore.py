@@ -61,7 +61,10 @@ def decide_result(deployment: Deployment) -> Iterator[Step]:
 
 
 def join_clients(deployment: Deployment, datacenter: str) -> None:
-    """They don't find servers at new addresses. The leader would remove them from the catalog, with their sessions."""
+    """Makes the servers join the running clients.
+
+    They don't find servers at new addresses. The leader would remove them from the catalog, with their sessions.
+    """
     clients = [host for host in deployment.contract.clients_in(datacenter) if host.key in deployment.reports]
     members = deployment.statuses[datacenter].members
     running = [
@@ -96,8 +99,11 @@ def list_affected_servers(facts: Facts, snapshot: Snapshot) -> list[Host]:
 
 
 def require_restarts(deployment: Deployment, snapshot: Snapshot) -> None:
-    """A restart ends the queries that wait for the old indexes, empties caches of tokens and mesh certificates, and
-    makes all agents register again."""
+    """Marks the servers for a restart.
+
+    A restart ends the queries that wait for the old indexes, empties caches of tokens and mesh certificates, and makes
+    all agents register again.
+    """
     for server in list_affected_servers(deployment, snapshot):
         if server.key in deployment.progress.applied:
             compare_again(deployment, server)
@@ -105,7 +111,7 @@ def require_restarts(deployment: Deployment, snapshot: Snapshot) -> None:
 
 
 def upload_snapshot(deployment: Deployment, datacenter: str, api: Api, path: str, name: str) -> None:
-    """path: on the machine that sends the requests of this API."""
+    """Restores the snapshot. Its path is on the machine that sends the requests of this API."""
     deployment.retry("the snapshot to be restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
     deployment.show_consul_change(datacenter, f"restored {name}")
     # The snapshot can be older than the management token. The survey then finds one that it has.
@@ -116,7 +122,10 @@ def upload_snapshot(deployment: Deployment, datacenter: str, api: Api, path: str
 
 
 def join_restored_clients(deployment: Deployment, datacenter: str) -> None:
-    """Only the catalog has the addresses of a pool's machines, until the leader cleans it up."""
+    """Makes the servers join a client of the restored catalog.
+
+    Only the catalog has the addresses of a pool's machines, until the leader cleans it up.
+    """
     ask_agents(deployment, datacenter)  # finds the management token that works
     api = deployment.apis[datacenter]
     instances, nodes = api.read(
@@ -131,7 +140,10 @@ def join_restored_clients(deployment: Deployment, datacenter: str) -> None:
 
 
 def adopt_restored_data(deployment: Deployment, datacenter: str, left_over: set[str]) -> None:
-    """What ConsulGen has deleted since the snapshot goes again. What was left over before still needs confirmation."""
+    """Makes the deployment state fit the restored data.
+
+    What ConsulGen has deleted since the snapshot goes again. What was left over before still needs confirmation.
+    """
     deployment.retry(f"{datacenter} to answer", lambda: adopt_owned(create_scope(deployment, datacenter)))
     survey_again(deployment, datacenter)
     origin = deployment.statuses[datacenter].origin
@@ -149,14 +161,17 @@ def end_restore(deployment: Deployment, datacenter: str) -> None:
 
 
 def list_removals(deployment: Deployment, datacenter: str) -> set[str]:
-    """The names of left-over objects, except those of hosts that are left over too."""
+    """Returns the names of left-over objects, except those of hosts that are left over too."""
     old_hosts = {record.key for record in deployment.old_hosts}
     changes = [change for change in deployment.statuses[datacenter].changes if change.is_removal]
     return {change.prune_name for change in changes if find_owner(deployment, change) not in old_hosts}
 
 
 def await_catalog(deployment: Deployment, datacenter: str) -> None:
-    """The snapshot calls agents healthy that have died since. The leader corrects that within a minute."""
+    """Waits until the catalog agrees with gossip, and reports what is left to do.
+
+    The snapshot calls agents healthy that have died since. The leader corrects that within a minute.
+    """
     deployment.wait_until("the catalog to be up to date", lambda: find_catalog_errors(deployment, datacenter))
     if deployment.login_of(datacenter).token:
         deployment.result.notes.append(

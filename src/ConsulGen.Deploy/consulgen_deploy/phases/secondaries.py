@@ -60,7 +60,7 @@ def describe_restarts(deployment: Deployment, secondary: str) -> str:
 
 
 def save_secondary(deployment: Deployment, name: str) -> None:
-    """From then on, it may copy its primary."""
+    """Saves a snapshot of the secondary, and marks its servers for a restart. From then on, it may copy its primary."""
     api = deployment.apis[name]
     if name not in deployment.statuses:  # It was cut off when the management token was rotated.
         api.login = Login(find_older_token(deployment, name, api))
@@ -79,7 +79,7 @@ def save_secondary(deployment: Deployment, name: str) -> None:
 
 
 def list_losses(deployment: Deployment, secondary: str, primary: str) -> list[str]:
-    """The prune names of the objects of others that it would lose, or get with other content. Raises ApiError."""
+    """Returns the prune names of the objects of others that it would lose, or get with other content. Raises ApiError."""
     is_known = primary in deployment.statuses and not (deployment.snapshot and deployment.is_restoring(primary))
     kept = read_foreign_objects(deployment, primary) if is_known else {}
     return [name for name, content in read_foreign_objects(deployment, secondary).items() if kept.get(name) != content]

@@ -117,7 +117,7 @@ def is_working(deployment: Deployment, record: HostRecord) -> bool:
 
 
 def is_broken_and_alone(deployment: Deployment, server: Host) -> bool:
-    """Whether it is the only server, has a change that never passed a gate, and another one has failed to join it."""
+    """Whether this is the only server, has a change that never passed a gate, and another one has failed to join it."""
     is_alone = all(is_peer(server, peer) for peer in deployment.statuses[server.datacenter].peers)
     others = [host for host in deployment.contract.servers_in(server.datacenter) if host is not server]
     return is_alone and is_unproven(deployment, server) and any(is_unproven(deployment, host) for host in others)
@@ -173,7 +173,7 @@ def prepare_stop(deployment: Deployment, servers: list[Host], needs_quorum: bool
 
 
 def find_successors(deployment: Deployment, servers: list[Host]) -> list[Peer] | None:
-    """The other voters, the most up to date first. None unless one of the servers is the leader now."""
+    """Returns the other voters, the most up to date first. None unless one of the servers is the leader now."""
     datacenter = servers[0].datacenter
     peers = deployment.retry(f"{datacenter} to answer", lambda: read_peers(deployment.apis[datacenter]))
     others = [peer for peer in peers if not any(is_peer(server, peer) for server in servers)]

@@ -21,7 +21,10 @@ COPIES = f"{DIRECTORY}/snapshots"  # what runs have saved before their changes
 
 
 def decide_snapshot(deployment: Deployment, datacenter: str, name: str = "") -> Step:
-    """The servers keep the last three snapshots of each name. It is empty for a change of the servers."""
+    """Returns the step that saves a snapshot on a server.
+
+    The servers keep the last three snapshots of each name. It is empty for a change of the servers.
+    """
     return Step(partial(save_snapshot, deployment, datacenter, name), f"Take a snapshot of {datacenter}")
 
 
@@ -54,7 +57,10 @@ def save_on_server(deployment: Deployment, datacenter: str, name: str) -> None:
 
 
 def download_snapshot(api: Api, endpoint: str, path: str) -> None:
-    """Through `deploy.api`, into a new file that only its owner can read. Raises OSError or ApiError."""
+    """Downloads a snapshot through `deploy.api`, into a new file that only its owner can read.
+
+    Raises OSError or ApiError.
+    """
     os.close(os.open(path, os.O_CREAT | os.O_EXCL, 0o600))
     try:
         api.require(call("GET", endpoint, snapshot_name=path))
@@ -72,14 +78,17 @@ def take_snapshot(deployment: Deployment, datacenter: str, save: Callable[[], No
 
 
 def go_on_without_snapshot(deployment: Deployment, datacenter: str, cause: str) -> None:
-    """Raises DeployError unless the operator has accepted that."""
+    """Notes that there is no snapshot. Raises DeployError unless the operator has accepted that."""
     if NO_SNAPSHOT not in deployment.options.accept:
         raise DeployError(f"{cause} To go on without a snapshot, add {deployment.options.spell_accept(NO_SNAPSHOT)}.")
     deployment.result.notes.append(f"{datacenter} was changed without a snapshot. {cause}")
 
 
 def release_first_snapshot(deployment: Deployment, datacenter: str) -> None:
-    """The change of the servers has succeeded, so the next snapshot is the first one of another change."""
+    """Lets later snapshots replace the one from before this change.
+
+    The change of the servers has succeeded, so the next snapshot is the first one of another change.
+    """
     if not deployment.is_limited or servers_have_bundle(deployment, datacenter):
         deployment.state[datacenter].first_snapshot = ""
 

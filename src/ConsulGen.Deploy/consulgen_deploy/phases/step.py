@@ -21,11 +21,11 @@ Phase = Callable[[Deployment], Iterable[Step]]
 
 
 def as_phase(function: Callable[[Deployment], None]) -> Phase:
-    """A phase that always has this one step, without a title."""
+    """Returns a phase that always has this one step, without a title."""
     return lambda deployment: [Step(partial(function, deployment))]
 
 
 def list_titles(deployment: Deployment, phases: list[Phase]) -> list[str]:
-    """What these phases would do."""
+    """Returns what these phases would do."""
     steps = (step for phase in phases for step in phase(deployment))
     return list(dict.fromkeys(text for step in steps for text in (step.title, step.afterwards) if text))

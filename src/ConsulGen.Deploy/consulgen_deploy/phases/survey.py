@@ -31,7 +31,7 @@ def survey_datacenters(deployment: Deployment) -> None:
 
 
 def report_weak_servers(deployment: Deployment) -> None:
-    """For --check. A deployment can't repair these."""
+    """Notes full disks and unhealthy voters, for --check. A deployment can't repair these."""
     notes = deployment.result.notes
     for datacenter in deployment.datacenters if deployment.options.is_check else []:
         if deployment.contract.server_pool:
@@ -85,7 +85,10 @@ def ask_agents(deployment: Deployment, datacenter: str, waits_for_election: bool
 
 
 def ask_old_servers(deployment: Deployment, datacenter: str) -> list[AgentStatus]:
-    """Returns those that know a leader. The run uses their API until the bundle's servers work."""
+    """Returns the statuses of the old servers that know a leader.
+
+    The run uses their API until the bundle's servers work.
+    """
     statuses = []
     deadline = deployment.clock.seconds() + ELECTION_SECONDS
     for record in deployment.old_hosts:
@@ -135,7 +138,10 @@ def ask_agent(deployment: Deployment, datacenter: str, api: Api, election_second
 
 
 def log_in(deployment: Deployment, datacenter: str, api: Api) -> TokenStatus:
-    """If the cluster doesn't have the management token yet, or no longer, the run goes on with an older one."""
+    """Returns what the agent says about the management token.
+
+    If the cluster doesn't have the management token yet, or no longer, the run goes on with an older one.
+    """
     [response] = api.send(call("GET", "acl/token/self"))
     status = TOKEN_STATUSES.get(response.status, TokenStatus.UNKNOWN)
     is_primary, primary = deployment.contract.is_primary(datacenter), deployment.contract.primary_of(datacenter)
@@ -154,7 +160,7 @@ def log_in(deployment: Deployment, datacenter: str, api: Api) -> TokenStatus:
 
 
 def find_older_token(deployment: Deployment, datacenter: str, api: Api) -> str:
-    """An earlier management token that the agent accepts. Empty if there is none."""
+    """Returns an earlier management token that the agent accepts. Empty if there is none."""
     secrets = deployment.secrets_of(datacenter)
     previous = secrets.find_previous(deployment.contract.cluster_of(datacenter).management_token)
     for token in filter(None, [previous, *list_pool_tokens(deployment), *secrets.list_retired_tokens()]):
@@ -208,7 +214,7 @@ def update_keyring(deployment: Deployment, datacenter: str) -> None:
 
 
 def survey_keyring(deployment: Deployment, datacenter: str) -> Keyring:
-    """That of the primary counts for its secondaries. Raises ApiError."""
+    """Returns the datacenter's keyring. That of the primary counts for its secondaries. Raises ApiError."""
     cluster, is_primary = deployment.contract.cluster_of(datacenter), deployment.contract.is_primary(datacenter)
     if not cluster.gossip_key or (not is_primary and cluster.primary_datacenter in deployment.statuses):
         return Keyring()
@@ -234,7 +240,10 @@ def create_kv_store(deployment: Deployment, datacenter: str) -> KvStore:
 
 
 def read_kv_state(deployment: Deployment, datacenter: str, server_node: str) -> None:
-    """Without managed servers, the lock and the state are in the KV store. Otherwise it only says that there is one."""
+    """Reads the deployment state from the KV store, and locks it there.
+
+    Without managed servers, the lock and the state are in the KV store. Otherwise it only says that there is one.
+    """
     if deployment.has_only_clients(datacenter):
         return
     cluster = deployment.contract.cluster_of(datacenter)
@@ -261,7 +270,10 @@ def read_kv_state(deployment: Deployment, datacenter: str, server_node: str) -> 
 
 
 def survey_again(deployment: Deployment, datacenter: str) -> None:
-    """After servers have changed. With ACLs, it waits until the management token works."""
+    """Updates the datacenter's status after its servers have changed.
+
+    With ACLs, it waits until the management token works.
+    """
     deployment.wait_until(f"{datacenter} to answer", lambda: survey_with_token(deployment, datacenter))
 
 

@@ -56,7 +56,10 @@ def verify_datacenter(deployment: Deployment, datacenter: str) -> None:
 
 
 def list_lagging(deployment: Deployment, check: ReplicationCheck, servers: list[Host]) -> list[str]:
-    """Each server must have applied a write that was made just now. Asking them is faster than autopilot."""
+    """Returns a sentence for each server that doesn't replicate.
+
+    Each server must have applied a write that was made just now. Asking them is faster than autopilot.
+    """
     index = check.write()
     outcomes = deployment.for_each(servers, lambda server: has_applied(deployment.api_of(server), index))
     return [f"{host.name} doesn't replicate new writes" for host, outcome in outcomes.items() if outcome is not True]

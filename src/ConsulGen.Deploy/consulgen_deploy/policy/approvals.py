@@ -20,12 +20,12 @@ def hash_text(text: str) -> str:
 
 
 def compute_approval(deployed: str, wanted: str) -> str:
-    """For the texts of two files deploy/source.json."""
+    """Returns the approval for the texts of two files deploy/source.json."""
     return hash_text(hash_text(deployed) + hash_text(wanted))[:12]
 
 
 def is_unused(facts: Facts, datacenter: str) -> bool:
-    """Whether it starts empty, and no deployment has ever come to its end there."""
+    """Whether the datacenter starts empty, and no deployment has ever come to its end there."""
     return is_new_datacenter(facts, datacenter) and not facts.state[datacenter].origin
 
 
@@ -39,7 +39,9 @@ def is_takeover(facts: Facts, datacenter: str) -> bool:
 
 
 def list_sources_by_datacenter(facts: Facts) -> dict[str, list[str]]:
-    """The inventories that the hosts of each datacenter may have, the oldest first, and then those of its pools."""
+    """Returns the inventories that the hosts of each datacenter may have, the oldest first, and then those of its
+    pools.
+    """
     sources = {}
     for name in facts.datacenters:
         if not is_unused(facts, name) and not is_takeover(facts, name):
@@ -71,14 +73,17 @@ def find_missing_approvals(facts: Facts) -> Iterator[str]:
 
 
 def require_approvals(facts: Facts) -> None:
-    """Raises DeployError if one is missing."""
+    """Raises DeployError if a change of the inventory lacks its approval."""
     missing = list(find_missing_approvals(facts))
     if missing:
         raise DeployError(*missing)
 
 
 def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
-    """A restore into new machines can't have a record, so it uses the inventory that it is given."""
+    """Yields a refusal if the inventory that the datacenter runs is unknown.
+
+    A restore into new machines can't have a record, so it uses the inventory that it is given.
+    """
     if UNKNOWN_INVENTORY in facts.options.accept or is_new_datacenter(facts, datacenter):
         return
     if is_takeover(facts, datacenter):

@@ -14,7 +14,7 @@ from .pools import KeyStep, find_last_key_step
 
 
 def list_differences(facts: Facts, datacenter: str) -> list[Difference]:
-    """Hosts outside of the limit don't count."""
+    """Returns how the datacenter differs from the bundle. Hosts outside of the limit don't count."""
     status = facts.statuses.get(datacenter)
     if status is None:
         return [Difference(DifferenceKind.OUTDATED, datacenter, f"{datacenter} has no leader")]
@@ -76,7 +76,7 @@ def list_server_problems(facts: Facts, host: Host, status: DatacenterStatus) -> 
 
 
 def describe_keyring(facts: Facts, datacenter: str) -> str:
-    """Empty if it is right."""
+    """Returns how the keyring differs from the bundle's, or an empty text."""
     key = facts.gossip_key_of(datacenter)
     keyring = facts.statuses[datacenter].keyring
     if key in keyring.keys and len(keyring.keys) > 1 and find_last_key_step(facts, datacenter) < KeyStep.REMOVE_OLD:

@@ -54,7 +54,10 @@ class Confirmations:
 
 
 def list_omitted(contract: Contract, options: Options) -> list[str]:
-    """Raises DeployError for an unknown name. A restore and a recovery go on with all that they can reach."""
+    """Returns the datacenters that the run leaves out.
+
+    Raises DeployError for an unknown name. A restore and a recovery go on with all that they can reach.
+    """
     unknown = sorted(options.datacenter - set(contract.datacenters))
     if unknown:
         raise DeployError(
@@ -81,9 +84,10 @@ class Facts:
         inventory: set[str],
         limit: set[str] | None,
     ) -> None:
-        """inventory: the names in the Ansible inventory. limit: those that --limit selects, or None without it.
+        """Decides which hosts and datacenters the run concerns.
 
-        Raises DeployError if the Ansible inventory doesn't fit the bundle.
+        inventory: the names in the Ansible inventory. limit: those that --limit selects, or None without it. Raises
+        DeployError if the Ansible inventory doesn't fit the bundle.
         """
         self.bundle = bundle
         self.contract = bundle.contract
@@ -139,7 +143,10 @@ class Facts:
         return not self.is_limited and bool(self.clusters)
 
     def list_covered(self, cluster: Cluster) -> list[str]:
-        """The primary datacenter is the first, unless it is omitted."""
+        """Returns the cluster's datacenters that the run may change.
+
+        The primary datacenter is the first, unless it is omitted.
+        """
         return [name for name in cluster.datacenters if name in self.datacenters]
 
     def is_first_of_cluster(self, datacenter: str) -> bool:
@@ -152,7 +159,7 @@ class Facts:
 
     @property
     def hosts(self) -> list[Host]:
-        """Those that were compared."""
+        """The hosts that were compared."""
         return [host for host in self.scope if host.key in self.reports]
 
     def settings_of(self, host: Host) -> HostSettings:
@@ -169,7 +176,7 @@ class Facts:
         return self.contract.cluster_of(datacenter).is_guest and not self.options.api
 
     def gossip_key_of(self, datacenter: str) -> str:
-        """Empty without gossip encryption."""
+        """Returns the bundle's gossip key, which is empty without gossip encryption."""
         return self.secrets_of(datacenter).resolve(self.contract.cluster_of(datacenter).gossip_key)
 
     def is_restoring(self, datacenter: str) -> bool:
@@ -179,7 +186,10 @@ class Facts:
         return self.snapshot is not None and self.snapshot.datacenter == datacenter
 
     def accepts_loss(self, datacenter: str) -> bool:
-        """For a restore, the option means the restored datacenter. Others also need the option for a new cluster."""
+        """Whether the operator accepts that the datacenter's data is lost.
+
+        For a restore, the option means the restored datacenter. Others also need the option for a new cluster.
+        """
         is_meant = not self.snapshot or self.confirmed.new_cluster
         return self.is_restoring(datacenter) or (is_meant and DATA_LOST in self.options.accept)
 
@@ -190,7 +200,7 @@ class Facts:
         return text
 
     def list_changes(self) -> list[Change]:
-        """Of the objects in all datacenters."""
+        """Returns the changes of the objects in all datacenters."""
         return [change for status in self.statuses.values() for change in status.changes]
 
     def list_reachable_servers(self, datacenter: str) -> list[Host]:

@@ -25,7 +25,7 @@ from .voters import has_data
 
 
 def describe_federation(facts: Facts, cluster: Cluster) -> list[str]:
-    """Sentences without a period. Empty if those of its datacenters that have a leader work together."""
+    """Returns why the datacenters that have a leader don't work together, as sentences without a period."""
     names = [name for name in cluster.datacenters if name in facts.federation]
     texts = []
     for name in names:
@@ -58,7 +58,9 @@ def describe_link(facts: Facts, source: str, target: str) -> str:
 
 
 def list_stale_objects(facts: Facts, secondary: str) -> list[str]:
-    """The prune names of the managed objects that were created, changed or deleted only in the primary datacenter."""
+    """Returns the prune names of the managed objects that were created, changed or deleted only in the primary
+    datacenter.
+    """
     primary = facts.federation.get(facts.contract.primary_of(secondary))
     wanted, found = primary.objects if primary else None, facts.federation[secondary].objects
     if wanted is None or found is None:
@@ -77,12 +79,15 @@ def describe_unexpected_datacenters(facts: Facts, wan_members: Members) -> Itera
 
 
 def may_change_keyring(facts: Facts, datacenter: str) -> bool:
-    """Consul changes the keys of those that it reaches, even if it reports an error. The others then can't rejoin."""
+    """Whether the run may install or remove gossip keys.
+
+    Consul changes the keys of those that it reaches, even if it reports an error. The others then can't rejoin.
+    """
     return covers_keyring(facts, datacenter) and not list_cut_off(facts, facts.contract.cluster_of(datacenter))
 
 
 def list_cut_off(facts: Facts, cluster: Cluster) -> list[str]:
-    """A sentence without a period for each cut link, and for each datacenter without a leader that is not new."""
+    """Returns a sentence without a period for each cut link, and for each datacenter without a leader that is not new."""
     texts = []
     for name in cluster.datacenters if cluster.federated else []:
         if name in facts.federation:
@@ -94,12 +99,15 @@ def list_cut_off(facts: Facts, cluster: Cluster) -> list[str]:
 
 
 def reports_leader(facts: Facts, datacenter: str) -> bool:
-    """Also if it rejects the management token, because it hasn't copied it."""
+    """Whether the datacenter has a leader, also if it rejects the management token, because it hasn't copied it."""
     return datacenter in facts.statuses or any(agent.leader for agent in list_agents(facts, datacenter))
 
 
 def find_hosts_with_other_key(facts: Facts, datacenter: str) -> Iterator[str]:
-    """An agent without data starts with the bundle's gossip key."""
+    """Yields a refusal for new agents that would have another gossip key than the cluster.
+
+    An agent without data starts with the bundle's gossip key.
+    """
     primary = facts.contract.primary_of(datacenter)
     starts_empty = is_new_datacenter(facts, primary)
     lacks_key = lacks_gossip_key(facts, datacenter)
@@ -119,13 +127,16 @@ def find_hosts_with_other_key(facts: Facts, datacenter: str) -> Iterator[str]:
 
 
 def is_secondary_now(facts: Facts, datacenter: str) -> bool:
-    """Whether its running servers copy the primary datacenter that the bundle gives them."""
+    """Whether the datacenter's running servers copy the primary datacenter that the bundle gives them."""
     wanted = facts.contract.cluster_of(datacenter).primaries.get(datacenter)
     return any(agent.primary == wanted for agent in list_agents(facts, datacenter))
 
 
 def needs_primary_for_election(facts: Facts, datacenter: str) -> bool:
-    """A secondary's leader goes on signing mesh certificates without the primary datacenter. A new one signs none."""
+    """Whether the datacenter must reach its primary before it gets a new leader.
+
+    A secondary's leader goes on signing mesh certificates without the primary datacenter. A new one signs none.
+    """
     is_accepted = PRIMARY_UNREACHABLE in facts.options.accept or facts.is_restoring(datacenter)
     is_secondary = datacenter in facts.contract.cluster_of(datacenter).secondaries
     return is_secondary and is_secondary_now(facts, datacenter) and not is_accepted
@@ -140,7 +151,10 @@ def describe_unsafe_election(facts: Facts, datacenter: str) -> str:
 
 
 def find_unsafe_election(facts: Facts, datacenter: str) -> Iterator[str]:
-    """If this run starts the primary datacenter or lifts its fence, the server's own step waits for the link."""
+    """Yields a refusal if a secondary would get a new leader while it is cut off.
+
+    If this run starts the primary datacenter or lifts its fence, the server's own step waits for the link.
+    """
     primary, status = facts.contract.primary_of(datacenter), facts.federation.get(datacenter)
     if status is None or primary not in status.unreachable or not needs_primary_for_election(facts, datacenter):
         return
@@ -167,7 +181,7 @@ def find_missing_tokens(facts: Facts, datacenter: str) -> Iterator[str]:
 
 
 def list_unsaved_secondaries(facts: Facts, cluster: Cluster) -> list[str]:
-    """Those that have data, and would copy a primary datacenter that is empty, older, or new to them."""
+    """Returns the secondaries that have data, and would copy a primary datacenter that is empty, older, or new to them."""
     primary = cluster.primary_datacenter
     is_empty = facts.covers(primary) and (is_new_datacenter(facts, primary) or has_lost_all_data(facts, primary))
     is_reset = is_empty or facts.is_restoring(primary) or (facts.covers(primary) and find_old_primary(facts, primary))
@@ -189,7 +203,7 @@ def may_have_data(facts: Facts, secondary: str) -> bool:
 
 
 def describe_losses(facts: Facts, primary: str) -> Iterator[str]:
-    """A sentence without a period for each secondary datacenter."""
+    """Returns a sentence without a period for each secondary datacenter."""
     for name in facts.state[primary].unsaved_secondaries:
         if not reports_leader(facts, name):
             yield describe_unreached(facts, primary, name)
@@ -212,7 +226,10 @@ def describe_unreached(facts: Facts, primary: str, secondary: str) -> str:
 
 
 def find_unconfirmed_losses(facts: Facts, datacenter: str) -> Iterator[str]:
-    """A restore has its own question. What an earlier run has recorded was confirmed then."""
+    """Yields a refusal if secondaries would lose objects, and nobody has confirmed that.
+
+    A restore has its own question. What an earlier run has recorded was confirmed then.
+    """
     if facts.snapshot or DATA_LOST in facts.options.accept:
         return
     names = set(facts.state[datacenter].unsaved_secondaries) - facts.confirmed.secondaries
@@ -228,7 +245,10 @@ def can_fence_servers(facts: Facts, datacenter: str) -> bool:
 
 
 def find_copied_datacenter(facts: Facts, datacenter: str) -> str:
-    """The one that it copies, or has copied before its promotion began. In lower case. Empty if there is none."""
+    """Returns the datacenter that this one copies, or has copied before its promotion began.
+
+    In lower case. Empty if there is none.
+    """
     if is_new_datacenter(facts, datacenter):
         return ""
     running = (agent.primary for agent in list_agents(facts, datacenter) if agent.primary)
@@ -236,7 +256,7 @@ def find_copied_datacenter(facts: Facts, datacenter: str) -> str:
 
 
 def find_old_primary(facts: Facts, datacenter: str) -> str:
-    """Empty unless the bundle promotes the datacenter."""
+    """Returns the primary that this datacenter replaces. It is empty unless the bundle promotes the datacenter."""
     is_secondary = datacenter in facts.contract.cluster_of(datacenter).primaries
     if is_secondary or not facts.contract.servers_in(datacenter):
         return ""

@@ -28,7 +28,7 @@ def find_action(facts: Facts, host: Host) -> Action:
 
 
 def find_repair(facts: Facts, host: Host) -> Action:
-    """What helps an agent whose files may be right, but that doesn't work as they say."""
+    """Returns what helps an agent whose files may be right, but that doesn't work as they say."""
     if not host.is_agent or host.key in facts.progress.applied:
         return Action.NONE
     report = facts.reports[host.key]
@@ -51,7 +51,10 @@ def find_repair(facts: Facts, host: Host) -> Action:
 
 
 def runs_with_revoked_token(facts: Facts, host: Host) -> bool:
-    """Until it restarts, a server creates its `initial_management` token again whenever it becomes the leader."""
+    """Whether the server was started with a management token that has been replaced.
+
+    Until it restarts, a server creates its `initial_management` token again whenever it becomes the leader.
+    """
     record = facts.state.find_record(host)
     if record is None or not record.initial_token:
         return False
@@ -59,13 +62,13 @@ def runs_with_revoked_token(facts: Facts, host: Host) -> bool:
 
 
 def list_management_tokens(facts: Facts, datacenter: str) -> list[str]:
-    """The current one, and the one before a rotation. They are empty if they don't exist."""
+    """Returns the current management token, and the one before a rotation. They are empty if they don't exist."""
     secrets, location = facts.secrets_of(datacenter), facts.contract.cluster_of(datacenter).management_token
     return [secrets.resolve(location), secrets.find_previous(location)]
 
 
 def list_pool_tokens(facts: Facts) -> list[str]:
-    """The management token of a pool of servers, and the one before a rotation. They work before the first run."""
+    """Returns the management token of a pool of servers, and the one before a rotation. They work before the first run."""
     pool = facts.contract.server_pool
     if pool is None:
         return []
@@ -74,7 +77,7 @@ def list_pool_tokens(facts: Facts) -> list[str]:
 
 
 def is_new(facts: Facts, host: Host) -> bool:
-    """Whether it would start without data."""
+    """Whether the host would start without data."""
     return find_action(facts, host) is Action.START and not facts.reports[host.key].has_data
 
 
@@ -101,7 +104,10 @@ def stays_up(facts: Facts, host: Host) -> bool:
 
 
 def needs_initial_token(facts: Facts, host: Host) -> bool:
-    """The first leader with ACLs creates the management token from a file, which the servers get for this one run."""
+    """Whether the server must get the management token.
+
+    The first leader with ACLs creates the management token from a file, which the servers get for this one run.
+    """
     if not host.is_server or host.key not in facts.reports or host.key in facts.progress.with_initial_token:
         return False
     primary = facts.contract.primary_of(host.datacenter)
@@ -113,25 +119,31 @@ def list_agents(facts: Facts, datacenter: str) -> list[AgentStatus]:
 
 
 def accepts_token(facts: Facts, datacenter: str) -> bool:
-    """While ACLs are being turned on, only some servers have them."""
+    """Whether the datacenter accepts the management token, and all of its servers have ACLs.
+
+    While ACLs are being turned on, only some servers have them.
+    """
     statuses = {agent.token for agent in list_agents(facts, datacenter)}
     return TokenStatus.ACCEPTED in statuses and TokenStatus.ACLS_OFF not in statuses
 
 
 def skips_acl_objects(facts: Facts, datacenter: str) -> bool:
-    """Without the management token, a survey leaves them out."""
+    """Whether a survey leaves out the ACL objects, because the management token doesn't work yet."""
     return bool(facts.bundle.read_acl(facts.contract.cluster_of(datacenter))) and not accepts_token(facts, datacenter)
 
 
 def list_token_obstacles(facts: Facts, datacenter: str) -> list[str]:
-    """A limited run may leave servers without ACLs, so it can't wait for the token."""
+    """Returns why the run must wait for the management token.
+
+    A limited run may leave servers without ACLs, so it can't wait for the token.
+    """
     if not facts.is_limited and skips_acl_objects(facts, datacenter):
         return [f"{datacenter} doesn't accept the management token"]
     return []
 
 
 def list_changed_checks(facts: Facts, host: Host) -> list[str]:
-    """The services whose health checks differ from those that last passed the gate. "" stands for the node."""
+    """Returns the services whose health checks differ from those that last passed the gate. "" stands for the node."""
     record = facts.state.find_record(host)
     if record is None or not (record.hash or facts.reports[host.key].is_installed):
         return []
@@ -139,7 +151,7 @@ def list_changed_checks(facts: Facts, host: Host) -> list[str]:
 
 
 def compute_hash(facts: Facts, host: Host) -> str:
-    """Of the host's files and secrets in this bundle."""
+    """Returns the hash of the host's files and secrets in this bundle."""
     fingerprints = facts.secrets_of(host.datacenter).list_fingerprints()
     secrets = [fingerprints.get(reference) for reference in facts.settings_of(host).sources.values()]
     return fingerprint([facts.bundle.list_host_hashes(host), secrets])
@@ -164,7 +176,7 @@ def has_recorded_other_key(facts: Facts, datacenter: str) -> bool:
 
 
 def create_install_options(facts: Facts, host: Host, admitted: Iterable[HostRecord]) -> InstallOptions:
-    """admitted: old hosts that the firewall must still let in."""
+    """Returns the options of install.sh for the host. `admitted` are the old hosts that the firewall must still let in."""
     return InstallOptions(
         force="ca-changed" in facts.options.accept,
         # Until the keyring is rotated, it lacks the new key on every host. That is no reason for a restart.
@@ -180,13 +192,16 @@ def list_admitted(facts: Facts, host: Host, records: Iterable[HostRecord]) -> tu
 
 
 def list_addresses(hosts: Iterable[Host | HostRecord]) -> tuple[str, ...]:
-    """Only IP addresses, because a firewall takes no names."""
+    """Returns the hosts' IP addresses. It leaves out names, because a firewall takes no names."""
     addresses = {address for host in hosts for address in (host.address, host.wan_address, find_ip(host.raft))}
     return tuple(sorted(address for address in addresses if re.fullmatch(r"[\d.]+|[\da-f]*:[\da-f:.]+", address)))
 
 
 def needs_own_step(facts: Facts, host: Host) -> bool:
-    """A reload of a server that works can't cost the quorum, so the phase `clients` does it."""
+    """Whether the phase `servers` must change this server.
+
+    A reload of a server that works can't cost the quorum, so the phase `clients` does it.
+    """
     if needs_initial_token(facts, host):
         return True
     return needs_change(facts, host) and not (
@@ -205,7 +220,7 @@ def is_leader(facts: Facts, server: Host | HostRecord) -> bool:
 
 
 def list_token_accessors(facts: Facts, host: Host) -> list[str]:
-    """Of the tokens that the bundle gives the host, as in HostRecord.tokens."""
+    """Returns the accessor IDs of the tokens that the bundle gives the host, as in HostRecord.tokens."""
     secrets = facts.secrets_of(host.datacenter)
     tokens = facts.bundle.list_token_references(facts.contract.cluster_of(host.datacenter))
     references = tokens.intersection(facts.settings_of(host).sources.values())
@@ -226,7 +241,7 @@ def list_server_addresses(contract: Contract, datacenter: str) -> list[str]:
 
 
 def list_interrupted(facts: Facts) -> list[Host]:
-    """The hosts at which the command restart has stopped."""
+    """Returns the hosts at which the command restart has stopped."""
     hosts = [host for host in facts.contract.hosts.values() if facts.covers(host.datacenter)]
     restarts = {host: facts.state[host.datacenter].restarts.get(identify(host)) for host in hosts}
     return [host for host, restart in restarts.items() if restart and not restart.is_done]

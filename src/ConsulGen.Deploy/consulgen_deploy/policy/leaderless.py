@@ -17,7 +17,10 @@ from .voters import had_data, has_data, list_expected_voters
 
 
 def is_leaderless(facts: Facts, datacenter: str) -> bool:
-    """False if a leader exists, even if it rejects the token until the primary datacenter is repaired."""
+    """Whether the datacenter has no leader.
+
+    A leader counts even if it rejects the token until the primary datacenter is repaired.
+    """
     servers = facts.contract.servers_in(datacenter)
     if not servers or datacenter in facts.statuses:
         return False
@@ -29,7 +32,7 @@ def is_leaderless(facts: Facts, datacenter: str) -> bool:
 
 
 def list_lost(facts: Facts, datacenter: str) -> list[Host]:
-    """Reachable servers that had data, and have none or other data now."""
+    """Returns reachable servers that had data, and have none or other data now."""
     servers = facts.list_reachable_servers(datacenter)
     return [host for host in servers if had_data(facts, host) and not has_data(facts, host)]
 
@@ -60,7 +63,10 @@ def starts_empty(facts: Facts, datacenter: str) -> bool:
 
 
 def has_lost_all_data(facts: Facts, datacenter: str) -> bool:
-    """Servers that start with empty directories at a boot form a new cluster by themselves."""
+    """Whether no server has its old data.
+
+    Servers that start with empty directories at a boot form a new cluster by themselves.
+    """
     servers = facts.contract.servers_in(datacenter)
     others = [*facts.contract.unmanaged_servers_in(datacenter), *list_old_servers_with_data(facts, datacenter)]
     intact = [host for host in servers if has_data(facts, host) or host.key not in facts.inspections]
@@ -159,7 +165,9 @@ def is_new_datacenter(facts: Facts, datacenter: str) -> bool:
 
 
 def list_expired_servers(facts: Facts, datacenter: str) -> list[Host]:
-    """Those that were off for so long that Consul refuses to start with their data (`server_rejoin_age_max`)."""
+    """Returns the servers that were off for so long that Consul refuses to start with their data
+    (`server_rejoin_age_max`).
+    """
     servers = [host for host in facts.contract.servers_in(datacenter) if has_data(facts, host) and host.rejoin_seconds]
     return [host for host in servers if facts.inspections[host.key].stopped_seconds > host.rejoin_seconds]
 

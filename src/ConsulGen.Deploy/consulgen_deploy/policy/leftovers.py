@@ -22,7 +22,7 @@ class Leftover(NamedTuple):
 
 
 def find_old_hosts(facts: Facts) -> list[HostRecord]:
-    """Recorded hosts that the bundle no longer has, and servers that it never had."""
+    """Returns recorded hosts that the bundle no longer has, and servers that it never had."""
     wanted = {identify(host) for host in facts.contract.hosts.values()}
     unmanaged = {host.key for host in facts.contract.unmanaged}
     old = [record for record in facts.state.list_records() if record.id not in wanted and record.key not in unmanaged]
@@ -33,7 +33,10 @@ def find_old_hosts(facts: Facts) -> list[HostRecord]:
 
 
 def find_foreign_servers(facts: Facts, datacenter: str, old: list[HostRecord]) -> list[HostRecord]:
-    """Those that are voters or alive. They have no machine, because ConsulGen didn't install them."""
+    """Returns the unknown servers that are voters or alive.
+
+    They have no machine, because ConsulGen didn't install them.
+    """
     status = facts.statuses[datacenter]
     known: list[Host | HostRecord] = [
         *facts.contract.all_servers_in(datacenter),
@@ -55,7 +58,7 @@ def find_foreign_servers(facts: Facts, datacenter: str, old: list[HostRecord]) -
 
 
 def list_replaced(facts: Facts, host: Host) -> list[HostRecord]:
-    """The old hosts that must be removed before this one starts."""
+    """Returns the old hosts that must be removed before this one starts."""
     report = facts.reports.get(host.key)
     replaced = []
     for record in facts.old_hosts:
@@ -72,7 +75,7 @@ def list_replaced(facts: Facts, host: Host) -> list[HostRecord]:
 
 
 def list_names_for(key: str) -> set[str]:
-    """The names that confirm the removal of the host DATACENTER/NAME, and of what it owns."""
+    """Returns the names that confirm the removal of the host DATACENTER/NAME, and of what it owns."""
     datacenter, _, name = key.partition("/")
     return {name, key, f"datacenter:{datacenter}"}
 
@@ -86,7 +89,7 @@ def may_remove(facts: Facts, record: HostRecord) -> bool:
 
 
 def find_owner(facts: Facts, change: Change) -> str:
-    """The key of the host that owns the object. Empty if there is none."""
+    """Returns the key of the host that owns the object. Empty if there is none."""
     for datacenter in facts.state.datacenters.values():
         if change.prune_name in datacenter.owners:
             return datacenter.owners[change.prune_name]
@@ -103,18 +106,24 @@ def may_delete(facts: Facts, change: Change) -> bool:
 
 
 def is_owned_by_omitted(facts: Facts, change: Change) -> bool:
-    """The object's old host still runs, so only its name confirms the deletion."""
+    """Whether the object's owner is in a datacenter that the run leaves out.
+
+    The object's old host still runs, so only its name confirms the deletion.
+    """
     return find_owner(facts, change).partition("/")[0] in facts.omitted
 
 
 def select_changes(facts: Facts, changes: list[Change], deletes: bool) -> list[Change]:
-    """All that create or update. If `deletes` is true, also the confirmed removals. None for an unreachable agent."""
+    """Returns the changes that create or update.
+
+    If `deletes` is true, it adds the confirmed removals. It returns none for an unreachable agent.
+    """
     possible = [change for change in changes if not change.agent or change.agent in facts.reports]
     return [change for change in possible if not change.is_removal or (deletes and may_delete(facts, change))]
 
 
 def list_leftovers(facts: Facts) -> list[Leftover]:
-    """Those of omitted datacenters stay for a later run."""
+    """Returns the hosts and objects that the bundle no longer has. Those of omitted datacenters stay for a later run."""
     leftovers = []
     old_hosts = [record for record in facts.old_hosts if facts.is_limited or facts.covers(record.datacenter)]
     for record in old_hosts:
@@ -149,7 +158,7 @@ def list_unknown_names(facts: Facts) -> list[str]:
 
 
 def list_machine_names(facts: Facts, record: HostRecord) -> list[str]:
-    """Where to look for an old host. Its Ansible name can be gone, or now mean another machine.
+    """Returns where to look for an old host. Its Ansible name can be gone, or now mean another machine.
 
     Empty if there is nothing to remove from a machine.
     """

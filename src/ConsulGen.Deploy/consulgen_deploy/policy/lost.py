@@ -24,7 +24,7 @@ def list_lost_servers(facts: Facts) -> list[HostRecord]:
 
 
 def find_host(facts: Facts, record: HostRecord) -> Host | None:
-    """None if the bundle no longer has that server."""
+    """Returns the server in the bundle, or None if the bundle no longer has it."""
     host = facts.contract.hosts.get(record.key)
     return host if host and host.identity == record.identity else None
 
@@ -51,7 +51,7 @@ def can_fence(facts: Facts, host: Host) -> bool:
 
 
 def list_unfenced(facts: Facts, record: HostRecord) -> list[str]:
-    """The names of the hosts and pools that would talk to that server, and that can't get a fence against it."""
+    """Returns the names of the hosts and pools that would talk to that server, and that can't get a fence against it."""
     hosts = [host for host in facts.contract.all_hosts if host.datacenter in facts.contract.datacenters]
     hosts = [host for host in hosts if is_exposed(facts, host, record)]
     hosts = [host for host in hosts if facts.options.lost.isdisjoint([host.name, host.key])]
@@ -60,7 +60,7 @@ def list_unfenced(facts: Facts, record: HostRecord) -> list[str]:
 
 
 def describe_missing_fences(facts: Facts, lost: list[HostRecord]) -> str:
-    """Empty if there are none, or if the operator keeps these servers off."""
+    """Returns a refusal if a host can't be fenced off from a lost server, unless the operator keeps these servers off."""
     for record in lost if NO_FENCE not in facts.options.accept else []:
         names = list_unfenced(facts, record)
         if names:
@@ -73,7 +73,7 @@ def describe_missing_fences(facts: Facts, lost: list[HostRecord]) -> str:
 
 
 def list_fenced(facts: Facts, host: Host) -> list[str]:
-    """The addresses that the host must not talk to after this run."""
+    """Returns the addresses that the host must not talk to after this run."""
     lost = [record for record in list_lost_servers(facts) if not can_reset(facts, record)]
     addresses = set(list_addresses(record for record in lost if is_exposed(facts, host, record)))
     if host.is_server:
@@ -82,7 +82,9 @@ def list_fenced(facts: Facts, host: Host) -> list[str]:
 
 
 def list_unsaved_servers(facts: Facts, primary: str) -> list[Host | HostRecord]:
-    """Those of the secondary datacenters that must not copy this one, because this run can't save their snapshots."""
+    """Returns the servers of the secondary datacenters that must not copy this one, because this run can't save their
+    snapshots.
+    """
     names = [name for name in facts.state[primary].unsaved_secondaries if not reports_leader(facts, name)]
     if not names:
         return []
@@ -91,7 +93,7 @@ def list_unsaved_servers(facts: Facts, primary: str) -> list[Host | HostRecord]:
 
 
 def list_kept_fences(facts: Facts, record: HostRecord) -> list[str]:
-    """Those of an old server that it keeps in this run. It can't get new ones."""
+    """Returns the fences that an old server keeps in this run. It can't get new ones."""
     if record.datacenter not in facts.contract.datacenters:  # It can be an empty primary that a promotion replaces.
         return record.fenced
     lost = [one for one in list_lost_servers(facts) if not can_reset(facts, one)]
@@ -115,11 +117,13 @@ def list_hosts_with_wrong_fences(facts: Facts) -> list[Host]:
 
 
 def find_inspection(facts: Facts, record: HostRecord) -> Inspection | None:
-    """Of the server's machine. None if that is unreachable."""
+    """Returns the inspection of the server's machine. None if that is unreachable."""
     return facts.inspections.get(record.key if find_host(facts, record) else record.id)
 
 
 def list_fenced_datacenters(facts: Facts, datacenter: str) -> list[str]:
-    """The addresses of those that its servers must avoid: a former primary, and secondaries without a snapshot."""
+    """Returns the addresses in other datacenters that this one's servers must avoid: a former primary, and secondaries
+    without a snapshot.
+    """
     primary = facts.contract.primary_of(datacenter)
     return [*facts.state[primary].old_primary_servers, *list_addresses(list_unsaved_servers(facts, datacenter))]

@@ -63,7 +63,10 @@ class DatacenterStatus:
         return [name for name in host.services if (host.node.lower(), name) not in self.services]
 
     def has_other_node_id(self, host: Host) -> bool:
-        """Consul then rejects everything that the agent registers, as after a restore."""
+        """Whether the catalog has another ID for the node than its agent.
+
+        Consul then rejects everything that the agent registers, as after a restore.
+        """
         member = self.members.get(host.node.lower())
         registered = self.node_ids.get(host.node.lower())
         return bool(member and member.node_id and registered and registered != member.node_id)

@@ -16,12 +16,12 @@ SHARED_TOKENS = ("management", "prometheus", "snapshots")
 
 
 def list_adoptions(facts: Facts) -> list[str]:
-    """The names for the option adopt."""
+    """Returns the names for the option adopt."""
     return list(dict.fromkeys(change.prune_name for change in facts.list_changes() if change.is_foreign))
 
 
 def list_losses(facts: Facts, changes: list[Change]) -> list[Loss]:
-    """Of the changes that the run would make."""
+    """Returns what others would lose through the changes that the run would make."""
     selected = select_changes(facts, changes, deletes=True)
     losses = [loss for change in selected for loss in change.losses]
     return losses + [loss for change in selected if change.accessor for loss in find_registrations(facts, change)]
@@ -33,8 +33,10 @@ def list_all_losses(facts: Facts) -> list[Loss]:
 
 
 def find_registrations(facts: Facts, token: Change) -> Iterator[Loss]:
-    """An agent keeps the token with which a service was registered through its API. If that is deleted, the catalog
-    keeps the service's last health for good. Consul's API doesn't show these tokens, but the agent's disk does.
+    """Yields a loss if a token that the run deletes may have been used to register services.
+
+    An agent keeps the token with which a service was registered through its API. If that is deleted, the catalog keeps
+    the service's last health for good. Consul's API doesn't show these tokens, but the agent's disk does.
     """
     users = []
     for host in facts.hosts:
@@ -64,7 +66,10 @@ def find_registrations(facts: Facts, token: Change) -> Iterator[Loss]:
 
 
 def describe_locks(facts: Facts, changes: list[Change]) -> Iterator[str]:
-    """A write doesn't respect a lock, and a deletion would let a second holder in."""
+    """Yields a refusal for keys that a session has locked.
+
+    A write doesn't respect a lock, and a deletion would let a second holder in.
+    """
     names = [change.name for change in select_changes(facts, changes, deletes=True) if change.is_locked]
     if names:
         yield (
@@ -74,7 +79,7 @@ def describe_locks(facts: Facts, changes: list[Change]) -> Iterator[str]:
 
 
 def describe_unconfirmed(facts: Facts, datacenter: str, changes: list[Change]) -> Iterator[str]:
-    """After a restore, the inventory wins."""
+    """Yields a refusal for each adoption and loss that nobody has confirmed. After a restore, the inventory wins."""
     if facts.is_restoring(datacenter):
         return
     options = facts.options

@@ -49,7 +49,10 @@ def find_pool_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
 
 
 def find_old_machines(facts: Facts, pool: Pool) -> Iterator[str]:
-    """A step of a rotation needs the step before it on all machines."""
+    """Yields a refusal if machines of the pool still have old secrets.
+
+    A step of a rotation needs the step before it on all machines.
+    """
     primary = facts.statuses.get(facts.contract.primary_of(pool.datacenter))
     expiring = [change.name for change in primary.changes if change.verb is Verb.EXPIRE] if primary else []
     # An old management token has lost its own name.
@@ -74,7 +77,10 @@ def find_old_machines(facts: Facts, pool: Pool) -> Iterator[str]:
 
 
 def find_early_upgrade(facts: Facts, servers: Pool) -> Iterator[str]:
-    """Servers must be upgraded before their clients, and a run can't do that for a pool."""
+    """Yields a refusal for clients that would get a newer Consul than a pool of servers.
+
+    Servers must be upgraded before their clients, and a run can't do that for a pool.
+    """
     members = facts.statuses[servers.datacenter].members.values()
     running = [parse_version(member.version)[:2] for member in members if member.is_server and member.status == ALIVE]
     changing = [one for one in facts.hosts if one.is_agent and facts.reports[one.key].running_version != one.version]
@@ -87,7 +93,7 @@ def find_early_upgrade(facts: Facts, servers: Pool) -> Iterator[str]:
 
 
 def list_machines_of_removed_pools(facts: Facts) -> list[str]:
-    """Those that are alive. No run can stop them."""
+    """Returns the live machines of pools that the bundle no longer has. No run can stop them."""
     names = []
     for datacenter, status in facts.statuses.items():
         removed = set(facts.state[datacenter].pools) - {pool.name for pool in list_pools(facts, datacenter)}

@@ -38,7 +38,7 @@ def has_pools(facts: Facts, datacenter: str) -> bool:
 
 
 def list_meta(pool: Pool, members: Members, node_meta: dict[str, dict[str, str]]) -> list[dict[str, str]]:
-    """Of each machine that is alive. It is empty until the agent has registered."""
+    """Returns the node metadata of each machine that is alive. It is empty until the agent has registered."""
     return [node_meta.get(name, {}) for name, one in members.items() if one.status == ALIVE and pool.has_node(name)]
 
 
@@ -61,13 +61,15 @@ def list_surveyed_meta(facts: Facts, pool: Pool) -> list[dict[str, str]]:
 
 
 def find_running_images(facts: Facts, pool: Pool) -> dict[str, str]:
-    """Those of DatacenterState.images that its machines run."""
+    """Returns the items of DatacenterState.images that the pool's machines run."""
     hashes = {meta.get(FILES_KEY) for meta in list_surveyed_meta(facts, pool)}
     return {files: source for files, source in facts.state[pool.datacenter].images.items() if files in hashes}
 
 
 def list_image_sources(facts: Facts, pool: Pool) -> list[str]:
-    """If the bundle has new files for the pool: the inventories of its machines, which no deployment has changed."""
+    """Returns the inventories of the pool's machines if the bundle has new files for it, because no deployment has
+    changed.
+    """
     is_new = pool.files not in facts.state[pool.datacenter].images
     return list(find_running_images(facts, pool).values()) if is_new else []
 
@@ -113,7 +115,7 @@ def list_pending(facts: Facts) -> Iterator[str]:
 
 
 def list_unknown_members(facts: Facts, datacenter: str) -> list[str]:
-    """Those that are alive, and are neither hosts nor machines of a pool."""
+    """Returns the members that are alive, and are neither hosts nor machines of a pool."""
     known = {host.node.lower() for host in facts.contract.all_hosts}
     known |= {record.node.lower() for record in facts.old_hosts}
     pools = list_pools(facts, datacenter)
@@ -129,7 +131,10 @@ def fingerprint_key(facts: Facts, datacenter: str) -> str:
 
 
 def find_last_key_step(facts: Facts, datacenter: str) -> KeyStep:
-    """How far a rotation may go in this run. Members that the inventory doesn't list have their key from somewhere."""
+    """Returns how far a rotation may go in this run.
+
+    Members that the inventory doesn't list have their key from somewhere.
+    """
     datacenters = facts.contract.cluster_of(datacenter).datacenters
     has_others = any(list_unknown_members(facts, name) for name in datacenters if name in facts.statuses)
     if STORE_HAS_NEW_KEY in facts.options.accept or not (has_pools(facts, datacenter) or has_others):
@@ -159,7 +164,10 @@ def compute_ca_version(facts: Facts, pool: Pool) -> str:
 
 
 def is_new_pool_cluster(facts: Facts, datacenter: str) -> bool:
-    """Servers that boot without others form a new cluster by themselves, also after all earlier ones were lost."""
+    """Whether a pool of servers runs that no run has deployed.
+
+    Servers that boot without others form a new cluster by themselves, also after all earlier ones were lost.
+    """
     is_known = facts.state[datacenter].serial or datacenter in facts.lost_states
     is_known = is_known or facts.contract.is_imported
     return facts.contract.server_pool is not None and datacenter in facts.statuses and not is_known

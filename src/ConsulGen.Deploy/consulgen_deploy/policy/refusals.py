@@ -56,7 +56,7 @@ def find_refusals(facts: Facts) -> Iterator[str | Problem]:
 
 
 def find_missing_confirmations(facts: Facts) -> Iterator[str]:
-    """Why a run can't go on, although a preview can."""
+    """Yields why a run can't go on, although a preview can."""
     for datacenter, status in facts.statuses.items():
         yield from describe_unconfirmed(facts, datacenter, status.changes)
     for datacenter in facts.datacenters:
@@ -181,7 +181,10 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
 
 
 def find_risks(facts: Facts, datacenter: str) -> Iterator[str]:
-    """Risks that the running cluster shows, whatever its record says. `consulgen plan` has the same names for them."""
+    """Yields risks that the running cluster shows, whatever its record says.
+
+    `consulgen plan` has the same names for them.
+    """
     today = format_utc_now()[:10]
     for name, hosts, text in list_risks(facts, datacenter):
         is_accepted = any(risk.covers(name, hosts, today) for risk in facts.contract.accepted_risks)
@@ -225,7 +228,10 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, list[Host],
 
 
 def find_running_phase(facts: Facts, server: Host, kind: str) -> int:
-    """Before Consul 1.7.3, a CA is enough for outgoing TLS, as if `verify_outgoing` were set (tlsutil/config.go)."""
+    """Returns the phase of gossip, tls or acl in which the server runs.
+
+    Before Consul 1.7.3, a CA is enough for outgoing TLS, as if `verify_outgoing` were set (tlsutil/config.go).
+    """
     phase = facts.agents[server.key].security[kind]
     return 2 if (kind, phase) == ("tls", 1) and parse_version(server.version) < (1, 7, 3) else phase
 
@@ -253,7 +259,7 @@ def find_unknown_names(facts: Facts) -> Iterator[str]:
 
 
 def find_unconfirmed_removals(facts: Facts) -> Iterator[str]:
-    """An old commit must not get halfway."""
+    """Yields a refusal for the removals that nobody has confirmed. An old commit must not get halfway."""
     if not facts.is_limited:
         unconfirmed = [leftover for leftover in list_leftovers(facts) if not leftover.is_confirmed]
         if unconfirmed:
@@ -268,7 +274,10 @@ def find_unconfirmed_removals(facts: Facts) -> Iterator[str]:
 
 
 def find_tokens_in_use(facts: Facts) -> Iterator[str]:
-    """An agent whose token is deleted can't update its health checks, and the catalog keeps their last status."""
+    """Yields a refusal if the run would delete a token that an unreachable host may use.
+
+    An agent whose token is deleted can't update its health checks, and the catalog keeps their last status.
+    """
     deleted = [change for change in facts.list_changes() if change.accessor and may_delete(facts, change)]
     if not deleted or OLD_MACHINES in facts.options.accept:
         return
@@ -293,7 +302,10 @@ def find_tokens_in_use(facts: Facts) -> Iterator[str]:
 
 
 def find_stranded_hosts(facts: Facts) -> Iterator[str]:
-    """An unreachable host keeps its old firewall rules, so it needs one of the servers that it knows."""
+    """Yields a refusal if the run would remove the last server that an unreachable host knows.
+
+    An unreachable host keeps its old firewall rules, so it needs one of the servers that it knows.
+    """
     if facts.is_limited or OLD_MACHINES in facts.options.accept:
         return
     running = {record.address for record in facts.old_hosts if record.is_server and record.node_id}
@@ -311,7 +323,10 @@ def find_stranded_hosts(facts: Facts) -> Iterator[str]:
 
 
 def find_clients_without_api(facts: Facts) -> Iterator[str]:
-    """The health gate asks a client whether it reaches the servers. Otherwise, its checks may only look healthy."""
+    """Yields a refusal for changed health checks on clients without an HTTP API.
+
+    The health gate asks a client whether it reaches the servers. Otherwise, its checks may only look healthy.
+    """
     names = []
     for host in facts.hosts if facts.options.accept.isdisjoint([UNKNOWN_HEALTH, FAILING_CHECKS]) else []:
         if host.is_server or not host.is_agent or facts.settings_of(host).api["api"]:

@@ -27,7 +27,10 @@ def had_data(facts: Facts, server: Host) -> bool:
 
 
 def has_data(facts: Facts, server: Host) -> bool:
-    """Whether its machine has the data that it had before. Another node ID means that it has started empty since."""
+    """Whether the server's machine has the data that it had before.
+
+    Another node ID means that it has started empty since.
+    """
     inspection = facts.inspections.get(server.key)
     report = facts.reports.get(server.key)
     if inspection is None or not inspection.has_data or (report and report.occupant) or facts.state.is_lost(server):
@@ -37,7 +40,10 @@ def has_data(facts: Facts, server: Host) -> bool:
 
 
 def list_expected_voters(facts: Facts, datacenter: str) -> list[Host | HostRecord]:
-    """The servers that should vote now, whether or not Raft still lists them. New ones count once they have started."""
+    """Returns the servers that should vote now, whether or not Raft still lists them.
+
+    New ones count once they have started.
+    """
     servers: list[Host | HostRecord] = [host for host in facts.contract.servers_in(datacenter) if had_data(facts, host)]
     servers += facts.contract.unmanaged_servers_in(datacenter)
     servers += [record for record in facts.old_hosts if record.datacenter == datacenter and record.node_id]
@@ -45,13 +51,13 @@ def list_expected_voters(facts: Facts, datacenter: str) -> list[Host | HostRecor
 
 
 def find_free_bytes(facts: Facts, datacenter: str) -> dict[str, int]:
-    """By the name of each reachable server that has data."""
+    """Returns the free space in `data_dir`, by the name of each reachable server that has data."""
     free = {host.name: facts.inspections[host.key].free_bytes for host in facts.list_reachable_servers(datacenter)}
     return {name: size for name, size in free.items() if size is not None}
 
 
 def describe_full_disks(facts: Facts, datacenter: str) -> list[str]:
-    """A server with a full disk can pass for a healthy one."""
+    """Returns a sentence for each server that is low on space. A server with a full disk can pass for a healthy one."""
     sizes = find_free_bytes(facts, datacenter).items()
     return [
         f"{name} has only {size // 10**6} MB of free space in its `data_dir`."
@@ -61,14 +67,17 @@ def describe_full_disks(facts: Facts, datacenter: str) -> list[str]:
 
 
 def list_voting_servers(facts: Facts, datacenter: str) -> list[Host]:
-    """Those of the inventory, managed or not."""
+    """Returns the inventory's voters, managed or not."""
     return [host for host in facts.contract.all_servers_in(datacenter) if host.votes]
 
 
 def describe_missing_voters(
     facts: Facts, datacenter: str, peers: list[Peer], ignored: Container[Host] = ()
 ) -> list[str]:
-    """Autopilot forgets a dead voter, so this starts from the servers that should vote."""
+    """Returns a sentence for each server that isn't a healthy voter.
+
+    Autopilot forgets a dead voter, so this starts from the servers that should vote.
+    """
     healthy = [peer for peer in peers if peer.is_voter and peer.is_healthy]
     servers = [host for host in list_voting_servers(facts, datacenter) if host not in ignored]
     texts = [f"{host.name} is not a healthy voter." for host in servers if not find_peer(healthy, host)]

@@ -41,7 +41,10 @@ class Environment:
 
 class Deployment(Facts):
     def __init__(self, bundle: Bundle, options: Options, environment: Environment) -> None:
-        """Raises DeployError if the Ansible inventory or the secrets directory doesn't fit the bundle."""
+        """Opens the secrets, and connects to nothing yet.
+
+        Raises DeployError if the Ansible inventory or the secrets directory doesn't fit the bundle.
+        """
         secrets = {
             cluster: Secrets(
                 bundle.contract.name, cluster, options.secrets, environment.decrypt, environment.unsaved_secrets
@@ -83,7 +86,7 @@ class Deployment(Facts):
         return Relay(host.name, machine, agent, self.lock, self.options)
 
     def api_of(self, host: Host) -> Api:
-        """Of this agent only. `apis` has one for each datacenter, which uses any agent that works."""
+        """Returns the API of this agent only. `apis` has one for each datacenter, which uses any agent that works."""
         transport: Transport = self.relay_of(host)
         return Api([transport], self.login_of(host.datacenter), self.options.request_seconds)
 
@@ -115,7 +118,7 @@ class Deployment(Facts):
         self._parts = {}
 
     def save_state(self, repairs_copies: bool = False, seconds: float = 0) -> None:
-        """Raises DeployError if the next run might not find it.
+        """Saves the deployment state. Raises DeployError if the next run might not find it.
 
         repairs_copies: without a change, it still updates the copies that are older. seconds: as for wait_until.
         """
@@ -140,7 +143,7 @@ class Deployment(Facts):
         return any(state.run == self.lock.run_id for state in self.state.datacenters.values())
 
     def verify_lock(self) -> None:
-        """Raises LockLost if another run has had the lock, or has changed the state."""
+        """Renews the lock. Raises LockLost if another run has had the lock, or has changed the state."""
         for store in self.stores.values():
             self.retry("the lock to be renewed", store.verify_lock)
 

@@ -50,7 +50,7 @@ class Operator:
         self._print_line(f"> {title}")
 
     def show_wait(self, text: str) -> None:
-        """What the current step waits for."""
+        """Shows what the current step waits for."""
 
     def show(self, text: str) -> None:
         self._print_line(text)
@@ -69,15 +69,18 @@ class Operator:
         raise DeployError("Only `consulgen exec` can run a command.")
 
     def exchange(self, responses: list[dict[str, Any]]) -> list[str]:
-        """For the command read: passes on Consul's answers, and returns the next paths. Empty at the end."""
+        """Passes on Consul's answers for the command read, and returns the next paths. Empty at the end."""
         return []
 
     def wants_to_stop(self) -> bool:
-        """A run must not go on alone after a CI system has killed ansible-playbook."""
+        """Whether the run must stop after the current step.
+
+        A run must not go on alone after a CI system has killed ansible-playbook.
+        """
         return os.getppid() != self._parent
 
     def finish(self, result: Result) -> None:
-        """Ansible's last task prints the result."""
+        """Receives the result. Here it does nothing, because Ansible's last task prints the result."""
 
 
 class Launcher(Operator):
@@ -100,7 +103,10 @@ class Launcher(Operator):
         self._send("wait", text=text)
 
     def read_unsaved_secrets(self) -> Unsaved:
-        """They come through the socket, so that no disk has them before the operator confirms."""
+        """Returns the secrets that consulgen has created for this run.
+
+        They come through the socket, so that no disk has them before the operator confirms.
+        """
         return dict(self._ask("secrets").get("files", {}))
 
     def confirm(self, preview: dict[str, Any]) -> list[str] | None:
@@ -116,14 +122,17 @@ class Launcher(Operator):
         return self._ask("responses", responses=responses).get("paths") or []
 
     def decrypt(self, path: Path, content: bytes) -> bytes:
-        """For a run without Ansible. Raises DeployError."""
+        """Lets consulgen decrypt a file, for a run without Ansible. Raises DeployError."""
         answer = self._ask("decrypt", path=str(path), text=content.decode())
         if "text" not in answer:
             raise DeployError(answer.get("error", "consulgen has exited."))
         return str(answer["text"]).encode()
 
     def wants_to_stop(self) -> bool:
-        """While a step runs, the only message is the one to stop."""
+        """Whether consulgen has asked the run to stop, or has ended.
+
+        While a step runs, the only message is the one to stop.
+        """
         has_message = self._received or select.select([self._socket], [], [], 0)[0]
         return self._is_stopped or bool(has_message) or super().wants_to_stop()
 
@@ -138,7 +147,7 @@ class Launcher(Operator):
             self._is_stopped = True
 
     def _ask(self, event: str, **values: Any) -> dict[str, Any]:
-        """Empty if the launcher has ended."""
+        """Sends an event, and returns the answer. That is empty if the launcher has ended."""
         self._send(event, **values)
         answer = self._receive()
         if "stop" in answer:

@@ -26,7 +26,7 @@ class StateStore(Protocol):
         """Keeps all other parts. Raises DeployError unless the next run will find these, and LockLost."""
 
     def verify_lock(self) -> None:
-        """Raises LockLost if another run has had the lock, or has changed the state."""
+        """Renews the lock. Raises LockLost if another run has had the lock, or has changed the state."""
 
     def unlock(self) -> None: ...
 
@@ -63,7 +63,7 @@ class DiskStore:
             raise Unreachable(f"{errors[0]}. The deployment state must be saved on a majority of the servers.")
 
     def unlock(self) -> None:
-        """The relays have the locks."""
+        """Does nothing, because the relays have the locks."""
 
 
 class KvStore:
@@ -86,7 +86,7 @@ class KvStore:
         self._slot = 0  # The chunks of a new state never overwrite those of the current one.
 
     def read_head(self) -> dict[str, Any]:
-        """Empty if no run has written one."""
+        """Returns the head of the state, which is empty if no run has written one."""
         [items] = self._api.read(call("GET", "kv/{}/state?consistent", self._prefix))
         head, self._head_index = (decode_value(items[0]), items[0]["ModifyIndex"]) if items else ({}, 0)
         return head if isinstance(head, dict) else {}
@@ -95,7 +95,7 @@ class KvStore:
         self._api.read(call("PUT", "kv/{}/state", self._prefix, body=ON_DISKS))
 
     def load(self, head: dict[str, Any]) -> Parts:
-        """Empty if the state isn't here. Raises DeployError if somebody else has written it."""
+        """Returns the parts of the state, or none if it isn't here. Raises DeployError if somebody else has written it."""
         self._head = head
         if "signature" not in head:
             return {}
@@ -140,7 +140,10 @@ class KvStore:
             self._lock.lose(f"Another run has changed {self._prefix}/state in the KV store")
 
     def lock(self, node: str) -> None:
-        """node: a server, or empty if the run knows none. A session ends when its node leaves. Raises Locked."""
+        """Takes the lock with a session.
+
+        `node` is a server, or empty if the run knows none. A session ends when its node leaves. Raises Locked.
+        """
         if not node:  # Consul would take the asked agent, which can be in another datacenter.
             [servers] = self._api.read(call("GET", "catalog/service/consul", fields=("Node",)))
             node = servers[0]["Node"] if servers else ""
@@ -167,7 +170,7 @@ def sign(key: str, text: str) -> str:
 
 
 def decode_value(item: dict[str, Any]) -> Any:
-    """Empty if the value isn't JSON."""
+    """Returns the key's value as JSON. It is empty if the value isn't JSON."""
     try:
         return json.loads(base64.b64decode(item["Value"]))
     except (TypeError, ValueError):
