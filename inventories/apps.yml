@@ -2,7 +2,6 @@
 # Nomad, Vault and Traefik on top of Consul, and the rights of people and CI. See docs/apps.md and docs/acl.md.
 consulgen: 1
 name: apps
-deploy: { vendor: false }
 consul: { version: 2.1.0 }
 agent: { data_dir: /opt/consul }
 gossip: true

@@ -5,7 +5,6 @@
 # Three servers, and two clients behind an nginx load balancer. Prometheus finds node-exporter through Consul.
 consulgen: 1
 name: ha-lb
-deploy: { vendor: false }
 
 consul:
   version: 1.8.4

@@ -3,7 +3,6 @@
 # Three servers, a client and two load balancers, with a firewall, backups, DNS forwarding and a virtual IP.
 consulgen: 1
 name: host-services
-deploy: { vendor: false }
 
 consul: { version: 2.1.0 }
 
@@ -58,3 +57,4 @@ prometheus:
   scrape_agents: true
   blackbox: 127.0.0.1:9115            # runs the health checks of services from the Prometheus host
   alerts: true
+  dashboard: true

@@ -2,7 +2,6 @@
 # web calls db through the service mesh. docs/services.md explains it.
 consulgen: 1
 name: mesh
-deploy: { vendor: false }
 consul: { version: 2.1.0 }
 agent: { data_dir: /opt/consul }
 gossip: true

@@ -4,7 +4,6 @@
 # of systemd, and dc3 is reachable at public addresses. It passes `consulgen lint --profile production`.
 consulgen: 1
 name: multi-dc
-deploy: { vendor: false }
 
 consul: { version: 2.1.0 }
 

@@ -4,7 +4,6 @@
 # query fails over to it.
 consulgen: 1
 name: peering
-deploy: { vendor: false }
 
 consul: { version: 2.1.0 }
 federation: peering

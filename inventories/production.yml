@@ -4,7 +4,6 @@
 # keeps working if one zone fails. It passes `consulgen lint --profile production`.
 consulgen: 1
 name: production
-deploy: { vendor: false }
 
 consul: { version: 2.1.0 }
 
@@ -54,3 +53,4 @@ prometheus:
   jobs:
     node-exporter: { tag: metrics }
   alerts: true
+  dashboard: true

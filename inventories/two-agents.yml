@@ -6,7 +6,6 @@
 # directory for a cluster that must last. Consul 1.1.1 and later have the safer `enable_local_script_checks`.
 consulgen: 1
 name: two-agents
-deploy: { vendor: false }
 
 consul:
   version: 1.1.0

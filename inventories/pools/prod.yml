@@ -5,7 +5,7 @@
 consulgen: 1
 name: prod
 consul: { version: 2.1.0 }
-deploy: { api: "https://consul.example.org:8501", vendor: false }
+deploy: { api: "https://consul.example.org:8501" }
 gossip: true
 tls: { https: true }
 acl: true

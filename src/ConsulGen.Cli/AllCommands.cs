@@ -18,6 +18,7 @@ internal static class AllCommands
         Command<SecretsOptions>(SecretsCommand.Run),
         Command<BuildOptions>(BuildCommand.Run),
         Command<PrepareOptions>(PrepareCommand.Run),
+        Command<ExportOptions>(ExportCommand.Run),
         Command<ApplyOptions>(ApplyCommand.Run),
         Command<StatusOptions>(StatusCommand.Run),
         Command<ExecOptions>(ExecCommand.Run),

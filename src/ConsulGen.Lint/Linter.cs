@@ -77,7 +77,8 @@ public static class Linter
         [
             .. all.GroupBy(f => (f.Rule, f.Span))
                 .SelectMany(LimitPerPosition)
-                .OrderBy(f => f, Comparer<Finding>.Create(Compare)),
+                .OrderBy(f => RuleCatalog.All[f.Rule].ComesLast)
+                .ThenBy(f => f, Comparer<Finding>.Create(Compare)),
         ];
         return sorted.Length <= Limits.Findings && findings.FirstOmitted is null
             ? sorted

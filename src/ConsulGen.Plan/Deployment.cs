@@ -7,6 +7,11 @@ namespace ConsulGen.Plan;
 /// <param name="Command">The <c>consulgen apply</c> command, for a shell.</param>
 public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster, bool CreatesSecrets, string Command)
 {
+    /// <summary>
+    /// With <c>deploy.hosts: external</c>: the commands that write the files of the changed hosts, for a shell.
+    /// </summary>
+    public ImmutableArray<string> ExportCommands { get; private init; } = [];
+
     /// <summary>With more names, the command confirms all removals. Nobody could review or paste them.</summary>
     private const int MaxNames = 100;
 
@@ -20,11 +25,28 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
             words.Add("--prune-all");
         else if (!prune.IsEmpty)
             words.AddRange(["--prune", string.Join(',', prune)]);
-        if (starts || createsSecrets)
+        if ((starts || createsSecrets) && !change.New.Deploy.HasExternalHosts)
             words.Add("--new-cluster");
-        else if (prune.IsEmpty && LeavesMostHostsAlone(change))
+        else if (prune.IsEmpty && !change.New.Deploy.HasExternalHosts && LeavesMostHostsAlone(change))
             words.Add("--changed");
-        return new Deployment(prune, starts, createsSecrets, Shell.Line(words));
+        return new Deployment(prune, starts, createsSecrets, Shell.Line(words))
+        {
+            ExportCommands = [.. ListExportCommands(change, inventory, createsSecrets)],
+        };
+    }
+
+    private static IEnumerable<string> ListExportCommands(TopologyChange change, string inventory, bool createsSecrets)
+    {
+        var changed = change.Hosts.Where(h => h.Host.IsDeployed && h.Update is not (HostUpdate.None or HostUpdate.Remove));
+        if (!change.New.Deploy.HasExternalHosts || !changed.Any())
+            yield break;
+        if (!change.New.RequiredSecrets.IsEmpty)
+            yield return Shell.Line("consulgen", "secrets", inventory) + (createsSecrets ? " --new-cluster" : "");
+        // The first leader with ACLs creates the management token from a file.
+        var needsToken = change.New.Agents.Any(HasAcls) && !change.Old.Agents.Any(HasAcls);
+        yield return Shell.Line("consulgen", "export", inventory, "-o", "export") + (needsToken ? " --new-cluster" : "");
+
+        static bool HasAcls(Agent agent) => agent.IsServer && agent.Acl.IsOn;
     }
 
     /// <summary>Otherwise, <c>--changed</c> saves little, and doesn't look for drift.</summary>

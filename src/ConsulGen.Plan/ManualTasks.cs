@@ -130,10 +130,21 @@ internal static class ManualTasks
             + (hosts.Count() > 1 ? ", one at a time" : "")
             + $". Its files in `{hosts.Key.Directory}` change.";
 
-    private static IEnumerable<string> ForPrometheus(TopologyChange change) =>
-        PrometheusFiles(change.Old).SequenceEqual(PrometheusFiles(change.New)) ? []
-        : change.New.Monitoring is null ? ["Remove the cluster's jobs and alerts from Prometheus."]
-        : ["Copy `prometheus/` and its secrets to Prometheus as the bundle's README shows, and reload it."];
+    private static IEnumerable<string> ForPrometheus(TopologyChange change)
+    {
+        var (old, next) = (PrometheusFiles(change.Old).ToList(), PrometheusFiles(change.New).ToList());
+        var changed = next.Except(old).Select(f => $"`{f.Path}`").ToList();
+        if (old.Count > 0 && next.Count == 0)
+            yield return "Remove the cluster's jobs and alerts from Prometheus.";
+        else if (ListSecretFiles(next).Except(ListSecretFiles(old)).Any())
+            yield return "Copy `prometheus/` and its secrets to Prometheus as the bundle's README shows, and reload it.";
+        else if (changed.Count > 0)
+            yield return $"Copy {string.Join(", ", changed)} to Prometheus, and reload it.";
+
+        // Such as the line `ca_file: /etc/prometheus/consul-ca.pem`.
+        static IEnumerable<string> ListSecretFiles(List<BundleFile> files) =>
+            files.SelectMany(f => f.Text.Split('\n')).Where(line => line.Contains("_file:", StringComparison.Ordinal));
+    }
 
     private static IEnumerable<BundleFile> PrometheusFiles(Topology topology) =>
         topology.Monitoring is null

@@ -12,19 +12,28 @@ internal static class NewWarnings
         foreach (var warning in next.Findings.Where(f => f.Severity == Severity.Warning))
         {
             var key = (warning.Rule, gist.Extract(warning.Message));
-            if (known.GetValueOrDefault(key) > 0)
+            if (warning.Rule == "known-bad-release")
+                added.AddRange(ListNewBugs(warning, old?.Topology, next.Topology!, risks));
+            else if (known.GetValueOrDefault(key) > 0)
                 known[key]--;
-            else if (!IsAmong(risks, warning))
+            else
                 added.Add(warning);
         }
 
         return added.ToImmutable();
     }
 
-    private static bool IsAmong(List<Risk> risks, Finding warning) =>
-        warning is { Rule: "known-bad-release", Message: var message }
-        && message.Split("known bug.", 2) is [_, var effect]
-        && risks.Exists(r => r.Message.EndsWith(effect, StringComparison.Ordinal));
+    /// <summary>The warning stands for all bugs of a version. Without an old cluster, all of them are new.</summary>
+    private static IEnumerable<Finding> ListNewBugs(Finding warning, Topology? old, Topology next, List<Risk> risks)
+    {
+        if (old is null)
+            return [warning];
+        var earlier = KnownIssueMatch.Find(old).Select(match => match.Issue).ToHashSet();
+        return from match in KnownIssueMatch.Find(next).Where(m => m.Span == warning.Span).DistinctBy(m => m.Issue)
+               where !earlier.Contains(match.Issue)
+               where !risks.Exists(risk => risk.Message.EndsWith(match.Issue.Effect, StringComparison.Ordinal))
+               select warning with { Message = match.Message, Help = match.Issue.Fix(match.Agent, match.Datacenter, next) };
+    }
 }
 
 /// <summary>Reduces a message to what stays the same if it is about other hosts, or about more of them.</summary>

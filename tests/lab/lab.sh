@@ -423,8 +423,10 @@ printf '%s\n' '[all:vars]' 'ansible_user=deploy' "ansible_ssh_common_args='-J de
 
 export INVENTORY=$HOME/${input##*/}
 cp -r -- "$input" "$INVENTORY"
-# Most examples leave out the playbook.
-[[ -d $INVENTORY ]] || sed -i '/^deploy: { vendor: false }$/d' "$INVENTORY"
+# Some scenarios run the playbook or install.sh of the bundle.
+if [[ -f $INVENTORY ]] && ! grep -q '^deploy:' "$INVENTORY"; then
+    sed -i '/^datacenters:/i deploy: { vendor: true }' "$INVENTORY"
+fi
 consulgen build "$INVENTORY" -o "$HOME/bundles" --quiet || exit
 cd "$HOME"/bundles/* || exit
 

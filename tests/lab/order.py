@@ -8,7 +8,7 @@ import re
 import shlex
 import sys
 
-# What the playbook prints for each host of a stage. Firewall rules and other files aren't compared.
+# What a deployment prints for each host of a stage. Firewall rules and other files aren't compared.
 VERBS = {
     "bootstrap": ["started"],
     "add": ["started"],
@@ -25,17 +25,17 @@ def list_options(plan):
 
 def compare(plan, output):
     done = re.findall(r"^ +([\w.-]+): (?:\d+ files? changed, \S+ )?(started|restarted|reloaded|removed$)", output, re.M)
-    print("playbook:", ", ".join(" ".join(event) for event in done))
+    print("deployment:", ", ".join(" ".join(event) for event in done))
     for stage in plan["stages"]:
         planned = [(host.split("/")[1], verb) for host in stage["hosts"] for verb in VERBS.get(stage["action"], [])]
         # Within a stage, the order depends on the leader.
         if sorted(planned) != sorted(done[: len(planned)]):
-            return f"The plan has {planned}, but the playbook went on with {done}."
+            return f"The plan has {planned}, but the deployment went on with {done}."
         del done[: len(planned)]
     if done:
         return f"The plan lacks {done}."
     if any(stage["action"] == "snapshot" for stage in plan["stages"]) != ("saved a snapshot" in output):
-        return "The plan and the playbook disagree about the snapshot."
+        return "The plan and the deployment disagree about the snapshot."
     return None
 
 

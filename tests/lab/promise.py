@@ -1,6 +1,6 @@
-"""Checks the playbook's promise in the lab: promise.py BUNDLE SECRETS
+"""Checks a deployment's promise in the lab: promise.py BUNDLE SECRETS
 
-It shares no code with the playbook, and doesn't read deploy/. It looks at the machines' disks and processes, and asks
+It shares no code with the deployment, and doesn't read deploy/. It looks at the machines' disks and processes, and asks
 Consul with curl. It prints what is wrong, and exits with 1 then.
 """
 
@@ -275,7 +275,7 @@ def check():
         check_agent(host)
     for datacenter in sorted({host.datacenter for host in agents}):
         check_datacenter([host for host in agents if host.datacenter == datacenter], agents)
-    # A scenario lists machines that the playbook couldn't reach, or that aren't ours.
+    # A scenario lists machines that the deployment couldn't reach, or that aren't ours.
     ignored = os.environ.get("LEFT_ALONE", "").split() + [host.machine for host in hosts]
     for path in RUN.glob("*.pid"):
         if path.stem not in ignored:

@@ -77,6 +77,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
     public static int Run(ApplyOptions options, CliContext context)
     {
         using var workspace = Workspace.Prepare(options, MayCreateSecrets, context);
+        if (options.Limit is not null)
+            workspace.RequireSsh("--limit", "Leave it out. Your own tools decide which hosts change.");
         if (options.Locked && workspace.ChangedPaths.Any())
             throw new DeployException(
                 $"--locked doesn't allow changes to {string.Join(", ", workspace.ChangedPaths)}. Run "
@@ -87,7 +89,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         // They are saved only if the preview shows that the cluster has none, and the user confirms it.
         bool MayCreateSecrets(Topology topology) =>
             options.NewCluster
-            || (options.PreviewsAll && !topology.IsImported && topology.Agents.Any(a => a.IsServer && a.IsDeployed));
+            || (options.PreviewsAll && !topology.IsImported && topology.SshHosts.Any(h => h.Role == Role.Server));
     }
 
     private int Run()
@@ -113,24 +115,15 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         if (result.HasSucceeded && WebUi.ListUrls(workspace.Topology).FirstOrDefault() is { } url)
             context.Note($"The web UI is at {url}");
         if (result.HasSucceeded && _isFirst && !options.Check)
-            context.Note($"To ask the cluster, run: {DescribeExec()}");
+            context.Note($"To ask the cluster, run: consulgen exec {options.DescribeInventory()} -- consul members");
         return code;
-    }
-
-    private string DescribeExec()
-    {
-        List<string> words = ["consulgen", "exec", options.Inventory];
-        if (options.Secrets is { } secrets)
-            words.AddRange(["--secrets", secrets]);
-        if (options.VaultPasswordFile is { } file)
-            words.AddRange(["--vault-password-file", file]);
-        return Shell.Line([.. words, "--", "consul", "members"]);
     }
 
     private ImmutableArray<string>? Confirm(EngineMessage preview)
     {
         var skipped = preview.Skipped == 0 ? "" : $", and didn't check {preview.Skipped}";
-        var compared = Quantity.Format(preview.Compared, "host");
+        var isExternal = workspace.Topology.Deploy.HasExternalHosts;
+        var compared = isExternal ? "the objects in Consul" : Quantity.Format(preview.Compared, "host");
         context.Note($"{workspace.Topology.Name}: compared {compared} with the inventory{skipped}");
         var gate = PlanGate.Create(preview, workspace, options, context);
         var format = new PlanTextFormat(FindingReport.UseColor(options.Color, context), context.Out);

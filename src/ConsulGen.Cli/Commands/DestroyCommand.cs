@@ -19,6 +19,7 @@ internal static class DestroyCommand
     public static int Run(DestroyOptions options, CliContext context)
     {
         using var workspace = Workspace.Open(options, context);
+        workspace.RequireSsh("destroy", "Run `install.sh remove` on each host.");
         var launcher = new Launcher(workspace, options, context);
         var (name, hosts) = (workspace.Topology.Name, workspace.Topology.DeployedHosts.Select(h => h.Name));
         if (workspace.Topology.Pools.Any() && !hosts.Any())

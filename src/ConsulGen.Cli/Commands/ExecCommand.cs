@@ -69,8 +69,12 @@ internal static class ExecCommand
         }
         catch (Win32Exception e)
         {
-            var cause = Marshal.GetPInvokeErrorMessage(e.NativeErrorCode);
-            context.Error.Write($"consulgen: Can't run {command[0]}: {cause}.\n");
+            const int NoSuchFile = 2;
+            var problem =
+                e.NativeErrorCode == NoSuchFile && !command[0].Contains('/', StringComparison.Ordinal)
+                    ? $"`{command[0]}` isn't on this machine's PATH."
+                    : $"Can't run {command[0]}: {Marshal.GetPInvokeErrorMessage(e.NativeErrorCode)}.";
+            context.Error.Write($"consulgen: {problem}\n");
             return ExternalProgram.NotFound;
         }
     }

@@ -13,7 +13,7 @@ internal sealed class ExplainOptions : CommandOptions
     [Value(
         0,
         MetaName = "NAME",
-        HelpText = "A rule, a risk, a check, or a key such as acl.tokens.agent. Without it, lists all but the keys."
+        HelpText = "A rule, a risk, a check, a key, or a version of Consul. Without it, lists the first three."
     )]
     public string Rule { get; set; } = "";
 }
@@ -36,6 +36,8 @@ internal static class ExplainCommand
     {
         if (options.Rule.Length == 0)
             return ListRules(context);
+        if (ConsulVersion.Parse(options.Rule) is { } version)
+            return ListKnownBugs(version, context);
         var page = RuleCatalog.Page(options.Rule) ?? RiskCatalog.Page(options.Rule) ?? CheckCatalog.Page(options.Rule);
         if (page is not null)
         {
@@ -64,6 +66,12 @@ internal static class ExplainCommand
 
         if (isOfInventory)
             return ExitCode.Ok;
+        if (InventoryKeyPage.FindParent(options.Rule) is { } parent)
+        {
+            InventoryKeyPage.Write($"{parent}.{options.Rule}", context.Out);
+            return ExitCode.Ok;
+        }
+
         var close = KeySynonyms.Find(options.Rule, KeySynonyms.Keys)
             ?? Suggestion.ForArgument(options.Rule, [.. PageNames])
             ?? Suggestion.For(options.Rule, AgentKeys.Instance.All.Select(k => k.Path).Concat(InventoryKeyPage.Names));
@@ -71,6 +79,22 @@ internal static class ExplainCommand
             $"Unknown rule or key \"{options.Rule}\". "
                 + (close is null ? "To list all rules, run: consulgen explain" : $"Did you mean \"{close}\"?")
         );
+    }
+
+    private static int ListKnownBugs(ConsulVersion version, CliContext context)
+    {
+        var issues = KnownIssue.In(version);
+        context.Out.WriteLine($"# Consul {version}\n\nIt has {Quantity.Format(issues.Length, "known bug")}.");
+        foreach (var issue in issues)
+        {
+            context.Out.WriteLine($"\n- {issue.Effect}\n  affects: {issue.Condition}");
+            if (issue.FixedIn is { } fix)
+                context.Out.WriteLine($"  fixed in: {fix.FirstAfter(version)}");
+            if (issue.Workaround is { } workaround)
+                context.Out.WriteLine($"  workaround: {workaround}");
+        }
+
+        return ExitCode.Ok;
     }
 
     private static int ListRules(CliContext context)

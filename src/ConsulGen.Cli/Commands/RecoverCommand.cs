@@ -26,6 +26,7 @@ internal static class RecoverCommand
     public static int Run(RecoverOptions options, CliContext context)
     {
         using var workspace = Workspace.Open(options, context);
+        workspace.RequireSsh("recover", "Remove that setting for this run, or start empty servers and use `restore`.");
         var launcher = new Launcher(workspace, options, context);
         launcher.Confirm = question => launcher.ConfirmLoss(question, options.Yes) ? [] : null;
         return launcher.RunAndReport("recover");

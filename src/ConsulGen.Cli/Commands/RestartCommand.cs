@@ -51,6 +51,7 @@ internal static class RestartCommand
     public static int Run(RestartOptions options, CliContext context)
     {
         using var workspace = Workspace.Open(options, context);
+        workspace.RequireSsh("restart", "Run `install.sh restart` and `install.sh ping` on one host at a time.");
         var launcher = new Launcher(workspace, options, context);
         launcher.Confirm = preview =>
             launcher.ConfirmText(preview, options.Yes || preview.IsCheck, "--yes") ? [] : null;

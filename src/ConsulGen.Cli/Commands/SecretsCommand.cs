@@ -183,8 +183,11 @@ internal static class SecretsCommand
     private static void PrintNextSteps(SecretsRun run, CliContext context)
     {
         var forgotten = run.Clusters.SelectMany(c => c.Dropped).Count(reference => !IsKeptInCluster(reference));
+        var again = run.Options.NewCluster ? "" : " again";
+        if (run.Changes.Count > 0)
+            context.Note(run.IsEncrypted ? $"Commit {run.DirectoryPath}." : $"Back up {run.DirectoryPath}{again}.");
         if (run.Changes.Count > forgotten)
-            context.Note($"Next, deploy them: {run.ApplyCommand}");
+            context.Note($"Next, deploy them: {run.DeployCommand}");
         if (run.Changes.Count > 0 && run.Pools.FirstOrDefault() is { } pool)
             context.Note($"Each pool needs its secrets in your store: {run.Command("--show", pool.BundlePath)}");
         foreach (var cluster in run.Clusters)

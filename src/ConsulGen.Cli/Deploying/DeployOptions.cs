@@ -21,6 +21,17 @@ internal abstract class WorkspaceOptions : CommandOptions
 
     [Option("color", Default = ColorMode.Auto, HelpText = ColorHelp)]
     public ColorMode Color { get; set; }
+
+    /// <summary>The inventory and the options for its secrets, as another command needs them in a shell.</summary>
+    public string DescribeInventory()
+    {
+        List<string> words = [Inventory];
+        if (Secrets is not null)
+            words.AddRange(["--secrets", Secrets]);
+        if (VaultPasswordFile is not null)
+            words.AddRange(["--vault-password-file", VaultPasswordFile]);
+        return Shell.Line(words);
+    }
 }
 
 /// <summary>Options of a command that passes more options on to Ansible.</summary>

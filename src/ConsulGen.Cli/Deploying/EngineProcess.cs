@@ -48,9 +48,11 @@ internal sealed class EngineProcess : IDisposable
             ("api", topology.Deploy.Api),
             ("allow_http", topology.Deploy.AllowsHttp),
             ("launcher", PathOf("socket")),
+            ("inventory_arguments", options.DescribeInventory()),
+            ("output_arguments", options.Output == "output" ? null : Shell.Line("-o", options.Output)),
             ("commit", options is ChangeOptions ? GitRevision.DescribeHead(options.Inventory) : null),
         ]);
-        var start = topology.DeployedHosts.Any()
+        var start = topology.SshHosts.Any()
             ? CreateAnsibleCommand(topology, bundle, [.. arguments, .. options.Rest])
             : new ProcessStartInfo("python3", [PathOf("engine/deploy/run.py"), PathOf("variables.json")]);
         foreach (var (name, value) in options.ListAnsibleDefaults())

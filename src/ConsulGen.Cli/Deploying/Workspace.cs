@@ -76,6 +76,15 @@ internal sealed class Workspace : IDisposable
     public static Workspace Open(WorkspaceOptions options, CliContext context) =>
         Compile(options, export: null, context);
 
+    /// <param name="what">A command or an option.</param>
+    /// <param name="advice">What to do instead, as sentences.</param>
+    /// <exception cref="InputException">The team's own tools install the hosts.</exception>
+    public void RequireSsh(string what, string advice)
+    {
+        if (Topology.Deploy.HasExternalHosts)
+            throw new InputException($"{what} needs SSH, but the inventory has `deploy.hosts: external`. {advice}");
+    }
+
     /// <summary>Shows the new bundle in a private directory, for the engine. Returns its path.</summary>
     public string StageBundle(string directory)
     {

@@ -1,7 +1,7 @@
 consulgen: 1
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }
-deploy: { ansible_inventory: ansible/prod.ini, secrets: secrets/prod, vendor: false }
+deploy: { ansible_inventory: ansible/prod.ini, secrets: secrets/prod }
 datacenters:
   dc1:
     servers:

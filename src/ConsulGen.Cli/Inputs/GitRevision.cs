@@ -113,8 +113,7 @@ internal sealed class GitRevision(string revision)
             throw Unreadable(path, "Its name has a control character.");
         var root = RootOf(path);
         if (!_commits.TryGetValue(root, out var commit))
-            _commits[root] = commit = Git(path, "", "rev-parse", "--verify", "--end-of-options", revision + "^{commit}")
-                .Output.Trim();
+            _commits[root] = commit = FindCommit(path);
         var relative = Path.GetRelativePath(root, path).Replace('\\', '/').TrimEnd('/');
         var answer = Git(
             path,
@@ -130,14 +129,28 @@ internal sealed class GitRevision(string revision)
         );
     }
 
+    private string FindCommit(string path)
+    {
+        string[] arguments = ["rev-parse", "--quiet", "--verify", "--end-of-options", revision + "^{commit}"];
+        var result = ExternalProgram.Run(new ProcessStartInfo("git", ["-C", RootOf(path), .. arguments]), "");
+        if (result.ExitCode != 1)
+            return Check(result, path).Output.Trim();
+        var remotes = Git(path, "", "remote").Output.Split('\n');
+        var advice =
+            revision.Split('/', 2) is [var remote, var branch] && remotes.Append("origin").Contains(remote)
+                ? $"Run `{Shell.Line("git", "fetch", remote, branch)}`."
+                : "Check its name, or fetch it. A shallow clone lacks older commits.";
+        throw new InputException($"There is no revision {revision}. {advice}");
+    }
+
     private string RootOf(string path) =>
         LinkPolicy.WorkTreeOf(path) ?? throw Unreadable(path, "It is not in a Git repository.");
 
-    private ExternalProgram.Result Git(string path, string input, params string[] arguments)
-    {
-        var result = ExternalProgram.Run(new ProcessStartInfo("git", ["-C", RootOf(path), .. arguments]), input);
-        return result.ExitCode == 0 ? result : throw Unreadable(path, "Git says: " + result.Error.Split('\n')[0]);
-    }
+    private ExternalProgram.Result Git(string path, string input, params string[] arguments) =>
+        Check(ExternalProgram.Run(new ProcessStartInfo("git", ["-C", RootOf(path), .. arguments]), input), path);
+
+    private ExternalProgram.Result Check(ExternalProgram.Result result, string path) =>
+        result.ExitCode == 0 ? result : throw Unreadable(path, "Git says: " + result.Error.Split('\n')[0]);
 
     private InputException Unreadable(string path, string reason) => new($"Can't read {path} in {revision}. {reason}");
 }

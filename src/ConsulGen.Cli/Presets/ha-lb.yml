@@ -24,9 +24,6 @@ services:                             # services on every agent
     tags: [metrics]
     checks: [{ http: "http://${address}:9100/metrics", interval: 10s }]
 
-deploy:
-  vendor: false                       # true adds a playbook to the bundle, to deploy without ConsulGen
-
 datacenters:
   dc1:
     # firewall: nftables              # or firewalld, ufw

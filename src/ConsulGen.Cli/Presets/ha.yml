@@ -21,9 +21,6 @@ acl: true
 
 # ssh: { user: deploy }               # a user with sudo, if you have no Ansible inventory
 
-deploy:
-  vendor: false                       # true adds a playbook to the bundle, to deploy without ConsulGen
-
 datacenters:
   dc1:
     # firewall: nftables              # or firewalld, ufw

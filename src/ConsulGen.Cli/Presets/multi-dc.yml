@@ -18,9 +18,6 @@ tls: true
 acl: true
 # firewall: nftables                  # or firewalld, ufw
 
-deploy:
-  vendor: false                       # true adds a playbook to the bundle, to deploy without ConsulGen
-
 datacenters:
   dc1:
     # networks: [10.1.0.0/16]         # firewalls accept these, and don't list each agent

@@ -17,9 +17,6 @@ tls: { https: true }
 acl: true
 ui: true                              # the web UI, on the servers
 
-deploy:
-  vendor: false                       # true adds a playbook to the bundle, to deploy without ConsulGen
-
 datacenters:
   dc1:
     # firewall: nftables              # or firewalld, ufw

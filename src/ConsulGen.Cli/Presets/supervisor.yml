@@ -21,9 +21,6 @@ gossip: true
 tls: true
 acl: true
 
-deploy:
-  vendor: false                       # true adds a playbook to the bundle, to deploy without ConsulGen
-
 datacenters:
   dc1:
     servers:

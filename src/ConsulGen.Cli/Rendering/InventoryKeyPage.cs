@@ -18,6 +18,15 @@ internal static class InventoryKeyPage
     /// <summary>Keys with their own example, for suggestions.</summary>
     public static IEnumerable<string> Names => Resources.List(Prefix, ".yml", typeof(InventoryKeyPage).Assembly);
 
+    /// <summary>The first key of a level that has this key below it, such as <c>consul</c>. Null if none has.</summary>
+    public static string? FindParent(string key) =>
+        (
+            from level in Levels
+            from parent in SchemaNode.At(level.Path)!.Keys
+            where parent.Schema.Keys.Any(child => child.Name == key)
+            select parent.Name
+        ).FirstOrDefault();
+
     /// <param name="key">With dots, such as <c>load_balancers.listeners</c>.</param>
     /// <returns>False if the inventory has no such key.</returns>
     public static bool Write(string key, TextWriter output)

@@ -8,6 +8,7 @@ internal sealed class SecretsDirectory : IDisposable
 {
     private const string Staged = ".new";
     private const string Committed = ".committed";
+    private const string Lock = ".lock";
     private const string Deletions = ".delete";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode Others = (UnixFileMode)0b000_111_111;
@@ -34,7 +35,7 @@ internal sealed class SecretsDirectory : IDisposable
             );
 
         _lock =
-            LockFile.TryTake(PathOf(".lock"))
+            LockFile.TryTake(PathOf(Lock))
             ?? throw new SecretsException($"Another run of consulgen is using {path}. Try again when it has finished.");
         DeleteStaged();
         WasInterrupted = Directory.Exists(PathOf(Committed));
@@ -44,6 +45,12 @@ internal sealed class SecretsDirectory : IDisposable
 
     /// <summary>Whether this run has finished the work of a killed one.</summary>
     public bool WasInterrupted { get; }
+
+    /// <summary>False if all files can be created again, so that none must survive a power failure.</summary>
+    public bool FlushesFiles { get; init; } = true;
+
+    /// <summary>Whether a killed run can have left an entry with this name in the directory.</summary>
+    public static bool IsTemporary(string? name) => name is Lock or Staged or Committed;
 
     /// <summary>Whether the file is below a directory of secrets, also through a link.</summary>
     public static bool Contains(string file)
@@ -104,7 +111,7 @@ internal sealed class SecretsDirectory : IDisposable
         using var file = new FileStream(target, NewFile());
         file.Write(Encoding.UTF8.GetBytes(text));
         // Secrets that can't be created again must survive a power failure.
-        file.Flush(flushToDisk: !path.Contains("hosts/", StringComparison.Ordinal));
+        file.Flush(flushToDisk: FlushesFiles && !path.Contains("hosts/", StringComparison.Ordinal));
     }
 
     private void MoveIntoPlace()

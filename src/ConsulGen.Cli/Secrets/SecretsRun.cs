@@ -58,7 +58,11 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     /// <summary>The <c>consulgen secrets</c> command for the same inventory and directory.</summary>
     public string Command(params string[] more) => Shell.Line([.. ListWords("secrets", "-o"), .. more]);
 
-    public string ApplyCommand => Shell.Line(ListWords("apply", "--secrets"));
+    /// <summary>The next command that brings changed secrets to the hosts.</summary>
+    public string DeployCommand =>
+        topology.Deploy.HasExternalHosts && options.NewCluster
+            ? Shell.Line([.. ListWords("export", "--secrets"), "-o", "export", "--new-cluster"])
+            : Shell.Line(ListWords("apply", "--secrets"));
 
     public void Dispose() => _locked?.Dispose();
 

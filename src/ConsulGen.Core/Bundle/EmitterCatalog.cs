@@ -41,6 +41,6 @@ internal static class EmitterCatalog
         new ClusterEmitter(),
     ];
 
-    /// <summary>The code that is the same in every bundle, unless <c>deploy.vendor</c> leaves it out.</summary>
+    /// <summary>The code that is the same for every bundle. Only <c>deploy.vendor</c> puts it there.</summary>
     public static readonly ImmutableArray<ITopologyEmitter> Engine = [new InstallEmitter(), new PlaybookEmitter()];
 }

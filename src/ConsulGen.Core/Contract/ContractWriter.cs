@@ -15,6 +15,7 @@ internal static class ContractWriter
         return JsonLines.Write(
             ("name", JsonLines.Format(topology.Name)),
             ("imported", topology.IsImported ? "true" : "false"),
+            ("external_hosts", topology.Deploy.HasExternalHosts ? "true" : "false"),
             ("accepted_risks", JsonLines.Format(topology.AcceptedRisks.Select(Describe))),
             ("versions", JsonLines.Format(versions.Select(v => (v.ToString(), (JsonNode?)Describe(v))))),
             (

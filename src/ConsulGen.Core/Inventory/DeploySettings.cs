@@ -9,9 +9,15 @@ public sealed record DeploySettings(
     ScalarValue? Secrets = null,
     string? Api = null,
     bool AllowsHttp = false,
-    bool Vendor = true
+    bool Vendor = false
 )
 {
+    /// <summary>The position of <c>hosts: external</c>. None if deployments install the hosts through SSH.</summary>
+    public SourceSpan ExternalSpan { get; private init; }
+
+    /// <summary>Whether the team's own tools install the hosts, so that deployments use only the API.</summary>
+    public bool HasExternalHosts => ExternalSpan.Exists;
+
     public static DeploySettings Read(MapValue map, FindingBag findings)
     {
         var api = map["api"] as ScalarValue;
@@ -23,13 +29,24 @@ public sealed record DeploySettings(
                 "`deploy.api` must be an `https` or `unix` URL without a user. Only a loopback address can use `http`.",
                 "Write it like `https://consul.example.org:8501`. To send tokens unencrypted, set `deploy.allow_http`."
             );
+        var external = map["hosts"] is ScalarValue { Text: "external" } hosts ? hosts.Span : SourceSpan.None;
+        if (external.Exists && api is null)
+            findings.Add(
+                "missing-key",
+                external,
+                "With `hosts: external`, `apply` and `status` reach the cluster only through its API.",
+                "Set `deploy.api` to the URL of a server or a load balancer, such as `https://10.0.0.1:8501`."
+            );
         return new DeploySettings(
             ReadPath("ansible_inventory"),
             ReadPath("secrets"),
             api?.Text.TrimEnd('/'),
             allowsHttp,
-            map["vendor"] is not ScalarValue { Text: "false" }
-        );
+            map.Flag("vendor") is true
+        )
+        {
+            ExternalSpan = external,
+        };
 
         ScalarValue? ReadPath(string key) => map[key] is ScalarValue { Text.Length: > 0 } path ? path : null;
     }

@@ -41,10 +41,7 @@ public sealed class InventoryReader
             Federation = FederationChoice.Read(root),
             Secrets = ReadSecrets(root),
             PortSets = _values.Map(root, "port_sets", "inventory", ValueRules.Plain),
-            Prometheus =
-                root["prometheus"] is YamlMapping
-                    ? _values.Map(root, "prometheus", "inventory", ValueRules.Plain)
-                    : null,
+            Prometheus = ReadPrometheus(root),
             Templates = _values.Map(root, "templates", "inventory", ValueRules.Plain),
             AclObjects = root["acl"] is YamlMapping acl
                 ? _values.ReadMap(new(acl.Span, [.. acl.Entries.Where(IsAclObject)]), "inventory", ValueRules.Lines)
@@ -56,6 +53,19 @@ public sealed class InventoryReader
         _traits.ReportUnused();
         return inventory;
     }
+
+    /// <summary><c>prometheus: true</c> is short for <c>scrape_agents: true</c>.</summary>
+    private MapValue? ReadPrometheus(YamlMapping root) =>
+        root["prometheus"] switch
+        {
+            YamlMapping => _values.Map(root, "prometheus", "inventory", ValueRules.Plain),
+            YamlScalar word when CoreSchema.Resolve(word) is (ScalarKind.Boolean, "true") => _values.ReadMap(
+                new YamlMapping(word.Span, [new(new(word.Span, "scrape_agents", plain: false), word)]),
+                "inventory",
+                ValueRules.Plain
+            ),
+            _ => null,
+        };
 
     private ImmutableArray<MapValue> ReadEntries(YamlMapping map, string label) =>
         [

@@ -21,8 +21,7 @@ internal sealed class SecretDistribution
         foreach (var agent in agents)
             AddValues(agent);
         AddVipPassword();
-        var keepsStateInKv = topology.Deploy.Api is not null || !agents.Exists(a => a.IsServer && a.IsDeployed);
-        if (keepsStateInKv && (NeedsCa || _values.Count > 0))
+        if (NeedsCa || _values.Count > 0)
             _values[SecretFiles.StateKey] = new RequiredValue(SecretKind.StateKey, SecretFiles.StateKey, null);
     }
 

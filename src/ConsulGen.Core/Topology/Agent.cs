@@ -68,6 +68,12 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <summary>Whether ConsulGen runs an Envoy for each of its sidecars and gateways.</summary>
     public bool HasEnvoy => Settings.Flag("envoy") is true;
 
+    /// <summary>Whether a unit restarts this client when it has lost all servers.</summary>
+    public bool HasRejoinUnit =>
+        (Settings.Flag("rejoin") ?? Pool is not null)
+        && this is { IsServer: false, Install.Systemd: true, RetryJoin.Items.IsEmpty: false }
+        && HttpApi.FromAgent(this) is { IsGuessed: false };
+
     public MapValue Systemd => Settings.Map("systemd");
 
     public MapValue Supervisor => Settings.Map("supervisor");

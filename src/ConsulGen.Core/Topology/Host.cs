@@ -31,7 +31,7 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>Null for a single host.</summary>
     public Pool? Pool { get; init; }
 
-    /// <summary>Whether a deployment installs its files. The machines of a pool get theirs from an image.</summary>
+    /// <summary>Whether its files are installed one by one. The machines of a pool get theirs from an image.</summary>
     public bool IsDeployed => IsManaged && Pool is null;
 
     /// <summary>How many servers it stands for. A pool of clients counts as one host.</summary>

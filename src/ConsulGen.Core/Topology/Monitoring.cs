@@ -9,6 +9,8 @@ public sealed record Monitoring
 
     public SourceSpan AlertsSpan { get; init; }
 
+    public bool Dashboard { get; init; }
+
     /// <summary>The ACL token's path on the Prometheus machine, with its placeholder. Null without a token.</summary>
     public string? TokenFile { get; init; }
 

@@ -108,8 +108,11 @@ public sealed class Topology
     /// <summary>Whether a deployment can reach anything: a managed host, or Consul's API.</summary>
     public bool IsDeployable => Deploy.Api is not null || DeployedHosts.Any();
 
-    /// <summary>The hosts that a deployment connects to.</summary>
+    /// <summary>The hosts that have their own directory in the bundle.</summary>
     public IEnumerable<Host> DeployedHosts => Hosts.Where(h => h.IsDeployed);
+
+    /// <summary>The hosts that a deployment connects to.</summary>
+    public IEnumerable<Host> SshHosts => Deploy.HasExternalHosts ? [] : DeployedHosts;
 
     /// <summary>Such as "3 hosts", "1 pool" or "3 hosts and 2 pools".</summary>
     /// <param name="noun">For one host that isn't a pool.</param>

@@ -178,7 +178,7 @@ def choose_workflow(bundle: Bundle, options: Options) -> Workflow:
         raise DeployError(f"consulgen_command must be one of {', '.join(COMMANDS)}, not {options.command}.")
     if options.command == "recover" and bundle.contract.server_pool:
         return RECOVER_POOL
-    if options.command == "restore" and bundle.contract.server_pool:
+    if options.command == "restore" and (bundle.contract.server_pool or bundle.contract.is_external):
         return RESTORE_POOL
     if options.command == "restore" and (options.list or options.is_check):
         return LIST_BACKUPS if options.list else CHECK_SNAPSHOT

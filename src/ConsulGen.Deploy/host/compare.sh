@@ -58,10 +58,29 @@ compare_file() { # PATH ATTRIBUTES
     if [[ -L $root$1 || $old != "$new" || $2 != "${attributes[$1]}" ]]; then
         changed+=("$1")
         note_edit "$1"
+        if [[ ! -L $root$1 && $2 && $old == "$new" ]]; then add_problem "$1: $(describe_attributes "$@")"; fi
     elif [[ $process && $1 -nt $old_record && ${effects[$1]} == @(reload|restart) ]]; then
         add_drift "$service may have read an edited $1"
         require_effect "${effects[$1]}" "$1"
     fi
+}
+
+describe_attributes() { # PATH ATTRIBUTES, of a file that has the right content
+    local mode owner group new_mode new_owner new_group text=''
+    read -r mode owner group <<<"$2"
+    read -r new_mode new_owner new_group <<<"${attributes[$1]}"
+    if [[ $owner != "$new_owner" ]]; then
+        text+=", owner $(name_of passwd "$owner") -> $(name_of passwd "$new_owner")"
+    fi
+    if [[ $group != "$new_group" ]]; then text+=", group $(name_of group "$group") -> $(name_of group "$new_group")"; fi
+    if [[ $mode != "$new_mode" ]]; then text+=", mode $mode -> $new_mode"; fi
+    echo "${text#, }"
+}
+
+name_of() { # passwd|group NUMBER: the name on this machine, or else the number
+    local entry
+    entry=$(getent "$1" "$2") || entry=$2
+    echo "${entry%%:*}"
 }
 
 note_edit() { # PATH, of a file that differs. The subcommand firewall writes its rules without a new record.
@@ -150,7 +169,7 @@ compare_keyring() {
     elif [[ $subcommand == check ]]; then
         add_problem 'the keyring lacks the gossip key'
     else
-        fail "the keyring lacks the gossip key. Run 'consul keyring -install' first, or pass --keyring reset."
+        fail "the keyring lacks the gossip key. Run 'consulgen apply' first, or pass --keyring reset."
     fi
 }
 

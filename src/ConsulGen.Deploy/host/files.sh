@@ -32,6 +32,14 @@ list_files() {
     done
 }
 
+advise_export() {
+    if [[ -e $host_dir/secrets.conf ]]; then
+        echo "ConsulGen doesn't manage them, so put them on this host."
+    else
+        echo "A bundle has no secrets: install the directory that 'consulgen export INVENTORY $node -o DIR' writes."
+    fi
+}
+
 read_secrets() {
     local name path value missing=''
     while read -r _ _ _ _ path; do
@@ -50,7 +58,7 @@ read_secrets() {
         value=${value//\\/\\\\}
         if [[ $value ]]; then secrets[$name]=${value//\"/\\\"}; fi
     done <<<"${conf[secret]-}"
-    [[ ! $missing ]] || fail "neither $host_dir nor this host has these secrets:$missing. Run 'consulgen secrets'."
+    [[ ! $missing ]] || fail "neither $host_dir nor this host has these secrets:$missing. $(advise_export)"
 }
 
 list_secrets() {
@@ -84,7 +92,7 @@ fill_app_files() { # @token@ stands for the app's token, which is in secrets/app
         read_text "${sources[$path]}" text
         [[ $text == *@token@* ]] || continue
         read_text "$host_dir/secrets/app:$name" token
-        [[ $token ]] || fail "$host_dir lacks the token of $name. 'consulgen secrets' creates it."
+        [[ $token ]] || fail "$host_dir lacks the token of $name. $(advise_export)"
         secrets[app:$name]=${token%$'\n'}
         sources[$path]=$work_dir/app-$name-${path##*/}
         printf %s "${text//@token@/"${secrets[app:$name]}"}" >"${sources[$path]}"

@@ -15,7 +15,7 @@
 #   drain        Put the node into maintenance, with the token in DIRECTORY/agent.token. undrain ends that.
 #   restart      Restart the agent with the files that it has. A client doesn't leave the cluster.
 #   halt         Stop the agent in the same way, until the next boot. reboot also reboots the machine.
-#   ping         Ask the agent whether it reaches the servers. The exit code is 3 unless it does.
+#   ping         Ask the agent whether it reaches the servers, and they accept its token. If not, exit with 3.
 #   log          Show the most important error that the service has logged in the last five minutes.
 #
 # Options of check and apply:

@@ -126,6 +126,7 @@ run_ping() { # Only the leader lists the services. Without a token, its list is 
     answer=$(ask_agent 20 catalog services) || status=$?
     if [[ $status == 0 ]]; then
         report reaches_servers yes
+        require_agent_token
         report_summary 'reaches the servers'
     elif [[ $status == 124 || $answer == *'response code: 500'* ]]; then
         report reaches_servers no
@@ -133,9 +134,40 @@ run_ping() { # Only the leader lists the services. Without a token, its list is 
         exit 3
     else
         report reaches_servers unknown
+        if [[ $answer == *'ACL not found'* ]]; then require_agent_token; fi
         report_summary "can't query its agent"
         exit 3
     fi
+}
+
+# Prints the token with which the agent updates the catalog, from its installed files. Nothing if it has none.
+find_agent_token() {
+    local name file text pattern
+    for name in agent default; do
+        pattern='tokens"?[ :=]*\{[^}]*[[:space:]"]'$name'"? *[:=] *"([^"]+)"'
+        for file in "$config_dir"/{secrets.json,consul.hcl,consul.json}; do
+            read_text "$file" text
+            if [[ $text =~ $pattern ]]; then
+                echo "${BASH_REMATCH[1]}"
+                return
+            fi
+        done
+    done
+}
+
+require_agent_token() { # An agent without a valid token stays alive, but the catalog gets none of its changes.
+    local token answer
+    token=$(find_agent_token)
+    [[ $token ]] || return 0
+    if answer=$(CONSUL_HTTP_TOKEN=$token ask_agent 20 acl token read -self); then return; fi
+    if [[ $answer == *'ACL support disabled'* ]]; then
+        return
+    elif [[ $answer == *'response code: 403'* ]]; then
+        report_summary "Consul rejects the agent's token. To create it, run 'consulgen apply' with this inventory."
+    else
+        report_summary "can't tell whether Consul accepts the agent's token"
+    fi
+    exit 3
 }
 
 run_log() {

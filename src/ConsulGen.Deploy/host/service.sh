@@ -88,7 +88,7 @@ is_listening() {
     done
 }
 
-ask_agent() { # SECONDS ARGUMENT... of the command consul. It has no token.
+ask_agent() { # SECONDS ARGUMENT... of the command consul. It has no token, unless the caller sets one.
     local ca=CONSUL_CACERT
     [[ ${installed[api]-} && -x $binary ]] || return 1
     if [[ -d ${installed[ca]} ]]; then ca=CONSUL_CAPATH; fi

@@ -61,6 +61,9 @@ public class RuleDescriptor(string? name = null) : DocumentedRule(name)
 
     /// <summary>Whether its findings at one position are different problems. Reports show all, in its order.</summary>
     public virtual bool ReportsList => false;
+
+    /// <summary>Whether its findings follow all others, because they aren't about the user's own mistakes.</summary>
+    public virtual bool ComesLast => false;
 }
 
 /// <summary>

@@ -26,6 +26,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         CollectServices(old, next, pairs);
         Collect("consul.", InstallationOf(old), InstallationOf(next), pairs);
         Collect("", old.Settings, next.Settings, pairs);
+        if (next.IsServer)
+            pairs.RemoveAll(p => p.Path == "rejoin");
         if ((old.Pool, next.Pool) is ({ } oldPool, { } newPool))
         {
             Collect("pool.", oldPool.Source, newPool.Source, pairs);
@@ -123,7 +125,12 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
     private void CollectApps(Agent old, Agent next, List<(string, Value?, Value?)> pairs)
     {
-        Collect("apps.", Describe(old), Describe(next), pairs);
+        var (before, after) = (Describe(old), Describe(next));
+        foreach (var name in before.Entries.Concat(after.Entries).Select(e => e.Key).Distinct())
+            if (before[name] is null || after[name] is null)
+                pairs.Add(($"apps.{name}", before[name], after[name]));
+            else if (!IsSame(before[name], after[name]))
+                Collect($"apps.{name}", before[name], after[name], pairs);
         if (withFiles && pairs.Count == 0)
             foreach (var (app, file, _) in AppFile.FindChanged(old, oldTopology, next, newTopology))
                 pairs.Add(($"apps.{app.Name}", ValueOf(file.Path), ValueOf(file.Path)));

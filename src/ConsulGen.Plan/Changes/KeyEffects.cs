@@ -60,6 +60,7 @@ public static class KeyEffects
         ("ports.serf_lan", ChangeClass.Procedure, ChangeClass.Restart, "other agents connect to it"),
         ("ports.serf_wan", ChangeClass.Procedure, ChangeClass.NoEffect, "other datacenters connect to it"),
         ("ports.server", ChangeClass.Procedure, ChangeClass.NoEffect, "Raft identifies the server by it"),
+        ("rejoin", ChangeClass.NoEffect, ChangeClass.NoEffect, "a unit that restarts a client without servers"),
         ("primary_datacenter", ChangeClass.NotInPlace, ChangeClass.Restart, "only the new primary's ACLs count"),
         ("raft_logstore.backend", ChangeClass.Procedure, ChangeClass.NoEffect, "another format on disk"),
         ("server", ChangeClass.Procedure, ChangeClass.Procedure, "adds or removes a voter"),

@@ -53,9 +53,6 @@ public sealed class RaftCluster
         return cluster;
     }
 
-    /// <summary>What messages call the voters.</summary>
-    public string Noun => new Quorum(Voters).VoterNoun(Servers.Count);
-
     /// <summary>Adds a server without a vote. The first server of a cluster votes for itself.</summary>
     public RaftCluster Join(string server, string? zone = null) =>
         With(server, new RaftServer(IsVoter: Servers.IsEmpty, IsRunning: true, zone));

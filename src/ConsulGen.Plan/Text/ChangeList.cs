@@ -181,6 +181,8 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
 
     private string DescribeValues(KeyChange key)
     {
+        if (key.Path.Split('.') is ["apps", var app] && (key.Old is null || key.New is null))
+            return $"{(key.Old is null ? "new" : "removed")} app {text.Format(app)}";
         if (key.IsRename && Short(key.Old) == Short(key.New))
             return Short(key.New);
         if (key is { Old: SecretValue secret, New: SecretValue next } && secret.Name == next.Name)

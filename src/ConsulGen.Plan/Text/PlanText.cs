@@ -34,6 +34,7 @@ public static class PlanText
     {
         var judgment = Judgment(plan);
         var task = plan.Change.Old.Datacenters.IsEmpty ? "starts a new cluster" : "deploys this change";
+        var installsHosts = plan.Change.New.Deploy.HasExternalHosts && plan.Stages.Any(s => !s.Hosts.IsEmpty);
         return plan.Verdict switch
         {
             _ when plan.IsDeletion => "The inventory was deleted, but its cluster keeps running.",
@@ -41,6 +42,7 @@ public static class PlanText
             Verdict.Blocked when !plan.Errors.IsEmpty =>
                 $"Blocked: the new inventory has {Quantity.Format(plan.Errors.Length, "error")}.",
             Verdict.Blocked => "Blocked: this change would break the running cluster.",
+            _ when installsHosts => $"{judgment} Your tools install the hosts, and `consulgen apply` does the rest.",
             Verdict.ManualTasks => $"{judgment} `consulgen apply` {task}, and you must also do something by hand.",
             _ => $"{judgment} `consulgen apply` {task}.",
         };

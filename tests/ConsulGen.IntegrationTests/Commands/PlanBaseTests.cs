@@ -84,6 +84,11 @@ public sealed class PlanBaseTests : IDisposable
         Plan(2, "never-existed.yml");
         Plan(2, "nothing/*.yml");
         Assert.Equal(2, Tool.Run("plan", "--base", "no-such-branch", _repository["broken.yml"]).ExitCode);
+        Assert.Contains(
+            "There is no revision origin/main. Run `git fetch origin main`.",
+            Tool.Run("plan", "--base", "origin/main", _repository["broken.yml"]).Error,
+            StringComparison.Ordinal
+        );
     }
 
     [ConsumerFact("git")]

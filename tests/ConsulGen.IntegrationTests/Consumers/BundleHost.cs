@@ -26,7 +26,9 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
 
     private static readonly Lazy<string> VendoredScript = new(() =>
     {
-        var bundle = Inputs.Build("datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }");
+        var bundle = Inputs.Build(
+            "{ deploy: { vendor: true }, datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } } }"
+        );
         var path = Path.Join(AppContext.BaseDirectory, "install.sh");
         // Another test process can be running the script.
         File.WriteAllText($"{path}.{Environment.ProcessId}", bundle.Text("install.sh"));

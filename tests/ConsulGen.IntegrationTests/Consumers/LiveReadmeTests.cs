@@ -13,7 +13,10 @@ public sealed class LiveReadmeTests
     [LabTheory("supervisord")]
     [ConsulSince("1.8.4", "ha-lb")]
     [ConsulSince("1.8.4", "multi-dc")]
+    [ConsulSince("1.8.4", "one-host")]
     [ConsulSince("1.8.4", "production")]
+    [ConsulSince("1.8.4", "supervisor")]
+    [ConsulSince("1.8.4", "two-agents")]
     public void ansible_starts_a_cluster(string version, string name)
     {
         var inventory = Lab.Example(name, version);
@@ -27,7 +30,7 @@ public sealed class LiveReadmeTests
             {Block(readme, "Deploy").TrimEnd()} --yes --new-cluster
             add_host prometheus 10.255.0.1
             on prometheus 'groupadd --system prometheus'
-            {Block(readme, "Prometheus")}
+            {(readme.Contains("## Prometheus", StringComparison.Ordinal) ? Block(readme, "Prometheus") : "")}
             echo "== verify"
             {Block(readme, "Verify")}
             """

@@ -78,12 +78,10 @@ public sealed class EngineFixture : IDisposable
     private static bool TryBuild(string name, string directory)
     {
         var (old, next) = Cases.Change("plan", name);
-        // The copy of the engine would be nine tenths of all files.
-        var deploy = (old + next).Contains("deploy:", StringComparison.Ordinal) ? "" : "deploy: { vendor: false }\n";
         foreach (var (side, text) in new[] { ("old", old), ("new", next) })
         {
             Directory.CreateDirectory($"{directory}/{side}-inventory");
-            File.WriteAllText(InventoryOf(side), text + deploy);
+            File.WriteAllText(InventoryOf(side), text);
         }
 
         var plan = Tool.Run("plan", InventoryOf("old"), InventoryOf("new"), "--format", "json");

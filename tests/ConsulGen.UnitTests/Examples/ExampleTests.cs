@@ -98,7 +98,9 @@ public class ExampleTests
     [Fact]
     public void a_vendored_bundle_has_each_file_of_the_engine()
     {
-        var bundle = Inputs.Build("datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }");
+        var bundle = Inputs.Build(
+            "{ deploy: { vendor: true }, datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } } }"
+        );
         var source = Repository.PathOf("src/ConsulGen.Deploy");
         var modules = Directory.GetFiles($"{source}/consulgen_deploy", "*.py", SearchOption.AllDirectories);
 

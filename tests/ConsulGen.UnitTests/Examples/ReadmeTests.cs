@@ -28,7 +28,7 @@ public class ReadmeTests
             .Split('\n')
             .Where(l => l.StartsWith("## ", StringComparison.Ordinal));
         Assert.Equal(
-            ["Members", "Deploy", "Deploy without ConsulGen", "Verify", "Roll back"],
+            ["Members", "Files", "What runs on the hosts", "Deploy", "Deploy with your own tools", "Verify", "Roll back"],
             titles.Select(title => title[3..])
         );
     }

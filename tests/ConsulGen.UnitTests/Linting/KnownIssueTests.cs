@@ -42,13 +42,11 @@ public sealed class KnownIssueTests
         const string keys =
             "agent: { verify_server_hostname: true, verify_outgoing: true, ca_file: /c/ca, cert_file: /c/s, key_file: "
             + "/c/k }";
+        var topology = Compile(version, keys).Topology!;
+        var issue = Affecting(version, keys).First(i => IsOf("Any client with a certificate", i));
         Assert.Equal(
             $"It is fixed upstream in Consul {fixedIn}. Upgrade, unless your vendor has backported the fix.",
-            Assert
-                .Single(Of(version, keys), f =>
-                    f.Message.Contains("Any client with a certificate", StringComparison.Ordinal)
-                )
-                .Help
+            issue.Fix(topology.Agents[0], topology.Datacenters[0], topology)
         );
     }
 
@@ -60,10 +58,9 @@ public sealed class KnownIssueTests
             + "verify_outgoing: true, ca_file: /c/ca, cert_file: /c/s, key_file: /c/k }, datacenters: { dc1: { "
             + "servers: { hosts: { s: { address: 10.0.0.1 } } }, clients: { hosts: { c: { address: 10.0.1.1 } }, "
             + "agent: { checks: [{ name: a, alias_node: s }] } } } }";
-        var messages = Of("1.8.14", keys).Select(f => f.Message).ToList();
-        Assert.Contains(messages, m => m.Contains("alias check", StringComparison.Ordinal));
-        Assert.DoesNotContain("CVE-", messages[0], StringComparison.Ordinal);
-        Assert.Equal(Affecting("1.8.14", keys).Distinct().Count(), messages.Count);
+        var message = Assert.Single(Of("1.8.14", keys)).Message;
+        Assert.DoesNotContain("CVE-", message, StringComparison.Ordinal);
+        Assert.Contains($" {Affecting("1.8.14", keys).Distinct().Count()} known bugs", message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -76,7 +76,7 @@ public sealed class HelpTests : IDisposable
     [Fact]
     public void every_synonym_leads_to_a_command() =>
         Assert.All(UsageProblem.Synonyms, s =>
-            Assert.Contains(AllCommands.Usage().Commands, c => c.Name == s.Value && c.Name != s.Key)
+            Assert.Contains(AllCommands.Usage().Commands, c => c.Name == s.Value.Split(' ')[0] && c.Name != s.Key)
         );
 
     [Fact]

@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=common.sh
-# The playbook changes the hosts that `consulgen plan` names, in its order, and needs no other consent.
+# The deployment changes the hosts that `consulgen plan` names, in its order, and needs no other consent.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 change 'first start'

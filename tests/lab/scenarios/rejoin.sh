@@ -2,7 +2,7 @@
 # A client in `hosts` that has lost all servers joins again by itself.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-change 'one server and one client' '/server[23]:/d' '/web2:/d'
+change 'one server and one client' '/server[23]:/d' '/web2:/d' '/^gossip:/a rejoin: true'
 
 title 'the server leaves, and comes back without knowing the client'
 api server1 agent/leave -X PUT || true

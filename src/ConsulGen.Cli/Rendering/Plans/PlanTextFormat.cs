@@ -30,6 +30,8 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
     /// <summary>Lines for a shell. The playbook needs its approval also if only the inventory's text differs.</summary>
     public static IEnumerable<string> ListCommands(ChangePlan plan)
     {
+        foreach (var command in plan.Deployment?.ExportCommands ?? [])
+            yield return command;
         if (plan.Deployment is { } deployment)
             yield return deployment.Command;
         if (plan is { Approval: { } approval, Change.New: { IsDeployable: true, Deploy.Vendor: true } })

@@ -8,11 +8,9 @@ internal sealed class RejoinEmitter : IAgentEmitter, ISharedEmitter
 {
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
-        if (agent is not { IsServer: false, Install.Systemd: true, RetryJoin.Items.IsEmpty: false })
+        if (!agent.HasRejoinUnit)
             yield break;
-        if (HttpApi.FromAgent(agent) is not { IsGuessed: false } api)
-            yield break;
-        var model = new RejoinModel(agent, api);
+        var model = new RejoinModel(agent, HttpApi.FromAgent(agent)!);
         var name = $"{model.Unit}-rejoin.service";
         var unit = new ExtraUnit(name, ExtraUnitKind.Dedicated);
         yield return new HostFile(model.Script, templates.Render("rejoin.sh", Shell.Word, model), "0755")

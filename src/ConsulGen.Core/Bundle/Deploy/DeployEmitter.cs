@@ -21,8 +21,8 @@ internal sealed class DeployEmitter : ITopologyEmitter
     {
         if (topology.IsDeployable)
             yield return new("deploy/contract.json", ContractWriter.Write(topology));
-        if (topology.DeployedHosts.Any())
-            yield return new("deploy/inventory.yml", FallbackInventory.Write([.. topology.DeployedHosts]));
+        if (topology.SshHosts.Any())
+            yield return new("deploy/inventory.yml", FallbackInventory.Write([.. topology.SshHosts]));
     }
 }
 

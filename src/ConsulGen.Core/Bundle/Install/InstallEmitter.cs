@@ -10,11 +10,9 @@ internal sealed partial class InstallEmitter : ITopologyEmitter
 {
     private static readonly Lazy<Content> Script = new(JoinParts);
 
-    public IEnumerable<BundleFile> Emit(Topology topology)
-    {
-        if (topology.Managed.Hosts.Any())
-            yield return new BundleFile("install.sh", Script.Value, Executable: true);
-    }
+    public static BundleFile File => new("install.sh", Script.Value, Executable: true);
+
+    public IEnumerable<BundleFile> Emit(Topology topology) => topology.Managed.Hosts.Any() ? [File] : [];
 
     /// <summary>Replaces each <c>source</c> line by that part.</summary>
     private static Content JoinParts() => new(SourceLine().Replace(Read("install.sh"), m => Read(m.Groups[1].Value)));
@@ -89,14 +87,21 @@ internal static class InstallConf
         return text;
     }
 
+    /// <summary>Whether the server creates the management token from a file if it is the first leader.</summary>
+    public static bool TakesManagementToken(Agent agent, Topology topology) =>
+        agent is { IsServer: true, Acl: { IsOn: true, IsInPrimary: true, FirstToken: null } }
+        && topology.RequiredSecrets.ClusterOf(agent).Acl is not null;
+
+    /// <summary>Where <c>install.sh</c> finds a secret, below the host's directory.</summary>
+    public static string PathOf(SecretCopy copy) => copy.Path is null ? $"secrets/{copy.Name}" : $"rootfs{copy.Path}";
+
     private static void SetTokens(StringBuilder text, Agent agent, Topology topology)
     {
         if ((agent.Acl.TokenFor("agent") ?? agent.Acl.DefaultToken) is SecretValue token)
             Set(text, "agent_token", topology.RequiredSecrets.Locate(agent, token)?.Reference);
         if (agent is { IsServer: true, Acl.RecoveryToken: SecretValue recovery })
             Set(text, "recovery_token", topology.RequiredSecrets.Locate(agent, recovery)?.Reference);
-        var createsToken = agent is { IsServer: true, Acl: { IsOn: true, IsInPrimary: true, FirstToken: null } };
-        if (createsToken && topology.RequiredSecrets.ClusterOf(agent).Acl is not null)
+        if (TakesManagementToken(agent, topology))
         {
             var spelling = KeySpellings.For("acl.tokens.initial_management", agent.Version);
             Set(text, "initial_token_key", spelling?.Path.Split('.')[^1] ?? "master");
@@ -129,11 +134,10 @@ internal static class InstallConf
         return text;
     }
 
-    /// <summary>Each secret's reference, and where <c>install.sh</c> finds it below the host's directory.</summary>
     private static void Sources(StringBuilder text, IReadOnlyList<SecretCopy> copies)
     {
-        foreach (var (reference, path, name) in copies)
-            Set(text, "source", path is null ? $"{reference} secrets/{name}" : $"{reference} rootfs{path}");
+        foreach (var copy in copies)
+            Set(text, "source", $"{copy.Reference} {PathOf(copy)}");
     }
 
     private static StringBuilder Head(Host host, Topology topology, string role, string manager, string unit)

@@ -6,6 +6,8 @@ namespace ConsulGen.Core;
 /// </summary>
 internal sealed partial class NginxEmitter : ILoadBalancerEmitter
 {
+    public const string SysctlFile = "/etc/sysctl.d/60-consul-nginx.conf";
+
     /// <summary>The key below <c>upstream</c> for parameters of each server.</summary>
     private const string ServerKey = "server";
 
@@ -22,7 +24,7 @@ internal sealed partial class NginxEmitter : ILoadBalancerEmitter
         [
             new("/etc/nginx/stream.d/consul.conf", streams) { Effect = FileEffect.Reload },
             new(IncludeFile(balancers[0]), Render("nginx-include.conf")) { Effect = FileEffect.Reload },
-            new("/etc/sysctl.d/60-consul-nginx.conf", Render("nginx-sysctl.conf")) { ExtraUnit = ExtraUnit.Sysctl },
+            new(SysctlFile, Render("nginx-sysctl.conf")) { ExtraUnit = ExtraUnit.Sysctl },
         ];
 
         string Render(string name) => templates.Render(name, Escapes.Word, model);

@@ -81,7 +81,45 @@ internal sealed class ReadmeModel(Topology topology)
     public bool IsDeployable => topology.IsDeployable;
 
     /// <summary>Whether the bundle contains the playbook and <c>install.sh</c>.</summary>
-    public bool HasPlaybook => topology.Deploy.Vendor && topology.DeployedHosts.Any();
+    public bool HasPlaybook => topology.Deploy.Vendor && HasSshHosts;
+
+    /// <summary>Whether the bundle has the directory <c>hosts</c>.</summary>
+    public bool HasHosts => topology.DeployedHosts.Any();
+
+    /// <summary>Whether <c>consulgen apply</c> installs those hosts.</summary>
+    public bool HasSshHosts => topology.SshHosts.Any();
+
+    /// <summary>Where <c>install.sh</c> looks for Consul.</summary>
+    public IEnumerable<string> Binaries =>
+        _managed
+            .DistinctConfigs.Where(a => a.IsDeployed)
+            .Select(a => a.Install.Binary + (a.Install.Method == ConsulInstall.External ? "" : $"-{a.Version}"))
+            .Distinct();
+
+    public bool HasAcls => _secrets.Clusters.Any(c => c.ManagementToken is not null);
+
+    /// <summary>The name of a token with which a person can log in. Null if the inventory has none.</summary>
+    public string? ApiToken => topology.AclDefinitions.ApiTokens.FirstOrDefault()?.Name;
+
+    /// <summary>The paths that the README explains, as far as this bundle has them.</summary>
+    public IEnumerable<string> Parts
+    {
+        get
+        {
+            (string Path, bool Exists)[] parts =
+            [
+                ("secrets.json", _managed.DistinctAgents.Any(a => a.IsDeployed && !SecretSplit.SecretsOf(a).IsEmpty)),
+                ("cluster", new ClusterEmitter().Emit(topology).Any()),
+                ("install.sh", _managed.Hosts.Any() && (topology.Deploy.Vendor || topology.Pools.Any())),
+                ("deploy/site.yml", topology.Deploy.Vendor && IsDeployable),
+                ("prometheus/rules", topology.Monitoring is { Alerts: true }),
+                ("grafana", topology.Monitoring is { Dashboard: true }),
+            ];
+            return parts.Where(part => part.Exists).Select(part => part.Path);
+        }
+    }
+
+    public IEnumerable<HostProgram> Programs => HostProgram.List(_managed);
 
     /// <inheritdoc cref="Core.Inventory.Path"/>
     public string Inventory => topology.InventoryPath;

@@ -97,11 +97,25 @@ public sealed class InventorySchema
                 schema.ExtensionData ??= new Dictionary<string, object?>();
                 schema.ExtensionData[keyword] = value.GetString();
                 break;
+            case "examples" when value.EnumerateArray().FirstOrDefault() is { ValueKind: JsonValueKind.Object } example:
+                schema.ExtensionData ??= new Dictionary<string, object?>();
+                schema.ExtensionData["x-example"] = FormatExample(example);
+                break;
             default:
                 RequireNote(keyword);
                 break;
         }
     }
+
+    /// <summary>In the flow style of YAML, such as <c>{ web: { port: 80 } }</c>.</summary>
+    private static string FormatExample(JsonElement value) =>
+        value.ValueKind switch
+        {
+            JsonValueKind.Object =>
+                $"{{ {string.Join(", ", value.EnumerateObject().Select(p => $"{p.Name}: {FormatExample(p.Value)}"))} }}",
+            JsonValueKind.Array => $"[{string.Join(", ", value.EnumerateArray().Select(FormatExample))}]",
+            _ => value.GetRawText(),
+        };
 
     /// <summary>The name of the definition that a <c>$ref</c> refers to.</summary>
     public static string NameOf(JsonElement reference) => (reference.GetString() ?? "")["#/definitions/".Length..];

@@ -163,6 +163,8 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             && Suggestion.For(key, ["address"]) is not null
         )
             return "Set `address` on each host instead.";
+        if (schema.Properties.Where(p => p.Value.ActualSchema.Properties.ContainsKey(key)).ToList() is [_, ..] parents)
+            return $"Move it below {Choices(parents.Select(p => p.Key), "or")}.";
         var value = reader.MappingOf(node)?[key];
         if (
             schema.Properties.ContainsKey("datacenters")
@@ -348,7 +350,9 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
         if (InventorySchema.Expected(schema, "x-expected") is { } expected && !type.HasFlag(JsonObjectType.Object))
             return $"Use {expected}.";
         if (node is YamlSequence && (InventorySchema.Expected(schema, "x-words") ?? Words(type)) == "a mapping")
-            return "Write `key: value` pairs instead of a list.";
+            return InventorySchema.Expected(schema, "x-example") is { } example
+                ? $"Write a mapping instead of a list, such as `{example}`."
+                : "Write `key: value` pairs instead of a list.";
         if (node is not YamlScalar scalar)
             return $"Use {InventorySchema.Expected(schema, "x-words") ?? Words(type)}.";
         if (

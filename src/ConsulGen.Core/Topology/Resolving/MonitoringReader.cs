@@ -20,11 +20,19 @@ internal static class MonitoringReader
             );
         foreach (var job in prometheus.Map("jobs").Entries.Where(j => j.Key.Trim().Length == 0))
             findings.Add("invalid-name", job.KeySpan, "This scrape job has no name.", "Use a name as the key.");
+        if (prometheus.Flag("dashboard") is true && prometheus.Flag("scrape_agents") is not true)
+            findings.Add(
+                "missing-key",
+                prometheus["dashboard"]!.Span,
+                "The dashboard shows the metrics of the agents, but Prometheus doesn't scrape them.",
+                "Set `prometheus.scrape_agents` to `true`."
+            );
         return new Monitoring
         {
             ScrapeAgents = prometheus.Flag("scrape_agents") ?? false,
             Alerts = prometheus.Flag("alerts") ?? false,
             AlertsSpan = prometheus["alerts"]?.Span ?? SourceSpan.None,
+            Dashboard = prometheus.Flag("dashboard") ?? false,
             TokenFile = File(prometheus, "token_file", findings),
             TokenFileSpan = prometheus["token_file"]?.Span ?? SourceSpan.None,
             CaFile = File(prometheus, "ca_file", findings),

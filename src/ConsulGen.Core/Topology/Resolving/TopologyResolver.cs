@@ -107,6 +107,8 @@ public sealed class TopologyResolver
                 "Set `optional` only for clients and load balancers."
             );
         CheckAnsibleNames([.. datacenters.SelectMany(d => d.Hosts)]);
+        if (_inventory.Deploy.HasExternalHosts)
+            CheckReachableByApi(datacenters);
         return new Topology(_inventory.Name, datacenters)
         {
             Federation = _inventory.Federation,
@@ -120,6 +122,25 @@ public sealed class TopologyResolver
             KvPairs = [.. _inventory.Datacenters.SelectMany(d => reported.Keys(d, files))],
             PreparedQueries = [.. _inventory.Datacenters.SelectMany(reported.Queries)],
         };
+    }
+
+    /// <summary>Reports what a deployment can't do through one API.</summary>
+    private void CheckReachableByApi(ImmutableArray<Datacenter> datacenters)
+    {
+        if (_inventory.Federation.AreSeparate && datacenters.Length > 1)
+            _findings.Add(
+                "value-not-allowed",
+                _inventory.Deploy.ExternalSpan,
+                "`deploy.api` reaches only one cluster, but the datacenters are separate clusters.",
+                "Write an inventory for each cluster. With `extends`, they can share their settings."
+            );
+        if (datacenters.Any(d => !d.External.IsEmpty))
+            _findings.Add(
+                "value-not-allowed",
+                _inventory.Deploy.ExternalSpan,
+                "A deployment needs SSH to register `external_services` with their agent.",
+                "Move them to the `services` of that agent, each with its `address`."
+            );
     }
 
     private void CheckAnsibleNames(List<Host> hosts)

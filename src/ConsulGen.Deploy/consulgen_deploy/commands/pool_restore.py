@@ -1,4 +1,4 @@
-"""The command `restore` for a pool of servers. It uploads a local file through the API, and a deployment follows."""
+"""The command `restore` for servers without SSH. It uploads a local file through the API, and a deployment follows."""
 
 import os
 from collections.abc import Iterator
@@ -37,8 +37,13 @@ def check_file(deployment: Deployment) -> None:
     path = deployment.options.snapshot
     if deployment.options.list or deployment.options.is_check or deployment.is_limited or not os.path.isfile(path):
         raise DeployError(
-            "The servers are a pool, so ConsulGen can't reach their backups, or test one there. Pass a local "
+            "ConsulGen has no SSH to these servers, so it can't reach their backups, or test one there. Pass a local "
             "file, such as one that `backup.after` has copied. Don't use --list, --check or --limit."
+        )
+    if len(deployment.contract.datacenters) > 1:
+        raise DeployError(
+            "With several datacenters, `restore` needs SSH to save the secondary ones before they copy older data. "
+            "Remove `deploy.hosts: external` for this run."
         )
     check_content(deployment, deployment.datacenters[0], path, path, relay=None)
 
@@ -75,6 +80,8 @@ def restore_file(deployment: Deployment, datacenter: str) -> None:
     deployment.state[datacenter].unfinished = "restore"
     adopt_restored_data(deployment, datacenter, left_over)
     deployment.result.pending.append(
-        "Replace the servers, one at a time, to empty their caches. Also replace the clients that `consul-ready` "
+        "Run `install.sh restart` on the servers, one at a time, to empty their caches, and then on the clients."
+        if deployment.contract.is_external
+        else "Replace the servers, one at a time, to empty their caches. Also replace the clients that `consul-ready` "
         "rejects, such as those that have booted since the servers were lost."
     )

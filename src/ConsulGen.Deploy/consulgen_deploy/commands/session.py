@@ -128,7 +128,9 @@ def open_tunnel(deployment: Deployment, relay: Relay, path: Path) -> Iterator[No
 
 
 def is_greeted(connection: socket.socket, path: Path) -> bool:
-    """Whether the relay greets a new connection. ssh accepts connections before the relay does, and closes them again."""
+    """Whether the relay greets a new connection. ssh accepts connections before the relay does, and closes
+    them again.
+    """
     try:
         connection.connect(str(path))
         return bool(connection.recv(1))

@@ -9,8 +9,17 @@ from collections.abc import Iterator
 from ..consul.api import Json, call
 from ..consul.federation import read_mesh_root, require_signing
 from ..consul.keyring import read_keyring
-from ..consul.members import ALIVE, LEFT, Members, call_members, describe_membership, parse_members
+from ..consul.members import (
+    ALIVE,
+    LEFT,
+    Members,
+    call_members,
+    describe_membership,
+    parse_members,
+    read_catalog_members,
+)
 from ..consul.raft import compute_quorum, find_peer, read_peers
+from ..hosts.direct import DirectTransport
 from ..model.answer import Answer
 from ..model.contract import Host
 from ..model.errors import ApiError, DeployError, Problem, count, list_names
@@ -22,6 +31,7 @@ from ..phases.contacts import list_contacts
 from ..phases.federation import survey_federation
 from ..phases.objects import create_scope
 from ..phases.survey import ask_agents, read_kv_state
+from ..policy.external import describe_exports, describe_missing_agents
 from ..policy.federation import describe_federation, describe_unexpected_datacenters
 from ..policy.host_actions import compute_hash, describe_interrupted
 from ..policy.leaderless import has_lost_all_data, list_expired_servers, spell_restore
@@ -55,10 +65,12 @@ def show_status(deployment: Deployment) -> None:
     if expiry:
         result.lines.append(f"{'next expiry':<17} {expiry['time'][:10]} ({expiry['secret']})")
     result.lines += [f"{'web UI':<17} {url}" for url in deployment.contract.ui_urls]
-    result.notes.append(
-        f"Only servers were asked, so this doesn't cover {', '.join(UNSEEN)}. "
-        "`consulgen apply --check` compares the hosts and all objects."
-    )
+    check = deployment.options.spell_command("apply", "--check")
+    if deployment.contract.is_external:
+        result.errors += map(Problem, describe_exports(deployment, has_old_gossip_key=False))
+        result.notes.append(f"To check a host, run `install.sh check` on it. To check all objects, run: {check}")
+    else:
+        result.notes.append(f"To check the hosts too, run: {check}")
     result.summary = f"{count(len(set(result.errors)), 'problem')}." if result.errors else "healthy."
 
 
@@ -87,7 +99,7 @@ def report_gossip(deployment: Deployment, datacenter: str) -> None:
     if deployment.contract.servers_in(datacenter):
         [members] = api.read(call_members(wan=True))
         deployment.result.notes += describe_unexpected_datacenters(deployment, parse_members(members))
-    if key and read_keyring(api, asks_members=False).lacks(key):
+    if key and read_keyring(api, asks_members=deployment.contract.is_external).lacks(key):
         deployment.result.add_error(f"{datacenter} doesn't have the bundle's gossip key. Run `consulgen apply`.")
 
 
@@ -104,6 +116,8 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
         if any(not agent.error and not agent.is_elsewhere for agent in agents):
             [members] = deployment.apis[datacenter].read(call_members())
             data["members"] = count_members(deployment, datacenter, parse_members(members))
+        elif deployment.contract.is_external and any(agent.leader for agent in agents):
+            data["members"] = count_members(deployment, datacenter, read_catalog_members(deployment.apis[datacenter]))
     except ApiError as error:
         deployment.result.add_error(str(error))
     try:
@@ -239,7 +253,10 @@ def describe_mesh_ca(deployment: Deployment, datacenter: str) -> str:
 
 
 def list_certificates(deployment: Deployment, datacenter: str) -> dict[str, str]:
-    """Returns when each one expires that the servers present in a new handshake, or trust. A file can have a newer one."""
+    """Returns when each one expires that the servers present in a new handshake, or trust.
+
+    A file can have a newer one.
+    """
 
     def ask(host: Host) -> dict[str, str]:
         agent, settings = deployment.agents[host.key], deployment.settings_of(host)
@@ -251,7 +268,10 @@ def list_certificates(deployment: Deployment, datacenter: str) -> dict[str, str]
             found.update((f"{port} of {host.name}", one.expires) for one in parse_certificates(answer["pem"]))
         return found
 
-    expiries = {}
+    expiries: dict[str, str] = {}
+    transport = deployment.apis[datacenter].transport if f"{datacenter}/" in deployment.agents else None
+    if isinstance(transport, DirectTransport) and not deployment.is_remote(datacenter):
+        expiries.update((transport.name, one.expires) for one in parse_certificates(transport.served_certificate))
     for outcome in deployment.for_each(deployment.list_reachable_servers(datacenter), ask).values():
         if isinstance(outcome, DeployError):
             deployment.result.errors += outcome.problems
@@ -261,8 +281,8 @@ def list_certificates(deployment: Deployment, datacenter: str) -> dict[str, str]
     if soon:
         deployment.result.add_error(
             f"These certificates expire soon or have expired, the first on {min(soon.values())[:10]}: "
-            f"{list_names(soon)}. Run `consulgen apply`. If ConsulGen didn't issue them, replace them, and reload "
-            "Consul."
+            f"{list_names(soon)}. Run `consulgen apply`, and do what it lists as pending. If ConsulGen didn't issue "
+            "them, replace them, and reload Consul."
         )
     return dict(sorted(expiries.items()))
 
@@ -285,13 +305,25 @@ def count_members(deployment: Deployment, datacenter: str, members: Members) -> 
     clients = [host for host in deployment.contract.clients_in(datacenter) if not host.optional]
     problems = [text for text in (describe_membership(host, members) for host in clients) if text]
     if problems:
-        deployment.result.add_error(f"{list_names(problems, 3)}.")
+        deployment.result.add_error(
+            f"{list_names(problems, 3)}. A client that has lost all servers joins again only after a restart. To "
+            f"repair the hosts, run: {deployment.options.spell_command('apply')}"
+        )
+    deployment.result.errors += map(Problem, describe_missing_agents(deployment, datacenter, members))
     present = [member for member in members.values() if member.status != LEFT]
-    return dict(collections.Counter(member.version if member.status == ALIVE else member.status for member in present))
+    return dict(collections.Counter((member.status == ALIVE and member.version) or member.status for member in present))
 
 
-def list_outdated(deployment: Deployment, datacenter: str) -> list[str]:
-    """Returns the hosts whose last successful deployment had other files or secrets than the bundle."""
+def list_outdated(deployment: Deployment, datacenter: str) -> list[str] | None:
+    """Returns the hosts whose last successful deployment had other files or secrets than the bundle.
+
+    None for external hosts, whose files no run sees.
+    """
+    if deployment.contract.is_external:
+        if deployment.state[datacenter].sources != [deployment.bundle.read_source()]:
+            command = deployment.options.spell_command("apply")
+            deployment.result.add_error(f"This inventory isn't deployed to {datacenter}. Run: {command}")
+        return None
     outdated = []
     for host in deployment.contract.hosts.values():
         record = deployment.state.find_record(host)

@@ -28,7 +28,10 @@ class Keyring:
 
 
 def read_keyring(api: Api, asks_members: bool) -> Keyring:
-    """Returns the gossip keys of all members, or of one agent. Asking all members takes as long as the slowest of them."""
+    """Returns the gossip keys of all members, or of one agent.
+
+    Asking all members takes as long as the slowest of them.
+    """
     [agent] = api.read(call("GET", "agent/self"))
     if agent["Stats"]["serf_lan"]["encrypted"] != "true":
         return Keyring()

@@ -59,6 +59,32 @@ def parse_members(body: list[dict[str, Any]] | None) -> Members:
     return members
 
 
+def read_catalog_members(api: Api) -> Members:
+    """Returns the members as the catalog has them, which an agent of another datacenter can ask. Raises ApiError.
+
+    Their versions are empty before Consul 1.16.1, which added `consul-version` to the metadata of nodes.
+    """
+    nodes, servers, checks = api.read(
+        call("GET", "catalog/nodes", fields=("Node", "ID", "Address", "Meta")),
+        call("GET", "catalog/service/consul", fields=("Node",)),
+        call("GET", "health/state/critical", fields=("Node", "CheckID")),
+    )
+    server_names = {server["Node"] for server in servers or []}
+    failed = {check["Node"] for check in checks or [] if check["CheckID"] == "serfHealth"}
+    return {
+        node["Node"].lower(): Member(
+            name=node["Node"],
+            address=node["Address"],
+            status=FAILED if node["Node"] in failed else ALIVE,
+            version=(node["Meta"] or {}).get("consul-version", ""),
+            node_id=node["ID"],
+            is_server=node["Node"] in server_names,
+            rpc_port="",
+        )
+        for node in nodes
+    }
+
+
 def parse_node_meta(nodes: list[dict[str, Any]]) -> dict[str, dict[str, str]]:
     """Returns each node's metadata by its name in lower case, from the body of /v1/catalog/nodes."""
     return {node["Node"].lower(): node["Meta"] for node in nodes if node.get("Meta")}
@@ -78,7 +104,7 @@ def describe_membership(host: Host, members: Members) -> str:
         return f"{host.name} is not a member of {host.datacenter}"
     if member.status != ALIVE:
         return f"{host.name} has the status {member.status} in {host.datacenter}"
-    if parse_version(member.version) != parse_version(host.version):
+    if member.version and parse_version(member.version) != parse_version(host.version):
         return f"{host.name} runs Consul {member.version}, expected {host.version}"
     return ""
 

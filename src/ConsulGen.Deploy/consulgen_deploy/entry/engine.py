@@ -10,6 +10,7 @@ from ..model.errors import DeployError
 from ..model.options import Options
 from ..output.summary import finish_result
 from ..phases.contacts import unlock
+from ..phases.records import copy_state
 from ..phases.step import Phase, as_phase, list_titles
 from ..policy.approvals import require_approvals
 from ..run.deployment import Deployment, Environment
@@ -48,6 +49,10 @@ def run_workflow(deployment: Deployment, workflow: Workflow) -> Result:
             record_end(deployment, run, workflow.deploys)
             with contextlib.suppress(DeployError):
                 deployment.save_state(seconds=1)
+        if is_complete and workflow.deploys:
+            copy_state(deployment)
+    except DeployError as error:
+        deployment.result.errors += error.problems
     finally:
         unlock(deployment)
     return finish_result(deployment, workflow.deploys, is_complete)

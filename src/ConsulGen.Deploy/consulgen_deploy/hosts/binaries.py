@@ -1,6 +1,7 @@
 """Finds the Consul binary for a version and an architecture, on the operator's machine."""
 
 import hashlib
+import http.client
 import os
 import shutil
 import tempfile
@@ -10,7 +11,7 @@ from pathlib import Path
 
 from ..model.bundle import HostSettings
 from ..model.contract import Host
-from ..model.errors import DeployError
+from ..model.errors import DeployError, describe_os_error
 from ..model.options import Options
 
 # By bash's HOSTTYPE: HashiCorp's name, and the number in an ELF header.
@@ -81,11 +82,11 @@ def download(version: str, architecture: str, checksum: str, options: Options) -
             if hash_file(part) != checksum:
                 raise DeployError(f"{name} has the checksum {hash_file(part)}, expected {checksum}.")
             return part.replace(cache / name)
-    except (OSError, ValueError) as error:
+    except (OSError, ValueError, http.client.HTTPException) as error:
         without_password = base.rpartition("@")[2]
         raise DeployError(
-            f"Can't download {name} from {without_password}: {error}. Add {options.spell('mirror', ['URL'])}, or use "
-            "`consul.install: local`."
+            f"Can't download {name} from {without_password}: {describe_os_error(error)}. Add "
+            f"{options.spell('mirror', ['URL'])}, or use `consul.install: local`."
         ) from None
 
 

@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 
 from ..consul.api import Request, Response
 from ..hosts import relay
-from ..model.errors import DeployError
+from ..model.errors import DeployError, describe_os_error
 
 CLIENT_HELP = "If it requires a client certificate, set CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY."
 
@@ -37,10 +37,12 @@ class TlsConnection(http.client.HTTPConnection):
     def __init__(self, address: str, context: ssl.SSLContext, server_name: str) -> None:
         super().__init__(address, timeout=relay.TIMEOUT_SECONDS)
         self._tls, self._server_name = context, server_name
+        self.certificate = ""  # that the server has shown, in PEM format
 
     def connect(self) -> None:
         plain = socket.create_connection((self.host, self.port), self.timeout)
         self.sock = self._tls.wrap_socket(plain, server_hostname=self._server_name or self.host)
+        self.certificate = ssl.DER_cert_to_PEM_cert(self.sock.getpeercert(binary_form=True) or b"")
 
 
 class DirectTransport:
@@ -55,6 +57,7 @@ class DirectTransport:
         The agent at the URL forwards requests to `datacenter`, unless that is its own.
         """
         self.name = url
+        self.served_certificate = ""  # of the last connection, in PEM format. Empty without TLS.
         self._url = urlsplit(url)
         self._datacenter = datacenter
         self._tls = create_tls_context(ca) if self._url.scheme == "https" else None
@@ -81,9 +84,11 @@ class DirectTransport:
             if isinstance(error, ssl.SSLError) and "ALERT" in str(error):
                 raise DeployError(f"{self.name} rejects the connection: {error.reason}. {CLIENT_HELP}") from None
             while len(responses) < len(requests):
-                responses.append(Response(0, str(error)))
+                responses.append(Response(0, describe_os_error(error)))
         finally:
             connection.close()
+        if isinstance(connection, TlsConnection):
+            self.served_certificate = connection.certificate or self.served_certificate
         return responses
 
     def read_file(self, path: str) -> str:

@@ -141,7 +141,10 @@ class Relay:
         return dict(self._run("read_certificate", address=address, tls=tls, is_rpc=is_rpc))
 
     def serve_tunnel(self, local: Path) -> None:
-        """Opens a tunnel. Until the first connection to this Unix socket ends, the other ones lead to the agent's API."""
+        """Opens a tunnel.
+
+        Until the first connection to this Unix socket ends, the other ones lead to the agent's API.
+        """
         remote = f"/run/consulgen-{uuid.uuid4().hex}.sock"
         with self._machine.forwarding(local, remote):
             self._run("serve_tunnel", path=remote)

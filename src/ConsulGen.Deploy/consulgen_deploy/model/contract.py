@@ -152,8 +152,11 @@ class Contract:
         # It has all servers of the inventory, which then has only one datacenter.
         self.server_pool = next((pool for pool in self.pools if pool.size), None)
         self.all_hosts = [Host(**host) for host in data["hosts"]]
-        self.hosts = {host.key: host for host in self.all_hosts if host.managed}
-        self.unmanaged = [host for host in self.all_hosts if not host.managed]
+        # With `deploy.hosts: external`, the bundle has the hosts' files, but a run treats them like unmanaged hosts.
+        self.is_external: bool = data["external_hosts"]
+        self.external = [host for host in self.all_hosts if host.managed and self.is_external]
+        self.hosts = {host.key: host for host in self.all_hosts if host.managed and not self.is_external}
+        self.unmanaged = [host for host in self.all_hosts if host.key not in self.hosts]
         self._clusters = {name: cluster for cluster in self.clusters for name in cluster.datacenters}
         self._unmanaged_servers = [host for host in self.unmanaged if host.is_server]
         self._hosts: dict[tuple[str, str], list[Host]] = {}
@@ -181,6 +184,11 @@ class Contract:
     def clients_in(self, datacenter: str) -> list[Host]:
         """Returns the datacenter's managed clients."""
         return self._hosts.get((datacenter, CLIENT), [])
+
+    def has_own_servers(self, datacenter: str) -> bool:
+        """Whether the bundle configures the datacenter's servers, however they get their files."""
+        has_external = any(host.is_server and host.datacenter == datacenter for host in self.external)
+        return bool(self.servers_in(datacenter) or self.server_pool or has_external)
 
     def unmanaged_servers_in(self, datacenter: str) -> list[Host]:
         return [host for host in self._unmanaged_servers if host.datacenter == datacenter]

@@ -3,6 +3,9 @@
 from __future__ import annotations
 
 import enum
+import socket
+import ssl
+import urllib.error
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
@@ -45,6 +48,23 @@ class ApiError(DeployError):
 
 class TimedOut(DeployError):
     """A wait has ended without success."""
+
+
+def describe_os_error(error: BaseException) -> str:
+    """Returns the cause of a failed connection or file access in words, without Python's names and numbers."""
+    if isinstance(error, urllib.error.HTTPError):
+        return f"the server answers with status {error.code}"
+    if isinstance(error, urllib.error.URLError):
+        return describe_os_error(error.reason) if isinstance(error.reason, OSError) else str(error.reason)
+    if isinstance(error, socket.gaierror):
+        return "its host name doesn't resolve"
+    if isinstance(error, ssl.SSLCertVerificationError):
+        return f"its certificate isn't valid ({error.verify_message.rstrip('.')})"
+    if isinstance(error, ssl.SSLError):
+        return "the TLS handshake has failed"
+    if isinstance(error, OSError):
+        return error.strerror or str(error)
+    return "that isn't a valid URL" if isinstance(error, ValueError) else "the answer is incomplete, or isn't HTTP"
 
 
 def list_names(names: Iterable[str], limit: int = 8) -> str:

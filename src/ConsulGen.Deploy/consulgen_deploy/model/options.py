@@ -2,6 +2,7 @@
 
 import os
 import re
+import shlex
 from collections.abc import Callable, Iterable, Set
 from dataclasses import dataclass, fields
 from typing import Any
@@ -31,9 +32,16 @@ OUTAGE = "outage"
 PRIMARY_CHANGED = "primary-datacenter-changed"
 STORE_HAS_BOTH_KEYS = "store-has-both-keys"
 STORE_HAS_NEW_KEY = "store-has-only-new-key"
+HOSTS_HAVE_SECRETS = "hosts-have-new-secrets"
 
 # Ansible must not take {{ in these for a template.
-SHELL_COMMANDS = ("consulgen_only_if", "consulgen_before", "consulgen_after")
+SHELL_COMMANDS = (
+    "consulgen_only_if",
+    "consulgen_before",
+    "consulgen_after",
+    "consulgen_inventory_arguments",
+    "consulgen_output_arguments",
+)
 SET_BY_ANSIBLE = ("is_check", "shows_diff")  # options without a variable
 
 
@@ -72,6 +80,8 @@ class Options:
     commit: str = ""  # for the history. It ends with -dirty if there are uncommitted changes.
     # What only a launcher such as `consulgen apply` sets:
     launcher: str = ""  # the path of its socket
+    inventory_arguments: str = "INVENTORY"  # its path and the options for its secrets, quoted for a shell
+    output_arguments: str = ""  # the option for the bundle's directory, unless that is the default
     asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
     # What Ansible's own options set:
     is_check: bool = False  # Nothing is written, not even the lock.
@@ -88,6 +98,11 @@ class Options:
         if self.launcher:
             return f"--{name.replace('_', '-')} {text}".strip()
         return f"-e consulgen_{name}={text or 'true'}"
+
+    def spell_command(self, command: str, *arguments: str) -> str:
+        """Returns a command of consulgen for the same inventory, for a shell."""
+        output = "" if command == "export" else self.output_arguments  # There, -o names the export.
+        return " ".join(filter(None, ["consulgen", command, self.inventory_arguments, output, shlex.join(arguments)]))
 
     def spell_accept(self, risk: str) -> str:
         return self.spell("accept", [risk])

@@ -58,6 +58,7 @@ class Secrets:
         self._tables: dict[str, dict[str, Any]] = {}
         self._index: dict[str, dict[str, str]] = {}
         self._fingerprints: dict[str, str] = {}
+        self.has_unsaved = bool(self._unsaved)  # This run renews or adds some.
         self.is_first = bool(self._unsaved) and not (self._directory / "index.json").exists()  # This run creates them.
         # After the last token has left the inventory, the state still has the signature of these secrets.
         had_secrets = cluster.is_guest and directory and (self._directory / "index.json").exists()
@@ -143,7 +144,9 @@ class Secrets:
         return [self._fingerprint(hashlib.sha256(token.encode()).hexdigest()) for token in self.list_retired_tokens()]
 
     def compute_version(self, references: list[str]) -> str:
-        """Returns the version of these secrets, as in the document that `consulgen secrets --show` prints for a pool."""
+        """Returns the version of these secrets, as in the document that `consulgen secrets --show` prints for
+        a pool.
+        """
         hashes = "\n".join(self._find_hash(reference) for reference in references)
         return hashlib.sha256(hashes.encode()).hexdigest()[:12]
 

@@ -89,6 +89,10 @@ class SecretHistory:
     def was_replaced(self, fingerprint: str) -> bool:
         return fingerprint in self.fingerprints[: self.settled]
 
+    def is_settled(self, fingerprint: str) -> bool:
+        """Whether all hosts have this value, or have no value at all."""
+        return self.settled == len(self.fingerprints) or self.fingerprints[self.settled] == fingerprint
+
 
 @dataclass(frozen=True)
 class Restart:
@@ -221,7 +225,10 @@ class DeploymentState:
 
 
 def abbreviate_accessor(accessor: str) -> str:
-    """Returns enough of an accessor ID to tell the tokens of one cluster apart. The state of 20,000 hosts stays small."""
+    """Returns enough of an accessor ID to tell the tokens of one cluster apart.
+
+    The state of 20,000 hosts stays small.
+    """
     return accessor[:13]
 
 

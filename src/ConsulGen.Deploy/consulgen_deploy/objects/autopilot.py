@@ -28,7 +28,7 @@ class AutopilotSettings(ObjectKind):
         """With the configuration of the API's agent, which is a server."""
         contract = scope.bundle.contract
         keys = {*read_settings(scope), *scope.state.records_of(KIND)}
-        if not keys or scope.is_limited or not (contract.server_pool or contract.servers_in(scope.datacenter)):
+        if not keys or scope.is_limited or not contract.has_own_servers(scope.datacenter):
             return []
         agent, stored = scope.api.read(call("GET", "agent/self"), call("GET", "operator/autopilot/configuration"))
         if contract.server_pool and agent["Meta"].get(FILES_KEY) != contract.server_pool.files:

@@ -109,7 +109,9 @@ def describe_host(facts: Facts, host: Host) -> dict[str, Any]:
     details = list(report.problems)
     if report.is_installed or report.is_takeover:
         removal = "{} will be archived" if report.is_takeover else "{}"
-        details = report.changed_files + [removal.format(path) for path in report.removed_files] + details
+        explained = {problem.partition(": ")[0] for problem in report.problems}  # such as by another owner
+        changed = [path for path in report.changed_files if path not in explained]
+        details = changed + [removal.format(path) for path in report.removed_files] + details
     return {
         "key": host.key,
         "name": host.name,

@@ -6,6 +6,7 @@ from dataclasses import replace
 from ..hosts.installer import Action
 from ..model.errors import count, list_names
 from ..policy.differences import describe_keyring
+from ..policy.external import list_external_tasks
 from ..policy.facts import Facts
 from ..policy.federation import describe_losses, describe_unexpected_datacenters
 from ..policy.host_actions import describe_interrupted, lacks_gossip_key, skips_acl_objects
@@ -56,7 +57,7 @@ def add_remaining_work(deployment: Deployment, is_complete: bool) -> None:
     if is_complete or deployment.options.is_check:
         result.pending += list_ignored_settings(deployment)
     if is_complete or not deployment.progress.has_started:  # Old machines of a pool can be why a plan is blocked.
-        result.pending += list_pending(deployment)
+        result.pending += [*list_pending(deployment), *list_external_tasks(deployment)]
     if is_complete and deployment.progress.has_started and not deployment.options.launcher:
         result.lines += [f"The web UI is at {url}" for url in deployment.contract.ui_urls]
 
@@ -75,6 +76,8 @@ def summarize(deployment: Deployment) -> str:
     if not result.has_succeeded:
         return f"{name}: Nothing was changed."
     ending = ", except for what is pending" if result.pending else ""
+    if deployment.contract.is_external:
+        return f"The objects of {name} are up to date{ending}. This run hasn't checked the hosts' files."
     if deployment.options.launcher and deployment.options.command == "deploy":  # It has shown each change.
         if deployment.is_limited or deployment.omitted:
             selection = "hosts" if deployment.is_limited else "datacenters"
@@ -135,7 +138,7 @@ def list_foreign_members(facts: Facts) -> Iterator[str]:
     for datacenter, status in facts.statuses.items():
         names = list_unknown_members(facts, datacenter)
         has_hosts = facts.contract.servers_in(datacenter) or facts.contract.clients_in(datacenter)
-        if names and (has_hosts or facts.contract.pools):
+        if names and (has_hosts or facts.contract.pools or facts.contract.external):
             yield f"{datacenter} has members that aren't in the inventory: {list_names(names)}."
         yield from describe_unexpected_datacenters(facts, status.wan_members)
 

@@ -51,8 +51,9 @@ def decide_for(deployment: Deployment, cluster: Cluster, is_final: bool) -> Iter
     is_unfinished = len(deployment.statuses[datacenter].keyring.keys) > 1 and not is_final
     if (lacks_gossip_key(deployment, datacenter) or is_unfinished) and may_change_keyring(deployment, datacenter):
         step = find_last_key_step(deployment, datacenter)
-        may_use_key = step is KeyStep.REMOVE_OLD or STORE_HAS_BOTH_KEYS in deployment.options.accept
-        if lacks_gossip_key(deployment, datacenter) or may_use_key:
+        is_unused = deployment.state[datacenter].gossip_key != fingerprint_key(deployment, datacenter)
+        may_use_key = step is KeyStep.REMOVE_OLD or (step is KeyStep.USE and is_unused)
+        if lacks_gossip_key(deployment, datacenter) or may_use_key or STORE_HAS_BOTH_KEYS in deployment.options.accept:
             title = "Use the new gossip key" if step is KeyStep.USE else "Install the gossip key"
             yield Step(partial(install_gossip_key, deployment, datacenter, step), title)
     yield from decide_objects(deployment, datacenter, is_final)

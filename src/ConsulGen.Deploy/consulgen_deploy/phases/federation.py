@@ -21,7 +21,9 @@ REPLICATION_SECONDS = 3  # Consul replicates once per second.
 
 
 def survey_federation(deployment: Deployment, cluster: Cluster) -> None:
-    """Updates `deployment.federation` like `ask_federation`, but a write of the last moment doesn't count as a fault."""
+    """Updates `deployment.federation` like `ask_federation`, but a write of the last moment doesn't count as
+    a fault.
+    """
     ask_federation(deployment, cluster)
     statuses = {name: deployment.federation[name] for name in cluster.secondaries if name in deployment.federation}
     if any(list_stale_objects(deployment, name) and not status.unreachable for name, status in statuses.items()):

@@ -69,7 +69,10 @@ def was_healthy(check: Check, attempt: Attempt) -> bool:
 
 
 def list_tested_checks(deployment: Deployment, host: Host, attempt: Attempt | None) -> set[str]:
-    """Returns the services whose changed checks the host's gate tests. One that failed before can't show a bad change."""
+    """Returns the services whose changed checks the host's gate tests.
+
+    One that failed before can't show a bad change.
+    """
     return attempt.select_healthy(list_changed_checks(deployment, host)) if attempt else set()
 
 

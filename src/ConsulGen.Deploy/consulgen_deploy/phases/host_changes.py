@@ -65,7 +65,10 @@ def change_hosts(deployment: Deployment, options: dict[Host, InstallOptions]) ->
 
 
 def await_gates(deployment: Deployment, reports: dict[Host, Report]) -> dict[Host, Problem]:
-    """Waits for the health gates of agents that have just changed. Returns why each one has failed after the timeout."""
+    """Waits for the health gates of agents that have just changed.
+
+    Returns why each one has failed after the timeout.
+    """
     failures: dict[Host, Problem] = {}
     for datacenter, own in group_by_datacenter(reports).items():
         failures.update(HealthGate(deployment, datacenter, {host: reports[host] for host in own}).find_failures())

@@ -26,7 +26,7 @@ from .survey import create_kv_store
 
 def decide_origin(deployment: Deployment) -> Iterator[Step]:
     for datacenter in deployment.statuses:
-        if deployment.contract.servers_in(datacenter) or deployment.contract.server_pool:
+        if deployment.contract.has_own_servers(datacenter):
             yield Step(partial(record_origin, deployment, datacenter))
 
 
@@ -48,7 +48,7 @@ def settle_secrets(deployment: Deployment) -> None:
             changed &= list_references(deployment, deployment.hosts) - list_references(deployment, others)
         if any(record.machine for record in deployment.old_hosts):
             changed &= set(current)  # A host that is left over still has its secrets.
-        for name in changed:
+        for name in changed - deployment.awaited_secrets.keys():
             histories[name].settled = positions[name]
     deployment.save_state()
 
@@ -64,8 +64,9 @@ def record_origin(deployment: Deployment, datacenter: str) -> None:
     """
     status, state = deployment.statuses[datacenter], deployment.state[datacenter]
     state.origin = status.origin.id if status.origin else state.origin or uuid.uuid4().hex[:8]
-    versions = [parse_version(member.version) for member in status.members.values() if member.is_server]
-    version = ".".join(map(str, max(versions)))
+    versions = [member.version for member in status.members.values() if member.is_server and member.version]
+    versions = versions or [host.version for host in deployment.contract.all_servers_in(datacenter)]
+    version = ".".join(map(str, max(map(parse_version, versions))))
     servers = ",".join(list_addresses(record for record in state.hosts.values() if record.is_server))
     name, primary = deployment.contract.name, find_copied_datacenter(deployment, datacenter)
     origin = Origin(datacenter, state.origin, name, version, state.cluster_id, servers, primary)
@@ -89,8 +90,17 @@ def record_result(deployment: Deployment) -> None:
         elif deployment.progress.has_started:
             record_source(deployment, datacenter)
     deployment.save_state()
-    for datacenter in deployment.unmarked_states:
-        deployment.retry(f"{datacenter} to accept a write", create_kv_store(deployment, datacenter).mark_as_on_disks)
+
+
+def copy_state(deployment: Deployment) -> None:
+    """Copies the state from the disks into the KV store of each cluster. Raises DeployError."""
+    for primary in sorted(deployment.copied_states):
+        others = set(deployment.contract.datacenters) - set(deployment.contract.cluster_of(primary).datacenters)
+        parts = {
+            name: state.encode() for name, state in sorted(deployment.state.datacenters.items()) if name not in others
+        }
+        store = create_kv_store(deployment, primary)
+        deployment.retry(f"{primary} to accept a write", partial(store.save_copy, parts))
 
 
 def record_intent(deployment: Deployment) -> None:
@@ -100,6 +110,7 @@ def record_intent(deployment: Deployment) -> None:
         record_host(deployment, host).admits_others |= bool(list_admitted(deployment, host, deployment.old_hosts))
     for record in deployment.old_hosts:
         record.was_left_over = True
+    record_external_hosts(deployment)
     for datacenter in deployment.datacenters:
         if not deployment.state[datacenter].sources or is_unused(deployment, datacenter) or datacenter in takeovers:
             deployment.state[datacenter].sources = [deployment.bundle.read_source()]
@@ -117,6 +128,21 @@ def record_intent(deployment: Deployment) -> None:
     for cluster in deployment.clusters:
         record_secrets(deployment, cluster.primary_datacenter)
     deployment.save_state(repairs_copies=True)
+
+
+def record_external_hosts(deployment: Deployment) -> None:
+    """Records the hosts that the team's tools install, so that a later run notices their removal.
+
+    A run can't see their files, so it forgets what it knew about them.
+    """
+    hosts = [host for host in deployment.contract.external if deployment.covers(host.datacenter)]
+    identities = {host.key: host.identity for host in hosts}
+    for record in deployment.state.list_records():
+        if identities.get(record.key, record.identity) != record.identity:  # The team has replaced it.
+            del deployment.state[record.datacenter].hosts[record.id]
+    for host in hosts:
+        record = record_host(deployment, host)
+        record.hash, record.tokens = "", []
 
 
 def record_gossip_key(deployment: Deployment, datacenter: str) -> None:
@@ -160,7 +186,7 @@ def record_host(deployment: Deployment, host: Host) -> HostRecord:
     record.wan_address = host.wan_address
     record.votes = host.votes
     record.unit = record.unit or deployment.settings_of(host).unit
-    record.machine = deployment.machine_names[host.key]
+    record.machine = deployment.machine_names.get(host.key) or record.machine or host.name
     return record
 
 

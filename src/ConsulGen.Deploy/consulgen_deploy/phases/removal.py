@@ -32,9 +32,9 @@ def decide(deployment: Deployment) -> Iterator[Step]:
     replaced = [record for host in deployment.hosts for record in list_replaced(deployment, host)]
     old = [record for record in deployment.old_hosts if may_remove(deployment, record) and record not in replaced]
     yield from decide_removal(deployment, [record for record in old if not record.is_server])
-    # The servers of a removed datacenter need no quorum.
-    gone = [record for record in old if record.is_server and record.datacenter not in deployment.contract.datacenters]
-    yield from decide_removal(deployment, gone)
+    # The servers of a removed datacenter need no quorum, and external ones have already stopped.
+    staying = [] if deployment.contract.is_external else deployment.contract.datacenters
+    yield from decide_removal(deployment, [one for one in old if one.is_server and one.datacenter not in staying])
 
 
 def decide_removal(deployment: Deployment, records: list[HostRecord]) -> Iterator[Step]:
@@ -43,9 +43,12 @@ def decide_removal(deployment: Deployment, records: list[HostRecord]) -> Iterato
 
 
 def remove_hosts(deployment: Deployment, records: list[HostRecord]) -> None:
-    """Removes the hosts from the cluster and from their machines. At most one is a server of a datacenter that stays."""
+    """Removes the hosts from the cluster and from their machines.
+
+    At most one is a server of a datacenter that stays.
+    """
     for record in records:
-        if record.is_server and record.datacenter in deployment.statuses:
+        if record.is_server and record.datacenter in deployment.statuses and not deployment.contract.is_external:
             prepare_quorum(deployment, strip_reused(deployment, record))
         if deployment.agents.pop(record.id, None):
             deployment.apis[record.datacenter].remove(deployment.relays[record.id])
@@ -71,6 +74,8 @@ def strip_reused(deployment: Deployment, record: HostRecord) -> HostRecord:
     member = status.members.get(record.node.lower()) if status else None
     if member is None:
         return record
+    if any((host.datacenter, host.node) == (record.datacenter, record.node) for host in deployment.contract.external):
+        return replace(record, node="", raft="")
     for host in (host for host in deployment.hosts if (host.datacenter, host.node) == (record.datacenter, member.name)):
         report = deployment.reports[host.key]
         is_running = host.key in deployment.progress.applied or (report.is_installed and report.running_version)
@@ -153,6 +158,11 @@ def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRec
             f"If the catalog still has {names}, ask the team that runs the servers to run `consul force-leave -prune`."
         )
         deployment.result.notes.append(text)
+    elif own and deployment.is_remote(datacenter):  # Only an agent of that datacenter can force a member to leave.
+        if names := list_names(one.node for one in own if one.node.lower() in deployment.statuses[datacenter].members):
+            deployment.result.pending.append(
+                f"On an agent of {datacenter}, run `consul force-leave -prune` for {names}."
+            )
     elif own or remote:
         forget_members(deployment, datacenter, own + remote)
         nodes = [record.node for record in own if record.node]

@@ -79,7 +79,10 @@ def save_secondary(deployment: Deployment, name: str) -> None:
 
 
 def list_losses(deployment: Deployment, secondary: str, primary: str) -> list[str]:
-    """Returns the prune names of the objects of others that it would lose, or get with other content. Raises ApiError."""
+    """Returns the prune names of the objects of others that it would lose, or get with other content.
+
+    Raises ApiError.
+    """
     is_known = primary in deployment.statuses and not (deployment.snapshot and deployment.is_restoring(primary))
     kept = read_foreign_objects(deployment, primary) if is_known else {}
     return [name for name, content in read_foreign_objects(deployment, secondary).items() if kept.get(name) != content]

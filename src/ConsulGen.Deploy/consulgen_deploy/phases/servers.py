@@ -74,6 +74,8 @@ def decide_secondaries(deployment: Deployment) -> Iterator[Step]:
 
 
 def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
+    if deployment.contract.is_external:
+        return
     changing = [host for host in deployment.contract.servers_in(datacenter) if needs_own_step(deployment, host)]
     old = [r for r in deployment.old_hosts if r.datacenter == datacenter and r.is_server and may_remove(deployment, r)]
     dead = [record for record in old if not is_working(deployment, record)]

@@ -6,18 +6,20 @@ from ..consul import settings
 from ..consul.api import ANONYMOUS, Api, call
 from ..consul.federation import BUILT_IN_CA
 from ..consul.keyring import Keyring, read_keyring
-from ..consul.members import call_members, parse_members, parse_node_meta
+from ..consul.members import call_members, parse_members, parse_node_meta, read_catalog_members
 from ..consul.origin import call_origin, parse_origin
 from ..consul.raft import parse_peers, read_peers
+from ..model.contract import Cluster
 from ..model.errors import ApiError, DeployError, TimedOut
 from ..model.secrets import parse_certificates
+from ..policy.external import find_awaited_secrets, find_running_old_hosts
 from ..policy.federation import find_old_primary, may_change_keyring
 from ..policy.host_actions import list_pool_tokens, list_token_obstacles
 from ..policy.leftovers import find_old_hosts
 from ..policy.observations import AgentStatus, DatacenterStatus, TokenStatus
 from ..policy.voters import describe_full_disks
 from ..run.deployment import Deployment
-from ..run.stores import ON_DISKS, KvStore
+from ..run.stores import KvStore, is_copy
 from .objects import compare_objects
 
 ELECTION_SECONDS = 15
@@ -193,8 +195,9 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
     if is_primary and datacenter not in deployment.statuses:
         read_kv_state(deployment, datacenter, peers[0].node if peers else "")
     keyring = survey_keyring(deployment, datacenter)
+    needs_catalog = deployment.contract.is_external and deployment.is_remote(datacenter)
     deployment.statuses[datacenter] = DatacenterStatus(
-        members=parse_members(members),
+        members=read_catalog_members(api) if needs_catalog else parse_members(members),
         wan_members=parse_members(wan_members) if has_servers else {},
         peers=peers,
         node_ids={node["Node"].lower(): node["ID"] for node in nodes},
@@ -205,6 +208,8 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
         origin=parse_origin(origin),
         node_meta=parse_node_meta(nodes),
     )
+    if deployment.contract.is_external:
+        deployment.running_old_hosts = find_running_old_hosts(deployment)
     deployment.old_hosts = find_old_hosts(deployment)
 
 
@@ -242,7 +247,7 @@ def create_kv_store(deployment: Deployment, datacenter: str) -> KvStore:
 def read_kv_state(deployment: Deployment, datacenter: str, server_node: str) -> None:
     """Reads the deployment state from the KV store, and locks it there.
 
-    Without managed servers, the lock and the state are in the KV store. Otherwise it only says that there is one.
+    Without managed servers, the lock and the state are in the KV store. Otherwise it has only a copy.
     """
     if deployment.has_only_clients(datacenter):
         return
@@ -256,17 +261,28 @@ def read_kv_state(deployment: Deployment, datacenter: str, server_node: str) -> 
             store.unlock()
             raise
         deployment.stores[datacenter] = store
-    head = store.read_head()
+    merge_kv_state(deployment, cluster, store, is_on_disks)
+    if is_on_disks:
+        deployment.copied_states.add(datacenter)
+    else:
+        deployment.note_state_as_saved()
+    if deployment.contract.is_external:
+        deployment.awaited_secrets = find_awaited_secrets(deployment, datacenter)
+
+
+def merge_kv_state(deployment: Deployment, cluster: Cluster, store: KvStore, is_on_disks: bool) -> None:
+    """Takes the state from the KV store, unless that only has a copy of the disks' state. Raises DeployError."""
+    head, other_clusters = store.read_head(), set(deployment.contract.datacenters) - set(cluster.datacenters)
     if head and not (is_on_disks and any(deployment.state[name].serial for name in cluster.datacenters)):
         for name in cluster.datacenters:
             deployment.state[name].serial = 0  # This run may have recorded hosts before it could read the state.
-        deployment.state.merge(store.load(head), set(deployment.contract.datacenters) - set(cluster.datacenters))
+        if not (is_on_disks and is_copy(head)):  # A restore can have brought back an older copy.
+            deployment.state.merge(store.load(head), other_clusters)
         if not any(deployment.state[name].serial for name in cluster.datacenters):
-            deployment.lost_states.add(datacenter)
-    if is_on_disks and head != ON_DISKS:
-        deployment.unmarked_states.add(datacenter)
-    if not is_on_disks:
-        deployment.note_state_as_saved()
+            deployment.lost_states.add(cluster.primary_datacenter)
+    elif head and not is_copy(head):  # Runs without SSH have written it since. A forged one doesn't count.
+        with contextlib.suppress(DeployError):
+            deployment.state.merge(store.load(head), other_clusters)
 
 
 def survey_again(deployment: Deployment, datacenter: str) -> None:

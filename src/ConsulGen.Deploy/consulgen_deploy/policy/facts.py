@@ -119,7 +119,9 @@ class Facts:
         self.old_hosts: list[HostRecord] = []  # that the bundle no longer has
         self.state = DeploymentState()
         self.lost_states: set[str] = set()  # primary datacenters that had a deployment state, and have none
-        self.unmarked_states: set[str] = set()  # primary datacenters whose KV store doesn't say that there is one
+        self.copied_states: set[str] = set()  # primary datacenters whose KV store gets a copy of the disks' state
+        self.awaited_secrets: dict[str, list[Host]] = {}  # the external hosts that may lack a new value, by reference
+        self.running_old_hosts: dict[str, HostRecord] = {}  # external ones, which only their team can stop
         self.recoveries: list[Recovery] = []  # for the command recover
         self.snapshot: Snapshot | None = None  # for the command restore
 
@@ -175,13 +177,18 @@ class Facts:
         """Whether the run reaches another team's cluster only through its own clients, whose disks have its state."""
         return self.contract.cluster_of(datacenter).is_guest and not self.options.api
 
+    def is_remote(self, datacenter: str) -> bool:
+        """Whether the run reaches the datacenter only through `deploy.api`, at an agent of another datacenter."""
+        agent = self.agents.get(f"{datacenter}/")
+        return agent is not None and agent.is_elsewhere
+
     def gossip_key_of(self, datacenter: str) -> str:
         """Returns the bundle's gossip key, which is empty without gossip encryption."""
         return self.secrets_of(datacenter).resolve(self.contract.cluster_of(datacenter).gossip_key)
 
     def is_restoring(self, datacenter: str) -> bool:
         """Whether the run replaces the datacenter's data with a snapshot."""
-        if self.contract.server_pool:
+        if self.contract.server_pool or self.contract.is_external:
             return self.options.command == "restore"
         return self.snapshot is not None and self.snapshot.datacenter == datacenter
 

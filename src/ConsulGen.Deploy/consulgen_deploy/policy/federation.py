@@ -87,7 +87,9 @@ def may_change_keyring(facts: Facts, datacenter: str) -> bool:
 
 
 def list_cut_off(facts: Facts, cluster: Cluster) -> list[str]:
-    """Returns a sentence without a period for each cut link, and for each datacenter without a leader that is not new."""
+    """Returns a sentence without a period for each cut link, and for each datacenter without a leader that is
+    not new.
+    """
     texts = []
     for name in cluster.datacenters if cluster.federated else []:
         if name in facts.federation:
@@ -181,7 +183,9 @@ def find_missing_tokens(facts: Facts, datacenter: str) -> Iterator[str]:
 
 
 def list_unsaved_secondaries(facts: Facts, cluster: Cluster) -> list[str]:
-    """Returns the secondaries that have data, and would copy a primary datacenter that is empty, older, or new to them."""
+    """Returns the secondaries that have data, and would copy a primary datacenter that is empty, older, or
+    new to them.
+    """
     primary = cluster.primary_datacenter
     is_empty = facts.covers(primary) and (is_new_datacenter(facts, primary) or has_lost_all_data(facts, primary))
     is_reset = is_empty or facts.is_restoring(primary) or (facts.covers(primary) and find_old_primary(facts, primary))

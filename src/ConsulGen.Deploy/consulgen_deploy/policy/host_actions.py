@@ -68,7 +68,10 @@ def list_management_tokens(facts: Facts, datacenter: str) -> list[str]:
 
 
 def list_pool_tokens(facts: Facts) -> list[str]:
-    """Returns the management token of a pool of servers, and the one before a rotation. They work before the first run."""
+    """Returns the management token of a pool of servers, and the one before a rotation.
+
+    They work before the first run.
+    """
     pool = facts.contract.server_pool
     if pool is None:
         return []
@@ -176,7 +179,10 @@ def has_recorded_other_key(facts: Facts, datacenter: str) -> bool:
 
 
 def create_install_options(facts: Facts, host: Host, admitted: Iterable[HostRecord]) -> InstallOptions:
-    """Returns the options of install.sh for the host. `admitted` are the old hosts that the firewall must still let in."""
+    """Returns the options of install.sh for the host.
+
+    `admitted` are the old hosts that the firewall must still let in.
+    """
     return InstallOptions(
         force="ca-changed" in facts.options.accept,
         # Until the keyring is rotated, it lacks the new key on every host. That is no reason for a restart.
@@ -249,6 +255,17 @@ def list_interrupted(facts: Facts) -> list[Host]:
 
 def describe_interrupted(facts: Facts) -> list[str]:
     return [
-        f"{host.name} may still be in maintenance mode. To finish its restart, run `consulgen restart` again."
+        f"{host.name} may still be in maintenance mode. To finish its restart, run: {spell_restart(facts, host)}"
         for host in list_interrupted(facts)
     ]
+
+
+def spell_restart(facts: Facts, host: Host) -> str:
+    """Returns the command that goes on with the host's restart. Only the run that has failed knows all its options."""
+    options = facts.options
+    arguments = ["--reboot"] if facts.state[host.datacenter].restarts[identify(host)].reboots else []
+    if options.command == "restart":
+        limit = ",".join(dict.fromkeys(facts.machine_names[one.key] for one in facts.scope)) if facts.is_limited else ""
+        values = {"--limit": limit, "--if": options.only_if, "--before": options.before, "--after": options.after}
+        arguments += [word for name, value in values.items() if value for word in (name, value)]
+    return options.spell_command("restart", *arguments)

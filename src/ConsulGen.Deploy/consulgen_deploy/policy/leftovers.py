@@ -10,6 +10,7 @@ from ..model.state import HostRecord, identify
 from ..objects.changes import Change, Verb
 from ..objects.kind import ObjectKind
 from ..objects.table import OBJECT_KINDS
+from .external import keeps_old_token
 from .facts import Facts
 from .observations import Difference, DifferenceKind, describe_change
 
@@ -24,8 +25,8 @@ class Leftover(NamedTuple):
 def find_old_hosts(facts: Facts) -> list[HostRecord]:
     """Returns recorded hosts that the bundle no longer has, and servers that it never had."""
     wanted = {identify(host) for host in facts.contract.hosts.values()}
-    unmanaged = {host.key for host in facts.contract.unmanaged}
-    old = [record for record in facts.state.list_records() if record.id not in wanted and record.key not in unmanaged]
+    staying = {host.key for host in facts.contract.unmanaged} | facts.running_old_hosts.keys()
+    old = [record for record in facts.state.list_records() if record.id not in wanted and record.key not in staying]
     for datacenter in facts.statuses:
         if facts.contract.servers_in(datacenter):
             old += find_foreign_servers(facts, datacenter, old)
@@ -96,8 +97,13 @@ def find_owner(facts: Facts, change: Change) -> str:
     return ""
 
 
+def waits_for_host(facts: Facts, change: Change) -> bool:
+    """Whether an external host may still use the object that the change would delete."""
+    return keeps_old_token(facts, change) or find_owner(facts, change) in facts.running_old_hosts
+
+
 def may_delete(facts: Facts, change: Change) -> bool:
-    if facts.is_limited:
+    if facts.is_limited or waits_for_host(facts, change):
         return False
     owner = find_owner(facts, change)
     names = {change.prune_name} | (list_names_for(owner) if owner else set())
@@ -123,7 +129,10 @@ def select_changes(facts: Facts, changes: list[Change], deletes: bool) -> list[C
 
 
 def list_leftovers(facts: Facts) -> list[Leftover]:
-    """Returns the hosts and objects that the bundle no longer has. Those of omitted datacenters stay for a later run."""
+    """Returns the hosts and objects that the bundle no longer has.
+
+    Those of omitted datacenters stay for a later run.
+    """
     leftovers = []
     old_hosts = [record for record in facts.old_hosts if facts.is_limited or facts.covers(record.datacenter)]
     for record in old_hosts:
@@ -136,7 +145,9 @@ def list_leftovers(facts: Facts) -> list[Leftover]:
         leftovers.append(Leftover(difference, name, may_remove(facts, record)))
     names = {record.key: leftover.name for record, leftover in zip(old_hosts, leftovers)}
     for change in facts.list_changes():
-        if change.is_removal and (may_delete(facts, change) or not is_owned_by_omitted(facts, change)):
+        if not change.is_removal or waits_for_host(facts, change):
+            continue
+        if may_delete(facts, change) or not is_owned_by_omitted(facts, change):
             name, is_confirmed = names.get(find_owner(facts, change), change.prune_name), may_delete(facts, change)
             leftovers.append(Leftover(describe_change(change), name, is_confirmed, change.verb is Verb.DELETE))
     return leftovers
@@ -167,7 +178,7 @@ def list_machine_names(facts: Facts, record: HostRecord) -> list[str]:
     balancers = [identify(host) for host in hosts if not host.is_agent]
     shares_files = not record.is_agent and has_same_address and balancers and record.id not in balancers
     is_occupant = any(host.key in facts.reports and facts.reports[host.key].occupant == record.id for host in hosts)
-    if not record.machine or shares_files:
+    if not record.machine or shares_files or facts.contract.is_external:
         return []
     if record.machine not in facts.inventory or (hosts and not has_same_address and not is_occupant):
         return [record.address]

@@ -51,7 +51,9 @@ def can_fence(facts: Facts, host: Host) -> bool:
 
 
 def list_unfenced(facts: Facts, record: HostRecord) -> list[str]:
-    """Returns the names of the hosts and pools that would talk to that server, and that can't get a fence against it."""
+    """Returns the names of the hosts and pools that would talk to that server, and that can't get a fence
+    against it.
+    """
     hosts = [host for host in facts.contract.all_hosts if host.datacenter in facts.contract.datacenters]
     hosts = [host for host in hosts if is_exposed(facts, host, record)]
     hosts = [host for host in hosts if facts.options.lost.isdisjoint([host.name, host.key])]
@@ -60,7 +62,9 @@ def list_unfenced(facts: Facts, record: HostRecord) -> list[str]:
 
 
 def describe_missing_fences(facts: Facts, lost: list[HostRecord]) -> str:
-    """Returns a refusal if a host can't be fenced off from a lost server, unless the operator keeps these servers off."""
+    """Returns a refusal if a host can't be fenced off from a lost server, unless the operator keeps these
+    servers off.
+    """
     for record in lost if NO_FENCE not in facts.options.accept else []:
         names = list_unfenced(facts, record)
         if names:

@@ -11,6 +11,7 @@ from ..consul.members import ALIVE, Members
 from ..model.contract import FILES_KEY, SECRETS_KEY, Pool, fingerprint
 from ..model.errors import count, list_names
 from ..model.options import STORE_HAS_BOTH_KEYS, STORE_HAS_NEW_KEY
+from .external import keeps_old_gossip_key
 from .facts import Facts
 
 
@@ -117,7 +118,7 @@ def list_pending(facts: Facts) -> Iterator[str]:
 def list_unknown_members(facts: Facts, datacenter: str) -> list[str]:
     """Returns the members that are alive, and are neither hosts nor machines of a pool."""
     known = {host.node.lower() for host in facts.contract.all_hosts}
-    known |= {record.node.lower() for record in facts.old_hosts}
+    known |= {record.node.lower() for record in (*facts.old_hosts, *facts.running_old_hosts.values())}
     pools = list_pools(facts, datacenter)
     return [
         member.name
@@ -138,7 +139,7 @@ def find_last_key_step(facts: Facts, datacenter: str) -> KeyStep:
     datacenters = facts.contract.cluster_of(datacenter).datacenters
     has_others = any(list_unknown_members(facts, name) for name in datacenters if name in facts.statuses)
     if STORE_HAS_NEW_KEY in facts.options.accept or not (has_pools(facts, datacenter) or has_others):
-        return KeyStep.REMOVE_OLD
+        return KeyStep.USE if keeps_old_gossip_key(facts, datacenter) else KeyStep.REMOVE_OLD
     is_used = facts.state[datacenters[0]].gossip_key == fingerprint_key(facts, datacenter)
     return KeyStep.USE if is_used or STORE_HAS_BOTH_KEYS in facts.options.accept else KeyStep.INSTALL
 
@@ -151,7 +152,7 @@ def describe_next_key_step(facts: Facts, datacenter: str) -> Iterator[str]:
             "The new gossip key is installed, but not in use yet. Give both keys to the machines that boot from now "
             f"on. {how} Then deploy again with {facts.options.spell_accept(STORE_HAS_BOTH_KEYS)}."
         )
-    elif step is KeyStep.USE:
+    elif step is KeyStep.USE and (has_pools(facts, datacenter) or not keeps_old_gossip_key(facts, datacenter)):
         yield (
             "The new gossip key is used, and the old one still works. Run `consulgen secrets --drop-previous "
             f"gossip.key`, and give only the new key to the machines that boot from now on. {how} Then deploy again "

@@ -101,6 +101,8 @@ def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
     direct = facts.agents.get(f"{datacenter}/")
     if direct and not direct.leader and not facts.contract.server_pool:
         yield f"{facts.options.api} doesn't work: {direct.error or f'{datacenter} has no leader'}. Check `deploy.api`."
+        if facts.contract.is_external:
+            yield "Before the first deployment, install the servers from `consulgen export`."
     for host in facts.hosts:
         agent, report = facts.agents.get(host.key), facts.reports[host.key]
         if host.datacenter != datacenter or agent is None:
@@ -171,13 +173,20 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
         yield f"{datacenter} needs a token. To turn ACLs off, deploy `default_policy: allow` first."
     is_starting = any(facts.reports[host.key].has_initial_token for host in facts.hosts)
     if with_leader and not is_starting and all(agent.token is TokenStatus.REJECTED for agent in with_leader):
-        text = f"{datacenter} rejects the management token. Import its token with `consulgen secrets --from`."
-        yield Problem(text, ProblemKind.WRONG_SECRETS)
+        yield Problem(describe_rejected_token(facts, datacenter), ProblemKind.WRONG_SECRETS)
     is_takeover = not state.serial and not any(inspection.cluster for inspection in facts.inspections.values())
     # New servers of a pool have the key of the secret store, which is the old one at the start of a rotation.
     if is_takeover and not facts.contract.server_pool and lacks_gossip_key(facts, datacenter):
         text = f"{datacenter} uses a different gossip key. Import its key with `consulgen secrets --from`."
         yield Problem(text, ProblemKind.WRONG_SECRETS)
+
+
+def describe_rejected_token(facts: Facts, datacenter: str) -> str:
+    text = f"{datacenter} rejects the management token. Import its token with `consulgen secrets --from`."
+    if not facts.contract.is_external:
+        return text
+    export = facts.options.spell_command("export", "-o", "export", "--new-cluster")
+    return f"{text} If its servers have started empty, run `{export}`, and install them again."
 
 
 def find_risks(facts: Facts, datacenter: str) -> Iterator[str]:
@@ -283,7 +292,8 @@ def find_tokens_in_use(facts: Facts) -> Iterator[str]:
         return
     names = {abbreviate_accessor(change.accessor): change.name for change in deleted}
     omitted = [host for host in facts.contract.hosts.values() if host.datacenter in facts.omitted]
-    candidates = [host for host in (*facts.scope, *omitted, *facts.contract.unmanaged) if host.key not in facts.reports]
+    unmanaged = [host for host in facts.contract.unmanaged if not host.managed]  # External hosts have their own gate.
+    candidates = [host for host in (*facts.scope, *omitted, *unmanaged) if host.key not in facts.reports]
     records = [record for record in map(facts.state.find_record, candidates) if record and names.keys() & record.tokens]
     if records:
         tokens = sorted({names[token] for record in records for token in record.tokens if token in names})

@@ -16,7 +16,6 @@ from ..model.errors import DeployError, Unreachable
 from ..model.options import STATE_LOST, Options
 from ..model.state import Parts
 
-ON_DISKS = {"place": "disks"}  # The head in the KV store, so that a run notices when all copies are gone.
 CHUNK_LENGTH = 400_000  # Consul's limit for a value is 512 KiB.
 LOCK_SECONDS = 30 * 60
 
@@ -91,11 +90,21 @@ class KvStore:
         head, self._head_index = (decode_value(items[0]), items[0]["ModifyIndex"]) if items else ({}, 0)
         return head if isinstance(head, dict) else {}
 
-    def mark_as_on_disks(self) -> None:
-        self._api.read(call("PUT", "kv/{}/state", self._prefix, body=ON_DISKS))
+    def save_copy(self, parts: Parts) -> None:
+        """Saves a copy of the state that the servers' disks have. Their locks protect it.
+
+        With it, a run notices when all disks have lost the state, and a run without SSH can go on from there.
+        """
+        head, text = self.read_head(), json.dumps(parts)
+        if not is_copy(head) or head.get("signature") != sign(self._signing_key, text):
+            head = self._write_chunks(text, slot=0 if head.get("slot") == 1 else 1)
+            self._api.read(call("PUT", "kv/{}/state", self._prefix, body={**head, "place": "disks"}))
 
     def load(self, head: dict[str, Any]) -> Parts:
-        """Returns the parts of the state, or none if it isn't here. Raises DeployError if somebody else has written it."""
+        """Returns the parts of the state, or none if it isn't here.
+
+        Raises DeployError if somebody else has written it.
+        """
         self._head = head
         if "signature" not in head:
             return {}
@@ -118,16 +127,20 @@ class KvStore:
         if all(part == self._parts.get(name) for name, part in parts.items()):
             return
         self.verify_lock()
-        text, slot = json.dumps({**self._parts, **parts}), 1 - self._slot
+        slot = 1 - self._slot
+        head = self._write_chunks(json.dumps({**self._parts, **parts}), slot)
+        if self._api.read(call("PUT", "kv/{}/state?cas={}", self._prefix, str(self._head_index), body=head)) != [True]:
+            self._lock.lose(f"Another run has changed {self._prefix}/state in the KV store")
+        self._parts, self._slot = {**self._parts, **parts}, slot
+
+    def _write_chunks(self, text: str, slot: int) -> dict[str, Any]:
+        """Returns the head that makes these chunks the state."""
         requests = [call("DELETE", "kv/{}/state/{}/?recurse", self._prefix, str(slot))]
         for number, start in enumerate(range(0, len(text), CHUNK_LENGTH)):
             chunk = text[start : start + CHUNK_LENGTH]
             requests.append(call("PUT", "kv/{}/state/{}/{}", self._prefix, str(slot), f"{number:04}", body=chunk))
         self._api.read(*requests)
-        head = {"slot": slot, "signature": sign(self._signing_key, text), "run": self._lock.run_id}
-        if self._api.read(call("PUT", "kv/{}/state?cas={}", self._prefix, str(self._head_index), body=head)) != [True]:
-            self._lock.lose(f"Another run has changed {self._prefix}/state in the KV store")
-        self._parts, self._slot = {**self._parts, **parts}, slot
+        return {"slot": slot, "signature": sign(self._signing_key, text), "run": self._lock.run_id}
 
     def verify_lock(self) -> None:
         self._lock.require()
@@ -163,6 +176,10 @@ class KvStore:
     def unlock(self) -> None:
         if self._session:
             self._api.read(call("PUT", "session/destroy/{}", self._session))
+
+
+def is_copy(head: dict[str, Any]) -> bool:
+    return head.get("place") == "disks"
 
 
 def sign(key: str, text: str) -> str:

@@ -14,11 +14,19 @@ internal sealed class BackendOnLoopback : LintRule
                 $"The load balancer {balancer.Name} can't reach the `{name}` port of "
                     + $"{HostList.Summarize([.. agents])}, because that port listens on "
                     + $"{Listening.Describe(agents.First(), name)}.",
-                name is "server" or "serf_lan" or "serf_wan"
-                    ? "Set `bind_addr` to the host's address."
-                    : $"On the {listener.Role.Key}, set `client_addr` (or `addresses.{name}`) to `\"127.0.0.1 "
-                        + $"${{address}}\"`. This opens the port to the network, so protect it with ACLs or a firewall."
+                Advise(agents.First(), listener)
             );
         }
+    }
+
+    private static string Advise(Agent agent, Listener listener)
+    {
+        var (name, role) = (listener.Name.Name, listener.Role.Key);
+        if (name is "server" or "serf_lan" or "serf_wan")
+            return "Set `bind_addr` to the host's address.";
+        if (name == "http" && agent.Ports.Https.IsOpen)
+            return $"Forward HTTPS: `listeners: {{ {role}: [https] }}`. Plain HTTP would send tokens in clear text.";
+        return $"On the {role}, set `agent.addresses.{name}` to `\"127.0.0.1 ${{address}}\"`. This opens the port to the "
+            + "network, so protect it with ACLs or a firewall.";
     }
 }

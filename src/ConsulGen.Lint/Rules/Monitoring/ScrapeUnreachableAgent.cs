@@ -22,15 +22,15 @@ internal sealed class ScrapeUnreachableAgent : LintRule
             return;
         // One finding for all agents, because one setting causes all of them.
         var (first, name) = (local[0].Agent, local[0].Port);
-
+        var needsHttps = name == "http" && first.Security.Tls is not null;
         report(
             Listening.SpanOf(first, name).SpanOr(first),
             $"Prometheus can't {(monitoring.ScrapeAgents ? "scrape" : "discover services from")} "
                 + $"{HostList.Summarize([.. local.Select(c => c.Agent)])}, because {name.ToUpperInvariant()} listens "
                 + $"on {Listening.Describe(first, name)}.",
-            $"Set `client_addr` (or `addresses.{name}`) to `\"127.0.0.1 ${{address}}\"`. This opens the whole API to "
-                + $"the network, so protect it with ACLs or a firewall."
-                + (name == "http" && first.Tls.HasCa(TlsSettings.Rpc) ? " To encrypt it, set `tls.https` too." : "")
+            (needsHttps ? "Set `tls.https: true` and `agent.addresses.https`" : $"Set `agent.addresses.{name}`")
+                + " to `\"127.0.0.1 ${address}\"`. This opens the whole API to the network, so protect it with ACLs or "
+                + "a firewall."
                 + (monitoring.ScrapeAgents ? "" : $" You can also add `{name}` to a load balancer.")
         );
     }

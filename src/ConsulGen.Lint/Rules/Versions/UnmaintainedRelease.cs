@@ -2,6 +2,8 @@ namespace ConsulGen.Lint;
 
 internal sealed class UnmaintainedRelease : LintRule
 {
+    public override bool ComesLast => true;
+
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.Agents.Where(PinnedVersion.IsPinned).DistinctBy(PinnedVersion.SpanOf))

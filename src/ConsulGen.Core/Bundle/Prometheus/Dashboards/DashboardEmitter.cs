@@ -10,7 +10,7 @@ internal sealed class DashboardEmitter : ITopologyEmitter
 
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
-        if (topology.Monitoring is not { ScrapeAgents: true })
+        if (topology.Monitoring is not { Dashboard: true })
             yield break;
         var panels = new List<Value>();
         var y = 0;

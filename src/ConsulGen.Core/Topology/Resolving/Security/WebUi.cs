@@ -6,9 +6,18 @@ public static class WebUi
     /// <summary>The name of the port that browsers use, which is also the scheme of the URL.</summary>
     public static string PortOf(Agent agent) => agent.Ports.Https.IsOpen ? "https" : "http";
 
-    /// <summary>The first agent's web UI in each datacenter that has one.</summary>
+    /// <summary>The web UI of each datacenter that has one: at a load balancer, or else at the first agent.</summary>
     public static IEnumerable<string> ListUrls(Topology topology) =>
-        topology.Datacenters.SelectMany(d => d.Agents.Select(UrlOf).OfType<string>().Take(1));
+        topology.Datacenters.SelectMany(d =>
+            d.LoadBalancers.SelectMany(ListUrls).Concat(d.Agents.Select(UrlOf).OfType<string>()).Take(1)
+        );
+
+    private static IEnumerable<string> ListUrls(LoadBalancer balancer) =>
+        from listener in balancer.Listeners
+        let port = listener.Name.Name
+        where port is "http" or "https" && listener.Backends.Any() && listener.Backends.All(a => a.Security.Ui is not null)
+        orderby port descending
+        select $"{port}://{Address.WithPort(balancer.PublicAddress, listener.Port)}";
 
     /// <summary>Null without <c>ui</c>, or if other machines can't connect.</summary>
     public static string? UrlOf(Agent agent) =>

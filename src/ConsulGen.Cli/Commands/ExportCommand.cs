@@ -1,0 +1,122 @@
+using CommandLine;
+
+namespace ConsulGen.Cli;
+
+[Example("consulgen export prod.yml -o export")]
+[Example("consulgen export prod.yml server1 -o export")]
+[CommandGroup("Check and build")]
+[Verb("export", HelpText = "Write each host's files, its secrets and install.sh, for your own tools to install.")]
+internal sealed class ExportOptions : CommandOptions
+{
+    [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = InventoryHelp)]
+    public string Inventory { get; set; } = DefaultInventory;
+
+    [Value(1, MetaName = "HOST", HelpText = "Names such as web1 or dc1/web1. Default: all hosts.")]
+    public IEnumerable<string> Hosts { get; set; } = [];
+
+    [Option('o', "output", Required = true, MetaValue = "DIR", HelpText = "Write each host to DIR/HOST.")]
+    public string Output { get; set; } = "";
+
+    [Option("new-cluster", HelpText = "Give the servers the management token, for their first start with ACLs.")]
+    public bool NewCluster { get; set; }
+
+    [Option("secrets", MetaValue = "DIR", HelpText = SecretsHelp)]
+    public string? Secrets { get; set; }
+
+    [Option("vault-password-file", MetaValue = "FILE", HelpText = "For Ansible Vault. Default: Ansible's own setting.")]
+    public string? VaultPasswordFile { get; set; }
+}
+
+internal static class ExportCommand
+{
+    private const string ManagementToken = "/" + SecretFiles.ManagementToken;
+
+    public static int Run(ExportOptions options, CliContext context)
+    {
+        if (options.Output is "" || options.Secrets is "" || options.VaultPasswordFile is "")
+            throw new InputException("--output, --secrets or --vault-password-file is empty.");
+        var inventory = FindingReport.Compile(options.Inventory, context);
+        if (inventory.Topology is not { } topology || inventory.HasErrors)
+        {
+            new TextFormat(FindingReport.UseColor(ColorMode.Auto, context)).Write([inventory], context.Out);
+            context.Note("The inventory has errors. Nothing was written.");
+            return inventory.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
+        }
+
+        var export = new HostExport(topology);
+        var hosts = SelectHosts(topology, options);
+        var secretsOptions = new SecretsOptions
+        {
+            Inventory = options.Inventory,
+            Output = options.Secrets,
+            VaultPasswordFile = options.VaultPasswordFile,
+        };
+        using var secrets = new SecretsRun(secretsOptions, renewBefore: TimeSpan.Zero, topology, context);
+        var files = new List<BundleFile>();
+        secrets.Try(secrets.Check);
+        if (secrets.Problems.Count == 0)
+            secrets.Try(() => files.AddRange(hosts.SelectMany(ListFiles)));
+        if (secrets.Problems.Count > 0)
+            throw DescribeProblems(secrets);
+
+        var others = topology.DeployedHosts.Select(export.DirectoryOf).Except(hosts.Select(export.DirectoryOf)).ToHashSet();
+        var (written, deleted) = new ExportDirectory(options.Output, topology.Name).Write(files, Stays);
+        context.Note(
+            $"{options.Output}: {Quantity.Format(hosts.Count, "host")}, {Quantity.Format(written, "file")} written, "
+                + $"{deleted} deleted. To install a host, copy its directory there, and run its install.sh as root."
+        );
+        return ExitCode.Ok;
+
+        IEnumerable<BundleFile> ListFiles(Host host)
+        {
+            var cluster = topology.RequiredSecrets.ClusterOf(host);
+            var store = secrets.Clusters.Find(c => c.Required == cluster)?.Store;
+            return export.ListFiles(host, reference => store!.GetChecked(reference), store?.Index?.Id, options.NewCluster);
+        }
+
+        bool Stays(string path) =>
+            others.Contains(path.Split('/')[0])
+            && (options.NewCluster || !path.EndsWith(ManagementToken, StringComparison.Ordinal));
+    }
+
+    /// <exception cref="InputException">A name is unknown, or its host has no directory in the bundle.</exception>
+    private static List<Host> SelectHosts(Topology topology, ExportOptions options)
+    {
+        if (!options.Hosts.Any())
+            return topology.DeployedHosts.ToList() is [_, ..] all
+                ? all
+                : throw new InputException($"{topology.Name} has only pools or unmanaged hosts, which have no export.");
+        var known = (
+            from host in topology.Hosts
+            from name in new[] { host.Name, $"{host.Datacenter}/{host.Name}", $"{host.Name}.{host.Datacenter}" }
+            select (name, host)
+        ).ToLookup(pair => pair.name, pair => pair.host);
+        return [.. options.Hosts.Select(Find).DistinctBy(host => host.BundlePath)];
+
+        Host Find(string name) =>
+            known[name].ToList() switch
+            {
+                [{ IsDeployed: true } host] => host,
+                [{ IsManaged: false }] => throw new InputException($"{name} has `managed: false`, so it has no files."),
+                [var pool] => throw new InputException($"{name} is a pool. Build its image from {pool.BundlePath}."),
+                [] => throw new InputException(
+                    $"{topology.Name} has no host \"{name}\". "
+                        + (Suggestion.Ask(name, topology.DeployedHosts.Select(h => h.Name)) is { } ask ? ask + " " : "")
+                        + $"To list the hosts, run: {Shell.Line("consulgen", "inspect", options.Inventory)}"
+                ),
+                var several => throw new InputException(
+                    $"Several hosts have the name \"{name}\". Choose one: "
+                        + HostNames.Short(several.Select(h => $"{h.Datacenter}/{h.Name}"))
+                ),
+            };
+    }
+
+    private static DeployException DescribeProblems(SecretsRun secrets)
+    {
+        var lines = SecretsCommand.DescribeProblems(secrets).ToList();
+        var advice = secrets.Clusters.Exists(c => c.Store.Index is null)
+            ? $"If the cluster never ran, create its secrets: {secrets.Command("--new-cluster")}"
+            : $"To update the secrets, run: {secrets.Command()}";
+        return new DeployException(lines[0], string.Join('\n', [.. lines[1..], advice, "Nothing was written."]));
+    }
+}

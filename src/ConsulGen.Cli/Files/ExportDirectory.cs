@@ -1,0 +1,125 @@
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// The directory of <c>consulgen export</c>, which only its owner can open. Its manifest lists what earlier exports
+/// wrote, and no other file is replaced or deleted. It changes all files or none.
+/// </summary>
+/// <param name="directory">As the user has typed it.</param>
+/// <param name="cluster">The inventory's name.</param>
+internal sealed class ExportDirectory(string directory, string cluster)
+{
+    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    private static readonly BundleFile IgnoreFile = new(".gitignore", "# The hosts' files have secrets.\n*\n");
+
+    private readonly string _manifest = $".manifest-{cluster}.json";
+
+    /// <param name="stays">Whether to keep a path of an earlier export that isn't among the files.</param>
+    /// <returns>The numbers of the files that it has written and deleted.</returns>
+    /// <exception cref="DeployException">Another file is in the way, or the directory isn't safe for secrets.</exception>
+    public (int Written, int Deleted) Write(IEnumerable<BundleFile> files, Func<string, bool> stays)
+    {
+        var wanted = files.Append(IgnoreFile).ToDictionary(file => file.Path);
+        MakePrivate();
+        try
+        {
+            using var locked = new SecretsDirectory(directory, isEncrypted: false) { FlushesFiles = false };
+            var earlier = ReadManifest();
+            var stale = earlier.Keys.Where(path => !wanted.ContainsKey(path) && !stays(path)).ToList();
+            var found = wanted.Keys.Concat(stale).ToDictionary(path => path, ReadHash);
+            CheckOwnership(found, earlier);
+
+            var changed = wanted.Values.Where(file => found[file.Path] != file.Content.Hash).ToList();
+            var deleted = stale.FindAll(path => found[path] is not null);
+            var kept = earlier.Where(file => !found.ContainsKey(file.Key)).Select(file => (file.Key, file.Value));
+            var manifest = WriteManifest([.. kept, .. wanted.Values.Select(file => (file.Path, file.Content.Hash))]);
+            locked.Commit([
+                .. changed.Select(file => (file.Path, (string?)file.Text)),
+                .. deleted.Select(path => (path, (string?)null)),
+                (_manifest, manifest),
+            ]);
+            foreach (var script in wanted.Values.Where(file => file.Executable))
+                SetPrivateMode(PathOf(script.Path));
+            DeleteEmptyParents(deleted);
+            return (changed.Count, deleted.Count);
+        }
+        catch (SecretsException e)
+        {
+            throw new DeployException($"{e.Message} Nothing was written.");
+        }
+    }
+
+    /// <summary>The mode and the <c>.gitignore</c> would also affect what others keep in the directory.</summary>
+    private void MakePrivate()
+    {
+        LinkPolicy.Check(directory);
+        if (!Directory.Exists(directory))
+            return;
+        var names = Directory.GetFileSystemEntries(directory).Select(Path.GetFileName).ToList();
+        if (!names.Contains(_manifest) && !names.TrueForAll(SecretsDirectory.IsTemporary))
+            throw new DeployException(
+                $"{directory} has other files than an export of {cluster}. Choose a new or an empty directory."
+            );
+        SetPrivateMode(directory);
+    }
+
+    /// <returns>The SHA-256 of each file, by its path.</returns>
+    private Dictionary<string, string> ReadManifest()
+    {
+        var hashes = new Dictionary<string, string>();
+        var path = PathOf(_manifest);
+        return !File.Exists(path) || Manifest.TryRead(File.ReadAllBytes(path), (file, hash) => hashes[file] = hash)
+            ? hashes
+            : throw new DeployException($"{path} is damaged. Delete {directory}, and export again.");
+    }
+
+    private static string WriteManifest(List<(string Path, string Hash)> files) =>
+        Manifest
+            .Write([
+                .. files
+                    .OrderBy(file => file.Path, StringComparer.Ordinal)
+                    .Select(file => new BundleEntry(file.Path, file.Hash, Executable: false, Part: 0)),
+            ])
+            .Text;
+
+    /// <returns>Null if there is no such file. Empty if something else is in its way, such as a link.</returns>
+    private string? ReadHash(string path)
+    {
+        var parents = RelativePath.ParentsExcept(path, "").Select(parent => DiskEntry.Read(PathOf(parent)).Kind);
+        if (parents.Any(kind => kind is EntryKind.Link or EntryKind.File))
+            return "";
+        return DiskEntry.Read(PathOf(path)) switch
+        {
+            { Kind: EntryKind.None } => null,
+            { Kind: EntryKind.File, Length: 0 } => Content.HashOf([]), // It can be a pipe, where reading would wait.
+            { Kind: EntryKind.File } => Content.HashOf(File.ReadAllBytes(PathOf(path))),
+            _ => "",
+        };
+    }
+
+    private void CheckOwnership(Dictionary<string, string?> found, Dictionary<string, string> earlier)
+    {
+        var foreign = found.Where(file => file.Value is not null && file.Value != earlier.GetValueOrDefault(file.Key));
+        if (foreign.Any())
+            throw new DeployException(
+                $"{directory} has files that no export wrote, or that someone has edited: "
+                    + $"{HostNames.Short(foreign.Select(file => file.Key))}. Move them away. Nothing was written."
+            );
+    }
+
+    private void DeleteEmptyParents(List<string> deleted)
+    {
+        var parents = deleted.SelectMany(path => RelativePath.ParentsExcept(path, "")).Distinct();
+        foreach (var parent in parents.OrderByDescending(path => path.Length).Select(PathOf))
+            if (!Directory.EnumerateFileSystemEntries(parent).Any())
+                Directory.Delete(parent);
+    }
+
+    private static void SetPrivateMode(string path)
+    {
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(path, Private);
+    }
+
+    private string PathOf(string path) => Path.Join(directory, path);
+}

@@ -1,0 +1,102 @@
+"""What a run knows about hosts that the team's own tools install. Nothing here changes anything.
+
+A run can't see their files. So it keeps an old secret valid until the operator confirms that they have the new one.
+"""
+
+from collections.abc import Iterator
+
+from ..consul.members import Members, describe_membership, is_alive
+from ..model.contract import Host, name_hosts
+from ..model.errors import list_names
+from ..model.options import HOSTS_HAVE_SECRETS
+from ..model.state import HostRecord
+from ..objects.changes import Change, Verb
+from .facts import Facts
+
+MANAGEMENT_TOKEN = "management.token"
+MOST_NAMES = 20  # With more hosts, the printed command exports all of them.
+
+
+def have_new_secrets(facts: Facts, datacenter: str) -> bool:
+    """Whether the operator confirms that all hosts have the secrets. They can't have what this run creates."""
+    return HOSTS_HAVE_SECRETS in facts.options.accept and not facts.secrets_of(datacenter).has_unsaved
+
+
+def find_awaited_secrets(facts: Facts, primary: str) -> dict[str, list[Host]]:
+    """Returns the hosts that may still have an old value, by the secret's reference."""
+    histories, current = facts.state[primary].secrets, facts.secrets_of(primary).list_fingerprints()
+    changed = {name for name, history in histories.items() if name in current and not history.is_settled(current[name])}
+    awaited: dict[str, list[Host]] = {}
+    for host in facts.contract.external if changed and not have_new_secrets(facts, primary) else []:
+        settings = facts.settings_of(host)
+        references = {*settings.sources.values(), *([MANAGEMENT_TOKEN] if settings.takes_initial_token else [])}
+        for reference in sorted(references & changed):
+            awaited.setdefault(reference, []).append(host)
+    return awaited
+
+
+def find_running_old_hosts(facts: Facts) -> dict[str, HostRecord]:
+    """Returns the agents that the bundle no longer has, and that are still alive, by their keys."""
+    keys = {host.key for host in facts.contract.all_hosts}
+    nodes = {(host.datacenter, host.node) for host in facts.contract.all_hosts}
+    return {
+        record.key: record
+        for name, status in facts.statuses.items()
+        for record in facts.state[name].hosts.values()
+        if record.key not in keys and (name, record.node) not in nodes and is_alive(status.members, record.node)
+    }
+
+
+def keeps_old_gossip_key(facts: Facts, datacenter: str) -> bool:
+    return any(host.is_agent for host in facts.contract.external) and not have_new_secrets(facts, datacenter)
+
+
+def keeps_old_token(facts: Facts, change: Change) -> bool:
+    """Whether the change would delete the old value of a token that a host may still use."""
+    reference = MANAGEMENT_TOKEN if change.name == "management" else f"tokens.json#{change.name}"
+    return change.verb is Verb.EXPIRE and reference in facts.awaited_secrets
+
+
+def describe_exports(facts: Facts, has_old_gossip_key: bool) -> Iterator[str]:
+    """Yields a sentence for the hosts that need new secrets, and one for servers that have an old management token."""
+    confirm = f"Then deploy again with {facts.options.spell_accept(HOSTS_HAVE_SECRETS)}."
+    awaited = {name: hosts for name, hosts in facts.awaited_secrets.items() if name != MANAGEMENT_TOKEN}
+    if has_old_gossip_key:
+        awaited.setdefault("gossip.key", [host for host in facts.contract.external if host.is_agent])
+    waiting = {host.key for own in awaited.values() for host in own}
+    hosts = [host for host in facts.contract.external if host.key in waiting]
+    if hosts:
+        names = [host.key for host in hosts] if len(hosts) <= MOST_NAMES else []
+        yield (
+            f"{name_hosts(hosts)} may have an old value of {list_names(sorted(awaited), 3)}. Run "
+            f"`{facts.options.spell_command('export', *names, '-o', 'export')}`, and install the files. {confirm}"
+        )
+    if MANAGEMENT_TOKEN in facts.awaited_secrets:
+        yield (
+            f"Restart {name_hosts(facts.awaited_secrets[MANAGEMENT_TOKEN])} one at a time, because a server creates "
+            f"the management token of its first start again when it becomes the leader. {confirm}"
+        )
+
+
+def describe_missing_agents(facts: Facts, datacenter: str, members: Members) -> Iterator[str]:
+    agents = [host for host in facts.contract.external if host.datacenter == datacenter and host.is_agent]
+    problems = [text for host in agents if not host.optional and (text := describe_membership(host, members))]
+    if problems:
+        yield (
+            f"{list_names(problems)}. Install the exported files there. If `install.sh ping` then gets no answer, the "
+            "agent has lost all servers: run `install.sh restart`."
+        )
+
+
+def list_external_tasks(facts: Facts) -> Iterator[str]:
+    """Yields what the team's tools must still do after a deployment."""
+    keyrings = [status.keyring for name, status in facts.statuses.items() if keeps_old_gossip_key(facts, name)]
+    yield from describe_exports(facts, has_old_gossip_key=any(len(keyring.keys) > 1 for keyring in keyrings))
+    for datacenter, status in facts.statuses.items():
+        yield from describe_missing_agents(facts, datacenter, status.members)
+    running = facts.running_old_hosts
+    if running:
+        yield (
+            f"Consul still runs on {name_hosts(running.values())}, so its token stays. Run `install.sh remove` there, "
+            f"on one server at a time. Then deploy again with {facts.options.spell('prune', running)}."
+        )

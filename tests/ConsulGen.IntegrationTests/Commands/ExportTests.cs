@@ -1,0 +1,157 @@
+namespace ConsulGen.Tests.Commands;
+
+/// <summary>The lab's <c>own-tools.sh</c> installs an export on real machines.</summary>
+public sealed class ExportTests : IDisposable
+{
+    private const string Text = """
+        name: prod
+        consul: { version: 1.21.4 }
+        gossip: true
+        tls: true
+        acl: true
+        datacenters:
+          dc1:
+            servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+            clients:
+              services: { shop: { port: 80 } }
+              hosts:
+                web1: { address: 10.0.1.1 }
+                web2: { address: 10.0.1.2 }
+
+        """;
+
+    private readonly ScratchDirectory _directory = new();
+
+    public ExportTests() => _directory.Write("prod.yml", Text);
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public void each_host_gets_its_own_secrets_and_no_others()
+    {
+        CreateSecrets();
+        Assert.Equal(0, Export().ExitCode);
+
+        var web1 = ReadAll("export/web1");
+        string[] own = ["dc1.web1.agent", "gossip.key", "hosts/dc1/web1-key.pem"];
+        string[] others = ["dc1.web2.agent", "hosts/dc1/s1-key.pem", "ca-key.pem", "management.token", "state.key"];
+        Assert.All(own, name => Assert.Contains(Show(name), web1, StringComparison.Ordinal));
+        Assert.All(others, name => Assert.DoesNotContain(Show(name), web1, StringComparison.Ordinal));
+        Assert.EndsWith("*\n", File.ReadAllText(_directory["export/.gitignore"]), StringComparison.Ordinal);
+        if (OperatingSystem.IsWindows())
+            return;
+        Assert.Equal((UnixFileMode)0b111_000_000, File.GetUnixFileMode(_directory["export"]));
+        Assert.Equal((UnixFileMode)0b111_000_000, File.GetUnixFileMode(_directory["export/web1/install.sh"]));
+    }
+
+    [Fact]
+    public void the_next_export_takes_the_management_token_from_the_servers()
+    {
+        CreateSecrets();
+        Assert.Equal(0, Export("--new-cluster").ExitCode);
+        Assert.Contains(Show("management.token"), ReadAll("export/s1"), StringComparison.Ordinal);
+        Assert.DoesNotContain(Show("management.token"), ReadAll("export/web1"), StringComparison.Ordinal);
+
+        Assert.Equal(0, Export("web1").ExitCode);
+        Assert.DoesNotContain(Show("management.token"), ReadAll("export"), StringComparison.Ordinal);
+        Assert.True(File.Exists(_directory["export/s1/install.conf"]));
+    }
+
+    [Fact]
+    public void a_second_export_deletes_only_what_the_first_one_wrote()
+    {
+        CreateSecrets();
+        Export();
+        var notes = _directory.Write("export/web1/notes.txt", "mine");
+        _directory.Write("prod.yml", Regex.Replace(Text, @".*(web2|services):.*\n", ""));
+
+        Assert.Equal(0, Export().ExitCode);
+        Assert.False(Directory.Exists(_directory["export/web2"]));
+        Assert.DoesNotContain("shop", ReadAll("export"), StringComparison.Ordinal);
+        Assert.Equal("mine", File.ReadAllText(notes));
+        Assert.Contains("0 files written, 0 deleted", Export().Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("web1/install.conf", "someone has edited: web1/install.conf")]
+    [InlineData("web2/install.sh", "no export wrote")]
+    public void a_file_of_somebody_else_stops_the_export(string path, string error)
+    {
+        CreateSecrets();
+        Export("web1");
+        _directory.Write($"export/{path}", "mine");
+
+        AssertRefused(1, error);
+        Assert.Equal("mine", File.ReadAllText(_directory[$"export/{path}"]));
+        Assert.False(Directory.Exists(_directory["export/s1"]));
+    }
+
+    [Fact]
+    public void nothing_is_written_through_a_link_or_beside_other_files()
+    {
+        CreateSecrets();
+        _directory.Write("export/notes.txt", "mine");
+        AssertRefused(1, "Choose a new or an empty directory");
+
+        File.Delete(_directory["export/notes.txt"]);
+        Export("web1");
+        Directory.CreateSymbolicLink(_directory["export/web2"], Directory.CreateDirectory(_directory["other"]).FullName);
+        AssertRefused(1, "web2/install.conf");
+        Assert.Empty(Directory.GetFileSystemEntries(_directory["other"]));
+    }
+
+    [Fact]
+    public void missing_secrets_and_unknown_hosts_write_nothing()
+    {
+        AssertRefused(1, "--new-cluster");
+        Assert.False(Directory.Exists(_directory["secrets"]));
+        CreateSecrets();
+        AssertRefused(2, "has no host \"web7\"", "web1", "web7");
+        _directory.Write("prod.yml", Text + "        web3: { address: 10.0.1.3 }");
+        AssertRefused(1, "To update the secrets, run: consulgen secrets");
+        Assert.False(Directory.Exists(_directory["export"]));
+    }
+
+    [Theory]
+    [InlineData("restart")]
+    [InlineData("recover")]
+    [InlineData("destroy")]
+    public void a_command_that_needs_ssh_says_so(string command)
+    {
+        var inventory = _directory.Write("prod.yml", Text + "deploy: { hosts: external, api: 'https://10.0.0.1:8501' }");
+        var result = Tool.Run(command, inventory, "-o", _directory["output"]);
+        Assert.Equal(2, result.ExitCode);
+        Assert.Contains($"{command} needs SSH", result.Error, StringComparison.Ordinal);
+    }
+
+    private void AssertRefused(int exitCode, string error, params string[] arguments)
+    {
+        var result = Export(arguments);
+        Assert.Contains(error, result.Error, StringComparison.Ordinal);
+        Assert.Equal(exitCode, result.ExitCode);
+    }
+
+    private ProgramResult Export(params string[] arguments) =>
+        Tool.Run([
+            "export",
+            _directory["prod.yml"],
+            .. arguments,
+            "-o",
+            _directory["export"],
+            "--secrets",
+            _directory["secrets"],
+        ]);
+
+    private void CreateSecrets() =>
+        Assert.Equal(0, Tool.Run("secrets", _directory["prod.yml"], "-o", _directory["secrets"], "--new-cluster").ExitCode);
+
+    private string Show(string name)
+    {
+        var result = Tool.Run("secrets", _directory["prod.yml"], "-o", _directory["secrets"], "--show", name);
+        Assert.Equal(0, result.ExitCode);
+        return result.Out.Trim();
+    }
+
+    private string ReadAll(string directory) =>
+        string.Concat(Directory.GetFiles(_directory[directory], "*", SearchOption.AllDirectories).Select(File.ReadAllText));
+}

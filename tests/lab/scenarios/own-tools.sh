@@ -1,0 +1,94 @@
+# shellcheck shell=bash source=common.sh
+# A team without Ansible follows docs/own-tools.md. Its commands run as printed, and the agents show each result.
+. "${BASH_SOURCE[0]%/*}/common.sh"
+
+guide=${BASH_SOURCE[0]%/*}/../../../docs/own-tools.md
+hosts=(server1 server2 server3 web1 web2)
+output=$HOME/printed # The guide has its bundle in ~/output.
+
+print_block() { # LANGUAGE NUMBER, from 1
+    awk -v start="^\`\`\`$1" -v wanted="$2" '/^```$/ { is_in = 0 } is_in; $0 ~ start { is_in = ++n == wanted }' "$guide"
+}
+
+follow_guide() { succeeds bash -e -c "$(print_block sh 1; print_block sh "$1")"; } # NUMBER of a block
+
+count_keys() { api server1 operator/keyring | grep -oP '"Keys":\{\K[^}]*' | tr , '\n' | cut -d '"' -f 2 | sort -u | wc -l; }
+
+is_passing() { [[ $(api server1 "health/checks/$1" | grep -o '"Status":"passing"' | wc -l) == 2 ]]; } # SERVICE
+
+copy_programs
+version=$(sed -n 's/^version=//p' hosts/dc1/server1/install.conf)
+cd "$HOME"
+print_block yaml 1 | sed "s/version: [0-9.]*/version: $version/" >prod.yml
+ln -s prod/management.token "$(mkdir -m 700 secrets && echo secrets)/management.token"
+for program in ansible-playbook ansible-vault; do ln -s /bin/false "bin/$program"; done
+
+title 'the first start'
+follow_guide 2
+says "hasn't checked the hosts' files" 'web2: reaches the servers'
+on server1 'test -e /etc/consul.d/initial-management.json'
+follow_guide 3
+on server1 '! grep -rqF -f - /etc/consul.d consulgen' <secrets/management.token
+eventually consulgen status prod.yml
+succeeds consulgen status prod.yml
+says 'https://10.0.0.1:8501)'
+fails 'needs SSH' consulgen restart prod.yml
+
+title 'ping fails without the token of the agent'
+accessor=$(api web1 acl/tokens | grep -oP '"AccessorID":"\K[^"]+(?=[^{]*dc1\.web1\.agent)')
+api server1 "acl/token/$accessor" -X DELETE
+fails "rejects the agent's token" on web1 consulgen/install.sh ping
+
+title 'a service with its token'
+before=$(processes "${hosts[@]}")
+edit '/^    clients:/a\      services: { web: { port: 80, check: { http: "http://${address}/", interval: 1s } } }'
+follow_guide 4
+eventually is_passing web
+on web1 consulgen/install.sh ping
+[[ $(processes "${hosts[@]}") == "$before" ]]
+
+title 'a setting that needs a restart'
+start_writer web1
+edit '/^gossip:/i agent: { ports: { dns: 8601 } }'
+follow_guide 4
+for host in "${hosts[@]}"; do api "$host" agent/self | grep '"DNSPort":8601' >/dev/null; done
+check_writes server1
+
+title 'a new gossip key'
+old=$(<secrets/prod/gossip.key)
+rotate_only=$(print_block sh 5 | head -n 2)
+succeeds bash -e -c "$rotate_only"
+says 'may have an old value of gossip.key' hosts-have-new-secrets
+[[ $(count_keys) == 2 ]]
+fails 'may have an old value' consulgen status prod.yml
+succeeds bash -e -c "$(print_block sh 1; print_block sh 5 | tail -n +3)"
+never_says Pending
+[[ $(count_keys) == 1 && $(api server1 operator/keyring) != *"$old"* ]]
+
+title 'a snapshot through the API'
+write_key before
+succeeds env PATH="$HOME/consul/$version:$PATH" consulgen exec prod.yml --token management -- consul snapshot save a.snap
+write_key after
+succeeds consulgen restore prod.yml a.snap --yes --accept data-lost
+eventually have_keys before server1 server2 server3
+
+title 'a removed client keeps its token while it runs'
+edit '/web2:/d'
+succeeds consulgen apply prod.yml --yes --prune web2
+says 'Consul still runs on web2'
+on web2 consulgen/install.sh ping
+follow_guide 6
+[[ ! -e export/web2 && $(api server1 catalog/nodes) != *web2* && $(api server1 acl/tokens) != *web2* ]]
+
+title 'a switch to SSH and back keeps the record'
+rm bin/ansible-*
+edit 's/hosts: external/hosts: ssh/'
+succeeds consulgen apply prod.yml --yes
+edit 's/hosts: ssh/hosts: external/' '/web1:/s/web1: .*/web3: { address: 10.0.1.3 }/'
+on web1 consulgen/install.sh remove
+fails 'The host dc1/web1 is left over' consulgen apply prod.yml --yes
+succeeds consulgen apply prod.yml --yes --prune web1
+says 'web3 is not a member'
+succeeds consulgen status prod.yml --history
+says restore
+never_says unfinished
