@@ -6,6 +6,8 @@ consulgen: 1
 name: multi-dc
 
 consul: { version: 2.1.0 }
+lint:
+  ignore: { known-bad-release: "dc2 has no systemd, so we run `consulgen status` after each start of its servers" }
 
 agent:                                # for every agent, with Consul's own keys
   data_dir: /opt/consul

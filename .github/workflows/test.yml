@@ -32,12 +32,7 @@ jobs:
         run: |
           dotnet run --project src/ConsulGen.Cli --artifacts-path "$RUNNER_TEMP/artifacts" -- init "$RUNNER_TEMP/init"
           version=$(awk '$1 == "version:" { print $2; exit }' "$RUNNER_TEMP/init/inventory.yml")
-          mkdir -p "$RUNNER_TEMP/consul/$version"
-          cd "$RUNNER_TEMP/consul/$version"
-          url=https://releases.hashicorp.com/consul/$version/consul_$version
-          curl --fail --silent --show-error --remote-name-all "${url}_linux_amd64.zip" "${url}_SHA256SUMS"
-          sha256sum --check --ignore-missing "consul_${version}_SHA256SUMS"
-          unzip "consul_${version}_linux_amd64.zip" consul
+          .ci/download-consul "$RUNNER_TEMP/consul" "$version"
       - name: Run all checks
         run: |
           # Git refuses to read the clone of another user.
@@ -49,3 +44,8 @@ jobs:
       - name: Run all lab scenarios and live tests
         if: inputs.labs
         run: sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/consul" .ci/labs
+      - name: Upgrade one cluster through HashiCorp's releases
+        if: inputs.labs
+        run: |
+          .ci/download-consul "$RUNNER_TEMP/ladder" 1.15.10 1.17.3 1.19.2 1.21.4 1.22.7 2.1.0
+          sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/ladder" .ci/labs the_ladder

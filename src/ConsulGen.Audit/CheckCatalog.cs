@@ -8,6 +8,7 @@ public static class CheckCatalog
     [
         new DatacenterUnreachable(),
         new NoLeader(),
+        new ServerLacksData(),
         new NoFailureTolerance(),
         new DeadRaftPeer(),
         new ServerNotVoting(),

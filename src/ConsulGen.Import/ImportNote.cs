@@ -37,7 +37,7 @@ public sealed record ImportNote(Finding Finding, int Others)
     /// <summary>The notes as a comment at the start of the inventory.</summary>
     public static string Comment(ImmutableArray<ImportNote> notes)
     {
-        var todos = notes.Where(n => n.Finding is { Rule: ImportRules.Todo } or { Severity: Severity.Error }).ToList();
+        var todos = notes.Where(n => n.Finding is { Rule: ImportRules.Todo or ImportRules.UnknownKey } or { Severity: Severity.Error }).ToList();
         var open = notes
             .Except(todos)
             .Where(n => n.Finding.Rule is not (ImportRules.Secret or ImportRules.SetHere or ImportRules.OtherFile))

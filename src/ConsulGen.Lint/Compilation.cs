@@ -112,6 +112,7 @@ public sealed record Compilation
             );
         if (lint)
             Linter.Run(topology, findings);
+        NewerConsul.SoftenFindings(topology, findings);
         var all = Linter.Finish(findings, settings, suppressions);
         // These checks need all files of the bundle, so the inventory must be valid.
         if (
@@ -156,6 +157,7 @@ public sealed record Compilation
         if (root is null || Read(root, "agents", ".", findings) is not var (secrets, inventory, topology))
             return input with { Findings = FinishUnreadable(findings, profile) };
         Linter.Run(topology, findings);
+        NewerConsul.SoftenFindings(topology, findings);
         var comments =
             from file in files
             from line in Enumerable.Range(1, file.LineCount)

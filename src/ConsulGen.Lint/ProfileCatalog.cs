@@ -41,7 +41,6 @@ public static class ProfileCatalog
         new("single-join-address", Severity.Info, null),
         new("single-server", Severity.Info, Severity.Error),
         new("unmaintained-release", null, Severity.Warning),
-        new("unpinned-version", Severity.Info, Severity.Error),
         new("versions-too-far-apart", null, Severity.Error),
         new("zone-holds-quorum", Severity.Info, Severity.Error),
     ];

@@ -8,7 +8,8 @@ namespace ConsulGen.Plan;
 public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster, bool CreatesSecrets, string Command)
 {
     /// <summary>
-    /// With <c>deploy.hosts: external</c>: the commands that write the files of the changed hosts, for a shell.
+    /// With <c>deploy.hosts: external</c>: what comes before <see cref="Command"/>, as lines for a shell. Comments stand
+    /// for what the team's own tools do.
     /// </summary>
     public ImmutableArray<string> ExportCommands { get; private init; } = [];
 
@@ -31,20 +32,34 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
             words.Add("--changed");
         return new Deployment(prune, starts, createsSecrets, Shell.Line(words))
         {
-            ExportCommands = [.. ListExportCommands(change, inventory, createsSecrets)],
+            ExportCommands = [.. ListExportCommands(change, inventory, createsSecrets, prune.IsEmpty)],
         };
     }
 
-    private static IEnumerable<string> ListExportCommands(TopologyChange change, string inventory, bool createsSecrets)
+    private static IEnumerable<string> ListExportCommands(
+        TopologyChange change,
+        string inventory,
+        bool createsSecrets,
+        bool prunesNothing
+    )
     {
-        var changed = change.Hosts.Where(h => h.Host.IsDeployed && h.Update is not (HostUpdate.None or HostUpdate.Remove));
-        if (!change.New.Deploy.HasExternalHosts || !changed.Any())
+        if (!change.New.Deploy.HasExternalHosts)
             yield break;
-        if (!change.New.RequiredSecrets.IsEmpty)
-            yield return Shell.Line("consulgen", "secrets", inventory) + (createsSecrets ? " --new-cluster" : "");
+        var updates = change.Hosts.Where(h => h.Host.IsDeployed).Select(h => h.Update).ToHashSet();
+        if (updates.Contains(HostUpdate.Remove))
+            yield return "# Run `install.sh remove` on the hosts that go, on one server at a time.";
+        if (updates.IsSubsetOf([HostUpdate.None, HostUpdate.Remove]))
+            yield break;
+
         // The first leader with ACLs creates the management token from a file.
         var needsToken = change.New.Agents.Any(HasAcls) && !change.Old.Agents.Any(HasAcls);
-        yield return Shell.Line("consulgen", "export", inventory, "-o", "export") + (needsToken ? " --new-cluster" : "");
+        if (!change.New.RequiredSecrets.IsEmpty)
+            yield return Shell.Line("consulgen", "secrets", inventory) + (createsSecrets ? " --new-cluster" : "");
+        if (!needsToken && !createsSecrets && change.Datacenters.All(d => d.IsLive) && prunesNothing)
+            yield return Shell.Line("consulgen", "apply", inventory) + " # creates the tokens that the new files use";
+        var export = Shell.Line("consulgen", "export", inventory, "-o", "export");
+        yield return needsToken ? export + " --new-cluster" : export;
+        yield return "# Install the changed hosts, in the order of this plan.";
 
         static bool HasAcls(Agent agent) => agent.IsServer && agent.Acl.IsOn;
     }

@@ -40,6 +40,15 @@ internal static class Inputs
         return compilation with { Findings = compilation.Findings.RemoveAll(IsAboutAge) };
     }
 
+    /// <summary>Most examples leave out the version, to show only what they are about.</summary>
+    public static Compilation AllowMissingVersion(Compilation compilation, string yaml) =>
+        yaml.Contains("version:", StringComparison.Ordinal)
+            ? compilation
+            : compilation with
+            {
+                Findings = compilation.Findings.RemoveAll(f => f.Rule == "unpinned-version"),
+            };
+
     public static bool IsAboutAge(Finding finding) =>
         finding.Rule == "unmaintained-release"
         || finding.Help?.StartsWith("It is fixed upstream", StringComparison.Ordinal) is true;
@@ -48,12 +57,13 @@ internal static class Inputs
     public static Compilation CompileWithAge(string yaml, string name = "inventory")
     {
         var files = Array.FindAll(ExampleFiles, file => yaml.Contains(file.Path, StringComparison.Ordinal));
-        return Compilation.Run(
+        var compilation = Compilation.Run(
             [new SourceText("inventory.yml", yaml)],
             name,
             read: files.Length == 0 ? null : (path, _) => new(Array.Find(files, f => f.Path == path), "There is none."),
             expected: files
         );
+        return AllowMissingVersion(compilation, yaml);
     }
 
     public static Compilation CompileFile(string path) =>

@@ -69,7 +69,8 @@ internal static class InitCommand
             );
         }
 
-        context.Note($"Created {path}. Put your hosts into it. Then start the cluster:");
+        context.Note($"Created {path} with Consul {VersionText}, the maintained release. {ConsulVersion.Tested}");
+        context.Note("Put your hosts into it. Then start the cluster:");
         context.Note("  " + Shell.Line("consulgen", "apply", path));
         return ExitCode.Ok;
     }

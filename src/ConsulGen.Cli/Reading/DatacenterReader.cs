@@ -24,6 +24,9 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     /// <summary>Why the answers about ACLs and all lists are unknown, although the token lacks no right.</summary>
     private string? _aclProblem;
 
+    private static IEnumerable<string> Kinds =>
+        AllowedValues.ConfigEntryKinds.KnownTo(ConsulVersion.Newest).Except(SkippedKinds);
+
     /// <summary>Set by <see cref="Read"/>, in the datacenter of the given address.</summary>
     public Answer<IReadOnlyList<JsonObject>> ConfigEntries { get; private set; } = new();
 
@@ -61,10 +64,11 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             var members = await ReadMembers(nearest);
             var peerings = ReadPeerings(nearest);
             var agents = Task.WhenAll(asked.Select(r => ReadAgent(r, peers.Value ?? [], members.Value ?? [])));
+            var missing = await CompareServers(asked.FindAll(a => a is { IsServer: true, Self: not null }));
             return await lists with
             {
                 Members = members,
-                Agents = await agents,
+                Agents = [.. (await agents).Select(a => a.IsServer && peers.Value?.Count > 1 ? AddMissing(a, missing) : a)],
                 Peerings = UnlessDisabled(await peerings),
             };
         }
@@ -74,6 +78,31 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
                 agent.Client?.Dispose();
         }
     }
+
+    private async Task<Answer<ILookup<string, string>>> CompareServers(List<AskedAgent> servers)
+    {
+        var problem =
+            servers.Count < 2 ? "No second server answers over verified HTTPS."
+            : !_hasLeader ? NoLeader
+            : FindListProblem(AclResource.Service, AclResource.Operator);
+        try
+        {
+            var comparison = new ServerComparison([.. Kinds], entry.Context.Clock);
+            return problem is null ? new(await comparison.FindMissing(servers)) : new(Problem: problem);
+        }
+        catch (ApiException e)
+        {
+            return new(Problem: e.Message);
+        }
+    }
+
+    private static ObservedAgent AddMissing(ObservedAgent server, Answer<ILookup<string, string>> missing) =>
+        server with
+        {
+            MissingData = server.Settings.Problem is { } problem
+                ? new(Problem: problem)
+                : missing.Select<IReadOnlyList<string>>(all => [.. all[server.Name]]),
+        };
 
     private async Task<ObservedDatacenter> ReadLists(Answer<string> leader, Answer<IReadOnlyList<RaftPeer>> peers)
     {
@@ -192,8 +221,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
 
     private async Task<IReadOnlyList<JsonObject>> ReadConfigEntries()
     {
-        var kinds = AllowedValues.ConfigEntryKinds.KnownTo(ConsulVersion.Newest).Except(SkippedKinds);
-        return [.. (await Task.WhenAll(kinds.Select(ReadKind))).SelectMany(entries => entries)];
+        return [.. (await Task.WhenAll(Kinds.Select(ReadKind))).SelectMany(entries => entries)];
 
         async Task<JsonObject[]> ReadKind(string kind)
         {

@@ -19,6 +19,8 @@ internal sealed record Gauge(string Name, double Value);
 
 internal sealed record ServiceSummary(int ChecksCritical, string? PeerName = null);
 
+internal sealed record EntryVersion(long ModifyIndex, string Name = "");
+
 internal sealed record PolicyText(string Rules = "", IReadOnlyList<string>? Datacenters = null);
 
 internal sealed record AclIdentity(string? ServiceName = null, string? NodeName = null);
@@ -48,6 +50,7 @@ internal sealed record AclLinks(
 [JsonSerializable(typeof(RaftConfiguration))]
 [JsonSerializable(typeof(IReadOnlyDictionary<string, JsonElement>))]
 [JsonSerializable(typeof(IReadOnlyList<Authorization>))]
+[JsonSerializable(typeof(IReadOnlyList<EntryVersion>))]
 [JsonSerializable(typeof(IReadOnlyList<JsonElement>))]
 [JsonSerializable(typeof(IReadOnlyList<ServiceSummary>))]
 internal sealed partial class ResponseTypes : JsonSerializerContext;

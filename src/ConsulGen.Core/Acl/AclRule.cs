@@ -65,7 +65,7 @@ public sealed class AclRuleReader
         foreach (var (resource, span, value) in rules.Entries)
         {
             if (!Resources.Contains(resource))
-                ReportUnknown(resource, span, "resource", [.. Resources]);
+                ReadUnknown(resource, span, value);
             else if (!Unlabeled.Contains(resource))
                 ReadLabels(resource, value);
             else if (ReadAccess(value, resource) is { } access)
@@ -73,6 +73,21 @@ public sealed class AclRuleReader
         }
 
         return [.. _rules];
+    }
+
+    /// <summary>Keeps well-formed rules, for an inventory whose Consul is newer than this list of resources.</summary>
+    private void ReadUnknown(string resource, SourceSpan span, Value value)
+    {
+        var reader = new AclRuleReader(new FindingBag(), _isYaml);
+        if (value is not ScalarValue)
+            reader.ReadLabels(resource, value);
+        else if (reader.ReadAccess(value, resource) is { } access)
+            reader._rules.Add(new AclRule(resource, null, access, null, span));
+        var isWellFormed =
+            reader._findings.Findings.Count == 0 && resource.All(c => char.IsAsciiLetterLower(c) || c == '_');
+        _findings.Add(DescribeUnknown(resource, span, "resource", [.. Resources]) with { IsUnknownToConsul = isWellFormed });
+        if (isWellFormed)
+            _rules.AddRange(reader._rules);
     }
 
     private void ReadLabels(string resource, Value labels)
@@ -98,7 +113,7 @@ public sealed class AclRuleReader
         var body = value as MapValue ?? MapValue.Empty;
         string[] attributes = resource is "service" or "service_prefix" ? ["policy", "intentions"] : ["policy"];
         foreach (var other in body.Entries.Where(e => !attributes.Contains(e.Key)))
-            ReportUnknown(other.Key, other.KeySpan, "attribute", attributes);
+            _findings.Add(DescribeUnknown(other.Key, other.KeySpan, "attribute", attributes));
         var intentions = body["intentions"] is { } written ? ReadAccess(written, resource) : null;
         if ((_isYaml && value is ScalarValue ? value : body["policy"]) is not { } policy)
             _findings.Add(Rule, span, $"This `{resource}` rule has no `policy`.", "Set it to read, write or deny.");
@@ -124,9 +139,10 @@ public sealed class AclRuleReader
         return null;
     }
 
-    private void ReportUnknown(string word, SourceSpan span, string kind, string[] known) =>
-        _findings.Add(
+    private static Finding DescribeUnknown(string word, SourceSpan span, string kind, string[] known) =>
+        new(
             Rule,
+            Severity.Error,
             span,
             $"Consul ignores the unknown {kind} `{word.Truncate()}`, so it grants nothing.",
             Suggestion.DescribeChoices(word, known)

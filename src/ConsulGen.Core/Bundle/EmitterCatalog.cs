@@ -10,6 +10,7 @@ internal static class EmitterCatalog
         new SystemdEmitter(),
         new SupervisorEmitter(),
         new RejoinEmitter(),
+        new BindAddressEmitter(),
         new BackupEmitter(),
         new DnsForwardEmitter(),
         new EnvoyEmitter(),

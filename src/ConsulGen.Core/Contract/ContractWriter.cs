@@ -165,6 +165,7 @@ internal static class ContractWriter
             ("votes", server is null || Voters.AlwaysVotes(server) ? null : false),
             ("security", server is null ? null : DescribePhases(server)),
             ("rejoin_seconds", server is null ? null : FindRejoinSeconds(server)),
+            ("skips_entries", server is not null && RaftReplay.CanSkipEntries(server) ? true : null),
             ("checks", agent is null || !isListed ? null : DescribeChecks(agent)),
             ("services", isListed && services?.Any() is true ? JsonLines.List(services.Select(s => (JsonNode)s)) : null)
         );

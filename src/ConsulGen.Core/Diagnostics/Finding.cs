@@ -15,6 +15,9 @@ public sealed record Finding(string Rule, Severity Severity, SourceSpan Span, st
     /// </summary>
     public string? Shared { get; init; }
 
+    /// <summary>Whether the text at its position is a key or value that a later Consul could know.</summary>
+    public bool IsUnknownToConsul { get; init; }
+
     /// <summary>Sorts by position, rule and message.</summary>
     public static int Compare(Finding a, Finding b)
     {
@@ -65,7 +68,14 @@ public sealed class FindingBag
         string? shared = null
     ) => Add(new Finding(rule, Severity.Error, span, message, help) { Fix = fix, Shared = shared });
 
-    private void Add(Finding finding)
+    /// <summary>Replaces each finding by what the function returns for it.</summary>
+    public void Replace(Func<Finding, Finding> replace)
+    {
+        for (var i = 0; i < _findings.Count; i++)
+            _findings[i] = replace(_findings[i]);
+    }
+
+    public void Add(Finding finding)
     {
         if (!IsFull || finding.Rule == Limits.Rule)
             _findings.Add(finding);

@@ -37,6 +37,7 @@ from .phases import (
     records,
     refusals,
     removal,
+    replicas,
     restore,
     secondaries,
     servers,
@@ -63,6 +64,7 @@ DEPLOY = Workflow(
         LOCK_ALL,  # Lock the servers, and read the deployment state.
         survey.survey_datacenters,  # Ask the cluster.
         survey.report_weak_servers,
+        replicas.survey_replicas,  # Compare the servers' own data.
         compare.compare_hosts,  # Compare each host with the bundle.
         promotion.inspect_promotion,
         secondaries.inspect_federation,  # Ask the datacenters about each other.
@@ -79,6 +81,7 @@ DEPLOY = Workflow(
         leaders.decide_primaries,  # Start datacenters that have no leader.
         restore.decide_primary,  # Only for the command restore.
         credentials.decide_after_repair,  # Create credentials in a datacenter that was started or restored.
+        replicas.decide_repairs,  # Restart servers that lack data, before a snapshot makes that permanent.
         servers.decide_primaries,  # Add, restart and remove servers, one at a time.
         credentials.decide,  # Create what needed a leader, or new servers.
         leaders.decide_secondaries,
@@ -87,6 +90,7 @@ DEPLOY = Workflow(
         restore.decide_secondary,
         servers.decide_secondaries,
         promotion.decide_end,
+        replicas.decide_final_repairs,
         objects.decide_after_servers,  # Write auth methods, configuration entries, keys and the like.
         clients.decide,  # Reload agents, and change clients and load balancers, in batches.
         objects.decide_after_clients,  # Register external services.
@@ -146,6 +150,7 @@ RESTART = Workflow(
         connect.check_inputs,
         LOCK_ALL,
         survey.survey_datacenters,
+        replicas.survey_replicas,
         restart.select_hosts,
         compare.compare_hosts,
         restart.refuse,

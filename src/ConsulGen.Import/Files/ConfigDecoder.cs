@@ -126,9 +126,9 @@ internal sealed class ConfigDecoder(FindingBag findings)
         findings.Add(
             ImportRules.UnknownKey,
             entry.KeySpan,
-            $"Consul has no key `{TruncatedText.Truncate(name)}`.",
+            $"Consul {ConsulVersion.Newest} has no key `{TruncatedText.Truncate(name)}`.",
             ReplacedKeys.ReplacementFor(name)
-                ?? (close is null ? null : $"Did you mean `{close}`?")
+                ?? (close is null ? "If your Consul is newer and has this key, set it below `agent`." : $"Did you mean `{close}`?")
         );
     }
 }

@@ -61,6 +61,18 @@ internal static class ConfigEntryIssues
             affectsCluster: LosesPathPrefix,
             workaround: "Set `prefix_rewrite` to the prefix that the route matches."
         ),
+        new(
+            "1.22.0",
+            null,
+            "the service mesh, and a server without ConsulGen's systemd unit, or with script checks or watches",
+            (a, _) => RaftReplay.CanSkipEntries(a),
+            "A server that starts often skips configuration entries and sidecars in its Raft log, and then has other "
+                + "data than the leader.",
+            "agent/netutil/network.go and agent/consul/state/catalog.go; run with 1.22.7 and 2.1.0-dev",
+            affectsCluster: t => t.UsesMesh,
+            workaround: "Run the servers with systemd, and without script checks and watches. Or run `consulgen "
+                + "status` after each start of a server."
+        ),
     ];
 
     private static bool LosesPathPrefix(Topology topology) =>

@@ -129,10 +129,23 @@ internal static class GeneralIssues
             "CHANGELOG 1.22.5 (23157); github.com/hashicorp/consul issue 23368; run with 1.21.4 and 2.1.0-dev",
             workaround: "Set `http_config.use_cache: false`."
         ),
+        new(
+            "1.18.21+ent, 1.21.11+ent, 1.22.5",
+            null,
+            "a native service, or a sidecar that doesn't run Envoy",
+            (a, _) => IssueConditions.ServicesOf(a).Any(s => UsesAgentForMesh(s, a)),
+            "Native services and the built-in proxy keep old intentions and CA roots, whatever `use_cache` is.",
+            "agent/agent_endpoint.go and agent/cache/cache.go; run with 1.21.4 and 1.22.7",
+            workaround: "Use Envoy as the sidecar, with `envoy: true`."
+        ),
     ];
 
     /// <summary>The source "Upgrading specific versions" in Consul's documentation.</summary>
     public const string Docs = "docs, upgrade to specific versions";
+
+    private static bool UsesAgentForMesh(MapValue service, Agent agent) =>
+        service.Map("connect").Flag("native") is true
+        || (!agent.HasEnvoy && !agent.Ports.Grpc.IsOpen && DefinitionKeys.SidecarOf(service) is not null);
 
     /// <summary>Consul's own names never work there, which a rule reports.</summary>
     private static bool HasNamedDogStatsd(Agent agent) =>

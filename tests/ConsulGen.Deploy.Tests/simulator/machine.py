@@ -100,6 +100,7 @@ class Machine:
             if self.refuses_to_rejoin(installed):
                 return
             data.last_seen = None
+            data.skipped = data.skips.pop(0) if data.skips else set()
             unit.agent = Agent(self.world, self, installed, data)
             unit.had_data = installed.host.is_server
             self.world.datacenter_of(installed.host).agents.append(unit.agent)

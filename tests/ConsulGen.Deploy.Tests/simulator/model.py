@@ -130,6 +130,8 @@ class Data:
     maintenance: str = ""  # its reason
     peers_file: dict[str, RaftPeer] = field(default_factory=dict)  # raft/peers.json
     last_seen: float | None = None  # server_metadata.json: when it was stopped
+    skipped: set[str] = field(default_factory=set)  # the configuration entries that its own copy lacks
+    skips: list[set[str]] = field(default_factory=list)  # what each of its next starts skips
 
 
 @dataclass

@@ -18,6 +18,8 @@ class StoreCall(Call):
         if what == "deregister":
             nodes.pop(self.body["Node"].lower(), None)
             return OK
+        if what == "services":
+            return 200, {service: [] for node in nodes.values() for service in node["Services"]}
         if what == "node":
             node = nodes.get(name.lower())
             return 200, node and {"Node": {"ID": node["ID"]}, "Services": node["Services"]}
@@ -138,6 +140,7 @@ class StoreCall(Call):
             entries.pop(name, None)
         elif "/" not in name:
             names = [other for other in entries if other.startswith(f"{name}/")]
+            names = [other for other in names if "stale" not in self.query or other not in self.agent.data.skipped]
             return 200, [{**entries[other], "CreateIndex": store.entry_indexes[other]} for other in names]
         elif name not in entries:
             return NOT_FOUND

@@ -138,6 +138,14 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulUpgrade]
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
 
+    [LabTheory("dig")]
+    [ConsulLadder]
+    public void the_ladder_of_upgrades_loses_nothing(string oldest) => Run("ladder", oldest, inventoryName: "replay");
+
+    [LabTheory]
+    [ConsulSince("1.22.0")]
+    public void a_restarted_server_keeps_its_entries(string version) => Run("replay", version, inventoryName: "replay");
+
     [LabTheory("script", "openssl")]
     [ConsulSince("1.7.3")]
     public void a_cluster_made_by_hand_is_adopted_without_harm(string version) =>

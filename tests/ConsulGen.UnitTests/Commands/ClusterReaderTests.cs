@@ -157,7 +157,7 @@ public sealed class ClusterReaderTests : IDisposable
         (consul.Variables["CONSUL_HTTP_AUTH"], consul.Variables["CONSUL_HTTP_SSL_VERIFY"]) = ("user:planted", "false");
 
         Assert.Matches(
-            "Not checked: remote-script-checks, .* on s2. The certificate of .* is not from a trusted CA",
+            "remote-script-checks, .* on s2. The certificate of .* is not from a trusted CA",
             consul.Audit().Out
         );
         Assert.Empty(peer.Server.Requests);

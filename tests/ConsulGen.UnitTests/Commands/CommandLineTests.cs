@@ -47,7 +47,8 @@ public sealed class CommandLineTests : IDisposable
     {
         var path = _scratch.Write(
             "x.yml",
-            "datacenters: { dc1: { servers: { hosts: { 'server[1:3]': { address: '10.0.0.[1:3]' } } } } }"
+            "consul: { version: 2.1.0 }\n"
+                + "datacenters: { dc1: { servers: { hosts: { 'server[1:3]': { address: '10.0.0.[1:3]' } } } } }"
         );
         var expected = Tool.Run(command, path, option, value);
         Assert.Equal(code, expected.ExitCode);
@@ -198,7 +199,7 @@ public sealed class CommandLineTests : IDisposable
         Assert.Equal(1, result.ExitCode);
         using var json = System.Text.Json.JsonDocument.Parse(result.Out);
         Assert.Equal(
-            ["single-server", "invalid-name"],
+            ["single-server", "unpinned-version", "invalid-name"],
             json.RootElement.GetProperty("findings").EnumerateArray().Select(f => f.GetProperty("rule").GetString())
         );
     }

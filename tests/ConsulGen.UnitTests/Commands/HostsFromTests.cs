@@ -134,7 +134,8 @@ public sealed class HostsFromTests : IDisposable
         {
             var third = $$"""{"address": "10.0.0.{{last}}", "aa": "s3cr3t", "bb": 7357}""";
             _scratch.Write($"{name}.json", $$"""{"s1": "10.0.0.1", "s2": "10.0.0.2", "s3": {{third}} }""");
-            _scratch.Write($"{name}.yml", $"datacenters:\n dc1:\n  servers:\n   hosts_from: {{ file: {name}.json }}");
+            var datacenters = $"datacenters:\n dc1:\n  servers:\n   hosts_from: {{ file: {name}.json }}";
+            _scratch.Write($"{name}.yml", "consul: { version: 2.1.0 }\n" + datacenters);
         }
 
         Assert.Equal(0, Run("transition", "address", "old.yml", "new.yml", "-o", "t").ExitCode);

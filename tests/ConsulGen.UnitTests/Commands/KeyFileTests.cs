@@ -37,6 +37,7 @@ public sealed class KeyFileTests : IDisposable
         _scratch.Write(
             "prod.yml",
             $"kv: {{ a: {{ file: {file} }} }}\n"
+                + "consul: { version: 2.1.0 }\n"
                 + "datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }\n"
         );
 }

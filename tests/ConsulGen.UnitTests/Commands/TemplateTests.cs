@@ -34,6 +34,7 @@ public sealed class TemplateTests : IDisposable
             "small.yml",
             """
             name: small
+            consul: { version: 2.1.0 }
             files: { motd: { template: motd.liquid, dest: /etc/motd } }
             datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
             """

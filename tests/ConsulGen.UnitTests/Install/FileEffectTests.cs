@@ -9,7 +9,7 @@ public class FileEffectTests
     [InlineData("services: { web: { port: 80 } }", "", FileEffect.Reload, "")]
     [InlineData("", "consul: { config_format: json }", FileEffect.Reload, "")]
     [InlineData("", "systemd: { Service: { Nice: 1 } }", FileEffect.Restart, "")]
-    [InlineData("", "consul: { unit_dir: /lib/systemd/system }", FileEffect.Restart, "")]
+    [InlineData("consul: { version: 1.21.4 }", "consul: { version: 1.21.4, unit_dir: /etc/u }", FileEffect.Restart, "")]
     [InlineData("", "backup: {}", FileEffect.None, "consul-backup.timer")]
     [InlineData("dns_forward: dnsmasq", "dns_forward: unbound", FileEffect.None, "dnsmasq.service unbound.service")]
     public void a_change_has_the_effect_of_its_files(string before, string after, FileEffect effect, string units)

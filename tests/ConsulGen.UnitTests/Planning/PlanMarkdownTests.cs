@@ -6,7 +6,8 @@ namespace ConsulGen.Tests.Planning;
 /// </summary>
 public sealed class PlanMarkdownTests : IDisposable
 {
-    private const string Hosts = "datacenters: { dc1: { servers: { hosts: { node1: { address: 10.0.0.1 } } } } }\n";
+    private const string Hosts =
+        "consul: { version: 2.1.0 }\ndatacenters: { dc1: { servers: { hosts: { node1: { address: 10.0.0.1 } } } } }\n";
 
     private readonly ScratchDirectory _scratch = new();
 

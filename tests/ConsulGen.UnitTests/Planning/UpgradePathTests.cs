@@ -23,7 +23,7 @@ public sealed class UpgradePathTests
     [InlineData("1.21.7+ent", "2.0.4+ent", "2.0.4+ent")]
     [InlineData("1.21.7+ent", "2.1.0+ent", "2.0.4+ent, 2.1.0+ent")]
     [InlineData("1.15.4+ent", "2.1.0+ent", "1.18.22+ent, 1.21.18+ent, 2.0.4+ent, 2.1.0+ent")]
-    [InlineData("1.22.7", "2.6.0", "2.1.0, 2.6.0")]
+    [InlineData("1.22.7", "2.6.0", "2.6.0")]
     public void the_hops_are_the_documented_ones(string from, string to, string hops) =>
         Assert.Equal(hops, string.Join(", ", UpgradePath.FindHops(Version(from), Version(to)).Select(h => h.To)));
 

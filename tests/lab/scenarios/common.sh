@@ -81,3 +81,33 @@ have_keys() { # KEYS SERVER...: each has exactly these top-level keys in its own
         [[ $found == "$1" ]] || { echo "$server has the keys $found, and not $1" && return 1; }
     done
 }
+
+write_many_keys() { # 30,000, in a snapshot of each server, which then takes a moment to load
+    local batch operations server
+    for batch in {1..600}; do
+        operations=$(printf '{"KV":{"Verb":"set","Key":"app/'"$batch"'/%s"}},' {1..50})
+        printf 'url=127.0.0.1:8500/v1/txn\nrequest=PUT\nheader="X-Consul-Token: %s"\ndata=[%s]\nfail\nnext\n' \
+            "$(<"$HOME/secrets/management.token")" "${operations%,}"
+    done | head -n -1 | on server1 'curl -sS --config - >/dev/null'
+    for server in server1 server2 server3; do api "$server" 'snapshot?stale' -o /dev/null; done
+}
+
+write_entries() { # PREFIX: ten of another writer, each of which needs a virtual IP
+    local i
+    for i in {1..10}; do
+        api server1 config -X PUT -o /dev/null -d "{\"Kind\": \"service-defaults\", \"Name\": \"foreign-$1-$i\"}"
+    done
+}
+
+describe_replica() { # SERVER SERVICE: what its own data has
+    echo "$(api "$1" 'config/service-defaults?stale' | grep -o '"Kind"' | wc -l) entries," \
+        "$(api "$1" 'kv/app/?keys&stale' | tr , '\n' | wc -l) keys," \
+        "$(api "$1" "discovery-chain/foreign-$2?stale" | grep -o '"AutoVirtualIPs":[^]]*' || :)"
+}
+
+servers_agree() { # SERVICE
+    local server found
+    found=$(for server in server1 server2 server3; do describe_replica "$server" "$1"; done | sort -u)
+    echo "$found"
+    [[ $found != *$'\n'* ]]
+}

@@ -34,6 +34,12 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose)
     {
         var (unit, user) = (agent.Install.Unit, agent.Install.User);
         yield return (unit, $"The Consul agent. It runs as the user `{user}`, which is created if it is missing.");
+        if (RaftReplay.IsProtected(agent))
+            yield return (
+                $"{unit}-bind-address",
+                "A socket that answers one request while the server starts. Without it, this version of Consul can "
+                    + "lose configuration entries at each start."
+            );
         if (agent.Pool is not null)
             yield return ($"{unit}-boot", "Runs as root at boot. It fetches the secrets, and starts the agent.");
         if (agent.HasRejoinUnit)

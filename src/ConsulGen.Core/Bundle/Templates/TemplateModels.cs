@@ -12,6 +12,7 @@ namespace ConsulGen.Core;
 )]
 [JsonSerializable(typeof(AlertsModel))]
 [JsonSerializable(typeof(BackupModel))]
+[JsonSerializable(typeof(BindAddressModel))]
 [JsonSerializable(typeof(DnsForwardModel))]
 [JsonSerializable(typeof(EnvoyModel))]
 [JsonSerializable(typeof(FirewallModel))]

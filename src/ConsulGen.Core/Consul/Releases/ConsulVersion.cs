@@ -15,6 +15,10 @@ public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : I
     /// </summary>
     public static readonly ConsulVersion Recommended = new(2, 1, 0);
 
+    /// <summary>What <c>docs/tested.md</c> says, in one sentence.</summary>
+    public const string Tested =
+        "ConsulGen was tested with Consul 1.21.4 and 1.22.7, and only with a development build of 2.1.";
+
     /// <summary>
     /// The part after the plus sign, such as <c>ent</c> or <c>ent.fips1402</c>. Null for the community edition.
     /// </summary>

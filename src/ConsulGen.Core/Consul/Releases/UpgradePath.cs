@@ -32,11 +32,14 @@ public static class UpgradePath
     /// <summary>How many minor releases the first is newer. Negative if it is older.</summary>
     public static int MinorsAhead(ConsulVersion first, ConsulVersion second) => Index(first) - Index(second);
 
-    /// <summary>Whether no documented step leads from the older release to the newer one.</summary>
+    /// <summary>
+    /// Whether no documented step leads from the older release to the newer one. Steps beyond the newest known release
+    /// don't count.
+    /// </summary>
     public static bool AreTooFarApart(ConsulVersion older, ConsulVersion newer) =>
         RejectsLicense(older, newer)
         || (
-            MinorsAhead(newer, older) > (IsLts(older) && IsLts(newer) ? MaxAheadBetweenLts : MaxAhead)
+            MinorsAhead(newer.ClampedToNewest, older) > (IsLts(older) && IsLts(newer) ? MaxAheadBetweenLts : MaxAhead)
             && !Dedicated.Any(d => older >= d.From && older <= d.To && newer.IsSameLine(d.Stop))
         );
 

@@ -23,6 +23,9 @@ public static class SchemaValidator
 
 internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
 {
+    /// <summary>How the schema begins a list of allowed words.</summary>
+    private const string Several = "one of ";
+
     public void Report(ValidationError error)
     {
         if (FindInnerErrors(error) is { } inner)
@@ -213,10 +216,8 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             .Select(v => Convert.ToString(v, CultureInfo.InvariantCulture) ?? "")
             .ToList();
         var close = node is YamlScalar scalar ? Suggestion.For(scalar.Text, allowed) : null;
-        findings.Add(
-            "value-not-allowed",
-            node.Span,
-            NotValid(node),
+        AddUnknownWord(
+            node,
             close is not null
                 ? $"Did you mean `{close}`?"
                 : $"Use {InventorySchema.Expected(schema, "x-expected") ?? Choices(allowed, "or")}.",
@@ -224,15 +225,31 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
         );
     }
 
+    private void AddUnknownWord(YamlNode node, string help, Fix? fix = null) =>
+        findings.Add(
+            new Finding("value-not-allowed", Severity.Error, node.Span, NotValid(node), help)
+            {
+                Fix = fix,
+                IsUnknownToConsul = node is YamlScalar { Text.Length: > 0 } && IsForConsul(node),
+            }
+        );
+
+    /// <summary>Whether the value is below a key whose content Consul reads itself.</summary>
+    private bool IsForConsul(YamlNode node) =>
+        reader.KeyOf(node) is { } key
+        && (key.Text is "agent" or "services" || (reader.MappingOf(key) is { } parent && IsForConsul(parent)));
+
     private void PatternMismatch(YamlNode node, JsonSchema schema)
     {
         // Another rule reports this value, with more detail. For a mapping, that rule is about its keys.
         if (InventorySchema.Expected(schema, "x-rule") is not null && !schema.Type.HasFlag(JsonObjectType.Object))
             return;
-        if (InventorySchema.Expected(schema, "x-expected") is { } expected)
-            findings.Add("value-not-allowed", node.Span, NotValid(node), Correction(node, expected));
-        else
+        if (InventorySchema.Expected(schema, "x-expected") is not { } expected)
             WrongType(node, schema);
+        else if (expected.StartsWith(Several, StringComparison.Ordinal))
+            AddUnknownWord(node, Correction(node, expected));
+        else
+            findings.Add("value-not-allowed", node.Span, NotValid(node), Correction(node, expected));
     }
 
     private void WrongType(YamlNode node, JsonSchema schema)
@@ -395,7 +412,6 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
     /// <c>tls12</c> means the first.</param>
     private static string Correction(YamlNode node, string expected)
     {
-        const string Several = "one of ";
         if (!expected.StartsWith(Several, StringComparison.Ordinal))
             return $"Use {expected}.";
         var known = expected[Several.Length..].Split(", ");

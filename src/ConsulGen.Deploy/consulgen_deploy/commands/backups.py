@@ -161,7 +161,7 @@ def describe_mismatch(deployment: Deployment, datacenter: str, origin: Origin | 
     if origin.cluster_id not in ("", deployment.secrets_of(datacenter).cluster_id):
         return f"is from another cluster with the name {origin.cluster}, which has other secrets"
     pool = deployment.contract.server_pool
-    versions = [pool.version] if pool else [host.version for host in deployment.contract.servers_in(datacenter)]
+    versions = [pool.version] if pool else [host.version for host in deployment.contract.all_servers_in(datacenter)]
     oldest = min(versions, key=parse_version)
     if parse_version(origin.version)[:2] > parse_version(oldest)[:2]:
         return f"is from Consul {origin.version}, and Consul {oldest} may not be able to restore it"

@@ -23,9 +23,12 @@ from ..phases.federation import ask_federation
 from ..phases.host_changes import GATE_RISKS, await_gates, record_attempts, record_success, require_all
 from ..phases.installing import check_host, describe_log, run_without_files
 from ..phases.maintenance import await_other_instances, end_maintenance, start_maintenance
-from ..phases.servers import find_rank, prepare_stop
+from ..phases.replicas import repair_replicas
+from ..phases.servers import find_rank
 from ..phases.snapshots import decide_snapshot
 from ..phases.step import Phase, Step, list_titles
+from ..phases.stopping import prepare_stop, shorten_replay
+from ..policy.differences import describe_gaps
 from ..policy.facts import Facts
 from ..policy.federation import find_unsafe_election
 from ..policy.host_actions import compute_hash, describe_interrupted, list_interrupted
@@ -101,6 +104,10 @@ def refuse(deployment: Deployment) -> None:
         f"{host.name} hasn't come back from the last run. Bring it back, or remove it from the inventory."
         for host in interrupted
         if host in deployment.scope and host.key not in deployment.reports
+    ]
+    problems += [
+        f"{describe_gaps(server, names)}. A snapshot would make that permanent. Run `consulgen apply` first."
+        for server, names in deployment.missing_data.items()
     ]
     different = [host.name for host in deployment.hosts if differs(deployment, host, host in interrupted)]
     if different:
@@ -227,6 +234,8 @@ def restart_hosts(deployment: Deployment, hosts: list[Host]) -> None:
             risks = {GATE_RISKS[failure.kind] for failure in failures.values() if failure.kind in GATE_RISKS}
             advice = [f"To go on anyway, add {deployment.options.spell_accept(risk)}." for risk in sorted(risks)]
             raise DeployError(*failures.values(), *advice)
+        for datacenter, servers in group_servers(deployment, hosts).items():
+            repair_replicas(deployment, datacenter, servers)
         end_maintenance(deployment, drained)
     except LockLost:
         raise
@@ -278,6 +287,8 @@ def stop_and_start(deployment: Deployment, hosts: list[Host]) -> None:
     run_hook(deployment, hosts, "--before", options.before)
     record_progress(deployment, hosts, boots=options.reboot)
     deployment.verify_lock()
+    for host in hosts:
+        shorten_replay(deployment, host)
     await_quorum(deployment, hosts)  # The first proof is old by now.
     if options.reboot:
         reboot(deployment, hosts)

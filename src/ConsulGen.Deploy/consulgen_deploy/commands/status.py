@@ -30,7 +30,9 @@ from ..objects.peerings import Peerings
 from ..phases.contacts import list_contacts
 from ..phases.federation import survey_federation
 from ..phases.objects import create_scope
+from ..phases.replicas import CATCH_UP_SECONDS, compare_servers
 from ..phases.survey import ask_agents, read_kv_state
+from ..policy.differences import describe_gaps
 from ..policy.external import describe_exports, describe_missing_agents
 from ..policy.federation import describe_federation, describe_unexpected_datacenters
 from ..policy.host_actions import compute_hash, describe_interrupted
@@ -131,6 +133,7 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
             if not deployment.login_of(datacenter).is_given:  # It needs the right to register a service.
                 data["mesh_ca"] = describe_mesh_ca(deployment, datacenter)
             report_tokens(deployment, datacenter)
+            report_replicas(deployment, datacenter)
             for change in Peerings().compare(create_scope(deployment, datacenter)):
                 if change.verb in (Verb.CREATE, Verb.UPDATE):
                     deployment.result.add_error(f"{change}. Run `consulgen apply`.")
@@ -238,6 +241,16 @@ def report_tokens(deployment: Deployment, datacenter: str) -> None:
             f"{'. '.join(texts[:5])}. Agents can't update the catalog without their ACL permissions. Run `consulgen "
             "apply`."
         )
+
+
+def report_replicas(deployment: Deployment, datacenter: str) -> None:
+    """Reports the servers whose own data differs. Raises DeployError."""
+    if not deployment.list_reachable_servers(datacenter):
+        deployment.result.notes.append(f"To compare the data of the servers of {datacenter}, run: consulgen audit")
+    for server, names in compare_servers(deployment, datacenter, seconds=CATCH_UP_SECONDS).items():
+        repair = deployment.options.spell_command("apply")
+        text = f"{describe_gaps(server, names)}. Its next snapshot makes that permanent. To repair it, run: {repair}"
+        deployment.result.add_error(text, server.key)
 
 
 def describe_mesh_ca(deployment: Deployment, datacenter: str) -> str:

@@ -74,14 +74,20 @@ def describe_for_planner(facts: Facts) -> dict[str, Any]:
 def list_harmless_risks(facts: Facts) -> list[str]:
     """Returns the risks of the plan that don't apply to this run.
 
-    The plan knows only the inventories, so it takes lost servers for voters that the new ones must join.
+    The plan knows only the inventories, so it takes lost servers for voters that the new ones must join, and expects
+    an older Consul to start on newer data.
     """
+    restored = [name for name in facts.datacenters if facts.is_restoring(name)]
+    starts_empty = restored == facts.datacenters and not any(
+        facts.reports[host.key].has_data for host in facts.hosts if host.is_server
+    )
+    risks = ["version-downgraded"] if starts_empty and facts.hosts and not facts.contract.server_pool else []
     old_servers = [record for record in facts.old_hosts if record.is_server]
     if not old_servers or not all(record.machine and not record.node_id for record in old_servers):
-        return []
+        return risks
     if all(facts.is_restoring(record.datacenter) for record in old_servers):
-        return ["too-many-servers-removed", "all-servers-replaced", "retry-join-servers-removed", "no-safe-order"]
-    return ["too-many-servers-removed"]
+        risks += ["all-servers-replaced", "retry-join-servers-removed", "no-safe-order"]
+    return [*risks, "too-many-servers-removed"]
 
 
 def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any]:

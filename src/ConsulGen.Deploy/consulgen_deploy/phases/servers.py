@@ -8,6 +8,7 @@ say. After one snapshot, `decide` orders the servers by Rank. For each, `change_
 3. The deployment state records the attempt. `install.sh apply --restart` swaps the files and restarts Consul.
 4. The server must be a member and a voter again, apply a write made after its restart, pass the health checks that it
    passed before, and open new TLS connections. Otherwise it is rolled back, and the run ends.
+5. It must have the same data as the other servers (replicas.py).
 """
 
 from __future__ import annotations
@@ -17,13 +18,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from ..consul.api import call
 from ..consul.members import is_alive
-from ..consul.raft import Peer, find_peer, is_peer, read_peers
+from ..consul.raft import find_peer, is_peer
 from ..hosts.installer import Action
 from ..model.contract import Host
 from ..model.state import HostRecord
-from ..policy.federation import needs_primary_for_election
 from ..policy.host_actions import (
     find_action,
     is_leader,
@@ -37,14 +36,14 @@ from ..policy.host_actions import (
 from ..policy.leftovers import list_replaced, may_remove
 from ..run.deployment import Deployment
 from .catalog import decide_repairs
-from .federation import await_primary
 from .host_changes import change_hosts, create_options
 from .installing import run_on_host
-from .quorum import await_quorum_without
 from .records import record_node_id
 from .removal import decide_removal
+from .replicas import repair_replicas
 from .snapshots import decide_snapshot, release_first_snapshot
 from .step import Step
+from .stopping import prepare_stop, shorten_replay
 from .survey import survey_again
 
 
@@ -149,36 +148,12 @@ def change_server(deployment: Deployment, server: Host, action: Action, needs_qu
         action = run_on_host(deployment, server, ["check", *options.to_arguments()], options.with_initial_token).action
     deployment.apis[server.datacenter].avoid(deployment.relays[server.key])
     if action is Action.RESTART:
+        shorten_replay(deployment, server)
         prepare_stop(deployment, [server], needs_quorum)
     else:
         options = replace(options, restart=False)
     change_hosts(deployment, {server: options})
     deployment.apis[server.datacenter].prefer(deployment.relays[server.key])
     record_node_id(deployment, server)
-
-
-def prepare_stop(deployment: Deployment, servers: list[Host], needs_quorum: bool = True) -> None:
-    """Returns once these servers of one datacenter may stop together. Raises DeployError."""
-    datacenter = servers[0].datacenter
-    if needs_primary_for_election(deployment, datacenter) and find_successors(deployment, servers) is not None:
-        await_primary(deployment, datacenter, servers)
-    if needs_quorum:
-        await_quorum_without(deployment, *servers)
-    successors = find_successors(deployment, servers)
-    if successors:  # Before Consul 1.15, this fails, and the other servers elect a leader after a few seconds.
-        target = f"?id={successors[0].id}" if len(servers) > 1 else ""  # Otherwise Raft picks the best one.
-        [response] = deployment.apis[datacenter].send_with_any_token(
-            call("POST", "operator/raft/transfer-leader" + target)
-        )
-        if response.ok:
-            await_quorum_without(deployment, *servers)
-
-
-def find_successors(deployment: Deployment, servers: list[Host]) -> list[Peer] | None:
-    """Returns the other voters, the most up to date first. None unless one of the servers is the leader now."""
-    datacenter = servers[0].datacenter
-    peers = deployment.retry(f"{datacenter} to answer", lambda: read_peers(deployment.apis[datacenter]))
-    others = [peer for peer in peers if not any(is_peer(server, peer) for server in servers)]
-    if not any(peer.is_leader for peer in peers if peer not in others):
-        return None
-    return sorted((peer for peer in others if peer.is_voter), key=lambda peer: -peer.last_index)
+    if action in (Action.START, Action.RESTART):
+        repair_replicas(deployment, server.datacenter, [server])

@@ -12,6 +12,7 @@ from ..hosts.direct import DirectTransport
 from ..hosts.relay import DIRECTORY
 from ..model.errors import ApiError, DeployError, TimedOut
 from ..model.options import NO_SNAPSHOT
+from ..policy.differences import describe_gaps
 from ..policy.host_actions import is_leader, servers_have_bundle
 from ..policy.observations import Snapshot
 from ..run.deployment import Deployment
@@ -29,6 +30,12 @@ def decide_snapshot(deployment: Deployment, datacenter: str, name: str = "") -> 
 
 
 def save_snapshot(deployment: Deployment, datacenter: str, name: str) -> None:
+    for server, names in deployment.missing_data.items():
+        if server.datacenter == datacenter and is_leader(deployment, server):
+            raise DeployError(
+                f"{describe_gaps(server, names)}. It is the leader, so a snapshot would make that permanent. "
+                f"To repair it, run: {deployment.options.spell_command('apply')}"
+            )
     take_snapshot(deployment, datacenter, lambda: save_on_server(deployment, datacenter, name))
     if not name:
         deployment.save_state()

@@ -6,6 +6,7 @@ from dataclasses import replace
 from ..consul.members import describe_membership, is_alive
 from ..consul.raft import find_peer
 from ..model.contract import Host
+from ..model.errors import list_names
 from .facts import Facts
 from .federation import list_cut_off
 from .host_actions import covers_keyring
@@ -65,6 +66,8 @@ def list_agent_differences(facts: Facts, host: Host, status: DatacenterStatus) -
 
 
 def list_server_problems(facts: Facts, host: Host, status: DatacenterStatus) -> Iterator[str]:
+    if host in facts.missing_data:
+        yield describe_gaps(host, facts.missing_data[host])
     peer = find_peer(status.peers, host)
     if peer is None or (host.votes and not peer.is_voter):
         yield f"{host.name} is not a voter"
@@ -73,6 +76,10 @@ def list_server_problems(facts: Facts, host: Host, status: DatacenterStatus) -> 
     sees_wan = cluster.federated and facts.contract.servers_in(cluster.primary_datacenter)
     if primary and sees_wan and not is_alive(primary.wan_members, f"{host.node}.{host.datacenter}"):
         yield f"`consul members -wan` in {cluster.primary_datacenter} doesn't list {host.name} as alive"
+
+
+def describe_gaps(server: Host, names: list[str]) -> str:
+    return f"{server.name} lacks data that another server has, or has an older version: {list_names(names, 3)}"
 
 
 def describe_keyring(facts: Facts, datacenter: str) -> str:

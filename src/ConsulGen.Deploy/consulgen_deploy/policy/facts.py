@@ -115,6 +115,7 @@ class Facts:
         self.agents: dict[str, AgentStatus] = {}
         self.statuses: dict[str, DatacenterStatus] = {}  # only of datacenters with a leader
         self.federation: dict[str, FederationStatus] = {}  # only of clusters with several datacenters
+        self.missing_data: dict[Host, list[str]] = {}  # what a server lacks that another one has
         self.reports: dict[str, Report] = {}  # of `install.sh check`
         self.old_hosts: list[HostRecord] = []  # that the bundle no longer has
         self.state = DeploymentState()

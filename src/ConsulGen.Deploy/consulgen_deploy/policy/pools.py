@@ -10,7 +10,7 @@ from typing import NamedTuple
 from ..consul.members import ALIVE, Members
 from ..model.contract import FILES_KEY, SECRETS_KEY, Pool, fingerprint
 from ..model.errors import count, list_names
-from ..model.options import STORE_HAS_BOTH_KEYS, STORE_HAS_NEW_KEY
+from ..model.options import HOSTS_HAVE_SECRETS, STORE_HAS_BOTH_KEYS, STORE_HAS_NEW_KEY
 from .external import keeps_old_gossip_key
 from .facts import Facts
 
@@ -153,10 +153,11 @@ def describe_next_key_step(facts: Facts, datacenter: str) -> Iterator[str]:
             f"on. {how} Then deploy again with {facts.options.spell_accept(STORE_HAS_BOTH_KEYS)}."
         )
     elif step is KeyStep.USE and (has_pools(facts, datacenter) or not keeps_old_gossip_key(facts, datacenter)):
+        risks = [STORE_HAS_NEW_KEY, *([HOSTS_HAVE_SECRETS] if facts.contract.is_external else [])]
         yield (
             "The new gossip key is used, and the old one still works. Run `consulgen secrets --drop-previous "
             f"gossip.key`, and give only the new key to the machines that boot from now on. {how} Then deploy again "
-            f"with {facts.options.spell_accept(STORE_HAS_NEW_KEY)}."
+            f"with {facts.options.spell('accept', risks)}."
         )
 
 

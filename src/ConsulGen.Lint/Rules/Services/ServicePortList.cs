@@ -16,6 +16,12 @@ internal static class ServicePortList
                 "The agent doesn't start, because this service has both `port` and `ports`.",
                 "Remove `port`, and set `default: true` for one of the `ports`."
             );
+        if (DefinitionKeys.SidecarOf(service) is var (_, proxy) && !DefinitionKeys.IsSet(proxy, "local_service_port"))
+            report(
+                agent.SpanOf(list),
+                "The sidecar can't reach this service, because it takes no local port from `ports`.",
+                "Set `connect.sidecar_service.proxy.local_service_port` to one of the ports."
+            );
         var entries = list.Items.OfType<MapValue>().ToList();
         if (
             entries.Count == list.Items.Length

@@ -1,20 +1,15 @@
 namespace ConsulGen.Lint;
 
-internal sealed class UnpinnedVersion : LintRule
+internal sealed class UnpinnedVersion() : LintRule(isConfigurable: false)
 {
     public override void Check(Topology topology, Report report)
     {
-        var unpinned = topology.Agents.Where(a => a.Install.Source["version"] is null).ToList();
-        if (unpinned.Count == 0 || topology.Agents.FirstOrDefault(PinnedVersion.IsPinned) is not { } pinned)
-            return;
-
-        var place = unpinned[0].Span;
-        report(
-            place,
-            $"{HostList.Summarize(unpinned)} {(unpinned.Count == 1 ? "has" : "have")} no `consul.version`, so "
-                + $"ConsulGen assumes {ConsulVersion.Recommended}. This differs from {pinned.Name}, which runs "
-                + $"{pinned.Version} (at {PinnedVersion.SpanOf(pinned).Describe(place)}).",
-            "Set `consul.version` at the top of the inventory."
-        );
+        var unpinned = topology.Agents.Where(a => a.IsManaged && a.Install.Source["version"] is null).ToList();
+        if (unpinned.Count > 0)
+            report(
+                unpinned[0].Span,
+                $"{HostList.Summarize(unpinned)} {(unpinned.Count == 1 ? "has" : "have")} no `consul.version`.",
+                $"Set it at the top of the inventory, such as `consul: {{ version: {ConsulVersion.Recommended} }}`."
+            );
     }
 }

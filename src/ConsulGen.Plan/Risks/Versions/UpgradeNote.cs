@@ -203,6 +203,22 @@ public sealed record UpgradeNote(
                 + "`consul.consul.state`.",
             "Change your dashboards and alerts to `consul.state`."
         ),
+        new(
+            Feature.VirtualIpsFollowBindAddress,
+            Severity.Warning,
+            a => a.IsServer && a.Mesh.IsOn && RaftReplay.BindsToIPv6(a),
+            $"With Consul {Feature.VirtualIpsFollowBindAddress.Since} and later, servers that bind to IPv6 change "
+                + "each virtual IP, such as from 240.0.0.1 to 2000::ffff:0:1. Sidecars keep their old one.",
+            "If transparent proxies use virtual IPs, set `bind_addr` of the servers to an IPv4 address."
+        ),
+        new(
+            Feature.KeyNamesValidated,
+            Severity.Info,
+            a => a.IsServer && a.Config.Flag("disable_kv_key_validation") is not true,
+            $"Consul {Feature.KeyNamesValidated.Since} and later can't read, write or delete keys with a space at an "
+                + "end, or with `%20` or `/../` in their name.",
+            "If `consul kv get -keys -separator=` lists such keys, rename them, or set `disable_kv_key_validation`."
+        ),
     ];
 
     /// <summary>Whether the cluster needs the preparation, even if no single agent shows it.</summary>

@@ -30,7 +30,7 @@ internal sealed class UpgradeSkipsStops : RiskRule
                     continue;
                 }
 
-                var hops = UpgradePath.FindHops(servers.Key.Old, servers.Key.New);
+                var hops = UpgradePath.FindHops(servers.Key.Old, servers.Key.New.ClampedToNewest);
                 var (keys, running) = (UpgradeNote.KeysOf(old), change.OldOf(old.Name));
                 var notes = hops.Select(h => (h.To, Text: string.Join(" ", UpgradeNote.For(h, old, running, keys))))
                     .Where(n => n.Text.Length > 0)

@@ -8,6 +8,8 @@ internal sealed class UpgradeUnprepared : RiskRule
         CheckStreams(change, report);
         CheckDefaultToken(change, report);
         foreach (var datacenter in change.Datacenters)
+            CheckKeyNames(datacenter, change.New, report);
+        foreach (var datacenter in change.Datacenters)
             foreach (var servers in ServerUpgrades.OfServers(datacenter))
             {
                 var hop = UpgradePath.FindHops(servers.Key.Old, servers.Key.New);
@@ -33,6 +35,30 @@ internal sealed class UpgradeUnprepared : RiskRule
                     );
                 }
             }
+    }
+
+    /// <inheritdoc cref="Feature.KeyNamesValidated"/>
+    private static void CheckKeyNames(DatacenterChange datacenter, Topology next, Report report)
+    {
+        var servers = datacenter.KeptServers.FindKept((old, now) =>
+            Feature.KeyNamesValidated.IsAddedBetween(old.Version, now.Version)
+            && now.Config.Flag("disable_kv_key_validation") is not true
+        );
+        var keys = next.KvPairs.Where(pair => pair.Datacenter == datacenter.Name).Select(pair => pair.Key);
+        if (servers is [var first, ..] && keys.Where(IsRefused).ToList() is [_, ..] refused)
+            report(
+                Severity.Error,
+                first.SpanOf("consul.version"),
+                $"Consul {first.Agent.Version} can't read or write these keys of {datacenter.Name}: "
+                    + $"{HostNames.Short(refused.Select(key => $"`{key}`"))}.",
+                "Rename them before the upgrade, or set `agent.disable_kv_key_validation: true` with it.",
+                servers.Select(s => s.Name)
+            );
+
+        static bool IsRefused(string key) =>
+            key.Trim(' ') != key
+            || key.Split('/').Contains("..")
+            || (Uri.UnescapeDataString(key) is var decoded && decoded != key && decoded.Contains(' ', StringComparison.Ordinal));
     }
 
     /// <summary>Consul rejects an unknown token even if the default policy is <c>allow</c>.</summary>

@@ -98,4 +98,12 @@ public sealed partial class Feature
     /// <summary>Servers no longer report metrics whose names begin with consul.consul.</summary>
     /// <remarks>docs, upgrade to specific versions, 1.19.</remarks>
     public static readonly Feature DoubledMetricPrefixGone = new("1.19.0");
+
+    /// <summary>A server's <c>bind_addr</c> decides whether virtual IPs are IPv4 or IPv6 addresses.</summary>
+    /// <remarks>addIPOffset in agent/consul/state/catalog.go of 1.22.0.</remarks>
+    public static readonly Feature VirtualIpsFollowBindAddress = new("1.22.0");
+
+    /// <summary>The API refuses keys with a space at an end, with <c>..</c> as a part, or with an escaped space.</summary>
+    /// <remarks>validateKVKey in agent/kvs_endpoint.go of 1.22.7.</remarks>
+    public static readonly Feature KeyNamesValidated = new("1.22.0");
 }

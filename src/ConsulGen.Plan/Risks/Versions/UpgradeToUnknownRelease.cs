@@ -1,0 +1,18 @@
+namespace ConsulGen.Plan;
+
+internal sealed class UpgradeToUnknownRelease : RiskRule
+{
+    public override void Check(TopologyChange change, Report report)
+    {
+        var changed = change.Agents.Where(a => a.New?.Version > ConsulVersion.Newest && a.Old is not null && !a.IsSame);
+        foreach (var agents in changed.GroupBy(a => a.Agent.Version))
+            report(
+                Severity.Warning,
+                agents.First().SpanOf("consul.version"),
+                $"ConsulGen doesn't know Consul {agents.Key}. It can't tell which upgrades lead there, or what has "
+                    + $"changed since Consul {ConsulVersion.Newest}.",
+                "Read HashiCorp's upgrade instructions for that release, and try the change on a test cluster.",
+                agents.Select(a => a.Name)
+            );
+    }
+}

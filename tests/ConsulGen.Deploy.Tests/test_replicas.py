@@ -1,0 +1,48 @@
+"""What runs do about a server that lacks data. The lab's replay.sh shows that Consul really loses it this way."""
+
+from __future__ import annotations
+
+from simulator.model import Data
+from test_stories import Case
+
+from consulgen_deploy.consul.replicas import Gap, find_gaps
+
+ENTRY = "service-defaults/lost"
+
+
+class Replicas(Case):
+    def setUp(self) -> None:
+        super().setUp()
+        store = self.story.world.datacenters["dc1"].leader.data.log.store
+        store.entries[ENTRY], store.entry_indexes[ENTRY] = {"Kind": "service-defaults", "Name": "lost"}, 1
+
+    def find_data(self, name: str) -> Data:
+        return next(agent.data for agent in self.story.world.datacenters["dc1"].agents if agent.name == name)
+
+    def test_a_deployment_restarts_a_server_until_it_is_complete(self) -> None:
+        data = self.find_data("server2")
+        data.skipped, data.skips = {ENTRY}, [{ENTRY}]
+        self.fails(self.story.deploy(command="status"), "server2 lacks data", ENTRY)
+        self.fails(self.story.restart(), "would make that permanent", "Nothing was changed")
+        self.succeeds(self.story.deploy(), "Restart server2 to replay the Raft log")
+        self.assertEqual((data.skipped, data.skips), (set(), []))
+
+    def test_no_other_server_stops_after_a_loss_that_stays(self) -> None:
+        names = ["server1", "server2", "server3"]
+        for name in names:
+            self.find_data(name).skips = [{ENTRY}] * 9
+        self.fails(self.story.restart(), "also after 3 restarts", "To rebuild it")
+        self.assertEqual(sorted(len(self.find_data(name).skips) for name in names), [5, 9, 9])
+
+    def test_a_leader_that_lacks_data_takes_no_snapshot(self) -> None:
+        self.find_data(self.story.world.datacenters["dc1"].leader.name).skipped = {ENTRY}
+        self.fails(self.story.restart(), "would make that permanent")
+
+    def test_what_most_servers_lack_may_be_a_missed_deletion(self) -> None:
+        for name in ("server2", "server3"):
+            self.find_data(name).skipped, self.find_data(name).skips = {ENTRY}, [{ENTRY}] * 9
+        self.fails(self.story.deploy(), "has missed its deletion")
+
+    def test_an_older_version_is_a_gap_and_an_unknown_kind_is_none(self) -> None:
+        replicas = {"new": {"mesh": {"mesh": 9}, "later-kind": {"a": 1}}, "old": {"mesh": {"mesh": 4}}}
+        self.assertEqual(find_gaps(replicas), {("old", Gap("mesh/mesh", 4, 9))})
