@@ -63,6 +63,17 @@ internal static class NativeMethods
         }
     }
 
+    /// <summary>Writes a file or directory to the disk. .NET can't open a directory.</summary>
+    public static bool TrySync(string path, bool wholeFileSystem) =>
+        TryOnLinux(() =>
+        {
+            const int ReadOnly = 0; // O_RDONLY
+            using var handle = new SafeFileHandle(Open(Terminated(path), ReadOnly), ownsHandle: true);
+            return handle.IsInvalid ? -1
+                : wholeFileSystem ? SyncFileSystem(handle)
+                : SyncFile(handle);
+        });
+
     /// <param name="signal">SIGHUP or SIGTERM, whose numbers are the same on all systems.</param>
     public static void SendSignal(int process, PosixSignal signal) =>
         _ = Kill(process, signal == PosixSignal.SIGHUP ? 1 : 15);
@@ -83,6 +94,15 @@ internal static class NativeMethods
 
     [DllImport("libc", EntryPoint = "flock")]
     private static extern int Lock(SafeFileHandle file, int operation);
+
+    [DllImport("libc", EntryPoint = "open")]
+    private static extern int Open(byte[] path, int flags);
+
+    [DllImport("libc", EntryPoint = "fsync")]
+    private static extern int SyncFile(SafeFileHandle file);
+
+    [DllImport("libc", EntryPoint = "syncfs")]
+    private static extern int SyncFileSystem(SafeFileHandle file);
 
     [DllImport("libc", EntryPoint = "kill")]
     private static extern int Kill(int process, int signal);

@@ -37,7 +37,11 @@ public sealed record ImportNote(Finding Finding, int Others)
     /// <summary>The notes as a comment at the start of the inventory.</summary>
     public static string Comment(ImmutableArray<ImportNote> notes)
     {
-        var todos = notes.Where(n => n.Finding is { Rule: ImportRules.Todo or ImportRules.UnknownKey } or { Severity: Severity.Error }).ToList();
+        var todos = notes
+            .Where(n =>
+                n.Finding is { Rule: ImportRules.Todo or ImportRules.UnknownKey } or { Severity: Severity.Error }
+            )
+            .ToList();
         var open = notes
             .Except(todos)
             .Where(n => n.Finding.Rule is not (ImportRules.Secret or ImportRules.SetHere or ImportRules.OtherFile))
@@ -52,9 +56,7 @@ public sealed record ImportNote(Finding Finding, int Others)
         foreach (var note in open.Take(MaxInComment))
             text.Line("- " + SafeText.Sanitize(note.Text));
         if (open.Count > MaxInComment)
-            text.Line(
-                $"- and {open.Count - MaxInComment} more. Run consulgen import again to see them."
-            );
+            text.Line($"- and {open.Count - MaxInComment} more. Run consulgen import again to see them.");
         return text.ToString();
     }
 

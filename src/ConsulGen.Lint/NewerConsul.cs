@@ -1,6 +1,6 @@
 namespace ConsulGen.Lint;
 
-/// <summary>A team must never wait for ConsulGen, so what it doesn't know of a newer Consul is only a warning.</summary>
+/// <summary>A team must never wait for ConsulGen, so the unknown words of a newer Consul are warnings.</summary>
 internal static class NewerConsul
 {
     private const string Rule = "unknown-to-known-releases";

@@ -52,7 +52,8 @@ internal static class ManualTasks
     /// <summary>With <c>install: external</c>, the deployment restarts agents, but keeps their binary.</summary>
     private static IEnumerable<string> ForExternalBinaries(TopologyChange change) =>
         from agent in change.Agents
-        where agent is { Old: { } old, New: { IsDeployed: true, Install.Method: ConsulInstall.External } next }
+        where
+            agent is { Old: { } old, New: { IsDeployed: true, Install.Method: ConsulInstall.External } next }
             && old.Version != next.Version
         group agent.Name by agent.Agent.Version into hosts
         select $"Install the package of Consul {hosts.Key} on {HostNames.Short(hosts)} (`install: external`). "
@@ -137,7 +138,8 @@ internal static class ManualTasks
         if (old.Count > 0 && next.Count == 0)
             yield return "Remove the cluster's jobs and alerts from Prometheus.";
         else if (ListSecretFiles(next).Except(ListSecretFiles(old)).Any())
-            yield return "Copy `prometheus/` and its secrets to Prometheus as the bundle's README shows, and reload it.";
+            yield return "Copy `prometheus/` and its secrets to Prometheus as the bundle's README shows, "
+                + "and reload it.";
         else if (changed.Count > 0)
             yield return $"Copy {string.Join(", ", changed)} to Prometheus, and reload it.";
 

@@ -43,7 +43,7 @@ REASONS = {
     "It protects or proves what a run does on a host, and no run changes a pool's machine.": """
         HealthGate verify_hosts find_unfinished_command find_foreign_agent find_unconfirmed_removals
         find_clients_without_api find_closed_firewalls list_machine_names find_host
-        list_unknown_names""",
+        list_unknown_names find_running_old_hosts spell_restart""",
     "It is about servers that a run stops or changes. In a pool, consul-retire proves the quorum.": """
         had_data list_expected_voters servers_have_bundle list_server_addresses
         list_server_problems find_foreign_servers""",
@@ -57,7 +57,7 @@ REASONS = {
     "It asks Consul about all members, so that includes the machines of pools.": """
         find_registrations await_catalog find_catalog_errors report_servers""",
     "It can't know this without SSH, and docs/pools.md says so.": """
-        list_expired_servers list_certificates find_free_bytes""",
+        list_expired_servers list_certificates find_free_bytes report_replicas""",
     "It can't know from which inventory a machine is, if no run has recorded its files.": "find_unknown_inventory",
 }
 

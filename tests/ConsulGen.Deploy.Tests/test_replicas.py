@@ -2,27 +2,26 @@
 
 from __future__ import annotations
 
+from simulator import commits
 from simulator.model import Data
 from test_stories import Case
 
 from consulgen_deploy.consul.replicas import Gap, find_gaps
-
-ENTRY = "service-defaults/lost"
 
 
 class Replicas(Case):
     def setUp(self) -> None:
         super().setUp()
         store = self.story.world.datacenters["dc1"].leader.data.log.store
-        store.entries[ENTRY], store.entry_indexes[ENTRY] = {"Kind": "service-defaults", "Name": "lost"}, 1
+        self.entry = min(store.entries)
 
     def find_data(self, name: str) -> Data:
         return next(agent.data for agent in self.story.world.datacenters["dc1"].agents if agent.name == name)
 
     def test_a_deployment_restarts_a_server_until_it_is_complete(self) -> None:
         data = self.find_data("server2")
-        data.skipped, data.skips = {ENTRY}, [{ENTRY}]
-        self.fails(self.story.deploy(command="status"), "server2 lacks data", ENTRY)
+        data.skipped, data.skips = {self.entry}, [{self.entry}]
+        self.fails(self.story.deploy(command="status"), "server2 lacks data", self.entry)
         self.fails(self.story.restart(), "would make that permanent", "Nothing was changed")
         self.succeeds(self.story.deploy(), "Restart server2 to replay the Raft log")
         self.assertEqual((data.skipped, data.skips), (set(), []))
@@ -30,17 +29,19 @@ class Replicas(Case):
     def test_no_other_server_stops_after_a_loss_that_stays(self) -> None:
         names = ["server1", "server2", "server3"]
         for name in names:
-            self.find_data(name).skips = [{ENTRY}] * 9
+            self.find_data(name).skips = [{self.entry}] * 9
         self.fails(self.story.restart(), "also after 3 restarts", "To rebuild it")
         self.assertEqual(sorted(len(self.find_data(name).skips) for name in names), [5, 9, 9])
 
     def test_a_leader_that_lacks_data_takes_no_snapshot(self) -> None:
-        self.find_data(self.story.world.datacenters["dc1"].leader.name).skipped = {ENTRY}
-        self.fails(self.story.restart(), "would make that permanent")
+        leader = self.story.world.datacenters["dc1"].leader.name
+        self.find_data(leader).skipped = {self.entry}
+        follower = min({"server1", "server2"} - {leader})
+        self.fails(self.story.deploy(commits.RESTART, limit={follower}), "a snapshot would make that permanent")
 
     def test_what_most_servers_lack_may_be_a_missed_deletion(self) -> None:
         for name in ("server2", "server3"):
-            self.find_data(name).skipped, self.find_data(name).skips = {ENTRY}, [{ENTRY}] * 9
+            self.find_data(name).skipped, self.find_data(name).skips = {self.entry}, [{self.entry}] * 9
         self.fails(self.story.deploy(), "has missed its deletion")
 
     def test_an_older_version_is_a_gap_and_an_unknown_kind_is_none(self) -> None:

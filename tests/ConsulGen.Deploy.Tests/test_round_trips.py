@@ -22,18 +22,18 @@ class RoundTrips(Case):
 
     def test_status(self) -> None:
         self.succeeds(self.story.deploy(command="status"), "healthy")
-        self.assert_at_most(commands=3, requests=32)
+        self.assert_at_most(commands=3, requests=35)
 
     def test_a_deployment_without_a_change(self) -> None:
         self.succeeds(self.story.deploy(), "nothing to do")
-        self.assert_at_most(commands=8, requests=32)
+        self.assert_at_most(commands=8, requests=36)
 
     def test_a_reload_of_one_client(self) -> None:
         for unit in self.story.find_machine("web1").units.values():
             path = next(path for path, effect in unit.installed.effects.items() if effect == "reload")
             unit.installed = replace(unit.installed, files={**unit.installed.files, path: b""})
         self.succeeds(self.story.deploy(), "Reload web1")
-        self.assert_at_most(commands=10, requests=66)
+        self.assert_at_most(commands=10, requests=72)
 
 
 class ManyObjects(Case):
@@ -64,9 +64,9 @@ class ManyObjects(Case):
         return self.story.world.round_trips["HTTP"]
 
     def test_they_are_listed_by_kind(self) -> None:
-        self.assertLessEqual(self.count_requests(), 40)
+        self.assertLessEqual(self.count_requests(), 100)  # To compare the servers, each lists each kind.
         self.keys["app/service7/color"] = "blue"
-        self.assertLessEqual(self.count_requests(), 80)
+        self.assertLessEqual(self.count_requests(), 140)
         self.assertEqual(base64.b64decode(self.store.kv["app/service7/color"]["Value"]), b"blue")
 
     def test_a_list_shows_each_difference_and_the_keys_of_others_stay(self) -> None:

@@ -86,7 +86,7 @@ class Deployments(Case):
         self.story.fail("unmounted", "server2")
         self.story.fail("unmounted", "server3")
         outcomes = self.story.deploy(new_cluster=True)
-        self.fails(outcomes, "server2 had data, but /opt/consul has none", "command=recover", "Nothing was changed")
+        self.fails(outcomes, "server2 had data, but /opt/consul has none", "consulgen recover", "Nothing was changed")
         self.story.heal()
         self.succeeds(self.story.deploy())
 
@@ -186,7 +186,7 @@ class Deployments(Case):
 
     def test_a_cluster_that_has_started_empty_by_itself_is_not_taken_as_normal(self) -> None:
         self.restart_without_data()
-        self.fails(self.story.deploy(), "all of its servers have lost their data", "command=restore")
+        self.fails(self.story.deploy(), "all of its servers have lost their data", "consulgen restore")
 
 
 class Status(Case):
@@ -212,7 +212,7 @@ class Status(Case):
         self.fails(self.story.deploy(command="status"), "server1 doesn't answer", "dc1 has no leader")
 
     def test_it_reads_the_certificate_that_is_served_and_not_the_file(self) -> None:
-        self.succeeds(self.story.deploy(command="status"), "valid until", "doesn't cover files")
+        self.succeeds(self.story.deploy(command="status"), "valid until", "To check the hosts too")
         pem = (DIRECTORY / "secrets0/hosts/dc1/server2.pem").read_text()
         der = ssl.PEM_cert_to_DER_cert(pem[: pem.index("-----END")] + "-----END CERTIFICATE-----")
         end = parse_certificates(pem)[0].expires[2:10].replace("-", "")

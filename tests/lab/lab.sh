@@ -25,7 +25,10 @@
 #   serve_downloads         from now on, a deployment must download Consul, from a mirror on this machine
 #   on HOST COMMAND         runs a command on a host, even if its network is cut
 #   stop HOST, start HOST   shuts a host down, and starts it again from its disk
-#   crash HOST              cuts the power
+#   crash HOST              kills all its processes. Its disk loses nothing
+#   use_real_disks HOST...  gives each an ext4 of its own, before the first start. The next four commands need that
+#   cut_power HOST...       drops all that they haven't synced, and starts them again
+#   make_read_only HOST, freeze HOST, thaw HOST, fill HOST   its disk refuses, delays, or has no room for writes
 #   unplug HOST, plug HOST  cuts the network, and connects it again
 #   add_host NAME ADDRESS   starts another machine, with a copy of the disk LAB_DISK if that is set
 #   leader HOST             prints the server that leads, as the agent of a host knows it. Waits for an election
@@ -131,6 +134,42 @@ plug() { ip link set "$(<"$LAB/run/$1.port")" up; }
 
 crash() { power_off "$1" KILL; }
 stop() { power_off "$1" RTMIN+4; }
+
+use_real_disks() { # HOST...
+    local host
+    mkdir -p "$LAB/images"
+    for host; do
+        stop "$host" && truncate -s 1500M "$LAB/images/$host" && mkfs.ext4 -q -m 0 -F "$LAB/images/$host" || return
+        mv "$LAB/$host" "$LAB/$host.old" && mkdir "$LAB/$host" && mount_disk "$host" || return
+        cp -a "$LAB/$host.old/." "$LAB/$host" && rm -rf "${LAB:?}/$host.old" || return
+        sync -f "$LAB/$host" && start "$host" || return
+    done
+}
+
+mount_disk() { mount -o loop,errors=remount-ro "$LAB/images/$1" "$LAB/$1"; } # HOST
+
+# EXT4_IOC_SHUTDOWN without a flush of the journal: the file system writes nothing more, whatever is in memory.
+cut_power() { # HOST...
+    local host
+    python3 -c 'import fcntl, os, struct, sys
+for path in sys.argv[1:]: fcntl.ioctl(os.open(path, os.O_RDONLY), 0x8004587D, struct.pack("I", 2))' "${@/#/$LAB/}"
+    for host; do kill -KILL "$(<"$LAB/run/$host.pid")"; done
+    for host; do power_off "$host"; done
+    for host; do
+        until umount "$LAB/$host" 2>/dev/null; do sleep 0.1; done
+        mount_disk "$host" && boot "$host" || return
+    done
+    for host; do wait_for "$host" || return; done
+}
+
+make_read_only() { sync -f "$LAB/$1" && mount -o remount,abort "$LAB/$1"; } # HOST: as ext4 does after an I/O error
+freeze() { fsfreeze --freeze "$LAB/$1"; }
+thaw() { fsfreeze --unfreeze "$LAB/$1"; }
+
+fill() { # HOST: rm /filler there undoes it
+    fallocate --length 2G "$LAB/$1/filler" 2>/dev/null || :
+    dd if=/dev/zero of="$LAB/$1/filler" bs=512 oflag=append conv=notrunc &>/dev/null || :
+}
 
 power_off() { # HOST [SIGNAL]: without one, it waits until the host has shut down by itself
     local pid
@@ -437,6 +476,7 @@ ip address add 10.255.255.254/32 dev lab
 ip route add default dev lab
 export -f deploy apply start_hosts add_host add_machine on unplug plug crash stop power_off start boot wait_for
 export -f leader ask keep_closed list_open_ports during prepare playbook check_promise edit api copy_programs
+export -f use_real_disks mount_disk cut_power make_read_only freeze thaw fill
 export -f note_inventory list_approvals serve_downloads root_of make_system launch list_service_ports
 add_machine bastion 10.255.255.253 && start_hosts && wait_for bastion || exit
 bash "$@"

@@ -59,7 +59,10 @@ internal static class ExportCommand
         if (secrets.Problems.Count > 0)
             throw DescribeProblems(secrets);
 
-        var others = topology.DeployedHosts.Select(export.DirectoryOf).Except(hosts.Select(export.DirectoryOf)).ToHashSet();
+        var others = topology
+            .DeployedHosts.Select(export.DirectoryOf)
+            .Except(hosts.Select(export.DirectoryOf))
+            .ToHashSet();
         var (written, deleted) = new ExportDirectory(options.Output, topology.Name).Write(files, Stays);
         context.Note(
             $"{options.Output}: {Quantity.Format(hosts.Count, "host")}, {Quantity.Format(written, "file")} written, "
@@ -71,7 +74,12 @@ internal static class ExportCommand
         {
             var cluster = topology.RequiredSecrets.ClusterOf(host);
             var store = secrets.Clusters.Find(c => c.Required == cluster)?.Store;
-            return export.ListFiles(host, reference => store!.GetChecked(reference), store?.Index?.Id, options.NewCluster);
+            return export.ListFiles(
+                host,
+                reference => store!.GetChecked(reference),
+                store?.Index?.Id,
+                options.NewCluster
+            );
         }
 
         bool Stays(string path) =>

@@ -46,6 +46,9 @@ internal abstract class LauncherOptions : WorkspaceOptions, IStartsAnsible
 {
     public ImmutableArray<string> Rest { get; set; } = [];
 
+    [Option("log", MetaValue = "FILE", HelpText = "Write each step, command and request there, without secrets.")]
+    public string? Log { get; set; }
+
     /// <summary>The engine's variables for these options, without their prefix. It skips null and false.</summary>
     public virtual IEnumerable<(string Name, JsonNode? Value)> ListVariables() => [];
 

@@ -38,7 +38,8 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, CountInterrupt);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, NoteHangUp);
         using var engine = new EngineProcess();
-        engine.Start(workspace, options, [("command", command), .. options.ListVariables()], arguments);
+        (string, JsonNode?)[] own = [("command", command), ("log", options.Log), ("default_log", FindDefaultLog())];
+        engine.Start(workspace, options, [.. own, .. options.ListVariables()], arguments);
         return context.Progress.Pause(() => Converse(engine));
     }
 
@@ -115,6 +116,17 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         var code = Report(result);
         context.Note(result.Summary);
         return code;
+    }
+
+    /// <summary>In the state directory of the XDG Base Directory Specification. Null if the user has no home.</summary>
+    private string? FindDefaultLog()
+    {
+        var state =
+            context.Variable("XDG_STATE_HOME") is ['/', ..] own ? own
+            : context.Variable("HOME") is ['/', ..] home ? $"{home}/.local/state"
+            : null;
+        var time = context.Clock.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
+        return state is null ? null : $"{state}/consulgen/{workspace.Topology.Name}-{time}-{Environment.ProcessId}.log";
     }
 
     private void CountInterrupt(PosixSignalContext signal)

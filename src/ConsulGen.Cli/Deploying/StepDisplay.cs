@@ -46,12 +46,14 @@ internal sealed class StepDisplay(CliContext context)
     /// <summary>Call it a few times in a second.</summary>
     public void Refresh()
     {
-        if (_step is null)
-            return;
-        if (IsTerminal)
+        if (IsTerminal && _step is not null)
             Draw();
         else if (_wait is not null && context.Clock.GetElapsedTime(_logged) >= LogInterval)
-            Log($"  waiting for {Seconds} s: {_wait}");
+        {
+            Log(_step is null ? $"  waiting: {_wait}" : $"  waiting for {Seconds} s: {_wait}");
+            if (_step is null) // Nothing says when this wait ends.
+                _wait = null;
+        }
     }
 
     /// <summary>Ends the current step, if there is one. What a failed step has done stays visible.</summary>
@@ -64,7 +66,7 @@ internal sealed class StepDisplay(CliContext context)
                 context.Note("      " + line);
         }
 
-        _step = null;
+        (_step, _wait) = (null, null);
         _lines.Clear();
     }
 

@@ -16,7 +16,7 @@ internal sealed class ExportDirectory(string directory, string cluster)
 
     /// <param name="stays">Whether to keep a path of an earlier export that isn't among the files.</param>
     /// <returns>The numbers of the files that it has written and deleted.</returns>
-    /// <exception cref="DeployException">Another file is in the way, or the directory isn't safe for secrets.</exception>
+    /// <exception cref="DeployException">Another file is in the way, or the directory isn't private.</exception>
     public (int Written, int Deleted) Write(IEnumerable<BundleFile> files, Func<string, bool> stays)
     {
         var wanted = files.Append(IgnoreFile).ToDictionary(file => file.Path);

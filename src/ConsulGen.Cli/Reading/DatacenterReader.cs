@@ -68,7 +68,10 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             return await lists with
             {
                 Members = members,
-                Agents = [.. (await agents).Select(a => a.IsServer && peers.Value?.Count > 1 ? AddMissing(a, missing) : a)],
+                Agents =
+                [
+                    .. (await agents).Select(a => a.IsServer && peers.Value?.Count > 1 ? AddMissing(a, missing) : a),
+                ],
                 Peerings = UnlessDisabled(await peerings),
             };
         }

@@ -12,7 +12,7 @@ internal sealed class ServerComparison(IReadOnlyList<string> kinds, TimeProvider
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    /// <summary>What each server lacks, by its name. A difference counts only if it is the same in each round.</summary>
+    /// <summary>What each server lacks, by its name. Only a difference that all rounds show counts.</summary>
     /// <param name="servers">At least two, each with a client.</param>
     /// <exception cref="ApiException">A server doesn't answer, or still replays its log.</exception>
     public async Task<ILookup<string, string>> FindMissing(List<AskedAgent> servers)

@@ -10,6 +10,7 @@ internal sealed class SecretsDirectory : IDisposable
     private const string Committed = ".committed";
     private const string Lock = ".lock";
     private const string Deletions = ".delete";
+    private const int ManyFiles = 200;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const UnixFileMode Others = (UnixFileMode)0b000_111_111;
 
@@ -79,7 +80,9 @@ internal sealed class SecretsDirectory : IDisposable
             foreach (var (path, text) in files)
                 if (text is not null)
                     Stage(path, text);
+            Sync(Directory.GetFileSystemEntries(PathOf(Staged), "*", SearchOption.AllDirectories), PathOf(Staged));
             Directory.Move(PathOf(Staged), PathOf(Committed));
+            Sync([_path], Path.GetDirectoryName(_path)!);
         }
         finally
         {
@@ -110,8 +113,16 @@ internal sealed class SecretsDirectory : IDisposable
         CreateDirectory(Path.GetDirectoryName(target)!);
         using var file = new FileStream(target, NewFile());
         file.Write(Encoding.UTF8.GetBytes(text));
-        // Secrets that can't be created again must survive a power failure.
-        file.Flush(flushToDisk: FlushesFiles && !path.Contains("hosts/", StringComparison.Ordinal));
+        file.Flush(flushToDisk: FlushesFiles && !OperatingSystem.IsLinux());
+    }
+
+    /// <summary>Writes files and directories to the disk. For many, one sync of the file system is faster.</summary>
+    private void Sync(IReadOnlyCollection<string> paths, string parent)
+    {
+        if (!FlushesFiles || (paths.Count > ManyFiles && NativeMethods.TrySync(parent, wholeFileSystem: true)))
+            return;
+        foreach (var path in paths.Append(parent))
+            NativeMethods.TrySync(path, wholeFileSystem: false);
     }
 
     private void MoveIntoPlace()
@@ -132,6 +143,7 @@ internal sealed class SecretsDirectory : IDisposable
             File.Delete(PathOf(path));
         }
 
+        Sync(Directory.GetDirectories(_path, "*", SearchOption.AllDirectories), _path);
         Directory.Delete(committed, recursive: true);
     }
 

@@ -85,7 +85,12 @@ public sealed class AclRuleReader
             reader._rules.Add(new AclRule(resource, null, access, null, span));
         var isWellFormed =
             reader._findings.Findings.Count == 0 && resource.All(c => char.IsAsciiLetterLower(c) || c == '_');
-        _findings.Add(DescribeUnknown(resource, span, "resource", [.. Resources]) with { IsUnknownToConsul = isWellFormed });
+        _findings.Add(
+            DescribeUnknown(resource, span, "resource", [.. Resources]) with
+            {
+                IsUnknownToConsul = isWellFormed,
+            }
+        );
         if (isWellFormed)
             _rules.AddRange(reader._rules);
     }
@@ -102,8 +107,8 @@ public sealed class AclRuleReader
             }
 
             foreach (var entry in map.Entries)
-                foreach (var body in Items(entry.Value))
-                    ReadBody(resource, entry with { Value = body });
+            foreach (var body in Items(entry.Value))
+                ReadBody(resource, entry with { Value = body });
         }
     }
 

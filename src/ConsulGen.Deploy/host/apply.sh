@@ -91,22 +91,31 @@ keep_old_binary() { # Turns a regular file into a link to the same program, whic
     ln -sfn "${old##*/}" "$binary"
 }
 
-write_files() {
-    local path mode uid gid
+staged_path() { printf -v "$2" %s "$root${1%/*}/.${1##*/}.new"; } # PATH VARIABLE. No program reads such a name.
+
+write_files() { # After a power cut, each file is the old one or the new one.
+    local path mode uid gid staged files=()
+    local -A targets=()
     for path in "${changed[@]}"; do
-        if [[ ${kinds[$path]} == link ]]; then
-            ln -sfn "${sources[$path]}" "$root$path"
-            continue
-        fi
+        if [[ ${kinds[$path]} == link ]]; then continue; fi
         read -r mode uid gid <<<"${attributes[$path]}"
         if [[ ! -d $root${path%/*} ]]; then (umask 022 && mkdir -p "$root${path%/*}"); fi
-        install -m "$mode" "${sources[$path]}" "$root$path"
-        if [[ $EUID == 0 ]]; then chown -h "$uid:$gid" "$root$path"; fi
+        staged_path "$path" staged
+        install -m "$mode" "${sources[$path]}" "$staged"
+        if [[ $EUID == 0 ]]; then chown -h "$uid:$gid" "$staged"; fi
+        files+=("$staged") targets[$staged]=$root$path
     done
+    sync_paths "${files[@]}"
+    for staged in "${files[@]}"; do mv -fT "$staged" "${targets[$staged]}"; done
+    for path in "${changed[@]}"; do
+        if [[ ${kinds[$path]} == link ]]; then ln -sfn "${sources[$path]}" "$root$path"; fi
+    done
+    sync_paths "${changed[@]}" "${removed[@]}" "$data_dir"
 }
 
 write_record() { # [NAME=VALUE...]
-    local name path
+    local name path node_id
+    read_text "$root$data_dir/node-id" node_id
     if [[ ! $binary_checksum && ! $root && ${conf[install]-} != external && $binary -ef $binary-$version ]]; then
         binary_checksum=$(checksum_of "$binary")
     fi
@@ -118,6 +127,7 @@ write_record() { # [NAME=VALUE...]
         grep -E '^(start|stop|pid|log)_command=' "$host_dir/install.conf" || true
         printf '%s\n' "cluster_id=${packed[cluster_id]-${installed[cluster_id]-}}" "process=$process" \
             "has_gossip_key=${conf[gossip_key]+1}${conf[gossip_secret]+1}" "binary_checksum=$binary_checksum" "$@"
+        if [[ $node_id =~ ^[0-9a-fA-F-]{36} ]]; then echo "node_id=${BASH_REMATCH[0]}"; fi
         if [[ $binary && ! $root ]]; then echo "binary_stamp=$(stamp_of "$binary")"; fi
         if [[ ${installed[had_data]-} ]] || has_raft_data "$data_dir"; then echo had_data=yes; fi
         grep -e ^extra_unit= -e ^backup_metric= "$host_dir/install.conf" || true
@@ -128,6 +138,7 @@ write_record() { # [NAME=VALUE...]
             esac
         done
     } >"$work_dir/record"
+    sync_paths "$work_dir/record"
     mv "$work_dir/record" "$record"
     if [[ $old_record != "$record" ]]; then rm -f "${old_record%state}"{state,firewall,backup,rollback}; fi
 }
@@ -140,6 +151,7 @@ change_files() {
     if must_stop && [[ $has_service_manager && $old_service_manager != nginx ]]; then
         with_old_service control disable &>/dev/null || true
     fi
+    repair_agent_data
     if [[ $old_data_dir != "$data_dir" ]]; then move_data "$old_data_dir" "$data_dir"; fi
     if [[ ${option[keyring]} == reset ]]; then rm -f "$root$data_dir"/serf/{local,remote}.keyring; fi
     if [[ $has_saved_tokens ]]; then delete_saved_tokens; fi
@@ -184,6 +196,7 @@ commit_upgrade() {
         upgraded_from=$old_version
         write_record "pending=$process restart" "unfinished_upgrade_from=$upgraded_from"
         rm -f "$undo" "$state_dir/$unit.rollback"
+        sync_paths "$state_dir"
     fi
 }
 
@@ -202,6 +215,7 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
             read_text "$work_dir/cause" cause
             fail "$service did not $1: ${cause:-$(describe_log "$(control log $((SECONDS - started + 1)))")}"
         fi
+        sync_agent_data "$data_dir"
     fi
     if [[ $2 ]]; then notes+=("pending=$process $2"); fi
     if [[ $upgraded_from && ${option[keep-rollback]-} ]]; then notes+=("upgraded_from=$upgraded_from"); fi
@@ -209,6 +223,7 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
     rm -f "$state_dir/$unit.rollback"
     if [[ ${option[keep-rollback]-} && -e $undo ]]; then mv "$undo" "$state_dir/$unit.rollback"; fi
     rm -f "$undo"
+    sync_paths "$state_dir" /etc/systemd/system/*.wants # and the links that enable units
     upgraded_from=''
 }
 
@@ -256,6 +271,7 @@ remove_host() {
     rm -rf "${old_record%state}"{state,firewall,backup,rollback}
     others=("$state_dir"/*.state)
     if [[ ! ${others[*]} && ! ${conf[is_reused]-} ]]; then clean_machine; fi
+    sync_paths "$state_dir" "$old_data_dir" /etc/systemd/system/*.wants
 }
 
 clean_machine() { # Nothing needs Consul here any more. Snapshots stay, because they can be the last copy of the data.

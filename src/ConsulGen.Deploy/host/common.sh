@@ -13,6 +13,7 @@ node=install.sh role='' unit='' binary='' version='' config_dir='' data_dir='' #
 # Our own files, below root. See lock_state.
 readonly STATE_DIR=/var/lib/consulgen
 state_dir='' work_dir='' record='' old_record='' undo=''
+write_error='' # why nothing can be written there
 
 # What runs Consul or the proxy, after this run and before it.
 service_manager='' service='' old_service_manager='' old_service='' old_data_dir=''
@@ -34,6 +35,7 @@ problems=()               # differences that aren't files
 drift=()                  # differences that no change of the bundle explains
 declare -A stale_units=() # extra units that must start or restart
 required_action=none      # for the running service: none, reload or restart
+empty_data=()             # files below data_dir that a power cut has left empty
 running_version='' has_saved_tokens=''
 upgraded_from='' # the earlier version, once another minor version may have changed a server's data
 declare -A ids=() # a cache for find_id

@@ -7,6 +7,9 @@ run_apply() { # [preview]
     find_current_state
     if [[ ! $is_preview ]]; then create_user; fi
     compare_host
+    compare_agent_data
+    # Consul has rewritten its keyring since the last change, as in a rotation.
+    if [[ $data_dir && $data_dir/serf/local.keyring -nt $old_record ]]; then sync_agent_data "$data_dir"; fi
     find_foreign_files foreign
     for path in "${foreign[@]}"; do report foreign "$path"; done
 
@@ -267,7 +270,6 @@ find_current_state() {
 }
 
 lock_state() {
-    local output
     state_dir=$root$STATE_DIR
     record=$state_dir/$unit.state old_record=$record # what is installed
     undo=$state_dir/$unit.undo                       # the old files, until the service runs with the new ones
@@ -275,15 +277,14 @@ lock_state() {
     if [[ ! -d $root/var/lib ]]; then (umask 022 && mkdir -p "$root/var/lib"); fi
     # Only root can open and lock the directory. The run before this one may remove it.
     until [[ /dev/fd/9 -ef $state_dir ]]; do
-        if [[ ! -d $state_dir ]]; then output=$(mkdir -p "$state_dir" 2>&1) || fail "$output"; fi
+        if [[ ! -d $state_dir ]]; then try_to_write mkdir -p "$state_dir" || return 0; fi
         exec 9<"$state_dir" || continue
         flock -w 300 9 || fail 'another install.sh is running on this machine'
     done
+    try_to_write create_work_dir || return 0
     trap 'finish $?' EXIT
     trap 'fail "install.sh was interrupted"' HUP INT TERM
     trap 'exit 1' PIPE
-    if [[ -e $work_dir ]]; then rm -rf "$work_dir"; fi
-    output=$(mkdir "$work_dir" 2>&1) || fail "$output"
     exec 2>>"$work_dir/errors" # finish prints the errors of other programs, each with the host's name.
 }
 
@@ -383,10 +384,11 @@ main() {
     find_service_manager
     check_requirements
     lock_state
-    if [[ -e $undo && $subcommand != check && ! ${option[dry-run]-} ]]; then # The last run was killed.
-        roll_back || true
+    if [[ -e $undo && ! $write_error && $subcommand != check && ! ${option[dry-run]-} ]]; then
+        # The last run was killed. An archive that a power cut has damaged is of no use.
+        if [[ -s $undo ]] && tar -tf "$undo" &>/dev/null; then roll_back || true; else rm -f "$undo"; fi
     fi
     read_record
     check_address
-    "run_$subcommand"
+    if [[ $write_error ]]; then run_without_disk; else "run_$subcommand"; fi
 }

@@ -28,6 +28,7 @@ add_fence() { # ADDRESS
         rm -f "/etc/systemd/system/$name"
         fail "$(describe_unit_failure "$name")"
     fi
+    sync_paths "/etc/systemd/system/$name" /etc/systemd/system/*.wants
 }
 
 remove_fences() { # ADDRESS... that stay
@@ -62,6 +63,7 @@ run_reset() {
     stop_service
     move_data_aside
     if [[ -e $old_record ]]; then sed -i '/^had_data=/d' "$old_record"; fi
+    sync_paths "$old_record" "$old_data_dir" /etc/systemd/system/*.wants
     report_summary 'stopped, and has no data'
 }
 
@@ -74,5 +76,6 @@ run_stop() {
 run_start() {
     use_record
     if ! reload_or_restart restart; then fail "$service did not start: $(describe_log "$(control log 60)")"; fi
+    sync_agent_data "$old_data_dir"
     report_summary started
 }

@@ -39,7 +39,7 @@ give_back() { # PATH: removes a file that is no longer ours, and brings back the
 }
 
 save_undo() { # an archive of the old files, with a list of what else a rollback must know
-    local path name touched=("${changed[@]}" "${removed[@]}" "${record#"$root"}" "${old_record#"$root"}")
+    local path name staged touched=("${changed[@]}" "${removed[@]}" "${record#"$root"}" "${old_record#"$root"}")
     local list=$STATE_DIR/$unit.new/list
     local old=(".$STATE_DIR" ".$list")
     while IFS= read -r path; do
@@ -66,12 +66,18 @@ save_undo() { # an archive of the old files, with a list of what else a rollback
         for path in "${paths[@]}"; do
             if [[ ${kinds[$path]} == parent && ! -e $root$path ]]; then echo "new_directory=$path"; fi
         done
+        for path in "${changed[@]}"; do
+            root='' staged_path "$path" staged
+            echo "new_file=$staged"
+        done
         for path in "${touched[@]}"; do
             if [[ -e $root$path || -L $root$path ]]; then old+=(".$path"); else echo "new_file=$path"; fi
         done
     } >"$root$list"
     tar -C "$root/" --format=posix --no-recursion --hard-dereference -cf "$work_dir/undo" "${old[@]}"
+    sync_paths "$work_dir/undo"
     mv "$work_dir/undo" "$undo"
+    sync_paths "$state_dir"
 }
 
 restore_extra_units() { # NAMES RECORD ADDRESSES: the record has their firewall
@@ -85,7 +91,7 @@ restore_extra_units() { # NAMES RECORD ADDRESSES: the record has their firewall
 }
 
 roll_back() { # to the old files, and to the service as it was with them. False if that doesn't run.
-    local path service_manager service action=restart status=0
+    local path service_manager service action=restart status=0 restored
     local -A saved=()
     read_settings <(tar -xOf "$undo" ".$STATE_DIR/$unit.new/list") saved
     service_manager=${saved[new_service_manager]-} service=${saved[new_service]-}
@@ -107,6 +113,8 @@ roll_back() { # to the old files, and to the service as it was with them. False 
     done <<<"${saved[new_file]-}"
     remove_empty_directories "${saved[new_directory]-}"
     (umask 022 && tar -C "$root/" -xpf "$undo") || fail "the old files could not be restored. They are in $undo."
+    mapfile -t restored < <(tar -tf "$undo")
+    sync_paths "${restored[@]#.}"
     if [[ ${saved[keyring]-} == reset ]]; then as_agent_user "${saved[data_dir]}" tar -x <"$work_dir/keyring"; fi
     if [[ $has_service_manager ]]; then
         service_manager=${saved[service_manager]} service=${saved[service]}
@@ -121,6 +129,7 @@ roll_back() { # to the old files, and to the service as it was with them. False 
         fi
     fi
     rm -f "$undo"
+    sync_paths "$state_dir"
     return $status
 }
 

@@ -87,6 +87,11 @@ def write_file(path: str | Path, content: bytes, access: str) -> None:
         file.flush()
         os.fsync(descriptor)
     os.replace(temporary, path)
+    directory = os.open(Path(path).parent, os.O_RDONLY)
+    try:
+        os.fsync(directory)
+    finally:
+        os.close(directory)
 
 
 def find_pid(pool: Json) -> int:
@@ -216,7 +221,11 @@ def identify(pool: Json, earlier: Json) -> Json:
         "files": [file["path"] for file in pool["templates"] + pool["secret_files"]],
     }
     data_dir = Path(pool["data_dir"])
-    if machine["fingerprint"] == earlier.get("fingerprint") and (data_dir / "node-id").exists():
+    if machine["fingerprint"] == earlier.get("fingerprint") and read_text(str(data_dir / "node-id")):
+        # Consul doesn't sync these files, and doesn't start if a power cut has left one empty.
+        for path in [*data_dir.glob("serf/*.keyring"), *data_dir.glob("*.json")]:
+            if not path.stat().st_size:
+                path.unlink()
         return {**earlier, **machine}
     if find_pid(pool):
         stop_agent(pool)

@@ -128,7 +128,11 @@ internal sealed class ConfigDecoder(FindingBag findings)
             entry.KeySpan,
             $"Consul {ConsulVersion.Newest} has no key `{TruncatedText.Truncate(name)}`.",
             ReplacedKeys.ReplacementFor(name)
-                ?? (close is null ? "If your Consul is newer and has this key, set it below `agent`." : $"Did you mean `{close}`?")
+                ?? (
+                    close is null
+                        ? "If your Consul is newer and has this key, set it below `agent`."
+                        : $"Did you mean `{close}`?"
+                )
         );
     }
 }

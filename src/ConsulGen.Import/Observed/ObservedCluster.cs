@@ -79,7 +79,7 @@ public sealed record ObservedAgent(string Name, bool IsServer)
     /// <summary>The root file system of a server. Consul reports no other one (agent/debug/host.go).</summary>
     public required Answer<DiskUsage> Disk { get; init; }
 
-    /// <summary>What another server has, and this one lacks or has older, such as <c>service-defaults/web</c>.</summary>
+    /// <summary>What this server lacks or has older than another, such as <c>service-defaults/web</c>.</summary>
     /// <remarks>Null for a client, and for the only server.</remarks>
     public Answer<IReadOnlyList<string>>? MissingData { get; init; }
 }

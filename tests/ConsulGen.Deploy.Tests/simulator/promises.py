@@ -22,12 +22,13 @@ from .world import World
 def check_untouched_agents(world: World, bundle: Bundle, working_before: list[Agent]) -> None:
     """A run that fails must not harm the hosts that it hasn't changed."""
     wanted = {(host.key, host.identity) for host in bundle.contract.all_hosts}
-    working = world.list_working_agents()
+    working = {(agent.machine, agent.host.key) for agent in world.list_working_agents()}  # A repair restarts one.
     for agent in working_before:
         datacenter = world.datacenter_of(agent.host)
         is_untouched = agent.machine not in world.changed and (agent.host.key, agent.host.identity) in wanted
         # A partition can have moved the leader to where the agent can't follow.
-        if is_untouched and agent not in working and datacenter.find_leader() and not world.cut_links:
+        works = (agent.machine, agent.host.key) in working
+        if is_untouched and not works and datacenter.find_leader() and not world.cut_links:
             raise BrokenPromise(f"{agent.name} worked before the run, wasn't changed, and doesn't work now")
 
 

@@ -95,7 +95,10 @@ public sealed class ExportTests : IDisposable
 
         File.Delete(_directory["export/notes.txt"]);
         Export("web1");
-        Directory.CreateSymbolicLink(_directory["export/web2"], Directory.CreateDirectory(_directory["other"]).FullName);
+        Directory.CreateSymbolicLink(
+            _directory["export/web2"],
+            Directory.CreateDirectory(_directory["other"]).FullName
+        );
         AssertRefused(1, "web2/install.conf");
         Assert.Empty(Directory.GetFileSystemEntries(_directory["other"]));
     }
@@ -118,7 +121,10 @@ public sealed class ExportTests : IDisposable
     [InlineData("destroy")]
     public void a_command_that_needs_ssh_says_so(string command)
     {
-        var inventory = _directory.Write("prod.yml", Text + "deploy: { hosts: external, api: 'https://10.0.0.1:8501' }");
+        var inventory = _directory.Write(
+            "prod.yml",
+            Text + "deploy: { hosts: external, api: 'https://10.0.0.1:8501' }"
+        );
         var result = Tool.Run(command, inventory, "-o", _directory["output"]);
         Assert.Equal(2, result.ExitCode);
         Assert.Contains($"{command} needs SSH", result.Error, StringComparison.Ordinal);
@@ -143,7 +149,10 @@ public sealed class ExportTests : IDisposable
         ]);
 
     private void CreateSecrets() =>
-        Assert.Equal(0, Tool.Run("secrets", _directory["prod.yml"], "-o", _directory["secrets"], "--new-cluster").ExitCode);
+        Assert.Equal(
+            0,
+            Tool.Run("secrets", _directory["prod.yml"], "-o", _directory["secrets"], "--new-cluster").ExitCode
+        );
 
     private string Show(string name)
     {
@@ -153,5 +162,7 @@ public sealed class ExportTests : IDisposable
     }
 
     private string ReadAll(string directory) =>
-        string.Concat(Directory.GetFiles(_directory[directory], "*", SearchOption.AllDirectories).Select(File.ReadAllText));
+        string.Concat(
+            Directory.GetFiles(_directory[directory], "*", SearchOption.AllDirectories).Select(File.ReadAllText)
+        );
 }

@@ -28,7 +28,15 @@ public class ReadmeTests
             .Split('\n')
             .Where(l => l.StartsWith("## ", StringComparison.Ordinal));
         Assert.Equal(
-            ["Members", "Files", "What runs on the hosts", "Deploy", "Deploy with your own tools", "Verify", "Roll back"],
+            [
+                "Members",
+                "Files",
+                "What runs on the hosts",
+                "Deploy",
+                "Deploy with your own tools",
+                "Verify",
+                "Roll back",
+            ],
             titles.Select(title => title[3..])
         );
     }

@@ -31,7 +31,8 @@ public sealed partial class HelpSettingTests
     [InlineData("tls: { https: true }\nacl: true\nagent: { client_addr: 0.0.0.0 }", "Forward HTTPS")]
     public void a_load_balancer_is_told_to_forward_https(string settings, string help)
     {
-        const string Balancer = "load_balancers: { listeners: { servers: [http] }, hosts: { lb: { address: 10.0.0.9 } } }";
+        const string Balancer =
+            "load_balancers: { listeners: { servers: [http] }, hosts: { lb: { address: 10.0.0.9 } } }";
         var yaml = $"{settings}\ndatacenters: {{ dc1: {{ {Servers}, {Balancer} }} }}";
         Assert.StartsWith(help, Follow("backend-on-loopback", yaml), StringComparison.Ordinal);
     }

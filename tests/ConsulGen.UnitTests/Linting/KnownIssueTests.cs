@@ -60,7 +60,11 @@ public sealed class KnownIssueTests
             + "agent: { checks: [{ name: a, alias_node: s }] } } } }";
         var message = Assert.Single(Of("1.8.14", keys)).Message;
         Assert.DoesNotContain("CVE-", message, StringComparison.Ordinal);
-        Assert.Contains($" {Affecting("1.8.14", keys).Distinct().Count()} known bugs", message, StringComparison.Ordinal);
+        Assert.Contains(
+            $" {Affecting("1.8.14", keys).Distinct().Count()} known bugs",
+            message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

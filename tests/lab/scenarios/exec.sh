@@ -82,7 +82,7 @@ accessor=$(api server1 acl/tokens | python3 -c 'import json, sys
 print(*(token["AccessorID"] for token in json.load(sys.stdin) if "client1.agent" in token["Description"]))')
 api server1 "acl/token/$accessor" -X DELETE >/dev/null
 fails 'The token dc1.client1.agent is missing' launch status
-says "this doesn't cover files and units on hosts, keys and entries"
+says 'To check the hosts too'
 
 title 'only HTTPS, with client certificates'
 edit 's/^agent: .*/agent: { disable_update_check: true, ports: { http: -1, https: 8501 } }/'

@@ -12,7 +12,9 @@ print_block() { # LANGUAGE NUMBER, from 1
 
 follow_guide() { succeeds bash -e -c "$(print_block sh 1; print_block sh "$1")"; } # NUMBER of a block
 
-count_keys() { api server1 operator/keyring | grep -oP '"Keys":\{\K[^}]*' | tr , '\n' | cut -d '"' -f 2 | sort -u | wc -l; }
+count_keys() {
+    api server1 operator/keyring | grep -oP '"Keys":\{\K[^}]*' | tr , '\n' | cut -d '"' -f 2 | sort -u | wc -l
+}
 
 is_passing() { [[ $(api server1 "health/checks/$1" | grep -o '"Status":"passing"' | wc -l) == 2 ]]; } # SERVICE
 
@@ -67,7 +69,9 @@ never_says Pending
 
 title 'a snapshot through the API'
 write_key before
-succeeds env PATH="$HOME/consul/$version:$PATH" consulgen exec prod.yml --token management -- consul snapshot save a.snap
+PATH=$HOME/consul/$version:$PATH
+succeeds consulgen exec prod.yml --token management -- consul snapshot save a.snap
+consulgen exec prod.yml -- consul operator autopilot state | grep '^Healthy: *true'
 write_key after
 succeeds consulgen restore prod.yml a.snap --yes --accept data-lost
 eventually have_keys before server1 server2 server3

@@ -68,7 +68,8 @@ for ((round = 1; round <= ${RESTARTS:-6} / 3; round++)); do
     if ((round % 2)); then
         succeeds launch restart --yes --drain 0 --limit 'server*'
     else
-        edit '/^    servers:/{n;/^      agent:/d}' "/^    servers:/a\\      agent: { ports: { dns: $((8600 + round)) } }"
+        edit '/^    servers:/{n;/^      agent:/d}' \
+            "/^    servers:/a\\      agent: { ports: { dns: $((8600 + round)) } }"
         succeeds deploy
     fi
     never_says 'lacks data'

@@ -19,12 +19,23 @@ public sealed class HostExport(Topology topology)
     /// <param name="getSecret">Returns the value of a reference in the secrets of the host's cluster.</param>
     /// <param name="clusterId">The ID of those secrets. Null if the cluster has none.</param>
     /// <param name="isNewCluster">Whether servers get the management token, which their first leader creates.</param>
-    public IEnumerable<BundleFile> ListFiles(Host host, Func<string, string> getSecret, Guid? clusterId, bool isNewCluster)
+    public IEnumerable<BundleFile> ListFiles(
+        Host host,
+        Func<string, string> getSecret,
+        Guid? clusterId,
+        bool isNewCluster
+    )
     {
         var directory = DirectoryOf(host);
         foreach (var file in BundleBuilder.FilesOf(host, topology))
-            yield return file with { Path = directory + file.Path[host.BundlePath.Length..] };
-        yield return InstallEmitter.File with { Path = $"{directory}/install.sh" };
+            yield return file with
+            {
+                Path = directory + file.Path[host.BundlePath.Length..],
+            };
+        yield return InstallEmitter.File with
+        {
+            Path = $"{directory}/install.sh",
+        };
         foreach (var copy in topology.RequiredSecrets.For(host).DistinctBy(InstallConf.PathOf))
             yield return new($"{directory}/{InstallConf.PathOf(copy)}", getSecret(copy.Reference) + "\n");
 

@@ -61,7 +61,10 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose)
         if (!balancer.IsHaproxy)
             yield return (NginxEmitter.SysctlFile, NginxKeepalive);
         if (balancer.IsRedHat)
-            yield return ("SELinux", "If it is on, its policy lets the proxy connect anywhere, **on the whole machine**.");
+            yield return (
+                "SELinux",
+                "If it is on, its policy lets the proxy connect anywhere, **on the whole machine**."
+            );
         if (balancer.Vip is not null)
             yield return (
                 "keepalived",

@@ -108,11 +108,13 @@ public sealed class InventorySchema
     }
 
     /// <summary>In the flow style of YAML, such as <c>{ web: { port: 80 } }</c>.</summary>
+    private static string FormatExample(JsonProperty property) => $"{property.Name}: {FormatExample(property.Value)}";
+
     private static string FormatExample(JsonElement value) =>
         value.ValueKind switch
         {
             JsonValueKind.Object =>
-                $"{{ {string.Join(", ", value.EnumerateObject().Select(p => $"{p.Name}: {FormatExample(p.Value)}"))} }}",
+                $"{{ {string.Join(", ", value.EnumerateObject().Select(FormatExample))} }}",
             JsonValueKind.Array => $"[{string.Join(", ", value.EnumerateArray().Select(FormatExample))}]",
             _ => value.GetRawText(),
         };

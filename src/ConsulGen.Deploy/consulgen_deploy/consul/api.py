@@ -8,6 +8,7 @@ from typing import Any, NamedTuple, Protocol
 from urllib.parse import quote
 
 from ..model.errors import ApiError, DeployError, Unreachable
+from ..model.log import LOG
 
 Json = dict[str, Any]
 
@@ -113,8 +114,11 @@ class Api:
                 if request.token is None and is_token_rejected(responses[index]):
                     [responses[index]] = transport.send([replace(request, token=self.login.fallback)])
         except Unreachable as error:
+            LOG.info("%s: %s %s has no answer: %s", transport.name, requests[0].method, requests[0].path, error)
             self.avoid(transport)
             raise ApiError(str(error)) from None
+        for request, response in zip(requests, responses):
+            LOG.info("%s: %s %s has status %d", transport.name, request.method, request.path, response.status)
         if any(is_agent_failure(response) for response in responses):
             self.avoid(transport)
         return responses

@@ -35,8 +35,9 @@ SLOW_EXIT = "Timeout (1s) waiting for privilege escalation"
 
 
 class AnsibleMachines:
-    def __init__(self, action: Any, variables: dict[str, Any]) -> None:
+    def __init__(self, action: Any, variables: dict[str, Any], show_wait: Callable[[str], None]) -> None:
         self._action = action
+        self._show_wait = show_wait
         self._passwords = find_passwords(action, variables)
         self._machines: dict[str, Machine] = {}
         self._lock = threading.RLock()  # for Ansible's variables and plugin loaders
@@ -45,7 +46,7 @@ class AnsibleMachines:
         with self._lock:
             if name not in self._machines:
                 try:
-                    self._machines[name] = ShellMachine(self._create_shell(name))
+                    self._machines[name] = ShellMachine(self._create_shell(name), self._show_wait)
                 except AnsibleError as error:
                     raise Unreachable(f"{name}: {error}") from None
             return self._machines[name]

@@ -1,12 +1,14 @@
 """Runs the phases of a command, and always ends with a result and without a lock."""
 
 import contextlib
+import os
 from collections.abc import Iterable
 from dataclasses import replace
 
 from ..commands.history import record_end, record_start
 from ..model.bundle import Bundle
 from ..model.errors import DeployError
+from ..model.log import LOG, open_log
 from ..model.options import Options
 from ..output.summary import finish_result
 from ..phases.contacts import unlock
@@ -22,10 +24,27 @@ def run_command(bundle: Bundle, options: Options, environment: Environment) -> R
     try:
         workflow = choose_workflow(bundle, options)
         options = replace(options, is_check=options.is_check or not workflow.change)
-        result = run_workflow(Deployment(bundle, options, environment), workflow)
+        result = run_with_log(Deployment(bundle, options, environment), workflow)
     except DeployError as error:
         result = Result(errors=error.problems, summary=f"{bundle.contract.name}: failed. Nothing was changed.")
     environment.operator.finish(result)
+    return result
+
+
+def run_with_log(deployment: Deployment, workflow: Workflow) -> Result:
+    options = deployment.options
+    path = options.log or ("" if options.is_check else options.default_log)
+    with open_log(path, deployment.hide_secrets) as is_open:
+        LOG.info("%s of %s has started", options.command, deployment.contract.name)
+        result = run_workflow(deployment, workflow)
+        LOG.info("%s", result.summary)
+    if is_open and result.errors:
+        result.notes.append(f"The log of this run is in {path}.")
+    elif is_open and not options.log:
+        with contextlib.suppress(OSError):
+            os.remove(path)
+    elif options.log and not is_open:
+        result.notes.append(f"The log can't be written to {path}.")
     return result
 
 
@@ -66,5 +85,6 @@ def run_phases(deployment: Deployment, phases: Iterable[Phase]) -> None:
             raise DeployError("The run was interrupted. Run the same command again to finish it.")
         if step.title:
             deployment.progress.has_started = True
+            LOG.info("step: %s", step.title)
             operator.start_step(step.title)
         step.execute()

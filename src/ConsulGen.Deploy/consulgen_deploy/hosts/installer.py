@@ -8,7 +8,7 @@ from pathlib import Path
 from ..model.answer import Answer
 from ..model.bundle import Bundle
 from ..model.contract import Host
-from ..model.errors import DeployError
+from ..model.errors import DeployError, Unreachable
 from ..model.secrets import Secrets
 from ..model.state import HostRecord
 from .machines import Machine
@@ -16,6 +16,7 @@ from .machines import Machine
 # It belongs to the engine, which can be outside of the bundle.
 INSTALL_SCRIPT = Path(__file__).parents[3] / "install.sh"
 DIFFERS = 3  # the exit code of `install.sh check`
+CANT_WRITE = 5  # the exit code for a disk that is read-only or full, or hangs
 
 
 class Action(enum.Enum):
@@ -174,4 +175,5 @@ def run_installer(machine: Machine, name: str, arguments: list[str], files: dict
     if result.exit_code in (0, DIFFERS) and report.summary:
         return report
     cause = result.error.strip() or f"install.sh failed with exit code {result.exit_code}."
-    raise DeployError(cause if cause.startswith(f"{name}: ") else f"{name}: {cause}")
+    error = Unreachable if result.exit_code == CANT_WRITE else DeployError
+    raise error(cause if cause.startswith(f"{name}: ") else f"{name}: {cause}")

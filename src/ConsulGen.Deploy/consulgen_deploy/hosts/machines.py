@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import contextvars
 import io
 import json
 import os
@@ -11,12 +12,15 @@ import shlex
 import tarfile
 import threading
 from collections.abc import Callable, Iterable, Sequence
+from concurrent.futures import Future, wait
 from contextlib import AbstractContextManager
+from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, TypeVar
 
 from ..model.contract import Contract, Host
 from ..model.errors import DeployError, Unreachable, list_names
+from ..model.log import LOG
 from .channel import Channel
 from .relay import ANSWER, mask
 from .relay_data import DATA_OPERATIONS
@@ -98,7 +102,12 @@ class NoPython(DeployError):
     """The machine can't run the relay."""
 
 
+NOTICE_SECONDS = 4  # After this time, the operator learns what the run waits for.
+# For a command without heartbeats. Most end sooner by themselves, but a disk can hang in their middle.
+INSTALLER_SECONDS = 15 * 60  # It can wait for another install.sh, and then for a backup.
+DATA_SECONDS = 45 * 60  # for copies of Consul and of its data
 NOT_FOUND = 127  # a shell's exit code for a missing program
+RELAY_TASKS = {"send_all": "Consul's API", "probe_tls": "a TLS handshake", "read_certificate": "a TLS handshake"}
 
 # /run is in memory, so secrets that aren't installed never reach a disk.
 INSTALL = """
@@ -122,9 +131,11 @@ umask 022
 echo "$3  $1" | sha256sum -c --quiet
 mkdir -p "${2%/*}"
 install -m 0755 "$1" "$2.new"
+sync "$2.new"
 mv -f "$2.new" "$2"
 install -d -m 0700 /var/lib/consulgen
 echo "$2" >>/var/lib/consulgen/programs
+sync "${2%/*}" /var/lib/consulgen/programs /var/lib/consulgen
 """
 
 COPY_SNAPSHOT = 'umask 077 && mkdir -p "${2%/*}" && cp "$1" "$2"'
@@ -146,23 +157,33 @@ else:
 
 
 class ShellMachine:
-    def __init__(self, shell: Shell) -> None:
+    def __init__(self, shell: Shell, show_wait: Callable[[str], None] = lambda text: None) -> None:
         self._shell = shell
+        self._show_wait = show_wait
+        self._hang = ""  # why the run sends nothing more to this machine
         self._relay_command = f"{shell.python or FIND_PYTHON} -I -c {shlex.quote(START_RELAY)}"
         self._channel: Channel | None = None  # to a relay that keeps running
         self._channel_lock = threading.RLock()
 
     def run_installer(self, arguments: list[str], files: dict[str, bytes]) -> CommandResult:
-        return self._shell.run(INSTALL + shlex.join(arguments), create_archive(files))
+        run = partial(self._shell.run, INSTALL + shlex.join(arguments), create_archive(files))
+        result = self._await(f"install.sh {arguments[0]}", run, INSTALLER_SECONDS)
+        LOG.info("%s: install.sh %s has exit code %d", self._shell.name, shlex.join(arguments), result.exit_code)
+        return result
 
     def run_command(self, command: str) -> CommandResult:
         # With input, it gets no terminal, on which a pager could wait, and a refusal of sudo isn't its exit code.
-        return self._shell.run(f"sh -c {shlex.quote(command)} </dev/null", b"\n")
+        result = self._shell.run(f"sh -c {shlex.quote(command)} </dev/null", b"\n")
+        LOG.info("%s: a command has exit code %d", self._shell.name, result.exit_code)
+        return result
 
     def forwarding(self, local: Path, remote: str) -> AbstractContextManager[None]:
         return self._shell.forwarding(local, remote)
 
     def start_relay(self) -> None:
+        self._await("its connection", self._start_relay, INSTALLER_SECONDS)
+
+    def _start_relay(self) -> None:
         with self._channel_lock:
             try:
                 if self._channel and self._channel.is_alive():
@@ -173,15 +194,47 @@ class ShellMachine:
 
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
         request = {**request, "mask_key": os.urandom(32).hex()}
-        if needs_own_process(request):
-            output = self._run_relay_once(["relay", "relay_data"], request)
-        else:
-            output = self._ask_running_relay(request) or self._run_relay_once(["relay"], request)
+        operation, is_tunnel = request["operation"], request["operation"] == "serve_tunnel"
+        send = partial(self._send_to_relay, request)
+        output = send() if is_tunnel else self._await(RELAY_TASKS.get(operation, "its disk"), send, DATA_SECONDS)
         masked = base64.b64decode(output.rpartition(ANSWER)[2].split()[0])
         answer: dict[str, Any] = json.loads(mask(masked, request["mask_key"]))
+        if "disk_error" in answer:
+            text = f"{self._shell.name} can't write to its disk: {answer['disk_error']}"
+            self._hang = text if answer.get("hangs") else ""
+            raise Unreachable(text)
         if "error" in answer:
             raise DeployError(f"{self._shell.name}: {answer['error']}")
         return answer
+
+    def _await(self, task: str, function: Callable[[], Outcome], seconds: float) -> Outcome:
+        """Returns what the function returns. Raises Unreachable after these seconds, and from then on at once.
+
+        The function runs in a thread of its own, because nothing can interrupt Ansible's connection.
+        """
+        if self._hang:
+            raise Unreachable(self._hang)
+        outcome: Future[Outcome] = Future()
+
+        def run() -> None:
+            try:
+                outcome.set_result(function())
+            except BaseException as error:
+                outcome.set_exception(error)
+
+        threading.Thread(target=contextvars.copy_context().run, args=(run,), daemon=True).start()
+        if not wait([outcome], NOTICE_SECONDS).done:
+            LOG.info("%s: waiting for %s", self._shell.name, task)
+            self._show_wait(f"{self._shell.name}: waiting for {task}")
+        if not wait([outcome], seconds).done:
+            self._hang = f"{self._shell.name} hangs: the run has waited {seconds / 60:.0f} minutes for {task}"
+            raise Unreachable(self._hang)
+        return outcome.result()
+
+    def _send_to_relay(self, request: dict[str, Any]) -> str:
+        if needs_own_process(request):
+            return self._run_relay_once(["relay", "relay_data"], request)
+        return self._ask_running_relay(request) or self._run_relay_once(["relay"], request)
 
     def _ask_running_relay(self, request: dict[str, Any]) -> str:
         """Returns the running relay's answer, or an empty text if no relay runs.
@@ -190,7 +243,7 @@ class ShellMachine:
         """
         with self._channel_lock:
             if self._channel:
-                self.start_relay()
+                self._start_relay()
             try:
                 return self._channel.exchange(json.dumps(request).encode() + b"\n") if self._channel else ""
             except OSError as error:
@@ -212,8 +265,12 @@ class ShellMachine:
         self._copy(COPY_SNAPSHOT, source, destination)
 
     def _copy(self, script: str, source: Path, destination: str, *arguments: str) -> None:
-        with self._shell.upload(source) as uploaded:
-            result = self._shell.run(shlex.join(["sh", "-c", script, "sh", uploaded, destination, *arguments]))
+        def copy() -> CommandResult:
+            with self._shell.upload(source) as uploaded:
+                return self._shell.run(shlex.join(["sh", "-c", script, "sh", uploaded, destination, *arguments]))
+
+        result = self._await(f"the copy of {source.name}", copy, DATA_SECONDS)
+        LOG.info("%s: copying to %s has exit code %d", self._shell.name, destination, result.exit_code)
         if result.exit_code != 0:
             cause = (result.output + result.error).strip()
             raise DeployError(f"{self._shell.name}: can't copy {source.name} to {destination}: {cause}")

@@ -6,6 +6,7 @@ The engine sends this file and the requests on standard input, so no secret reac
 
 import base64
 import contextlib
+import errno
 import fcntl
 import glob
 import gzip
@@ -17,6 +18,7 @@ import shutil
 import socket
 import ssl
 import sys
+import tempfile
 import threading
 import time
 from typing import IO, Any, Callable, Dict, List, Optional
@@ -33,13 +35,44 @@ COPIES_KEPT = 3  # of each kind in DIRECTORY/snapshots
 TIMEOUT_SECONDS = 30  # Without a leader, Consul holds a request for about ten.
 UPLOAD_SECONDS = 20 * 60  # Consul answers when it has restored the snapshot.
 CONNECTION_ERRORS = (OSError, EOFError, ValueError, http.client.HTTPException)
+DISK_SECONDS = 20  # for one small write
+DISK_ERRORS = (errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO)
+BLOCK_SIZE = 1 << 20
 RPC_TLS = b"\x03"  # the first byte of a connection that continues with TLS (agent/pool/conn.go of Consul)
+
+
+class Watchdog:
+    """Answers in place of a request that makes no progress. Nothing can interrupt a write to a hung disk."""
+
+    def __init__(self) -> None:
+        self.mask_key = ""  # of the current request. Empty while there is none.
+        self._deadline = 0.0
+
+    def allow(self, seconds: float) -> None:
+        """Gives the next part of the request this long, and the time for one write."""
+        self._deadline = time.monotonic() + seconds + DISK_SECONDS
+
+    def run(self) -> None:
+        """Sends heartbeats, which prove the connection, until the request is overdue."""
+        with contextlib.suppress(OSError):
+            while not self.mask_key or time.monotonic() < self._deadline:
+                time.sleep(HEARTBEAT_SECONDS)
+                os.write(sys.stderr.fileno(), b"\n")
+            print_result(
+                {"disk_error": "it hasn't answered for {} s".format(DISK_SECONDS), "hangs": True}, self.mask_key
+            )
+
+
+WATCHDOG = Watchdog()
 
 
 # --- Operations. Each gets the agent's settings, and the arguments of the request. ---
 
 
 def inspect(agent: Json) -> Json:
+    for directory in filter(os.path.isdir, [DIRECTORY, agent["data_dir"]] if agent.get("must_write") else []):
+        with tempfile.TemporaryFile(dir=directory, buffering=0) as probe:
+            probe.write(b"x")
     raft_directory = agent["data_dir"] + "/raft"
     times = [os.path.getmtime(path) for path in glob.glob(glob.escape(raft_directory) + "/*.db")]
     times += [os.path.getmtime(path) for path in glob.glob(glob.escape(raft_directory) + "/wal/*")]
@@ -209,6 +242,7 @@ def send(connection: http.client.HTTPConnection, request: Json, headers: Dict[st
     body = None if request["body"] is None else json.dumps(request["body"])
     if request["timeout"]:
         connection.timeout = request["timeout"]
+    WATCHDOG.allow(UPLOAD_SECONDS if request["upload"] else 2 * max(request["timeout"], TIMEOUT_SECONDS))
     if request["upload"]:
         connection.timeout = UPLOAD_SECONDS
         headers["Content-Length"] = str(os.path.getsize(request["upload"]))
@@ -236,10 +270,16 @@ def save_snapshot(response: http.client.HTTPResponse, name: str) -> str:
     """Saves the downloaded snapshot, and returns its path. An absolute name is the path itself."""
     part = name if os.path.isabs(name) else prepare_copy()
     with open(part, "wb") as file:
-        shutil.copyfileobj(response, file)
+        for block in iter(lambda: response.read(BLOCK_SIZE), b""):
+            WATCHDOG.allow(TIMEOUT_SECONDS)
+            file.write(block)
+    WATCHDOG.allow(UPLOAD_SECONDS)
     with gzip.open(part) as archive, open(os.devnull, "wb") as nowhere:
         shutil.copyfileobj(archive, nowhere)  # fails if the download was cut
-    return part if part == name else keep_copy(part, name + ".snap")
+    if part != name:
+        return keep_copy(part, name + ".snap")
+    sync(part, os.path.dirname(part))
+    return part
 
 
 def prepare_copy() -> str:
@@ -251,7 +291,9 @@ def keep_copy(part: str, name: str) -> str:
     """Gives the file its name, with the time, and deletes the oldest files with that name."""
     directory = os.path.dirname(part)
     path = "{}/{}-{}".format(directory, time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()), name)
+    sync(part)
     os.rename(part, path)
+    sync(directory, DIRECTORY)
     for old in sorted(glob.glob("{}/*Z-{}".format(directory, glob.escape(name))))[:-COPIES_KEPT]:
         os.remove(old)
     return path
@@ -281,12 +323,19 @@ def list_conflicts(stored: Json, known: Json, run: str) -> List[str]:
 def replace_file(path: str, text: str) -> None:
     with open(path + ".new", "w") as file:
         file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
+    sync(path + ".new")
     os.rename(path + ".new", path)
-    directory = os.open(os.path.dirname(path), os.O_RDONLY)
-    os.fsync(directory)
-    os.close(directory)
+    sync(os.path.dirname(path))
+
+
+def sync(*paths: str) -> None:
+    """Writes these files and directories to the disk."""
+    for path in paths:
+        descriptor = os.open(path, os.O_RDONLY)
+        try:
+            os.fsync(descriptor)
+        finally:
+            os.close(descriptor)
 
 
 # --- The agent and the lock ---
@@ -372,6 +421,7 @@ def await_installer() -> None:
     descriptor, deadline = os.open(DIRECTORY, os.O_RDONLY), time.monotonic() + INSTALLER_SECONDS
     try:
         while time.monotonic() < deadline:
+            WATCHDOG.allow(0)
             with contextlib.suppress(BlockingIOError):
                 fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
                 return
@@ -410,24 +460,28 @@ def print_answer(text: str) -> None:
     print("\n" + ANSWER + text, flush=True)
 
 
+def print_result(result: Json, mask_key: str) -> None:
+    print_answer(base64.b64encode(mask(json.dumps(result).encode(), mask_key)).decode())
+
+
 def answer(request: Json) -> None:
+    WATCHDOG.allow(0)
+    WATCHDOG.mask_key = request["mask_key"]
     try:
         result = handle(request)
+    except OSError as error:
+        cause = error.strerror or str(error)
+        is_disk = error.errno in DISK_ERRORS
+        result = {"disk_error": cause} if is_disk else {"error": "{}: {}".format(error.filename or "the relay", cause)}
     except Exception as error:  # The engine shows it, and may have more requests.
         result = {"error": "{}: {}".format(type(error).__name__, error)}
-    print_answer(base64.b64encode(mask(json.dumps(result).encode(), request["mask_key"])).decode())
-
-
-def send_heartbeats() -> None:
-    with contextlib.suppress(OSError):
-        while True:
-            time.sleep(HEARTBEAT_SECONDS)
-            os.write(sys.stderr.fileno(), b"\n")
+    WATCHDOG.mask_key = ""
+    print_result(result, request["mask_key"])
 
 
 def serve() -> None:
     """Answers a request in each line until the connection ends. It answers an empty line with an empty text."""
-    threading.Thread(target=send_heartbeats, daemon=True).start()
+    threading.Thread(target=WATCHDOG.run, daemon=True).start()
     holders: Dict[str, Json] = {}  # by bundle
     try:
         print_answer("")

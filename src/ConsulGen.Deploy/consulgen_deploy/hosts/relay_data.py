@@ -23,10 +23,20 @@ import time
 import zlib
 from typing import IO, Any, Dict, List, Set, Tuple
 
-from .relay import CONNECTION_ERRORS, DIRECTORY, OPERATIONS, Json, connect, keep_copy, prepare_copy, send_all
+from .relay import (
+    BLOCK_SIZE,
+    CONNECTION_ERRORS,
+    DIRECTORY,
+    OPERATIONS,
+    Json,
+    connect,
+    keep_copy,
+    prepare_copy,
+    send_all,
+    sync,
+)
 
 CLONE_NEWNET = 0x40000000  # linux/sched.h
-BLOCK_SIZE = 1 << 20
 LONGEST_MATCH = 1000  # bytes, of the pattern in search_snapshot
 TRIAL_SECONDS = 20 * 60
 GREETING_SECONDS = 15
@@ -54,7 +64,9 @@ def write_peers(agent: Json, node_id: str, address: str) -> None:
     become_owner(agent["data_dir"] + "/raft")
     with open(agent["data_dir"] + "/raft/peers.json.new", "w") as file:
         json.dump([{"id": node_id, "address": address, "non_voter": False}], file)
+    sync(file.name)
     os.rename(file.name, agent["data_dir"] + "/raft/peers.json")
+    sync(agent["data_dir"] + "/raft")
     allow_rejoin(agent)
 
 

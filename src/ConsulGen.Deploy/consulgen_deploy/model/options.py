@@ -78,8 +78,10 @@ class Options:
     drain: int = 10  # seconds
     token: str = ""  # for exec: its name
     commit: str = ""  # for the history. It ends with -dirty if there are uncommitted changes.
+    log: str = ""  # the path of the log
     # What only a launcher such as `consulgen apply` sets:
     launcher: str = ""  # the path of its socket
+    default_log: str = ""  # for a run that changes something. It is kept only after a failure.
     inventory_arguments: str = "INVENTORY"  # its path and the options for its secrets, quoted for a shell
     output_arguments: str = ""  # the option for the bundle's directory, unless that is the default
     asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
@@ -165,5 +167,6 @@ PARSERS_BY_TYPE: dict[object, Parser] = {bool: parse_flag, int: parse_seconds, s
 PARSERS_BY_NAME: dict[str, Parser] = {
     "secrets": parse_path,
     "binaries": parse_path,
+    "log": parse_path,
     "drain": lambda name, value: 0 if str(value) == "0" else parse_seconds(name, value),
 }

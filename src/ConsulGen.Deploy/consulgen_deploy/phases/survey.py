@@ -33,12 +33,12 @@ def survey_datacenters(deployment: Deployment) -> None:
 
 
 def report_weak_servers(deployment: Deployment) -> None:
-    """Notes full disks and unhealthy voters, for --check. A deployment can't repair these."""
+    """Notes full disks, and for --check also unhealthy voters. A deployment can't repair these."""
     notes = deployment.result.notes
+    notes += [text for datacenter in deployment.datacenters for text in describe_full_disks(deployment, datacenter)]
     for datacenter in deployment.datacenters if deployment.options.is_check else []:
         if deployment.contract.server_pool:
             notes.append(f"The free space on the servers of {datacenter} is unknown, because they are a pool.")
-        notes += describe_full_disks(deployment, datacenter)
         if datacenter not in deployment.statuses or deployment.login_of(datacenter).is_given:
             continue
         try:

@@ -203,7 +203,7 @@ class Facts:
 
     def hide_secrets(self, text: str) -> str:
         for secrets in self._secrets.values():
-            for value in secrets.values:
+            for value in list(secrets.values):  # Other threads can add some.
                 text = text.replace(value, "***")
         return text
 

@@ -82,7 +82,14 @@ class Deployment(Facts):
         return self.create_relay(host, self.machine_of(host), agent)
 
     def create_relay(self, host: Host | HostRecord, machine: Machine, agent: dict[str, str]) -> Relay:
-        agent = {**agent, "bundle": self.contract.name, "key_in_bundle": host.key, "address": host.address}
+        must_write = "" if self.options.command in ("exec", "read") else "yes"  # These work with any disk.
+        agent = {
+            **agent,
+            "must_write": must_write,
+            "bundle": self.contract.name,
+            "key_in_bundle": host.key,
+            "address": host.address,
+        }
         return Relay(host.name, machine, agent, self.lock, self.options)
 
     def api_of(self, host: Host) -> Api:

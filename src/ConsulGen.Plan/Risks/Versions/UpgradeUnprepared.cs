@@ -58,7 +58,7 @@ internal sealed class UpgradeUnprepared : RiskRule
         static bool IsRefused(string key) =>
             key.Trim(' ') != key
             || key.Split('/').Contains("..")
-            || (Uri.UnescapeDataString(key) is var decoded && decoded != key && decoded.Contains(' ', StringComparison.Ordinal));
+            || (Uri.UnescapeDataString(key) != key && Uri.UnescapeDataString(key).Any(c => c == ' '));
     }
 
     /// <summary>Consul rejects an unknown token even if the default policy is <c>allow</c>.</summary>

@@ -103,7 +103,7 @@ public sealed partial class Feature
     /// <remarks>addIPOffset in agent/consul/state/catalog.go of 1.22.0.</remarks>
     public static readonly Feature VirtualIpsFollowBindAddress = new("1.22.0");
 
-    /// <summary>The API refuses keys with a space at an end, with <c>..</c> as a part, or with an escaped space.</summary>
+    /// <summary>The API refuses keys with a space at an end, a part <c>..</c>, or an escaped space.</summary>
     /// <remarks>validateKVKey in agent/kvs_endpoint.go of 1.22.7.</remarks>
     public static readonly Feature KeyNamesValidated = new("1.22.0");
 }

@@ -15,7 +15,10 @@ public static class WebUi
     private static IEnumerable<string> ListUrls(LoadBalancer balancer) =>
         from listener in balancer.Listeners
         let port = listener.Name.Name
-        where port is "http" or "https" && listener.Backends.Any() && listener.Backends.All(a => a.Security.Ui is not null)
+        where
+            port is "http" or "https"
+            && listener.Backends.Any()
+            && listener.Backends.All(a => a.Security.Ui is not null)
         orderby port descending
         select $"{port}://{Address.WithPort(balancer.PublicAddress, listener.Port)}";
 

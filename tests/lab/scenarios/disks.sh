@@ -1,0 +1,47 @@
+# shellcheck shell=bash source=common.sh
+# Disks that are full, read-only or hung block nothing, and each message says what is wrong.
+. "${BASH_SOURCE[0]%/*}/common.sh"
+
+use_real_disks server3 web1
+trap 'thaw server3 2>/dev/null; thaw web1 2>/dev/null' EXIT
+change 'first start'
+
+title 'the log has each request, and no secret'
+edit 's/rack: a/rack: b/'
+rotate --rotate gossip.key
+rotate --rotate management.token
+succeeds deploy --log "$HOME/log"
+[[ $(stat -c %a "$HOME/log") == 600 ]]
+grep -q 'POST /v1/operator/keyring has status 200' "$HOME/log"
+grep -q 'web1: install.sh apply .* has exit code 0' "$HOME/log"
+grep -rhoP '[0-9a-f-]{36}|[A-Za-z0-9+/]{43}=|^[A-Za-z0-9+/]{64}$' "$HOME/secrets" --exclude=index.json >"$HOME/planted"
+[[ -s $HOME/planted && ! $(grep -Ff "$HOME/planted" "$HOME/log") && ! $(ls "$HOME/.local/state/consulgen") ]]
+
+title 'a full disk leaves the old agent running, and the other hosts change'
+before=$(processes web1)
+fill web1
+edit 's/rack: b/rack: c/'
+fails 'No space left on device' deploy
+says "The log of this run is in $HOME/.local/state/consulgen/prod-"
+[[ $(processes web1) == "$before" && $(api web2 agent/self) == *'"rack":"c"'* ]]
+on web1 'rm /filler'
+succeeds deploy
+
+title 'a hung disk ends the run'
+freeze server3
+fails server3 timeout 150 bash -c 'apply --timeout 10'
+says "server3 can't write to its disk"
+thaw server3
+freeze web1
+fails "hasn't answered" timeout 150 bash -c 'apply --timeout 10'
+thaw web1
+
+title 'a read-only server and client can be replaced and removed'
+make_read_only server3
+make_read_only web1
+fails "server3 can't write to its disk: Read-only file system" launch status
+edit 's/server3: { address: 10.0.0.3/server4: { address: 10.0.0.4/' '/web1:/d'
+prepare
+succeeds apply --prune server3,web1
+[[ $(api server1 status/peers) == *10.0.0.4* && $(api server1 status/peers) != *10.0.0.3* ]]
+[[ $(api server1 catalog/nodes) != *web1* ]]
