@@ -29,6 +29,7 @@ COUNTERPARTS = {
     "find_pool_refusals": "is_leaderless leaderless.find_refusals",
     "find_missing_pool_confirmation": "find_missing_confirmation list_lost starts_empty has_lost_all_data",
     "find_early_key_step": "find_hosts_with_other_key",
+    "compute_ca_version": "find_lost_trust",
     "list_image_sources": "list_risks find_stranded_hosts",
     "list_machines_of_removed_pools": "find_old_hosts list_leftovers",
     "list_unfenced": "can_reset list_hosts_with_wrong_fences",
@@ -51,11 +52,12 @@ REASONS = {
         list_backups show_backups choose_datacenter choose_snapshot list_unrecorded_servers list_affected_servers
         recover.decide finish_recovery has_leader list_datacenters_of_lost examine_datacenter find_obstacle""",
     "It is about servers of several datacenters, and a pool of servers has only one.": """
+        describe_returned_datacenters
         describe_link describe_unexpected_datacenters find_unsafe_election may_have_data
         list_unsaved_servers report_gossip can_fence_servers find_old_primary list_obstacles
         inspect_promotion inherit_state use_temporary_settings find_promotion_refusals""",
     "It asks Consul about all members, so that includes the machines of pools.": """
-        find_registrations await_catalog find_catalog_errors report_servers""",
+        find_registrations await_catalog find_catalog_errors report_servers await_other_instances""",
     "It can't know this without SSH, and docs/pools.md says so.": """
         list_expired_servers list_certificates find_free_bytes report_replicas""",
     "It can't know from which inventory a machine is, if no run has recorded its files.": "find_unknown_inventory",

@@ -157,6 +157,8 @@ for path in sys.argv[1:]: fcntl.ioctl(os.open(path, os.O_RDONLY), 0x8004587D, st
     for host; do power_off "$host"; done
     for host; do
         until umount "$LAB/$host" 2>/dev/null; do sleep 0.1; done
+        # Other hosts can still have the dead file system mounted. A copy gets a new one.
+        cp --sparse=always "$LAB/images/$host" "$LAB/images/copy" && mv "$LAB/images/copy" "$LAB/images/$host" || return
         mount_disk "$host" && boot "$host" || return
     done
     for host; do wait_for "$host" || return; done

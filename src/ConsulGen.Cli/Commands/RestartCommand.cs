@@ -15,6 +15,9 @@ internal sealed class RestartOptions : ChangeOptions
     [Option("if", MetaValue = "COMMAND", HelpText = "Select the hosts on which this succeeds, also with --check.")]
     public string? If { get; set; }
 
+    [Option("handover", MetaValue = "COMMAND", HelpText = "Run this as root on each host, while it is still in DNS.")]
+    public string? Handover { get; set; }
+
     [Option("before", MetaValue = "COMMAND", HelpText = "Run this as root on each host, before its agent stops.")]
     public string? Before { get; set; }
 
@@ -26,6 +29,9 @@ internal sealed class RestartOptions : ChangeOptions
 
     [Option("limit", MetaValue = "PATTERN", HelpText = "Restart only these hosts, as in Ansible.")]
     public string? Limit { get; set; }
+
+    [Option("datacenter", MetaValue = "NAMES", HelpText = "Restart only these datacenters, while others are off.")]
+    public string? Datacenter { get; set; }
 
     [Option("check", HelpText = "Only show the order.")]
     public bool Check { get; set; }
@@ -40,6 +46,8 @@ internal sealed class RestartOptions : ChangeOptions
             ("check", Check),
             ("reboot", Reboot),
             ("only_if", If),
+            ("datacenter", Datacenter),
+            ("handover", Handover),
             ("before", Before),
             ("after", After),
             ("drain", Drain),

@@ -50,7 +50,7 @@ internal sealed class StepDisplay(CliContext context)
             Draw();
         else if (_wait is not null && context.Clock.GetElapsedTime(_logged) >= LogInterval)
         {
-            Log(_step is null ? $"  waiting: {_wait}" : $"  waiting for {Seconds} s: {_wait}");
+            Log(_step is null ? $"  {_wait}" : $"  waiting for {Seconds} s: {_wait}");
             if (_step is null) // Nothing says when this wait ends.
                 _wait = null;
         }

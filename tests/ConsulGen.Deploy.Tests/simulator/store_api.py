@@ -52,6 +52,8 @@ class StoreCall(Call):
     def answer_kv(self, *parts: str) -> Answer:
         kv, key = self.open_store().kv, "/".join(parts)
         keys = [other for other in kv if other == key or ("recurse" in self.query and other.startswith(key))]
+        if "keys" in self.query:
+            return 200, [other for other in kv if other.startswith(key)]
         if self.method == "GET":
             return (200, [kv[other] for other in keys]) if keys else NOT_FOUND
         if self.method == "DELETE":
@@ -124,6 +126,8 @@ class StoreCall(Call):
 
     def answer_session(self, action: str, session: str = "") -> Answer:
         kv = self.open_store().kv
+        if action == "list":
+            return 200, [{"ID": item["Session"], "Node": "web1"} for item in kv.values() if item.get("Session")]
         for key in [key for key, item in kv.items() if action == "destroy" and item.get("Session") == session]:
             del kv[key]
         return 200, {"ID": self.world.create_id()}

@@ -122,6 +122,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [LabTheory("nomad", "vault", "traefik", "patroni", "psql")]
     [ConsulSince("1.21.4", "apps")]
     [ConsulSince("1.21.4", "rights")]
+    [ConsulSince("1.21.4", "restore-apps")]
     public void apps_work_with_their_presets(string version, string scenario) =>
         Run(scenario, version, inventoryName: "apps");
 

@@ -69,7 +69,8 @@ while sleep 2; do for host in app1 app2; do unseal $host 2>/dev/null || :; done;
 reboot_with() { # APPLICATION HOST
     local commands guide=${BASH_SOURCE[0]%/*}/../../../docs/restart.md
     mapfile -t commands < <(grep "^| $1 | \`" "$guide" | grep -oP "\| \`\K[^\`]+")
-    succeeds launch restart --reboot --yes --drain 1 --limit "$2" --before "${commands[0]}" --after "${commands[1]}"
+    succeeds launch restart --reboot --yes --drain 1 --limit "$2" --after "${commands[1]}" \
+        --handover "${commands[0]}"
 }
 
 reboot_with Patroni app1

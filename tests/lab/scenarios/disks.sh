@@ -15,7 +15,9 @@ succeeds deploy --log "$HOME/log"
 grep -q 'POST /v1/operator/keyring has status 200' "$HOME/log"
 grep -q 'web1: install.sh apply .* has exit code 0' "$HOME/log"
 grep -rhoP '[0-9a-f-]{36}|[A-Za-z0-9+/]{43}=|^[A-Za-z0-9+/]{64}$' "$HOME/secrets" --exclude=index.json >"$HOME/planted"
-[[ -s $HOME/planted && ! $(grep -Ff "$HOME/planted" "$HOME/log") && ! $(ls "$HOME/.local/state/consulgen") ]]
+[[ -s $HOME/planted ]]
+if grep -Ff "$HOME/planted" "$HOME/log"; then false; fi
+if find "$HOME/.local/state/consulgen" -type f | grep .; then false; fi
 
 title 'a full disk leaves the old agent running, and the other hosts change'
 before=$(processes web1)

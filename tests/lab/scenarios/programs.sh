@@ -84,8 +84,9 @@ is_registered() { api app1 "health/service/$1?passing" | grep -q '"Service"'; }
 unseal() { get "$1:8200/v1/sys/unseal" -X PUT -d "{\"key\": \"$(<"$HOME/unseal.key")\"}" >/dev/null; }
 
 initialize_vault() { # HOST
-    get "$1:8200/v1/sys/init" -m 60 -X PUT -d '{"secret_shares": 1, "secret_threshold": 1}' |
-        grep -oP '"keys":\["\K[^"]+' >"$HOME/unseal.key"
+    get "$1:8200/v1/sys/init" -m 60 -X PUT -d '{"secret_shares": 1, "secret_threshold": 1}' >"$HOME/vault.json"
+    grep -oP '"keys":\["\K[^"]+' "$HOME/vault.json" >"$HOME/unseal.key"
+    grep -oP '"root_token":"\K[^"]+' "$HOME/vault.json" >"$HOME/root.token"
 }
 
 sql() { env -C / psql -h "$1" -U postgres -qAtc "$2"; }

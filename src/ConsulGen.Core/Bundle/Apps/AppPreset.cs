@@ -21,7 +21,8 @@ public sealed class AppPreset
     private AppPreset(string name, MapValue data)
     {
         (Name, _data) = (name, data);
-        (Policy, Acl) = (ParseTemplate("policy"), ParseTemplate("acl"));
+        (Policy, Acl) = (ParseTemplate(data, "policy"), ParseTemplate(data, "acl"));
+        StatePrefix = ParseTemplate(State, "prefix");
     }
 
     /// <summary>Those that <c>apps</c> can name.</summary>
@@ -40,6 +41,12 @@ public sealed class AppPreset
 
     /// <summary>The agent settings that it needs, by path. Each has a <c>value</c> and an <c>otherwise</c>.</summary>
     public MapValue Needs => _data.Map("needs");
+
+    /// <summary>What it keeps in Consul, and how to restore that safely. Empty if it keeps nothing there.</summary>
+    internal MapValue State => _data.Map("state");
+
+    /// <summary>The key prefix of its state. It renders nothing if the app has another storage.</summary>
+    internal Template? StatePrefix { get; }
 
     /// <summary>By name. Each has a <c>pattern</c>, <c>expected</c>, and maybe a <c>default</c>.</summary>
     internal MapValue Options => _data.Map("options");
@@ -100,8 +107,8 @@ public sealed class AppPreset
             _ => value,
         };
 
-    private Template? ParseTemplate(string key) =>
-        _data.Text(key) is not { } text
+    private Template? ParseTemplate(MapValue data, string key) =>
+        data.Text(key) is not { } text
             ? null
             : Template.Parse(text, dropsTagLines: true).Template
                 ?? throw new InvalidOperationException($"the {key} of the preset {Name} is not valid Liquid");

@@ -40,3 +40,11 @@ acl: |
           selector: '"nomad_service" not in value'
           bind_type: role
           bind_name: "nomad-${value.nomad_namespace}-tasks"
+state:
+  title: Nomad
+  service: nomad
+  loss: keeps running, but its newer allocations stay out of the catalog, and their tokens are gone
+  after:
+    - >-
+      Replace Nomad's allocations that are newer than the snapshot, with `nomad alloc stop ID`. A restart of Nomad
+      doesn't help.

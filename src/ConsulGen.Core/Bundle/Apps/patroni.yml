@@ -22,3 +22,17 @@ policy: |
   # Without it, the database works, but is missing in the catalog and in DNS. Patroni logs no error.
   service "{{ scope | downcase | replace: '_', '-' | replace: '.', '-' }}" { policy = "write" }
   {% endif %}
+state:
+  title: Patroni
+  prefix: "{{ namespace }}/{{ scope }}/"
+  key: initialize
+  lock: leader
+  running: members/
+  handover: the primary has no DNS answer until a replica has taken over
+  loss: would fail back to the primary of the snapshot's time, and lose the rows that were committed since then
+  before:
+    - Note which member is the primary{holder}.
+    - Stop Patroni on {hosts}, the primary last. Its keys expire within a minute.
+  after:
+    - "Delete Patroni's old state, or the former primary takes over: {delete}"
+    - Start Patroni on the primary that you have noted. Once that leads, start the other members.

@@ -22,3 +22,17 @@ policy: |
   {% endif %}
   # Without it, Vault works, but is missing in the catalog and in DNS.
   service "{{ service }}" { policy = "write" }
+state:
+  title: Vault
+  prefix: '{% if storage == "consul" %}{{ path }}{% endif %}'
+  key: core/keyring
+  lock: core/lock
+  running: core/lock
+  handover: its active node has no DNS answer until a standby has taken over
+  loss: >-
+    loses newer secrets, tokens and keys. If it stays unsealed, it damages the restored data, and perhaps no unseal key
+    works afterwards
+  before:
+    - Stop Vault on {hosts}, the standby nodes first.
+  after:
+    - Start Vault on {hosts}. Unseal it with the keys that it had at the time of the snapshot.

@@ -7,6 +7,7 @@ from functools import partial
 from ..consul.raft import write_probe
 from ..model.errors import DeployError
 from ..output.preview import confirm_loss, describe_for_planner
+from ..phases.apps import check_restore
 from ..phases.restore import adopt_restored_data, list_removals, upload_snapshot
 from ..phases.snapshots import download_snapshot, go_on_without_snapshot, take_snapshot
 from ..phases.step import Phase, Step
@@ -21,6 +22,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
         f"This replaces all data of {deployment.datacenters[0]} with {deployment.options.snapshot}. "
         "Newer writes are lost.",
         "Lost servers must never come back: delete their machines first.",
+        *check_restore(deployment, deployment.datacenters[0]),
     ]
     return confirm_loss(deployment, lines, phases, **describe_for_planner(deployment))
 

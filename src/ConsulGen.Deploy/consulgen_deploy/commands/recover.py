@@ -10,12 +10,14 @@ from functools import partial
 from ..consul.api import call
 from ..consul.members import force_leave
 from ..consul.raft import find_leader, write_probe
+from ..model.apps import list_declared
 from ..model.contract import Host, name_hosts
 from ..model.errors import DeployError, list_names
 from ..model.options import NO_FENCE
 from ..model.state import HostRecord, identify
 from ..output.preview import confirm_loss
 from ..phases import fences
+from ..phases.apps import warn_about_apps
 from ..phases.installing import run_on_old_host, run_without_files
 from ..phases.records import record_host
 from ..phases.step import Phase, Step
@@ -92,6 +94,10 @@ def find_survivors(deployment: Deployment) -> None:
 
 def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     lines = [line for recovery in deployment.recoveries for line in describe_recovery(deployment, recovery)]
+    for recovery in deployment.recoveries:
+        if recovery.lost or recovery.abandoned:  # The survivor may lack writes that they had.
+            apps = list_declared(deployment.options.apps, recovery.datacenter)
+            lines += warn_about_apps(deployment, recovery.datacenter, [app for app in apps if app.kind.before])
     if deployment.options.is_check:
         deployment.result.lines += lines
         return False

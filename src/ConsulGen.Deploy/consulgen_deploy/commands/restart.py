@@ -12,17 +12,25 @@ from ..consul.raft import compute_quorum, read_peers
 from ..hosts.installer import Action, Report
 from ..hosts.relay_client import LockLost
 from ..model.answer import Answer
-from ..model.contract import Host, group_by_datacenter, name_hosts
+from ..model.contract import Host, fingerprint, group_by_datacenter, name_hosts
 from ..model.errors import DeployError, count, list_names
 from ..model.options import NO_MAINTENANCE, OUTAGE
 from ..model.state import Restart, identify
 from ..output.preview import ask_operator
+from ..phases.apps import describe_handovers
 from ..phases.clients import create_batches
 from ..phases.compare import report_unreachable
 from ..phases.federation import ask_federation
-from ..phases.host_changes import GATE_RISKS, await_gates, record_attempts, record_success, require_all
+from ..phases.host_changes import (
+    GATE_RISKS,
+    await_gates,
+    keep_services_up,
+    record_attempts,
+    record_success,
+    require_all,
+)
 from ..phases.installing import check_host, describe_log, run_without_files
-from ..phases.maintenance import await_other_instances, end_maintenance, start_maintenance
+from ..phases.maintenance import end_maintenance, start_maintenance
 from ..phases.replicas import repair_replicas
 from ..phases.servers import find_rank
 from ..phases.snapshots import decide_snapshot
@@ -37,14 +45,19 @@ from ..run.deployment import Deployment
 
 RESUME_SECONDS = 24 * 3600  # An older restart doesn't count, because there can be a newer kernel since.
 BOOT_TIMEOUTS = 5  # A machine gets this many times the timeout to boot.
-CANNOT_RUN = (126, 127)  # exit codes of a shell
+
+
+def identify_job(deployment: Deployment) -> str:
+    """Returns a fingerprint of what the run does to each host."""
+    options = deployment.options
+    return fingerprint([options.reboot, options.only_if, options.handover, options.before, options.after])
 
 
 def find_progress(deployment: Deployment, host: Host) -> Restart | None:
-    """Returns what a recent run of the same kind has done, if it hasn't finished."""
+    """Returns what a recent run of the same job has done, if it hasn't finished."""
     restart = deployment.state[host.datacenter].restarts.get(identify(host))
     is_recent = restart and deployment.clock.read_unix_time() - restart.time < RESUME_SECONDS
-    return restart if restart and is_recent and restart.reboots == deployment.options.reboot else None
+    return restart if restart and is_recent and restart.job == identify_job(deployment) else None
 
 
 def list_machines(hosts: list[Host]) -> list[Host]:
@@ -56,11 +69,15 @@ def select_hosts(deployment: Deployment) -> None:
     """Narrows the scope. A host that an earlier run has left in maintenance stays in it."""
     options = deployment.options
     hosts = [host for host in deployment.scope if host.is_agent or options.reboot]
-    if deployment.omitted:  # Their agents can share a machine with the others.
-        raise DeployError("To restart only some hosts, use --limit.")
+    omitted = {host.machine for host in deployment.contract.all_hosts if host.datacenter in deployment.omitted}
+    shared = [host for host in hosts if options.reboot and host.machine in omitted]
+    if shared:
+        raise DeployError(f"A reboot of {name_hosts(shared)} would also stop an agent of another datacenter.")
     if not hosts:
         raise DeployError(*describe_pools(deployment), "No agent is selected that ConsulGen can restart.")
     done = [host for host in hosts if (restart := find_progress(deployment, host)) and restart.is_done]
+    if options.only_if:  # The condition knows better.
+        done = []
     left = [host for host in hosts if host not in done]
     if options.reboot:
         machines = {host.machine for host in left}
@@ -82,8 +99,9 @@ def select_machines(deployment: Deployment, hosts: list[Host]) -> set[str]:
     for host, outcome in outcomes.items():
         if isinstance(outcome, DeployError):
             report_unreachable(deployment, host, outcome)
-        elif outcome.exit_code in CANNOT_RUN:
-            raise DeployError(f"{host.name} can't run the condition: {outcome.describe_failure()}")
+        elif outcome.exit_code not in (0, 1):
+            failure = outcome.describe_failure()
+            raise DeployError(f"{host.name} can't run the condition, which must exit with 0 or 1: {failure}")
         elif outcome.exit_code == 0:
             machines.add(host.machine)
     return machines
@@ -198,6 +216,7 @@ def has_outage(facts: Facts, servers: list[Host]) -> bool:
 def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     titles = list_titles(deployment, phases)
     text = "\n".join(f"  {number}. {title}" for number, title in enumerate(titles, start=1))
+    text += "".join(f"\n{line}" for line in describe_handovers(deployment, deployment.hosts))
     deployment.result.pending += describe_pools(deployment)
     return not titles or ask_operator(deployment, {"text": f"Order\n{text}", "is_check": deployment.options.is_check})
 
@@ -220,9 +239,10 @@ def restart_hosts(deployment: Deployment, hosts: list[Host]) -> None:
     require_all(run_subcommand(deployment, stopped, "start"))
     await_agents(deployment, stopped)
     await_quorum(deployment, stopping)
+    keep_services_up(deployment, agents)
     for datacenter, own in group_by_datacenter(agents).items():
-        await_other_instances(deployment, datacenter, own)
         record_attempts(deployment, datacenter, own)
+    run_hook(deployment, stopping, "--handover", deployment.options.handover)
     record_progress(deployment, stopping)
     try:
         drained = start_maintenance(deployment, agents)
@@ -252,7 +272,8 @@ def restart_hosts(deployment: Deployment, hosts: list[Host]) -> None:
 def record_progress(deployment: Deployment, hosts: list[Host], is_done: bool = False, boots: bool = False) -> None:
     now = int(deployment.clock.read_unix_time())
     for host in hosts:
-        restart = Restart(now, deployment.options.reboot, read_boot_id(deployment, host) if boots else "", is_done)
+        boot_id = read_boot_id(deployment, host) if boots else ""
+        restart = Restart(now, identify_job(deployment), deployment.options.reboot, boot_id, is_done)
         deployment.state[host.datacenter].restarts[identify(host)] = restart
     deployment.save_state()
 
@@ -357,7 +378,7 @@ def finish_restart(deployment: Deployment) -> None:
     """Forgets the progress, so that the next run starts from the beginning. It stays if a host was unreachable."""
     limit = deployment.environment.limit
     for host in [] if deployment.result.errors else deployment.contract.hosts.values():
-        if limit is None or deployment.machine_names[host.key] in limit:
+        if host.datacenter not in deployment.omitted and (limit is None or deployment.machine_names[host.key] in limit):
             restarts = deployment.state[host.datacenter].restarts
             if identify(host) in restarts and restarts[identify(host)].is_done:
                 del restarts[identify(host)]

@@ -6,6 +6,7 @@ from ..model.contract import SERVER
 from ..model.errors import DeployError
 from ..model.state import HostRecord
 from ..output.preview import confirm_loss, describe_for_planner
+from ..phases.apps import check_restore
 from ..phases.contacts import ignore_lost_servers
 from ..phases.records import record_host
 from ..phases.step import Phase
@@ -52,6 +53,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     assert deployment.snapshot
     datacenter = deployment.snapshot.datacenter
     lines = [f"This replaces all data of {datacenter} with {deployment.snapshot}. Newer writes are lost."]
+    lines += check_restore(deployment, datacenter)
     if is_new_datacenter(deployment, datacenter):
         deployment.state[datacenter].unfinished = "restore"
         mark_old_servers_lost(deployment, datacenter, list_unrecorded_servers(deployment, deployment.snapshot))

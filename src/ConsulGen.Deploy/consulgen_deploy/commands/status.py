@@ -34,7 +34,7 @@ from ..phases.replicas import CATCH_UP_SECONDS, compare_servers
 from ..phases.survey import ask_agents, read_kv_state
 from ..policy.differences import describe_gaps
 from ..policy.external import describe_exports, describe_missing_agents
-from ..policy.federation import describe_federation, describe_unexpected_datacenters
+from ..policy.federation import describe_federation, describe_returned_datacenters, describe_unexpected_datacenters
 from ..policy.host_actions import compute_hash, describe_interrupted
 from ..policy.leaderless import has_lost_all_data, list_expired_servers, spell_restore
 from ..policy.observations import AgentStatus
@@ -101,6 +101,7 @@ def report_gossip(deployment: Deployment, datacenter: str) -> None:
     if deployment.contract.servers_in(datacenter):
         [members] = api.read(call_members(wan=True))
         deployment.result.notes += describe_unexpected_datacenters(deployment, parse_members(members))
+        deployment.result.errors += map(Problem, describe_returned_datacenters(deployment, parse_members(members)))
     if key and read_keyring(api, asks_members=deployment.contract.is_external).lacks(key):
         deployment.result.add_error(f"{datacenter} doesn't have the bundle's gossip key. Run `consulgen apply`.")
 

@@ -3,10 +3,11 @@
 import os
 import re
 import shlex
-from collections.abc import Callable, Iterable, Set
+from collections.abc import Callable, Iterable, Sequence, Set
 from dataclasses import dataclass, fields
 from typing import Any
 
+from .apps import AppKind
 from .errors import DeployError
 
 # Risks that only an option accepts, for one run. `risks` in the inventory never does.
@@ -33,10 +34,12 @@ PRIMARY_CHANGED = "primary-datacenter-changed"
 STORE_HAS_BOTH_KEYS = "store-has-both-keys"
 STORE_HAS_NEW_KEY = "store-has-only-new-key"
 HOSTS_HAVE_SECRETS = "hosts-have-new-secrets"
+APPS_RUNNING = "apps-running"
 
 # Ansible must not take {{ in these for a template.
 SHELL_COMMANDS = (
     "consulgen_only_if",
+    "consulgen_handover",
     "consulgen_before",
     "consulgen_after",
     "consulgen_inventory_arguments",
@@ -71,8 +74,9 @@ class Options:
     datacenter: Set[str] = frozenset()  # the datacenters that the command concerns. Empty for all.
     list: bool = False  # for restore: only list the backups
     history: bool = False  # for status: only list the earlier runs
-    reboot: bool = False  # for restart, like the next four
+    reboot: bool = False  # for restart, like the next five
     only_if: str = ""
+    handover: str = ""
     before: str = ""
     after: str = ""
     drain: int = 10  # seconds
@@ -84,6 +88,7 @@ class Options:
     default_log: str = ""  # for a run that changes something. It is kept only after a failure.
     inventory_arguments: str = "INVENTORY"  # its path and the options for its secrets, quoted for a shell
     output_arguments: str = ""  # the option for the bundle's directory, unless that is the default
+    apps: Sequence[AppKind] = ()  # for restore, recover and restart
     asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
     # What Ansible's own options set:
     is_check: bool = False  # Nothing is written, not even the lock.
@@ -162,11 +167,16 @@ def parse_text(_: str, value: object) -> str:
     return str(value)
 
 
+def parse_apps(_: str, value: Any) -> list[AppKind]:
+    return [AppKind(**kind) for kind in value]
+
+
 Parser = Callable[[str, object], object]
 PARSERS_BY_TYPE: dict[object, Parser] = {bool: parse_flag, int: parse_seconds, str: parse_text, Set[str]: parse_names}
 PARSERS_BY_NAME: dict[str, Parser] = {
     "secrets": parse_path,
     "binaries": parse_path,
     "log": parse_path,
+    "apps": parse_apps,
     "drain": lambda name, value: 0 if str(value) == "0" else parse_seconds(name, value),
 }

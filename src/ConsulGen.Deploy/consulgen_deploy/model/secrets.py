@@ -200,6 +200,8 @@ class Secrets:
 class Certificate(NamedTuple):
     key: str  # a fingerprint of the public key. A renewed CA keeps it.
     expires: str  # in UTC, such as 2027-01-31T12:00:00Z
+    subject: str  # a short fingerprint of its name
+    issuer: str  # the same for the name of its CA
 
 
 def parse_certificates(pem: str) -> list[Certificate]:
@@ -209,13 +211,14 @@ def parse_certificates(pem: str) -> list[Certificate]:
         try:
             data = base64.b64decode(text)
             fields = split_der(split_der(data)[0])
-            # RFC 5280: the version (optional), serial number, algorithm and issuer come first.
-            validity, _, key = fields[4:7] if fields[0][0] == 0xA0 else fields[3:6]
+            # RFC 5280: the version (optional), serial number and algorithm come first.
+            issuer, validity, subject, key = fields[3:7] if fields[0][0] == 0xA0 else fields[2:6]
             end = split_der(validity)[1][2:].decode()
             if len(end) == len("YYMMDDHHMMSSZ"):
                 end = ("19" if end >= "50" else "20") + end
             expires = datetime.datetime.strptime(end, "%Y%m%d%H%M%S%z").strftime("%Y-%m-%dT%H:%M:%SZ")
-            certificates.append(Certificate(hashlib.sha256(key).hexdigest(), expires))
+            names = [hashlib.sha256(name).hexdigest()[:8] for name in (subject, issuer)]
+            certificates.append(Certificate(hashlib.sha256(key).hexdigest(), expires, *names))
         except (IndexError, ValueError):
             continue
     return certificates

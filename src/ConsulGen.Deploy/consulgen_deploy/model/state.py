@@ -53,6 +53,8 @@ class HostRecord(NamedHost):
     agent_token: str = ""  # its accessor ID
     tokens: list[str] = field(default_factory=list)  # see abbreviate_accessor. A change adds its tokens in advance.
     expires: str = ""  # when its first certificate expires
+    trusts: list[str] = field(default_factory=list)  # the subjects of its CAs: see secrets.Certificate
+    issuer: str = ""  # of its own certificate
 
     @property
     def id(self) -> str:
@@ -99,6 +101,7 @@ class Restart:
     """How far the command restart has got with a host, until that command has finished."""
 
     time: int  # Unix time
+    job: str  # a fingerprint of the options. Only the same job resumes.
     reboots: bool
     boot_id: str  # from just before the reboot. Empty until then.
     is_done: bool

@@ -8,7 +8,7 @@ from ..model.errors import count, list_names
 from ..policy.differences import describe_keyring
 from ..policy.external import list_external_tasks
 from ..policy.facts import Facts
-from ..policy.federation import describe_losses, describe_unexpected_datacenters
+from ..policy.federation import describe_losses, describe_returned_datacenters, describe_unexpected_datacenters
 from ..policy.host_actions import describe_interrupted, lacks_gossip_key, skips_acl_objects
 from ..policy.leftovers import describe_leftovers, list_leftovers
 from ..policy.pools import list_pending, list_unknown_members
@@ -141,6 +141,7 @@ def list_foreign_members(facts: Facts) -> Iterator[str]:
         if names and (has_hosts or facts.contract.pools or facts.contract.external):
             yield f"{datacenter} has members that aren't in the inventory: {list_names(names)}."
         yield from describe_unexpected_datacenters(facts, status.wan_members)
+        yield from describe_returned_datacenters(facts, status.wan_members)
 
 
 def list_pending_on_hosts(facts: Facts) -> list[str]:

@@ -18,7 +18,7 @@ from ..policy.leftovers import list_replaced
 from ..run.deployment import Deployment
 from .catalog import decide_repairs
 from .health import list_tested_checks, note_health
-from .host_changes import change_hosts, create_options
+from .host_changes import change_hosts, create_options, keep_services_up
 from .removal import decide_removal
 from .step import Step
 
@@ -123,6 +123,7 @@ def change_batch(deployment: Deployment, hosts: list[Host]) -> None:
     canaries = find_missing_canaries(deployment, hosts) if len(hosts) > 1 else []
     others = [host for host in hosts if host not in canaries]
     for group in filter(None, [canaries, others]):
+        keep_services_up(deployment, [host for host in group if find_action(deployment, host) is Action.RESTART])
         # Without the option, install.sh restarts no server, even if one turns out to need it.
         change_hosts(deployment, {host: create_options(deployment, host, may_restart=False) for host in group})
 

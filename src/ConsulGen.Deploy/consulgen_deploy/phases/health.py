@@ -11,9 +11,9 @@ from ..consul.raft import find_peer, has_applied, read_peers, write_probe
 from ..hosts.installer import Action, Report
 from ..hosts.machines import NoPython
 from ..model.answer import Answer
-from ..model.contract import Host
-from ..model.errors import ApiError, Problem, ProblemKind, TimedOut, Unreachable
-from ..model.options import FAILING_CHECKS, UNKNOWN_HEALTH
+from ..model.contract import Host, name_hosts
+from ..model.errors import ApiError, DeployError, Problem, ProblemKind, TimedOut, Unreachable
+from ..model.options import FAILING_CHECKS, OUTAGE, UNKNOWN_HEALTH
 from ..model.state import Attempt
 from ..policy.host_actions import list_changed_checks
 from ..run.deployment import Deployment
@@ -42,8 +42,36 @@ def note_health(deployment: Deployment, datacenter: str, hosts: list[Host]) -> d
     return attempts
 
 
+def await_other_instances(deployment: Deployment, datacenter: str, agents: list[Host]) -> None:
+    """Returns once no service would lose its last healthy instance, unless it has no others. Raises DeployError."""
+    healthy = {item for attempt in note_health(deployment, datacenter, agents).values() for item in attempt.healthy}
+    names = sorted({item.removeprefix("service:") for item in healthy if item.startswith("service:")} - {"", "consul"})
+    nodes = {host.node.lower() for host in agents}
+    others = [host for host in deployment.contract.all_hosts if host.datacenter == datacenter and host not in agents]
+
+    def is_at_risk(name: str, instances: list[dict[str, Any]]) -> bool:
+        serving = [one for one in instances if all(check["Status"] != "critical" for check in one["Checks"])]
+        has_others = any(one["Node"]["Node"].lower() not in nodes for one in instances)
+        has_others |= any(name in host.services and not host.optional for host in others)
+        return has_others and bool(serving) and all(one["Node"]["Node"].lower() in nodes for one in serving)
+
+    def find_obstacles() -> list[str]:
+        requests = [call("GET", "health/service/{}", name, fields=("Node", "Checks")) for name in names]
+        bodies = deployment.apis[datacenter].read(*requests)
+        return [f"{name} has no other healthy instance" for name, body in zip(names, bodies) if is_at_risk(name, body)]
+
+    try:
+        if OUTAGE not in deployment.options.accept:
+            deployment.wait_until(f"other hosts to take over from {name_hosts(agents)}", find_obstacles)
+    except TimedOut as error:
+        raise DeployError(f"{error} To go on anyway, add {deployment.options.spell_accept(OUTAGE)}.") from None
+
+
 def list_critical(checks: list[Check]) -> list[Check]:
-    return [check for check in checks if check["Status"] == "critical" and check["CheckID"] != MAINTENANCE_CHECK]
+    """Leaves out a node's maintenance, and the alias checks that mirror it. Each sidecar has one."""
+    critical = [check for check in checks if check["Status"] == "critical" and check["CheckID"] != MAINTENANCE_CHECK]
+    is_in_maintenance = any(check["CheckID"] == MAINTENANCE_CHECK for check in checks)
+    return [check for check in critical if not is_in_maintenance or check["Type"] != "alias"]
 
 
 def list_healthy(checks: list[Check], services: set[str]) -> list[str]:

@@ -21,8 +21,9 @@ from ..policy.host_actions import (
     list_server_addresses,
     list_token_accessors,
 )
+from ..policy.trust import find_issuer, list_trusted
 from ..run.deployment import Deployment
-from .health import HealthGate, list_tested_checks, note_health
+from .health import HealthGate, await_other_instances, list_tested_checks, note_health
 from .installing import check_host, describe_log, run_on_host
 from .quorum import await_quorum_without
 
@@ -37,6 +38,16 @@ def create_options(
     return replace(
         options, restart=may_restart, repair=find_repair(deployment, host), with_initial_token=with_initial_token
     )
+
+
+def keep_services_up(deployment: Deployment, hosts: list[Host]) -> None:
+    """Returns once these hosts can restart without an outage of a service. Raises DeployError.
+
+    A restore needs its restarts, and the catalog is out of date until they are done.
+    """
+    agents = [host for host in hosts if host.is_agent and host.datacenter in deployment.statuses]
+    for datacenter, own in group_by_datacenter(agents).items() if deployment.options.command != "restore" else ():
+        await_other_instances(deployment, datacenter, own)
 
 
 def change_hosts(deployment: Deployment, options: dict[Host, InstallOptions]) -> None:
@@ -215,6 +226,7 @@ def record_success(deployment: Deployment, host: Host) -> None:
     record.services = host.services
     record.checks = {name: checks["hash"] for name, checks in host.checks.items()}
     record.agent_token = derive_accessor(secrets.get(settings.agent_token)) if settings.agent_token else ""
+    record.trusts, record.issuer = list_trusted(deployment, host), find_issuer(deployment, host)
     record.expires = min(filter(None, map(secrets.find_expiry, settings.sources.values())), default="")
 
 

@@ -2,44 +2,18 @@
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Any
 
 from ..consul.api import call
 from ..hosts.machines import NoPython
-from ..model.contract import Host, group_by_datacenter, name_hosts
-from ..model.errors import DeployError, TimedOut
-from ..model.options import NO_MAINTENANCE, OUTAGE
+from ..model.contract import Host, group_by_datacenter
+from ..model.errors import DeployError
+from ..model.options import FAILING_CHECKS, NO_MAINTENANCE
 from ..run.deployment import Deployment
-from .health import MAINTENANCE_CHECK, note_health
+from .health import CHECK_FIELDS, MAINTENANCE_CHECK, describe_check, list_critical, was_healthy
 from .host_changes import require_all
 from .installing import run_without_files
 
 REASON = "consulgen restart"  # as in host/restart.sh
-
-
-def await_other_instances(deployment: Deployment, datacenter: str, agents: list[Host]) -> None:
-    """Returns once no service would lose its last healthy instance, unless it has no others. Raises DeployError."""
-    healthy = {item for attempt in note_health(deployment, datacenter, agents).values() for item in attempt.healthy}
-    names = sorted({item.removeprefix("service:") for item in healthy if item.startswith("service:")} - {"", "consul"})
-    nodes = {host.node.lower() for host in agents}
-    others = [host for host in deployment.contract.all_hosts if host.datacenter == datacenter and host not in agents]
-
-    def is_at_risk(name: str, instances: list[dict[str, Any]]) -> bool:
-        serving = [one for one in instances if all(check["Status"] != "critical" for check in one["Checks"])]
-        has_others = any(one["Node"]["Node"].lower() not in nodes for one in instances)
-        has_others |= any(name in host.services and not host.optional for host in others)
-        return has_others and bool(serving) and all(one["Node"]["Node"].lower() in nodes for one in serving)
-
-    def find_obstacles() -> list[str]:
-        requests = [call("GET", "health/service/{}", name, fields=("Node", "Checks")) for name in names]
-        bodies = deployment.apis[datacenter].read(*requests)
-        return [f"{name} has no other healthy instance" for name, body in zip(names, bodies) if is_at_risk(name, body)]
-
-    try:
-        if OUTAGE not in deployment.options.accept:
-            deployment.wait_until(f"other hosts to take over from {name_hosts(agents)}", find_obstacles)
-    except TimedOut as error:
-        raise DeployError(f"{error} To go on anyway, add {deployment.options.spell_accept(OUTAGE)}.") from None
 
 
 def read_reasons(deployment: Deployment, agents: list[Host]) -> dict[Host, str]:
@@ -75,6 +49,20 @@ def end_maintenance(deployment: Deployment, agents: list[Host]) -> None:
 
     switch(deployment, agents, False, find_obstacles)
     deployment.wait_until("maintenance mode to end", find_obstacles)
+    if FAILING_CHECKS not in deployment.options.accept:
+        deployment.wait_until("the alias checks to pass", lambda: list_failing_aliases(deployment, agents))
+
+
+def list_failing_aliases(deployment: Deployment, agents: list[Host]) -> list[str]:
+    """Returns those that have passed before. The health gate couldn't test them during the maintenance."""
+    failing = []
+    for datacenter, own in group_by_datacenter(agents).items():
+        requests = [call("GET", "health/node/{}", host.node, fields=CHECK_FIELDS) for host in own]
+        for host, checks in zip(own, deployment.apis[datacenter].read(*requests)):
+            attempt = deployment.state.find_attempt(host)
+            aliases = [check for check in list_critical(checks or []) if check["Type"] == "alias"]
+            failing += [describe_check(host, check) for check in aliases if attempt and was_healthy(check, attempt)]
+    return failing
 
 
 def switch(deployment: Deployment, agents: list[Host], is_on: bool, find_obstacles: Callable[[], list[str]]) -> None:

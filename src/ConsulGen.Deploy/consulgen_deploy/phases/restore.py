@@ -17,6 +17,7 @@ from ..policy.observations import Snapshot
 from ..policy.pools import list_pools
 from ..run.deployment import Deployment
 from . import promotion, servers
+from .apps import list_steps_after
 from .installing import compare_again
 from .objects import create_scope
 from .records import record_host
@@ -114,6 +115,11 @@ def upload_snapshot(deployment: Deployment, datacenter: str, api: Api, path: str
     """Restores the snapshot. Its path is on the machine that sends the requests of this API."""
     deployment.retry("the snapshot to be restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
     deployment.show_consul_change(datacenter, f"restored {name}")
+    deployment.result.pending += list_steps_after(deployment, datacenter, deployment.progress.restored_apps)
+    deployment.result.pending.append(
+        "Restart other programs that watch Consul or hold its locks, such as consul-template and Envoy. They can keep "
+        "old values for minutes."
+    )
     # The snapshot can be older than the management token. The survey then finds one that it has.
     api.login.renew(list_management_tokens(deployment, datacenter)[0])
     may_be_new = deployment.contract.server_pool or datacenter in deployment.progress.repaired
@@ -168,7 +174,7 @@ def list_removals(deployment: Deployment, datacenter: str) -> set[str]:
 
 
 def await_catalog(deployment: Deployment, datacenter: str) -> None:
-    """Waits until the catalog agrees with gossip, and reports what is left to do.
+    """Waits until the catalog agrees with gossip.
 
     The snapshot calls agents healthy that have died since. The leader corrects that within a minute.
     """
@@ -178,12 +184,6 @@ def await_catalog(deployment: Deployment, datacenter: str) -> None:
             "ConsulGen has revoked its own old tokens again. Other tokens that you revoked after the snapshot are "
             "valid again, and those that you created after it are gone."
         )
-    hosts = [host for host in deployment.hosts if host.datacenter == datacenter]
-    apps = sorted({app for host in hosts for app in deployment.settings_of(host).apps})
-    deployment.result.pending.append(
-        "Restart the applications that watch Consul or hold its locks, because they can keep old values for "
-        f"minutes: {', '.join([*apps, 'consul-template', 'Envoy'])} and the like."
-    )
 
 
 def find_catalog_errors(deployment: Deployment, datacenter: str) -> list[str]:

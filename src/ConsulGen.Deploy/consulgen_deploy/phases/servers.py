@@ -36,7 +36,7 @@ from ..policy.host_actions import (
 from ..policy.leftovers import list_replaced, may_remove
 from ..run.deployment import Deployment
 from .catalog import decide_repairs
-from .host_changes import change_hosts, create_options
+from .host_changes import change_hosts, create_options, keep_services_up
 from .installing import run_on_host
 from .records import record_node_id
 from .removal import decide_removal
@@ -148,6 +148,7 @@ def change_server(deployment: Deployment, server: Host, action: Action, needs_qu
         action = run_on_host(deployment, server, ["check", *options.to_arguments()], options.with_initial_token).action
     deployment.apis[server.datacenter].avoid(deployment.relays[server.key])
     if action is Action.RESTART:
+        keep_services_up(deployment, [server])
         shorten_replay(deployment, server)
         prepare_stop(deployment, [server], needs_quorum)
     else:

@@ -8,6 +8,7 @@ from ..consul.api import Json, Login
 from ..hosts.installer import Report
 from ..hosts.machines import match_machines
 from ..hosts.relay_client import Inspection
+from ..model.apps import App
 from ..model.bundle import Bundle, HostSettings
 from ..model.contract import Cluster, Contract, Host
 from ..model.errors import DeployError, list_names
@@ -34,6 +35,7 @@ class Progress:
     unverified: list[tuple[str, str]] = field(default_factory=list)  # a host's name, and what a gate couldn't see
     removed: list[HostRecord] = field(default_factory=list)
     consul_changes: int = 0
+    restored_apps: list[App] = field(default_factory=list)  # those that get older data
     repaired: set[str] = field(default_factory=set)  # datacenters that had no leader, and have one now
     revoked_tokens: list[str] = field(default_factory=list)  # their names
     snapshots: dict[str, str] = field(default_factory=dict)  # "PATH on HOST", by datacenter

@@ -75,6 +75,19 @@ def describe_unexpected_datacenters(facts: Facts, wan_members: Members) -> Itera
         yield f"The datacenter {name} is connected, but isn't in the inventory."
 
 
+def describe_returned_datacenters(facts: Facts, wan_members: Members) -> Iterator[str]:
+    """Yields a sentence for each datacenter that a run has removed, and whose servers are in the WAN pool again."""
+    connected = {name.rpartition(".")[2] for name, member in wan_members.items() if member.status == ALIVE}
+    known = {*facts.contract.datacenters, *(host.datacenter for host in facts.contract.unmanaged)}
+    known |= {record.datacenter for record in facts.progress.removed}
+    for name, state in facts.state.datacenters.items():
+        if name.lower() in connected and name not in known and state.serial and not state.hosts:
+            yield (
+                f"The datacenter {name} was removed, but is connected again. Tokens that you have revoked since then "
+                "may still work there. Stop Consul on its servers, or put it back into the inventory."
+            )
+
+
 # --- While a datacenter is cut off ---
 
 

@@ -266,6 +266,7 @@ def spell_restart(facts: Facts, host: Host) -> str:
     arguments = ["--reboot"] if facts.state[host.datacenter].restarts[identify(host)].reboots else []
     if options.command == "restart":
         limit = ",".join(dict.fromkeys(facts.machine_names[one.key] for one in facts.scope)) if facts.is_limited else ""
-        values = {"--limit": limit, "--if": options.only_if, "--before": options.before, "--after": options.after}
+        values = {"--datacenter": ",".join(sorted(options.datacenter)), "--limit": limit, "--if": options.only_if}
+        values.update({"--handover": options.handover, "--before": options.before, "--after": options.after})
         arguments += [word for name, value in values.items() if value for word in (name, value)]
     return options.spell_command("restart", *arguments)

@@ -29,6 +29,7 @@ from .observations import TokenStatus
 from .ownership import describe_unconfirmed
 from .pool_refusals import find_missing_pool_confirmation, find_pool_refusals, list_machines_of_removed_pools
 from .promotion import find_promotion_refusals
+from .trust import find_lost_trust
 
 # The key in Host.security and of `consulgen transition`, the name of the risk, and a title.
 PHASED_CHANGES = (
@@ -52,6 +53,8 @@ def find_refusals(facts: Facts) -> Iterator[str | Problem]:
         yield from find_unfenced_servers(facts, datacenter)
     for host in facts.hosts:
         yield from find_foreign_agent(facts, host, facts.reports[host.key])
+    for cluster in facts.contract.clusters:
+        yield from find_lost_trust(facts, cluster)
     yield from find_unknown_names(facts)
 
 
